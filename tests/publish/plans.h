@@ -161,12 +161,25 @@ story_report(char *phrase, int usual_hour, int64_t *sent_s)
     return report;
 }
 
+/* "2waited" began to wait when entry 2 was the next one.  It first came in "5turn", and last in
+ * "7last". */
+static inline struct delay
+story_delay(char *phrase)
+{
+    struct delay delay = {.waited_from =
+                              (uint64_t)phrase_take_number(phrase, "waited", -1) + 1};
+    delay.first_turn = phrase_take_number(phrase, "turn", 0);
+    delay.last_turn = phrase_take_number(phrase, "last", (int)delay.first_turn);
+    return delay;
+}
+
 static inline struct standing
 story_entry(char *phrase, uint64_t leaf)
 {
     struct standing entry = {.leaf = leaf, .follows = NO_LEAF};
     entry.is_live = !phrase_take(phrase, "replaced");
     entry.held = phrase_take(phrase, "held");
+    entry.delay = story_delay(phrase);
     entry.foreign = phrase_take(phrase, "foreign");
     entry.reading = story_take_text(phrase, "reading:");
     entry.doubted_s = story_seconds(phrase_take_number(phrase, "doubted", 0));
@@ -182,11 +195,22 @@ story_withdrawal(char *phrase)
 {
     struct withdrawal w = {.reason = REASON_CANCELLED, .test_count = 1};
     w.unsaid = phrase_take(phrase, "in-process");
+    w.turn = phrase_take_number(phrase, "turn", 0);
+    if (phrase_take(phrase, "wrong-patient")) {
+        w.reason = REASON_WRONG_PATIENT;
+    }
     int64_t sent_s;
     const Hr__Report *report = story_report(phrase, 10, &sent_s);
     uint64_t *test = report_alloc(phrase_memory, sizeof *test);
     *test = withdrawal_test(story_key, report->items[0]);
     w.tests = test;
+    if (report->items[0]->value[0] != '\0') {
+        uint64_t *values =
+            report_alloc(phrase_memory, WITHDRAWAL_VALUE_HASHES * sizeof *values);
+        withdrawal_name_value(story_key, &(struct result){report, report->items[0]}, values);
+        w.values = values;
+        w.value_count = WITHDRAWAL_VALUE_HASHES;
+    }
     w.version = identity_version(report, sent_s);
     w.specimen = withdrawal_text(story_key, report->specimen);
     assert_true(
@@ -204,12 +228,22 @@ story_message(struct story *s, char *phrase)
     m->again = phrase_take(phrase, "remapped") ? 2 : 0;
     m->mapped_s = story_seconds(phrase_take_number(phrase, "mapped", 0));
     m->reading = story_take_text(phrase, "reading:");
-    /* "2waited" began to wait when entry 2 was the next one. */
-    m->waited_from = (uint64_t)phrase_take_number(phrase, "waited", -1) + 1;
+    m->delay = story_delay(phrase);
+    m->retried = m->delay.waited_from != 0 && !phrase_take(phrase, "copy");
+    m->unsays = phrase_take(phrase, "unreviewed");
+    if (phrase_take(phrase, "wrong-patient")) {
+        m->withdraw = REASON_WRONG_PATIENT;
+    }
+    if (phrase_take(phrase, "among-files")) {
+        m->returning = RETURNING_EARLY;
+    } else if (phrase_take(phrase, "after-files")) {
+        m->returning = RETURNING_LATE;
+    }
 
     s->in.held = phrase_take(phrase, "held");
     s->in.opted_out = phrase_take(phrase, "opted-out");
     s->in.seen_before = phrase_take(phrase, "seen-before");
+    s->in.moved_from = (uint64_t)phrase_take_number(phrase, "moved", -1) + 1;
     s->in.repeated = phrase_take(phrase, "repeated");
     s->in.returned = phrase_take(phrase, "entries-returned") ? 0 : NO_LEAF;
     const bool is_replayed = phrase_take(phrase, "sent-before-restore");

@@ -63,6 +63,17 @@ backlog_remove(struct store_txn *txn, const char *network, const struct hash *na
                                       arrival_key(name, description, key)));
 }
 
+uint64_t
+backlog_log_size(struct store_txn *txn, const char *network, const struct hash *name,
+                 const json_t *description)
+{
+    uint8_t key[NAME_BYTES];
+    struct view row;
+    const enum status st = store_kv_get(txn, SPACE_ARRIVALS, text_view(network),
+                                        arrival_key(name, description, key), &row);
+    return st == STATUS_OK && row.count >= 8 ? get_be64(row.bytes) : 0;
+}
+
 struct member_backlog {
     char member[INSTITUTION_CHARS_MAX + 1];
     struct backlog backlog;

@@ -31,6 +31,10 @@ MUST_USE enum status backlog_put(struct store_txn *txn, const char *network,
 MUST_USE enum status backlog_remove(struct store_txn *txn, const char *network,
                                     const struct hash *name, const json_t *description);
 
+/* Return the log size that backlog_put has noted for a record, or 0 if it has noted none. */
+uint64_t backlog_log_size(struct store_txn *txn, const char *network, const struct hash *name,
+                          const json_t *description);
+
 /* Add a gap for each member whose quarantined records of the last week satisfy
  * backlog_matters. */
 MUST_USE enum status backlog_find_gaps(struct store_txn *txn, const char *network,

@@ -124,8 +124,6 @@ enum status
 pending_mark_unnamed(struct publisher *p, const struct publish_message *m)
 {
     struct rows rows = {0};
-    struct publish_message waiting = *m;
-    waiting.retried = m->retried || m->waited_from != 0;
     /* Ignore the message's local numbers, whose patient is still unknown. */
     p->number_count = 0;
     memset(p->numbers, 0, sizeof p->numbers);
@@ -143,7 +141,7 @@ pending_mark_unnamed(struct publisher *p, const struct publish_message *m)
         }
         TRY(st);
         const struct standing at = standing_of(row, o.report);
-        if (names_report(m, o.report) && !is_outdated(&waiting, &at)) {
+        if (names_report(m, o.report) && !is_outdated(m, &at)) {
             TRY(mark_report(p, m, o.id, &at, row->handle));
         }
     }

@@ -5,42 +5,6 @@
 #include "node/results/publish/part.h"
 #include "node/results/publish/planner/state.h"
 
-/* ---- earlier withdrawals ---- */
-
-/* Was this version certainly made before its order went into process again? */
-static bool
-is_before(const struct version *v, const struct version *unsaid)
-{
-    int64_t at = v->first_s != 0 ? v->last_s : v->sent_s;
-    return at != 0 && at < (unsaid->first_s != 0 ? unsaid->first_s : unsaid->sent_s) &&
-           (v->first_s != 0 || unsaid->sent_s == 0 || v->sent_s < unsaid->sent_s) &&
-           (unsaid->first_s != 0 || v->sent_s < unsaid->sent_s);
-}
-
-/* The earlier withdrawal that reaches this version and means the result, or NULL.  If not
- * `surely`, it may mean another draw; or the value was sent after an error was withdrawn, and
- * its time of reporting was left: is it the right one? */
-static const struct withdrawal *
-taken_back(const struct planner *p, const struct result *r, const struct version *version,
-           bool surely)
-{
-    const struct withdrawal *by = NULL;
-    for (size_t i = 0; i < p->in->withdrawal_count; i++) {
-        const struct withdrawal *w = &p->in->withdrawals[i];
-        bool left = w->reason != REASON_CANCELLED && w->version.first_s != 0 &&
-                    w->version.first_s == version->first_s;
-        bool reaches = w->unsaid
-                           ? is_before(version, &w->version)
-                           : identity_withdraws(&w->version, version) || (!surely && left);
-        /* A database that holds a result again has revoked its own withdrawal. */
-        const bool revoked = p->in->message->polled &&
-                             w->program == withdrawal_program(p->in->identity_key, p->report);
-        by =
-            reaches && !revoked && withdrawal_means(w, p->in->identity_key, r, surely) ? w : by;
-    }
-    return by;
-}
-
 /* ---- withdrawals ---- */
 
 /* Does the message replace the document of this result, and leave the result out?  The
@@ -71,7 +35,7 @@ is_of_sibling(const struct planner *p, const struct row *x)
 /* Is this result withdrawn, by this message with its whole order or by an earlier withdrawal?
  * What stood when that came was judged then; only what came back after a restore was not. */
 static bool
-is_taken_back(struct planner *p, const struct row *x)
+is_taken_back(struct planner *p, struct row *x)
 {
     const struct publish_message *m = p->in->message;
     const struct result all = {p->report, NULL};
@@ -82,11 +46,12 @@ is_taken_back(struct planner *p, const struct row *x)
     const bool only_listed = m->polled && x->leaf->at->foreign;
     if (plan_is_whole(m) && !only_listed && identity_same_order(&all, &x->r)) {
         p->out->found = true;
-        return !is_of_sibling(p, x) && identity_withdraws(&p->version, &x->leaf->version);
+        return !is_of_sibling(p, x) && planner_withdraws(p, x);
     }
     const struct withdrawal *w = x->leaf->at->leaf < p->in->returned
                                      ? NULL
-                                     : taken_back(p, &x->r, &x->leaf->version, true);
+                                     : planner_find_withdrawal(p->in, &x->r, &x->leaf->version,
+                                                               &x->leaf->at->delay, true);
     p->reason = w != NULL ? w->reason : p->reason;
     return w != NULL;
 }
@@ -157,6 +122,23 @@ is_baseless(const struct planner *p, size_t at)
     return baseless;
 }
 
+/* A result that an earlier withdrawal reaches is current only as a doubtful reissue.  A copy of
+ * it must not clear that doubt. */
+static void
+keep_reissues_doubtful(struct planner *planner)
+{
+    bool any = false;
+    for (size_t i = 0; i < planner->report->n_items; i++) {
+        const struct result said = said_by(planner, i);
+        planner->doubted[i] = !planner->is_new[i] &&
+                              planner_is_reached(planner->in, &said, &planner->version, true);
+        any = any || planner->doubted[i];
+    }
+    if (any) {
+        planner->report = part_with_doubts(planner->arena, planner->report, planner->doubted);
+    }
+}
+
 static void
 apply_withdrawals(struct planner *p)
 {
@@ -175,7 +157,8 @@ apply_withdrawals(struct planner *p)
     }
     for (size_t i = 0; i < p->report->n_items; i++) {
         const struct result said = said_by(p, i);
-        bool gone = p->is_new[i] && taken_back(p, &said, &p->version, true) != NULL;
+        bool gone = p->is_new[i] && planner_find_withdrawal(p->in, &said, &p->version,
+                                                            &m->delay, false) != NULL;
         p->out->older = p->out->older || (gone && m->withdraw == 0);
         p->out->found =
             p->out->found || gone ||
@@ -184,7 +167,7 @@ apply_withdrawals(struct planner *p)
             p->is_new[i] && !gone && plan_reason(m, said.item) == 0 && !is_baseless(p, i);
         p->new_count += p->is_new[i];
         p->doubted[i] =
-            !gone && (p->doubted[i] || taken_back(p, &said, &p->version, false) != NULL);
+            !gone && (p->doubted[i] || planner_is_reached(p->in, &said, &p->version, false));
         any = any || p->doubted[i];
     }
     for (size_t k = 0; k < p->meant; k++) {
@@ -346,7 +329,7 @@ begin(struct planner *p)
         const struct standing *at = &p->in->standing[l];
         struct leaf_plan *leaf = &p->leaves[l];
         *leaf = (struct leaf_plan){.at = at,
-                                   .version = identity_version(at->report, at->sent_s),
+                                   .version = planner_entry_version(p->in, at),
                                    .rows = &p->rows[p->row_count],
                                    .count = at->report->n_items};
         for (size_t j = 0; j < leaf->count; j++) {
@@ -376,7 +359,7 @@ plan_make(const struct plan_input *in, struct report_arena *arena, struct plan *
     *out = (struct plan){0};
     struct planner p = {.in = in,
                         .report = in->message->report,
-                        .version = identity_version(in->message->report, in->message->sent_s),
+                        .version = plan_version(in->message),
                         .arena = arena,
                         .revised = NO_LEAF,
                         .reason = reason_of(in->message),
@@ -387,6 +370,7 @@ plan_make(const struct plan_input *in, struct report_arena *arena, struct plan *
     }
     planner_match_cultures(&p);
     planner_match_all(&p);
+    keep_reissues_doubtful(&p);
     for (size_t i = 0; i < p.report->n_items; i++) {
         out->found = out->found || !p.is_new[i];
         if (!p.is_new[i]) {

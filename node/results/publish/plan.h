@@ -15,10 +15,13 @@
  *   another value, newer             Correct
  *   another value, older             nothing: the message is outdated
  *   another value, of the same time  both stand: they contradict each other
+ *   another value, without a time    Correct, if it arrived later; else both may stand
+ *   a replaced value, without a time both stand, and the other one gets a notice
  *   that it is withdrawn             Withdraw
  *
  *   that it is not verified any more Withdraw; so does a correction without a value
  *   a withdrawn result, newer        Publish and Correct (reissue.h)
+ *   another value, without a time    the same, as doubtful
  *
  * A withdrawal that may mean several results makes them doubtful until the sender says them
  * again.  A new value that may mean several stands beside them: look-ups judge what was
@@ -42,6 +45,24 @@ enum pending {
     PENDING_MEANING /* It has a code or column that may void a report with the same values. */
 };
 
+/* A turn orders arrivals: it is a Unix time in these units, and no two arrivals share one. */
+enum { TURNS_PER_S = 1000000 };
+
+/* When a version that had to wait arrived (delay.h).  All is zero if it never waited. */
+struct delay {
+    uint64_t waited_from; /* 1 + the size of our log when it began to wait */
+    /* Its first and its last arrival.  A withdrawal has a `first_turn` without waiting. */
+    int64_t first_turn, last_turn;
+};
+
+/* What to do with a replaced value that a table brings again.  It may have been changed back,
+ * or it may come from an old file, which its correction will follow. */
+enum returning {
+    RETURNING_STANDS, /* It stands beside the published value. */
+    RETURNING_EARLY,  /* More files may follow, so it only makes that value doubtful. */
+    RETURNING_LATE    /* All files are read.  It stands unless one has cleared that doubt. */
+};
+
 /* A report, and what else its message states about it. */
 struct publish_message {
     const Hr__Report *report;
@@ -53,10 +74,11 @@ struct publish_message {
     enum pending pending;
     const char *owner; /* of a pending message that gets a stand-in (stand_in.h), or NULL */
     int64_t arrived_s; /* when that message came */
-    bool retried;      /* a pending message is read again from the quarantine */
+    bool retried;      /* the message is read again from the quarantine */
     int64_t mapped_s;  /* With `polled`, when the code map last changed; 0: not known. */
-    bool polled;    /* a database holds this now, so it is no old message that is sent again */
-    int64_t sent_s; /* when the message was made; 0 = not stated */
+    bool polled;     /* a database holds this now, so it is no old message that is sent again */
+    int64_t sent_s;  /* when the message was made; 0 = not stated */
+    bool is_undated; /* It states no such time, so `sent_s` is 0 or its arrival. */
     struct stated_age age;
     bool substitute_time; /* Another time stands in for that of the collection. */
     /* The hospital's own numbers of the patient (numbers.h). */
@@ -64,9 +86,8 @@ struct publish_message {
     size_t number_count;
     bool uncoded;   /* a result has no item yet (uncoded.h) */
     bool explained; /* the code map says of every result without an item that it has none */
-    /* 0, or 1 + the size of our log when this message, which has no time, began to wait in the
-     * quarantine. */
-    uint64_t waited_from;
+    struct delay delay;
+    enum returning returning;
     uint64_t again;      /* 0, or 1 + the leaf whose report was mapped again (recode.h) */
     const char *reading; /* readings.h; NULL: it is not known */
     bool only_changes;   /* The report is left out unless it changes something that stands. */
@@ -89,7 +110,11 @@ struct standing {
     const char *reading; /* readings.h; NULL: it is not known */
     bool is_live;
     bool foreign; /* another channel brought this report first (channels.h) */
+    struct delay delay;
 };
+
+/* The version of a message, by the times that it states itself. */
+struct version plan_version(const struct publish_message *message);
 
 /* Why does the message withdraw this result?  0: it does not. */
 uint32_t plan_reason(const struct publish_message *m, const Hr__Item *item);
@@ -129,6 +154,7 @@ struct plan_step {
     /* It is one of the two steps of reissue.h.  The Correct gets its `replaces` in the queue.
      */
     bool reissues;
+    bool is_contested;    /* A replaced value now stands beside one of its results. */
     bool revises_culture; /* It holds the next version of a culture that has changed. */
     uint8_t changed[16];  /* Correct.changed of log.proto, and its length */
     size_t changed_bytes;
@@ -141,18 +167,20 @@ struct plan {
     size_t count;
     bool older;       /* a newer version or a later withdrawal of a result is known */
     bool contradicts; /* a result has two values, or nobody can tell which one is meant */
+    bool returns;     /* With RETURNING_EARLY, the message must come again as RETURNING_LATE. */
     bool found;       /* a result of the message was published or withdrawn before */
 };
 
 struct plan_input {
     const struct publish_message *message;
     const uint8_t *identity_key;
-    bool held;         /* the message's results must be held */
-    bool opted_out;    /* because its patient opted out, if for no other reason */
-    bool seen_before;  /* the same content was published once, and replaced */
-    bool repeated;     /* it is the very message whose results were corrected since */
-    uint64_t returned; /* entries from here on may just have come back after a restore;
-                          NO_LEAF: none has */
+    bool held;           /* the message's results must be held */
+    bool opted_out;      /* because its patient opted out, if for no other reason */
+    bool seen_before;    /* the same content was published once, and replaced */
+    bool repeated;       /* it is the very message whose results were corrected since */
+    uint64_t returned;   /* entries from here on may just have come back after a restore;
+                            NO_LEAF: none has */
+    uint64_t moved_from; /* 0, or for a move: 1 + the first leaf of its transaction */
     /* NULL, or for each result of the message: it was published before a restore */
     const bool *replayed;
     const struct standing *standing;
@@ -170,6 +198,11 @@ struct plan_input {
 /* STATUS_OK, or STATUS_NO_MEMORY: the arena is full. */
 MUST_USE enum status plan_make(const struct plan_input *in, struct report_arena *arena,
                                struct plan *out);
+
+/* Whether the withdrawal in in->message leaves a result of `entry` although no time speaks for
+ * that: it has waited or comes again, and the result may have followed it. */
+bool plan_spares(const struct plan_input *in, const struct standing *entry,
+                 const struct result *stands);
 
 /* Is the message a withdrawal, or does it mark any result as corrected or withdrawn? */
 bool plan_revises(const struct publish_message *m);

@@ -10,6 +10,7 @@
 #include "node/results/publish/admit.h"
 #include "node/results/publish/claims.h"
 #include "node/results/publish/critical.h"
+#include "node/results/publish/delay.h"
 #include "node/results/publish/erasure/erased_persons.h"
 #include "node/results/publish/journal/withdrawals.h"
 #include "node/results/publish/legacy_rows.h"
@@ -132,7 +133,7 @@ struct adding {
     enum obstacle unlinked;
     bool moving;          /* the report is that of an entry which is being moved */
     const bool *replayed; /* see struct plan_input */
-    bool any_found, older, contradicts, needs_codes, is_left_out;
+    bool any_found, older, contradicts, returns, needs_codes, is_left_out;
     bool rowless; /* before this message, an entry of the patient had come back without a row */
 };
 
@@ -240,6 +241,9 @@ add_under(struct adding *a, size_t at)
     }
     THEN(st, channels_join(p, a->m, id, f));
     THEN(st, claims_note(p, a->m, f));
+    for (size_t i = 0; i < f->count; i++) {
+        THEN(st, delay_of_entry(p, &f->at[i]));
+    }
     p->explained = p->explained || repeats_in_file(a->m, f);
     if (st == STATUS_OK && f->count > 0 && !admit_bars(a->admission)) {
         st = persons_note(p, &f->rows[0], id); /* An earlier release may have published it. */
@@ -254,6 +258,7 @@ add_under(struct adding *a, size_t at)
                                 .opted_out = p->opted_out,
                                 .seen_before = f->seen_before,
                                 .repeated = f->repeated && !a->moving,
+                                .moved_from = a->moving ? p->next - p->appended + 1 : 0,
                                 .replayed = a->replayed,
                                 .returned = unknown || a->rowless ? p->returned : NO_LEAF,
                                 .standing = f->at,
@@ -272,6 +277,7 @@ add_under(struct adding *a, size_t at)
     a->any_found = a->any_found || plan.found;
     a->older = a->older || plan.older;
     a->contradicts = a->contradicts || plan.contradicts;
+    a->returns = a->returns || plan.returns;
     return st == STATUS_OK ? add_plan(a, at, &plan) : st;
 }
 
@@ -359,6 +365,7 @@ summarize(const struct adding *a, struct publish_result *r)
         seen = seen || a->found[i].seen_before;
     }
     r->contradicts = a->contradicts;
+    r->returns = a->returns;
     r->outcome = a->m->withdraw != 0 && r->withdrawn == 0 && a->contradicts ? PUBLISH_WAITS
                  : p->step_count > 0                                        ? PUBLISH_STEPS
                  : a->m->unsays                                             ? PUBLISH_UNSAID

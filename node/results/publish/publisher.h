@@ -95,6 +95,7 @@ struct publish_result {
     /* entries; without those that only publish again what did not change */
     size_t published, corrected, withdrawn;
     bool contradicts; /* a result has two values, or nobody can tell which one is meant */
+    bool returns;     /* as in struct plan */
     bool unheard;     /* it takes back or corrects what was erased: nobody can be told */
     /* With PUBLISH_NO_IDENTIFIER, this says why a known patient number was not enough. */
     enum obstacle unlinked;

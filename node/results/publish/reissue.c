@@ -20,11 +20,8 @@ is_same_but_time(const struct result *a, const struct result *b)
            is_same_culture(a, &(struct result){b->report, &moved});
 }
 
-/* Whether `said` is a version of the result `old`.  Within one program, a different observation
- * time means a different draw, unless the result is marked as corrected, names the same tube,
- * or is a finding of the same culture. */
-static bool
-is_version_of(const struct result *said, const struct result *old)
+bool
+reissue_is_version_of(const struct result *said, const struct result *old)
 {
     const bool same_tube =
         identity_container(said)[0] != '\0' && identity_container(old)[0] != '\0';
@@ -49,7 +46,7 @@ find_version(const struct standing *leaves, size_t count, const struct result *s
         const struct standing *at = &leaves[i];
         for (size_t j = 0; j < at->report->n_items; j++) {
             *old = (struct result){at->report, at->report->items[j]};
-            if (is_version_of(said, old)) {
+            if (reissue_is_version_of(said, old)) {
                 return at;
             }
         }
@@ -65,7 +62,7 @@ has_successor(const struct plan_input *in, size_t at, const struct result *old)
         for (size_t j = 0; j < later->report->n_items; j++) {
             const struct result one = {later->report, later->report->items[j]};
             if (later->follows == in->gone[at].leaf ? is_same_but_time(&one, old)
-                                                    : is_version_of(&one, old)) {
+                                                    : reissue_is_version_of(&one, old)) {
                 return true;
             }
         }

@@ -10,6 +10,11 @@
 #include "node/results/publish/culture_version.h"
 #include "node/results/publish/plan.h"
 
+/* Whether `said` is a version of the result `old`.  Within one program, a different observation
+ * time means a different draw, unless the result is marked as corrected, names the same tube,
+ * or is a finding of the same culture. */
+bool reissue_is_version_of(const struct result *said, const struct result *old);
+
 /* Append two steps to `out` for each withdrawn leaf in in->gone whose results reappear in
  * `report`.  `is_new` flags the results that are to be published and have no current version.
  * Clears the flags of those that the steps publish, and returns their number.  A drug is

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node/results/publish/channels.h"
+#include "node/results/publish/delay.h"
 #include "node/results/publish/journal/withdrawals.h"
 #include "node/results/publish/legacy_rows.h"
 #include "node/results/publish/readings.h"
@@ -243,7 +244,7 @@ may_mean(const struct publisher *p, const struct publish_message *m,
 {
     const uint8_t *key = publish_identity_key(p->context);
     uint8_t service[SERVICE_BYTES], content[HANDLE_BYTES];
-    struct version version = identity_version(m->report, m->sent_s);
+    struct version version = plan_version(m);
     identity_service(key, m->report, service);
     identity_content(key, m->report, content);
     bool whole = m->whole || m->report->n_items == 0;
@@ -252,6 +253,62 @@ may_mean(const struct publisher *p, const struct publish_message *m,
             memcmp(service, row->service, sizeof service) == 0) &&
            (whole || memcmp(content, row->content, sizeof content) == 0) &&
            identity_withdraws(&version, &row->version);
+}
+
+/* Whether the withdrawal lists every result of a report, with whichever value. */
+static bool
+lists_all(const struct publish_message *message, const Hr__Report *report)
+{
+    for (size_t i = 0; i < report->n_items; i++) {
+        const struct result stands = {report, report->items[i]};
+        bool is_listed = false;
+        for (size_t k = 0; !is_listed && k < message->report->n_items; k++) {
+            const struct result said = {message->report, message->report->items[k]};
+            is_listed = identity_same_result(&said, &stands, true);
+        }
+        if (!is_listed) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Set *takes if the withdrawal takes a row, once `meant` has shown whose report it means.  It
+ * also takes a contradicting value, but none that may have followed it (plan_spares). */
+static enum status
+check_taken(struct publisher *publisher, const struct publish_message *message,
+            const struct ledger_row *meant, const struct ledger_row *row, bool *takes)
+{
+    const struct version version = plan_version(message);
+    const bool may_be_rival = !message->polled && ledger_is_live(row) &&
+                              memcmp(row->person, meant->person, HANDLE_BYTES) == 0 &&
+                              identity_withdraws(&version, &row->version);
+    *takes = may_mean(publisher, message, row);
+    if (!*takes && !may_be_rival) {
+        return STATUS_OK;
+    }
+
+    struct reopened opened;
+    const enum status st = persons_open(publisher, row, &opened);
+    if (st != STATUS_OK) {
+        return st == STATUS_UNAVAILABLE ? STATUS_OK : st;
+    }
+
+    struct standing entry = standing_of(row, opened.report);
+    struct withdrawal *earlier;
+    struct plan_input in = {.message = message,
+                            .identity_key = publish_identity_key(publisher->context)};
+    TRY(delay_of_entry(publisher, &entry));
+    TRY(taken_back_find(publisher, message->report, opened.id, false, &earlier,
+                        &in.withdrawal_count));
+    in.withdrawals = earlier;
+
+    *takes = *takes || lists_all(message, opened.report);
+    for (size_t i = 0; *takes && i < opened.report->n_items; i++) {
+        *takes =
+            !plan_spares(&in, &entry, &(struct result){opened.report, opened.report->items[i]});
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -269,12 +326,22 @@ whose_unnamed(struct publisher *p, const struct publish_message *m, bool *found)
                                   first->group != row->group);
         }
     }
-    for (size_t i = 0; st == STATUS_OK && first != NULL && !several && i < rows.count; i++) {
-        if (may_mean(p, m, &rows.at[i])) {
-            *found = true;
-            st = steps_withdraw(p, rows.at[i].leaf, m->withdraw);
-            st = st == STATUS_OK ? taken_back_note(p, m, rows.at[i].person, NULL) : st;
-        }
+    if (st != STATUS_OK || first == NULL || several) {
+        return st;
+    }
+
+    /* Decide on all rows first, or the noted withdrawal would make this one look repeated. */
+    struct rows taken = {.at = NULL};
+    for (size_t i = 0; i < rows.count; i++) {
+        bool takes;
+        TRY(check_taken(p, m, first, &rows.at[i], &takes));
+        TRY(takes ? standing_push_row(p, &taken, &rows.at[i]) : STATUS_OK);
+    }
+
+    *found = *found || taken.count > 0;
+    for (size_t i = 0; i < taken.count; i++) {
+        THEN(st, steps_withdraw(p, taken.at[i].leaf, m->withdraw));
+        THEN(st, taken_back_note(p, m, taken.at[i].person, NULL));
     }
     return st;
 }

@@ -1,6 +1,7 @@
 #include "node/results/publish/withdrawal.h"
 
 #include "node/results/publish/narrative.h"
+#include "node/results/publish/spelling.h"
 #include "proto/bigend.h"
 
 static uint64_t
@@ -35,6 +36,38 @@ uint64_t
 withdrawal_program(const uint8_t ledger_key[KEY_BYTES], const Hr__Report *report)
 {
     return hash_of(ledger_key, "huren program v1", "sender", report->sending_application);
+}
+
+void
+withdrawal_name_value(const uint8_t ledger_key[KEY_BYTES], const struct result *result,
+                      uint64_t out[WITHDRAWAL_VALUE_HASHES])
+{
+    char value[SPELLING_CHARS];
+    out[0] = withdrawal_test(ledger_key, result->item);
+    out[1] = withdrawal_item(ledger_key, result->item);
+    out[2] = hash_of(ledger_key, "huren value v1", spelling_value(result->item->value, value),
+                     result->report->impression);
+}
+
+enum withdrawn_value
+withdrawal_compare(const struct withdrawal *withdrawal, const uint8_t ledger_key[KEY_BYTES],
+                   const struct result *result)
+{
+    uint64_t own[WITHDRAWAL_VALUE_HASHES];
+    withdrawal_name_value(ledger_key, result, own);
+
+    enum withdrawn_value found = WITHDRAWN_UNKNOWN;
+    for (size_t i = 0; i < withdrawal->value_count / WITHDRAWAL_VALUE_HASHES; i++) {
+        const uint64_t *named = &withdrawal->values[i * WITHDRAWAL_VALUE_HASHES];
+        const bool is_same_test = named[0] == own[0] || (own[1] != 0 && named[1] == own[1]);
+        if (is_same_test && named[2] == own[2]) {
+            return WITHDRAWN_SAME;
+        }
+        if (is_same_test) {
+            found = WITHDRAWN_OTHER;
+        }
+    }
+    return found;
 }
 
 /* Is one of them not stated, or do they agree? */

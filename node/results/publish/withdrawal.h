@@ -17,6 +17,9 @@ struct withdrawal {
     size_t test_count;            /* 0: all results of the order */
     const uint64_t *tests;        /* withdrawal_test of each, and withdrawal_item */
     const uint64_t *times_s; /* when each was observed; 0: not stated; NULL: nobody noted it */
+    const uint64_t *values;  /* withdrawal_name_value of each result whose value it stated */
+    size_t value_count;      /* the number of hashes in `values` */
+    int64_t turn;            /* when it first arrived (plan.h); 0: not noted */
 };
 
 /* The keyed hashes that name a test by its sender's code and by that of the catalog (0: it has
@@ -30,6 +33,17 @@ uint64_t withdrawal_program(const uint8_t ledger_key[KEY_BYTES], const Hr__Repor
 
 /* A keyed hash of a text that tells specimens apart; 0: it is empty. */
 uint64_t withdrawal_text(const uint8_t ledger_key[KEY_BYTES], const char *text);
+
+/* Write the keyed hashes of a result's test, catalog item and value. */
+enum { WITHDRAWAL_VALUE_HASHES = 3 };
+void withdrawal_name_value(const uint8_t ledger_key[KEY_BYTES], const struct result *result,
+                           uint64_t out[WITHDRAWAL_VALUE_HASHES]);
+
+/* Compare a result's value with those that a withdrawal stated for its test. */
+enum withdrawn_value { WITHDRAWN_UNKNOWN, WITHDRAWN_SAME, WITHDRAWN_OTHER };
+enum withdrawn_value withdrawal_compare(const struct withdrawal *withdrawal,
+                                        const uint8_t ledger_key[KEY_BYTES],
+                                        const struct result *result);
 
 /* Does it mean this result?  One without an item stands for the whole order.  If not `surely`,
  * the result may have been observed at another time. */

@@ -509,6 +509,22 @@ import_path(struct import *im, const char *path)
     return ok;
 }
 
+static bool
+import_paths(struct import *im, int argc, char **argv)
+{
+    const bool has_several =
+        im->importer != NULL && (argc > 2 || (argc == 2 && folder_is_one(argv[1])));
+    if (has_several) {
+        importer_begin_files(im->importer);
+    }
+
+    bool ok = true;
+    for (int i = 1; i < argc; i++) {
+        ok = import_path(im, argv[i]) && ok;
+    }
+    return (!has_several || importer_end_files(im->importer)) && ok;
+}
+
 bool
 import_can_reread(const char *path)
 {
@@ -733,9 +749,7 @@ import_execute(struct import *im, const struct import_options *o, bool retry, in
         ok = retry_waiting(im) && rest_join(im->rest, im->importer, retry_record, im) &&
              (im->due || retry_published(im));
     }
-    for (int i = 1; i < argc; i++) {
-        ok = import_path(im, argv[i]) && ok;
-    }
+    ok = import_paths(im, argc, argv) && ok;
     rest_free(im->rest);
     im->rest = NULL;
     if (im->collects != NULL) {

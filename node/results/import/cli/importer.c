@@ -139,6 +139,7 @@ importer_close(struct importer *im)
     json_decref(im->settled);
     json_decref(im->unsettled);
     json_decref(im->obstacles);
+    json_decref(im->returning);
     json_decref(im->answers);
     free(im);
 }
@@ -316,9 +317,10 @@ print_outcome(struct importer *im, const struct waiting_report *w, enum record_o
 static size_t
 read_answer(struct importer *im)
 {
-    size_t next = 0;
+    size_t next = 0, sent = 0;
     for (size_t i = 0; i < im->count; i++) {
         struct waiting_report *w = &im->waiting[i];
+        sent += !w->never;
         if (w->pending) {
             continue;
         }
@@ -335,6 +337,11 @@ read_answer(struct importer *im)
         const char *reason = json_text(o, "reason");
         if (outcome == RECORD_OUTCOMES) {
             return i;
+        }
+        if (im->returning != NULL && json_flag(o, "returns")) {
+            json_t *blob = json_stringn_nocheck((const char *)w->bytes, w->count);
+            json_array_append_new(
+                im->returning, json_pack("[O,o]", json_array_get(im->reports, sent - 1), blob));
         }
         tally_outcome(&im->tally, w->tallied, fate_of_outcome(outcome));
         bool is_unnamed = outcome == RECORD_NO_IDENTIFIER || outcome == RECORD_MERGED;
@@ -426,6 +433,9 @@ importer_flush(struct importer *im)
             json_set_flag(args, "alone", true);
         }
         json_set_flag(args, "patient_table", im->patients);
+        if (im->returning != NULL) {
+            json_set_number(args, "returning", RETURNING_EARLY);
+        }
         ok = sent == 0 || im->spoiled ||
              importer_call(im, "publish", args, blobs, sent) == CLI_YES;
         json_decref(args);
@@ -441,6 +451,30 @@ importer_flush(struct importer *im)
     forget_part(im);
     tally_send(&im->tally, ok ? im->caller : NULL, im->network);
     return send_kept(im) && ok;
+}
+
+void
+importer_begin_files(struct importer *importer)
+{
+    importer->returning = json_array();
+}
+
+bool
+importer_end_files(struct importer *importer)
+{
+    bool ok = importer_flush(importer);
+    json_auto_t *returning = importer->returning;
+    importer->returning = NULL;
+
+    JSON_EACH (report, returning) {
+        const json_t *bytes = json_array_get(report, 1);
+        const struct view blob = {(const uint8_t *)json_string_value(bytes),
+                                  json_string_length(bytes)};
+        json_auto_t *args = json_pack("{s:[O],s:i}", "reports", json_array_get(report, 0),
+                                      "returning", RETURNING_LATE);
+        ok = importer_call(importer, "publish", args, &blob, 1) == CLI_YES && ok;
+    }
+    return ok;
 }
 
 /* The contents of a report's attachments follow it in its blob.  Copy them to `out`, unless

@@ -77,6 +77,11 @@ void importer_tell(struct importer *im, outcome_told *told, void *user);
 /* Send the waiting reports; false if a part could not be stored. */
 MUST_USE bool importer_flush(struct importer *im);
 
+/* Call these around the files of one command.  A replaced value that one of them brings again
+ * then stands only if no later file repeats its correction (publish/plan.h, enum returning). */
+void importer_begin_files(struct importer *importer);
+MUST_USE bool importer_end_files(struct importer *importer);
+
 /* Drop records by their hashes. */
 MUST_USE bool importer_drop(struct importer *im, json_t *hashes);
 

@@ -27,6 +27,8 @@ struct importer {
     bool patients; /* The input is a patient table, which may still list erased patients. */
     bool is_short; /* Routine outcomes are not printed (short_import.h). */
     bool repairs;  /* During a repair, pack as many reports as possible into a transaction. */
+    /* NULL, or the reports that importer_end_files sends again, each as [arguments, blob]. */
+    json_t *returning;
     /* The answer to the current call: */
     json_t *answers;    /* the JSON objects in the daemon's answer */
     struct view *blobs; /* records from quarantine, copied with malloc */

@@ -50,19 +50,26 @@ importer_arrived_s(const json_t *kept)
     return is_known ? civil_unix_ms(&at, 0) / 1000 : 0;
 }
 
-/* For a quarantined record without a sending time, use the time at which it entered the
- * quarantine. */
+/* Say when a quarantined record arrived.  If it has a sender but no sending time, that time
+ * also orders it among merges and erasures. */
 static void
-add_arrival(json_t *meta, const struct importer *im)
+add_arrival(json_t *meta, const struct importer *im, bool is_undated)
 {
     const long long from = json_number(im->waited, "waited_from");
+    json_t *sizes = json_object();
     if (from != 0) {
-        json_set_number(meta, "sent", importer_arrived_s(im->waited));
         /* For a record from an earlier release, only the log size of its own network is
          * known. */
-        json_t *sizes = json_pack("{s:I}", json_text(im->waited, "network"), from - 1);
-        json_object_update(sizes, json_object_get(im->waited, "sizes"));
-        json_object_set_new(meta, "sizes", sizes);
+        json_set_number(sizes, json_text(im->waited, "network"), from - 1);
+    }
+    json_object_update(sizes, json_object_get(im->waited, "sizes"));
+    json_object_set_new(meta, "sizes", sizes);
+
+    json_set_flag(meta, "retried", true);
+    json_set_number(meta, "arrived", importer_arrived_s(im->waited));
+    if (from != 0 && is_undated) {
+        json_set_number(meta, "sent", importer_arrived_s(im->waited));
+        json_set_flag(meta, "undated", true);
     }
 }
 
@@ -96,8 +103,8 @@ meta_of_report(const struct importer *im, const struct imported *n, size_t attac
     if (attached > 0) {
         json_set_number(o, "attached", (json_int_t)attached);
     }
-    if (n->sent_s == 0) {
-        add_arrival(o, im);
+    if (im->waited != NULL) {
+        add_arrival(o, im, n->sent_s == 0);
     }
     if (n->lost_item && !n->uncoded) {
         /* Omit the flag: the code map lacks no row, but "uncoded": false would hide the result

@@ -4,6 +4,7 @@
 #include "node/core/engine/parts.h"
 #include "node/core/engine/warnings.h"
 #include "node/core/home/backup_history_io.h"
+#include "node/results/publish/daemon/contests.h"
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/recode.h"
 #include "node/results/publish/returned.h"
@@ -239,6 +240,7 @@ inspect(struct network *n, struct store_txn *txn, json_t *o)
     json_object_set_new(o, "without_report",
                         st == STATUS_OK ? json_integer((json_int_t)lost) : json_null());
     json_object_set_new(o, "uncoded", uncoded);
+    contests_warn(n, txn, o);
 }
 
 const struct part engine_backlog_part = {.inspect = inspect, .status = on_status};

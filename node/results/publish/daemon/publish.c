@@ -6,10 +6,12 @@
 #include "node/core/engine/counters.h"
 #include "node/results/publish/critical.h"
 #include "node/results/publish/daemon/assumptions.h"
+#include "node/results/publish/daemon/contests.h"
 #include "node/results/publish/daemon/meanings.h"
 #include "node/results/publish/daemon/precedent.h"
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/daemon/snapshot.h"
+#include "node/results/publish/delay.h"
 #include "node/results/publish/journal/rebuild.h"
 #include "node/results/publish/journal/settings.h"
 #include "node/results/publish/local_patients.h"
@@ -207,7 +209,8 @@ said_answer(const struct publish_run *run, struct call_sink *sink, const struct 
         outcome == RECORD_MOVED
             ? json_pack("{s:I,s:b}", "moved", (json_int_t)s->moved, "opted_out", s->opts_out)
             : NULL;
-    engine_answer(sink, json_pack("{s:o*,s:o*,s:s,s:s,s:o*}", "details", details, "refilled",
+    engine_answer(sink, json_pack("{s:o*,s:o*,s:o*,s:s,s:s,s:o*}", "details", details,
+                                  "returns", s->result.returns ? json_true() : NULL, "refilled",
                                   s->refilled ? json_true() : NULL, "outcome",
                                   record_outcome_name(outcome), "reason", reason, "obstacle",
                                   obstacle == OBSTACLE_NONE ? NULL : json_integer(obstacle)));
@@ -233,7 +236,11 @@ announce_steps(struct publish_run *run, struct publisher *p, bool *fatal)
     enum status st = STATUS_OK;
     for (size_t k = 0; st == STATUS_OK && k < p->step_count; k++) {
         run->held = run->held || p->steps[k].plan.held;
-        st = publish_watcher(run->network, p->txn, &p->steps[k], p->next - p->step_count + k);
+        const uint64_t leaf = p->next - p->step_count + k;
+        st = publish_watcher(run->network, p->txn, &p->steps[k], leaf);
+        if (p->steps[k].plan.is_contested) {
+            THEN(st, contests_note(run->network, p->txn, leaf));
+        }
     }
     *fatal = st != STATUS_OK;
     return st;
@@ -274,7 +281,9 @@ message_of(const struct publish_run *run, const json_t *meta, const Hr__Report *
         .number_count = read_texts(json_object_get(meta, "numbers"), numbers),
         .uncoded = json_flag(meta, "uncoded"),
         .explained = json_is_false(json_object_get(meta, "uncoded")),
-        .waited_from = waited_from(run, meta),
+        .is_undated = json_flag(meta, "undated"),
+        .delay = {.waited_from = waited_from(run, meta)},
+        .returning = (enum returning)json_number(run->call->args, "returning"),
         .only_changes = !run->takes_new,
         .reading = json_string_value(json_object_get(meta, "reading")),
         .again = (uint64_t)json_number(meta, "again")};
@@ -297,6 +306,22 @@ use_own_codes(const struct network *n, Hr__Report *report, struct report_arena *
         }
     }
     return STATUS_OK;
+}
+
+/* Publish a message in the order of its arrival, and note that arrival if it has to wait. */
+static enum status
+add_in_turn(struct publisher *publisher, struct publish_message *message,
+            struct publish_result *result, bool *fatal)
+{
+    *fatal = true;
+    TRY(delay_recall(publisher, message));
+    TRY(publisher_add(publisher, message, result, fatal));
+
+    const bool waits = message->pending != PENDING_NOT || result->outcome == PUBLISH_MERGED ||
+                       result->outcome == PUBLISH_NO_IDENTIFIER;
+    const enum status st = delay_note(publisher, message, waits);
+    *fatal = st != STATUS_OK;
+    return st;
 }
 
 /* What is added to the report lives in `arena`. */
@@ -340,7 +365,7 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
         st = recode_apply(p, &message, &said->result);
         *fatal = st != STATUS_OK && st != STATUS_TOO_BIG;
     } else {
-        THEN(st, publisher_add(p, &message, &said->result, fatal));
+        THEN(st, add_in_turn(p, &message, &said->result, fatal));
     }
     said->refilled = st == STATUS_OK && p->refilled;
     said->result.contradicts = said->result.contradicts || doubts;

@@ -571,11 +571,28 @@ engine_quarantine_erase(struct engine *e, struct store_txn *txn,
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
+/* Only the description of a record with a sender has the sizes of our logs when it arrived.
+ * For the others, also those of earlier releases, the backlog has them. */
+static void
+add_log_sizes(const struct engine *engine, struct store_txn *txn, const struct hash *hash,
+              json_t *description)
+{
+    if (json_number(description, "waited_from") != 0) {
+        return;
+    }
+    json_t *sizes = json_object();
+    for (size_t i = 0; i < engine->network_count; i++) {
+        const char *network = engine->networks[i].name;
+        json_set_number(sizes, network, backlog_log_size(txn, network, hash, description));
+    }
+    json_object_set_new(description, "sizes", sizes);
+}
+
 /* Send one record: an object (id, file, record, bytes), then its bytes with the
  * label "<hash> <file>"; the file name is made printable. */
 static enum status
-send_record(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view name,
-            struct view value, struct call_sink *sink, size_t *bytes)
+send_record(const struct engine *e, struct store_txn *txn, const uint8_t key[KEY_BYTES],
+            struct view name, struct view value, struct call_sink *sink, size_t *bytes)
 {
     struct hash hash;
     uint8_t *record;
@@ -586,6 +603,7 @@ send_record(struct store_txn *txn, const uint8_t key[KEY_BYTES], struct view nam
     json_t *o = json_loadb((const char *)value.bytes, value.count, 0, NULL);
     const char *file = json_string_value(json_object_get(o, "file"));
     (void)json_object_del(o, "after_good");
+    add_log_sizes(e, txn, &hash, o);
     sodium_bin2hex(label, HEX_CHARS + 1, hash.bytes, HASH_BYTES);
     (void)json_object_set_new(o, "id", json_string(label));
     (void)json_object_set_new(o, "bytes", json_integer((json_int_t)count));
@@ -624,7 +642,7 @@ list_records(struct rpc *r, struct store_txn *txn)
             total++;
             continue;
         }
-        enum status one = send_record(txn, key, name, value, r->sink, &bytes);
+        enum status one = send_record(r->engine, txn, key, name, value, r->sink, &bytes);
         if (one != STATUS_OK) {
             engine_note(r->sink, CALL_RECORD_SKIPPED, "{s:i}", "why", (int)one);
         }

@@ -65,7 +65,7 @@ describe_withdrawal(const struct publish_context *c, const struct publish_messag
 {
     const struct result first = {m->report,
                                  m->report->n_items == 0 ? NULL : m->report->items[0]};
-    struct version v = identity_version(m->report, m->sent_s);
+    struct version v = m->unsays ? identity_version(m->report, m->sent_s) : plan_version(m);
     hr__taken_back__init(out);
     if (person != NULL) {
         out->person = (ProtobufCBinaryData){HANDLE_BYTES, person};
@@ -92,6 +92,7 @@ describe_withdrawal(const struct publish_context *c, const struct publish_messag
     out->reported_to = v.last_s;
     out->sent = v.sent_s;
     out->reason = reason;
+    out->turn = m->delay.first_turn;
     out->program = withdrawal_program(publish_identity_key(c), m->report);
     out->unsaid = m->unsays;
     out->specimen = withdrawal_text(publish_identity_key(c), identity_specimen(&first));
@@ -110,7 +111,32 @@ describe_withdrawal(const struct publish_context *c, const struct publish_messag
     }
 }
 
-/* Add `one` to a list unless it is there.  A full list drops its oldest. */
+/* Add the values that the message withdraws for this reason. */
+static enum status
+name_values(struct publisher *publisher, const struct publish_message *message, uint32_t reason,
+            Hr__TakenBack *out)
+{
+    const Hr__Report *report = message->report;
+    out->values =
+        report_alloc(publisher->arena,
+                     (WITHDRAWAL_VALUE_HASHES * report->n_items + 1) * sizeof *out->values);
+    if (out->values == NULL) {
+        return STATUS_NO_MEMORY;
+    }
+
+    for (size_t i = 0; i < report->n_items; i++) {
+        const struct result result = {report, report->items[i]};
+        if (result.item->value[0] != '\0' && plan_reason(message, result.item) == reason) {
+            withdrawal_name_value(publish_identity_key(publisher->context), &result,
+                                  &out->values[out->n_values]);
+            out->n_values += WITHDRAWAL_VALUE_HASHES;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Add `one` to a list unless it is there, with whichever turn.  A full list drops its oldest.
+ */
 static enum status
 add_to_list(struct publisher *p, struct view name, Hr__TakenBack *one, bool *changed)
 {
@@ -119,7 +145,9 @@ add_to_list(struct publisher *p, struct view name, Hr__TakenBack *one, bool *cha
     TRY(read_list(p, name, &old));
     size_t skip = old.n_items < TAKEN_BACK_MAX ? 0 : old.n_items - TAKEN_BACK_MAX + 1;
     for (size_t i = skip; i < old.n_items; i++) {
-        if (pb_equal(&old.items[i]->base, &one->base)) {
+        Hr__TakenBack earlier = *old.items[i];
+        earlier.turn = one->turn;
+        if (pb_equal(&earlier.base, &one->base)) {
             return STATUS_OK;
         }
         items[list.n_items++] = old.items[i];
@@ -158,8 +186,10 @@ store_withdrawal(struct publisher *p, const struct publish_message *m, uint32_t 
     Hr__TakenBack one;
     bool changed = false;
 
-    /* "Wrong patient" is about the identifier only: the result stays with its local number. */
-    size_t numbers = deduced || reason == REASON_WRONG_PATIENT ? 0 : p->number_count;
+    /* "Wrong patient" is about the identifier only: the result stays with its local number,
+     * unless the message names nothing else. */
+    size_t numbers =
+        deduced || (reason == REASON_WRONG_PATIENT && person != NULL) ? 0 : p->number_count;
     uint64_t *tests = report_alloc(p->arena, (4 * m->report->n_items + 1) * sizeof *tests);
     if (tests == NULL) {
         return STATUS_NO_MEMORY;
@@ -171,6 +201,8 @@ store_withdrawal(struct publisher *p, const struct publish_message *m, uint32_t 
     if (undated || withdraws_nothing) {
         return STATUS_OK;
     }
+
+    TRY(name_values(p, m, reason, &one));
 
     if (person != NULL) {
         name_list(p, m->report, person, HANDLE_BYTES, identity_is_lone(m->report),
@@ -305,6 +337,9 @@ collect_list(struct publisher *p, const uint8_t name[HANDLE_BYTES], const uint8_
                 .container = t->container,
                 .test_count = t->n_tests,
                 .tests = t->tests,
+                .values = t->values,
+                .value_count = t->n_values,
+                .turn = t->turn != 0 ? t->turn : t->sent * TURNS_PER_S,
                 .times_s = t->n_times == t->n_tests ? t->times : NULL};
         }
     }

@@ -41,7 +41,13 @@ age_of_delivery(const struct planner *p, const struct row *x)
     if (order != VERSION_UNKNOWN) {
         return order;
     }
-    return p->in->seen_before ? VERSION_OLDER : VERSION_NEWER;
+    if (p->in->seen_before) {
+        return VERSION_OLDER;
+    }
+
+    /* A version that waited ends nothing that may have arrived after it. */
+    const bool is_later = planner_arrival_order(p->in, x->leaf->at, &x->r) == VERSION_NEWER;
+    return is_later ? VERSION_NEWER : VERSION_SAME;
 }
 
 /* Copy a published result for inclusion in the new report.  The order, specimen and collection

@@ -17,7 +17,7 @@ add_step(struct planner *p, enum publish_what what, const struct leaf_plan *leaf
                             .rest_of = NO_LEAF,
                             .follows = NO_LEAF,
                             .revises_culture = leaf != NULL && leaf->is_revised,
-                            .sent_s = p->version.sent_s,
+                            .sent_s = p->in->message->sent_s,
                             .doubted_s = leaf == NULL ? 0 : leaf->at->doubted_s,
                             .held = p->in->held || (leaf != NULL && leaf->at->held)};
     return s;
@@ -31,7 +31,7 @@ add_unchanged(struct planner *p, enum publish_what what, const struct leaf_plan 
     struct plan_step *s = add_step(p, what, leaf);
     s->held = leaf->at->held;
     s->sent_s = leaf->at->sent_s;
-    s->doubted_s = doubts ? p->in->message->sent_s : leaf->at->doubted_s;
+    s->doubted_s = doubts ? p->version.sent_s : leaf->at->doubted_s;
     if (doubts && p->omits && s->doubted_s == 0) {
         /* Date the doubt by the report, so that importing an older table cannot clear it. */
         s->doubted_s = p->version.first_s;
@@ -126,6 +126,19 @@ renew_rest(struct planner *p, const struct leaf_plan *leaf, bool *said)
     s->rest_of = s->follows = leaf->at->leaf;
 }
 
+/* Return the leaf's report with its new doubts and notes. */
+static const Hr__Report *
+with_marks(struct planner *planner, const struct leaf_plan *leaf, const bool *doubted)
+{
+    const Hr__Report *report = part_with_doubts(planner->arena, leaf->at->report, doubted);
+    for (size_t i = 0; i < leaf->count; i++) {
+        if (leaf->rows[i].is_contested) {
+            report = planner_contested(planner, report, i);
+        }
+    }
+    return report;
+}
+
 static enum status
 emit_leaf(struct planner *p, const struct leaf_plan *leaf)
 {
@@ -136,6 +149,7 @@ emit_leaf(struct planner *p, const struct leaf_plan *leaf)
     const bool is_quiet = changed == 0 && !leaf->is_revised;
 
     bool *rest = report_alloc(p->arena, leaf->count + 1), kept = false, doubts = false;
+    bool is_contested = false;
     bool *doubted = report_alloc(p->arena, leaf->count + 1);
     bool *said = report_alloc(p->arena, p->report->n_items + 1);
     if (rest == NULL || said == NULL || doubted == NULL) {
@@ -148,14 +162,16 @@ emit_leaf(struct planner *p, const struct leaf_plan *leaf)
         doubted[j] = x->doubted;
         kept = kept || rest[j];
         doubts = doubts || x->doubted;
+        is_contested = is_contested || x->is_contested;
     }
-    const Hr__Report *stands =
-        doubts ? part_with_doubts(p->arena, leaf->at->report, doubted) : leaf->at->report;
+    const Hr__Report *stands = doubts ? with_marks(p, leaf, doubted) : leaf->at->report;
 
     if (!correct && gone == 0) {
         if (doubts || !is_quiet) {
             struct plan_step *s = add_unchanged(p, PUBLISH_CORRECT, leaf, stands, doubts);
-            s->confirms = s->doubts = is_quiet;
+            s->doubts = is_quiet;
+            s->confirms = is_quiet && !is_contested;
+            s->is_contested = is_contested;
             s->changed_bytes = !is_quiet && !s->held;
         }
         return STATUS_OK;
@@ -190,13 +206,14 @@ emit_leaf(struct planner *p, const struct leaf_plan *leaf)
         struct plan_step *s =
             add_unchanged(p, PUBLISH_NEW, leaf, part_of(p->arena, &others, rest), doubts);
         s->continues = correct && is_quiet ? leaf->at->leaf : NO_LEAF;
+        s->is_contested = is_contested;
         s->rest_of = s->follows = leaf->at->leaf;
     }
     return STATUS_OK;
 }
 
-/* Whether a new result is marked as a correction and may be a version of a restricted one.  The
- * new results are then restricted too. */
+/* Whether a new result contradicts a restricted one, or is marked as a correction and may be a
+ * version of one.  The new results are then restricted too. */
 static bool
 may_revise_restricted(const struct planner *p)
 {
@@ -205,8 +222,8 @@ may_revise_restricted(const struct planner *p)
         const struct row *x = &p->rows[k];
         for (size_t i = 0; !held && x->leaf->at->held && i < p->report->n_items; i++) {
             const struct result said = said_by(p, i);
-            held = p->is_new[i] && plan_is_marked(p->in->message, &said) &&
-                   identity_may_mean(&said, &x->r);
+            held = p->is_new[i] && (x->said_by == i || (plan_is_marked(p->in->message, &said) &&
+                                                        identity_may_mean(&said, &x->r)));
         }
     }
     return held;

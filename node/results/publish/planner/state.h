@@ -28,7 +28,8 @@ struct row {
     struct result r;
     enum fate fate;
     uint32_t said_by;
-    bool doubted; /* whether the result is to be marked as doubtful */
+    bool doubted;      /* whether the result is to be marked as doubtful */
+    bool is_contested; /* whether it also gets the note that a replaced value stands again */
 };
 
 /* The planner's state for one published entry of this node. */
@@ -122,7 +123,41 @@ void planner_doubt(struct planner *p, struct row *x);
  * time may be wrong.  Results that were reported before that collection time are spared. */
 void planner_doubt_other_times(struct planner *p, const struct result *said);
 
+/* ---- arrival.c ---- */
+
+/* The version of an entry.  A record that waited was stored with its arrival as the time of
+ * sending, which says nothing about another program's times. */
+struct version planner_entry_version(const struct plan_input *in, const struct standing *entry);
+
+/* Return whether the message arrived after a published result (VERSION_NEWER) or before it.
+ * VERSION_UNKNOWN means that it waited, and may have arrived first. */
+enum version_order planner_arrival_order(const struct plan_input *in,
+                                         const struct standing *entry,
+                                         const struct result *stands);
+
+/* Whether an earlier withdrawal takes this version of a result, or makes it doubtful.  With
+ * `surely`, a withdrawal that is dated before it or may mean another draw does not count. */
+bool planner_is_reached(const struct plan_input *in, const struct result *result,
+                        const struct version *version, bool surely);
+
+/* Return the earlier withdrawal that takes this version of a result, or NULL.  If no time
+ * orders them, it does not take a later arrival whose value is known to differ.  `is_current`
+ * says that a version of the result is published. */
+const struct withdrawal *planner_find_withdrawal(const struct plan_input *in,
+                                                 const struct result *result,
+                                                 const struct version *version,
+                                                 const struct delay *delay, bool is_current);
+
 /* ---- versions.c ---- */
+
+/* Return a copy of `report` in which result `i` is doubtful, and has the note that a replaced
+ * value stands again.  The note makes the entry differ, so that its users get a notice. */
+const Hr__Report *planner_contested(struct planner *planner, const Hr__Report *report,
+                                    size_t i);
+
+/* Whether the withdrawal in the message takes a published result.  One that it spares although
+ * it reaches it (plan_spares) becomes doubtful. */
+bool planner_withdraws(struct planner *planner, struct row *row);
 
 /* Set the fate of the published rows that match result `i` of the message. */
 void planner_decide(struct planner *p, size_t i);

@@ -7,6 +7,8 @@
 #include "node/results/publish/part.h"
 #include "node/results/publish/rereading.h"
 
+static char contest_note[] = "同一报告先前的数值再次传来，无法判断哪个正确";
+
 /* Whether the message is recent enough to clear the doubt on this leaf's results: it must be
  * newer than the doubt's cause.  If the doubt is undated, it must be sent after the leaf's
  * message, or have no sending time, like an imported table. */
@@ -151,7 +153,11 @@ planner_compare_versions(const struct planner *p, const struct result *said,
         !identity_same_program(p->report, x->r.report)) {
         stands = RANK_FINAL;
     }
-    return identity_compare(&p->version, identity_rank(said), &x->leaf->version, stands);
+    const enum version_order order =
+        identity_compare(&p->version, identity_rank(said), &x->leaf->version, stands);
+    const bool came_first = order == VERSION_UNKNOWN &&
+                            planner_arrival_order(p->in, x->leaf->at, &x->r) == VERSION_OLDER;
+    return came_first ? VERSION_OLDER : order;
 }
 
 /* Whether a table row that repeats an earlier value may be changing the value back, rather than
@@ -161,8 +167,8 @@ may_revert(const struct planner *p, size_t i, const struct row *x)
 {
     const bool is_resent = p->in->replayed != NULL && p->in->replayed[i];
     const bool same_status = strcmp(p->report->status, x->r.report->status) == 0;
-    return p->in->message->sent_s == 0 && !p->in->message->polled && !is_resent &&
-           same_status && identity_same_program(p->report, x->r.report);
+    return p->version.sent_s == 0 && !p->in->message->polled && !is_resent && same_status &&
+           identity_same_program(p->report, x->r.report);
 }
 
 /* Return what the code map said of a result's code: an item, "-", or "" if it had no row.  A
@@ -286,14 +292,17 @@ judge_item(const struct planner *p, size_t i, const struct row *x, enum version_
     return order == VERSION_SAME ? CHANGED : LEFT;
 }
 
-static enum fate
-judge_withdrawal(const struct planner *planner, const struct row *row, bool *older)
+bool
+planner_withdraws(struct planner *planner, struct row *row)
 {
-    if (identity_withdraws(&planner->version, &row->leaf->version)) {
-        return GONE;
+    if (!identity_withdraws(&planner->version, &row->leaf->version)) {
+        return false;
     }
-    *older = true;
-    return LEFT;
+    if (!plan_spares(planner->in, row->leaf->at, &row->r)) {
+        return true;
+    }
+    row->doubted = !row->r.item->doubtful;
+    return false;
 }
 
 /* A newer preliminary version withdraws a verified result.  Cultures are exempt, because a
@@ -353,46 +362,148 @@ judge_repeat(const struct planner *planner, size_t i, const struct result *said,
     return order != VERSION_OLDER && news ? NEWS : SAME;
 }
 
-/* An outdated value may still make the published one doubtful.  A polled database that
- * contradicts another program's value may lag, or may just not date its changes. */
-static void
-doubt_by_outdated(struct planner *planner, size_t i, const struct result *said, struct row *row,
-                  enum version_order order)
-{
-    const bool lags =
-        planner->in->message->polled && !identity_same_program(planner->report, row->r.report);
-    const bool reverts = order == VERSION_UNKNOWN && may_revert(planner, i, row);
-    row->doubted =
-        (lags || reverts) && !row->r.item->doubtful && !identity_values_agree(said, &row->r);
-    planner->out->contradicts = planner->out->contradicts || (reverts && row->doubted);
-}
+/* ---- values that differ ---- */
 
 static bool
-is_published_meanwhile(const struct planner *planner, const struct row *row)
+is_contested(const Hr__Item *item)
 {
-    const uint64_t waited_from = planner->in->message->waited_from;
-    return waited_from != 0 && row->leaf->at->leaf >= waited_from - 1 &&
-           !row->r.item->being_corrected;
+    return strstr(item->note, contest_note) != NULL;
 }
 
-/* Without times the later arrival wins.  A message that waited is not later than what was
- * published meanwhile. */
+const Hr__Report *
+planner_contested(struct planner *planner, const Hr__Report *report, size_t i)
+{
+    Hr__Report *copy = report_editable(planner->arena, report);
+    if (copy == NULL) {
+        return report;
+    }
+    Hr__Item *item = copy->items[i];
+    item->doubtful = true;
+    item->note = report_join(planner->arena, item->note, "\n", contest_note);
+    return copy;
+}
+
+/* Return the published row that result `i` of the message repeats in no known order, or NULL.
+ * A database states what holds now, so its value is never a mere copy. */
+static const struct row *
+find_copied(const struct planner *planner, size_t i)
+{
+    const struct result said = said_by(planner, i);
+    for (size_t k = 0; !planner->in->message->polled && k < planner->meant; k++) {
+        const struct row *row = &planner->rows[k];
+        if (row->said_by == i && identity_values_agree(&said, &row->r) &&
+            planner_compare_versions(planner, &said, row) == VERSION_UNKNOWN) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
+/* A copy of one of two values cannot tell which is right, because a folder brings both.  It
+ * only ends a value that is known to have waited while the copied one arrived. */
+static enum fate
+judge_rival(const struct row *copied, const struct row *rival)
+{
+    const bool was_only_late = rival->leaf->at->delay.waited_from != 0 &&
+                               copied->leaf->at->delay.waited_from == 0 &&
+                               !is_contested(copied->r.item) && !is_contested(rival->r.item);
+    return was_only_late ? CHANGED : LEFT;
+}
+
+/* Whether a table brings a value again that arrived before the published one.  A record from
+ * the quarantine does so only if it was replaced before it began to wait. */
+static bool
+is_returning(const struct planner *planner, size_t i, const struct row *row, bool has_waited)
+{
+    const bool came_before = planner->in->message->retried
+                                 ? planner->in->seen_before && !has_waited
+                                 : planner->in->seen_before || has_waited;
+    return came_before && may_revert(planner, i, row);
+}
+
+/* Return whether a returning value is to stand beside the published one.  A culture's row
+ * cannot stand without its culture, so it only raises a doubt. */
+static bool
+contest(struct planner *planner, size_t i, struct row *row)
+{
+    const enum returning returning = planner->in->message->returning;
+    const bool is_of_culture = planner->delivered.rows[i].partner != NULL;
+    if (returning == RETURNING_EARLY || is_of_culture) {
+        row->doubted = !row->r.item->doubtful;
+        planner->out->contradicts |= row->doubted || !is_of_culture;
+        planner->out->returns |= !is_of_culture;
+        return false;
+    }
+
+    const bool keeps_doubt = row->r.item->doubtful && !row->r.item->being_corrected;
+    if (returning == RETURNING_LATE && !keeps_doubt) {
+        return false;
+    }
+    row->doubted = row->is_contested = !is_contested(row->r.item);
+    return true;
+}
+
+/* Judge another value that neither a time nor a status orders: the later arrival wins. */
+static enum fate
+judge_by_arrival(struct planner *planner, size_t i, const struct result *said, struct row *row,
+                 bool *older, bool *contradicts)
+{
+    const struct plan_input *in = planner->in;
+    const bool differs = !identity_values_agree(said, &row->r);
+    const struct row *copied = differs ? find_copied(planner, i) : NULL;
+    if (copied != NULL) {
+        return judge_rival(copied, row);
+    }
+
+    /* Two values that are moved to another patient together still contradict each other. */
+    if (differs && in->moved_from != 0 && row->leaf->at->leaf >= in->moved_from - 1) {
+        *contradicts = true;
+        return LEFT;
+    }
+
+    const bool has_waited = (differs || in->message->retried) &&
+                            planner_arrival_order(in, row->leaf->at, &row->r) != VERSION_NEWER;
+    if (differs && is_returning(planner, i, row, has_waited)) {
+        const bool stands = contest(planner, i, row);
+        *contradicts |= stands;
+        *older |= !stands;
+    } else if (in->seen_before) {
+        *older = true;
+    } else if (has_waited) {
+        *contradicts = true;
+    } else {
+        return CHANGED;
+    }
+    return LEFT;
+}
+
 static enum fate
 judge_other_value(struct planner *planner, size_t i, const struct result *said, struct row *row,
                   enum version_order order, bool *older, bool *contradicts)
 {
-    if (order == VERSION_OLDER || (order == VERSION_UNKNOWN && planner->in->seen_before)) {
+    const struct plan_input *in = planner->in;
+    const bool is_polled = in->message->polled;
+    const bool is_withdrawn =
+        !is_polled &&
+        planner_find_withdrawal(in, said, &planner->version, &in->message->delay, true) != NULL;
+    const bool is_past = order == VERSION_UNKNOWN && is_polled && in->seen_before;
+    if (order == VERSION_OLDER || is_withdrawn || is_past) {
+        /* If a polled database contradicts another program's value, mark that as doubtful: the
+         * database may lag, or may just not date its changes. */
+        const bool lags = is_polled && !identity_same_program(planner->report, row->r.report);
+        row->doubted = lags && !row->r.item->doubtful && !identity_values_agree(said, &row->r);
         *older = true;
-        doubt_by_outdated(planner, i, said, row, order);
         return LEFT;
     }
-    if (order == VERSION_SAME ||
-        (order == VERSION_UNKNOWN && is_published_meanwhile(planner, row))) {
-        *contradicts = true;
-        return LEFT;
+
+    if (order == VERSION_UNKNOWN) {
+        return judge_by_arrival(planner, i, said, row, older, contradicts);
     }
-    return CHANGED;
+    *contradicts |= order == VERSION_SAME;
+    return order == VERSION_SAME ? LEFT : CHANGED;
 }
+
+/* ---- one result ---- */
 
 /* Decide what result `i` of the message does to the published result `row`. */
 static enum fate
@@ -400,7 +511,9 @@ judge_value(struct planner *planner, size_t i, const struct result said, struct 
             bool *older, bool *contradicts)
 {
     if (plan_reason(planner->in->message, said.item) != 0) {
-        return judge_withdrawal(planner, row, older);
+        const bool withdraws = planner_withdraws(planner, row);
+        *older |= !withdraws;
+        return withdraws ? GONE : LEFT;
     }
     if (planner->in->message->again != 0) {
         return judge_mapping(planner, &said, row);
@@ -452,9 +565,22 @@ keeps_doubt(const struct planner *p, const struct row *x, bool is_repeated)
     return may_pass && x->r.item->doubtful && !is_awaited && !settles_doubts(p, x->leaf);
 }
 
+/* A copy cannot settle a contest, so it gets the published value's note and is no news. */
+static void
+keep_contest(struct planner *planner, size_t i)
+{
+    const struct row *copied = find_copied(planner, i);
+    if (copied != NULL && is_contested(copied->r.item) &&
+        !is_contested(planner->report->items[i])) {
+        planner->report = planner_contested(planner, planner->report, i);
+    }
+}
+
 void
 planner_decide(struct planner *p, size_t i)
 {
+    keep_contest(p, i);
+
     bool older = false, contradicts = false, same = false, changed = false;
     for (size_t k = 0; k < p->meant; k++) {
         struct row *x = &p->rows[k];

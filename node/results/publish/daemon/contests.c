@@ -1,0 +1,60 @@
+#include "node/results/publish/daemon/contests.h"
+
+#include "node/core/engine/warnings.h"
+#include "node/core/ledger/ledger.h"
+#include "proto/bigend.h"
+#include "store/kv.h"
+
+enum { TASK_S = 30 * 86400, NAME_BYTES = 16 };
+
+enum status
+contests_note(const struct network *network, struct store_txn *txn, uint64_t leaf)
+{
+    uint8_t name[NAME_BYTES];
+    put_be64(name, (uint64_t)(engine_now_ms() / 1000));
+    put_be64(name + 8, leaf);
+    return store_kv_put(txn, SPACE_CONTESTS, text_view(network->name),
+                        (struct view){name, sizeof name}, text_view(""));
+}
+
+/* Whether an entry is current, or was replaced only by confirmations. */
+static bool
+is_open(const struct network *network, struct store_txn *txn, uint64_t leaf)
+{
+    struct ledger_row row, next;
+    if (ledger_get(txn, network->pub.id, leaf, &row) != STATUS_OK) {
+        return false;
+    }
+    while (row.replaced_by != NO_LEAF && row.replaced_by > row.leaf &&
+           ledger_get(txn, network->pub.id, row.replaced_by, &next) == STATUS_OK &&
+           next.continues == row.leaf) {
+        row = next;
+    }
+    return ledger_is_live(&row) && row.type != LEDGER_ERASED;
+}
+
+void
+contests_warn(const struct network *network, struct store_txn *txn, json_t *status)
+{
+    uint8_t start[8];
+    put_be64(start, (uint64_t)(engine_now_ms() / 1000 - TASK_S));
+    struct view name = {start, sizeof start}, row;
+    struct warning warning = {WARNING_SOON, "contested", .command = "huren help import"};
+    size_t count = 0;
+
+    while (store_kv_next(txn, SPACE_CONTESTS, text_view(network->name), name, &name, &row) ==
+               STATUS_OK &&
+           name.count == NAME_BYTES) {
+        if (is_open(network, txn, get_be64(name.bytes + 8)) && count++ == 0) {
+            warning.since_s = (int64_t)get_be64(name.bytes);
+        }
+    }
+    if (count > 0) {
+        warning_raise(
+            status, warning,
+            _("Reports have two values, because a replaced value was imported again "
+              "(%zu). The import's warnings name them. Ask the laboratory to send the "
+              "right value as corrected, or with a later report time."),
+            count);
+    }
+}

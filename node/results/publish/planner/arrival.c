@@ -1,0 +1,243 @@
+/* publish/planner/arrival.c: orders the versions and withdrawals that no stated time orders. */
+#include "node/results/publish/planner/state.h"
+
+#include "node/results/publish/reissue.h"
+
+struct version
+plan_version(const struct publish_message *message)
+{
+    return identity_version(message->report, message->is_undated ? 0 : message->sent_s);
+}
+
+struct version
+planner_entry_version(const struct plan_input *in, const struct standing *entry)
+{
+    const bool has_only_arrival = entry->delay.waited_from != 0 &&
+                                  entry->report->sent_at[0] == '\0' && !in->message->polled;
+    return identity_version(entry->report, has_only_arrival ? 0 : entry->sent_s);
+}
+
+/* Whether a replaced entry has a version of `result`, and in *agrees whether with its value. */
+static bool
+has_version(const struct standing *entry, const struct result *result, bool counts_doubtful,
+            bool *agrees)
+{
+    bool has = false;
+    for (size_t i = 0; i < entry->report->n_items; i++) {
+        const struct result old = {entry->report, entry->report->items[i]};
+        if ((counts_doubtful || !old.item->doubtful) && reissue_is_version_of(result, &old)) {
+            has = true;
+            *agrees = *agrees || identity_values_agree(result, &old);
+        }
+    }
+    return has;
+}
+
+/* Whether a value was published after the message began to wait.  An earlier value that was
+ * only marked as being corrected since then does not count. */
+static bool
+is_published_meanwhile(const struct plan_input *in, const struct standing *entry,
+                       const struct result *stands)
+{
+    const uint64_t waited_from = in->message->delay.waited_from;
+    if (waited_from == 0 || entry->leaf < waited_from - 1) {
+        return false;
+    }
+
+    bool stood_before = false;
+    for (size_t i = 0; stands->item->being_corrected && i < in->gone_count; i++) {
+        if (in->gone[i].leaf < waited_from - 1) {
+            (void)has_version(&in->gone[i], stands, true, &stood_before);
+        }
+    }
+    return !stood_before;
+}
+
+/* A version that came both before and after another one may have been changed back. */
+static bool
+precedes(const struct delay *a, const struct delay *b)
+{
+    return a->first_turn < b->first_turn && a->last_turn <= b->last_turn;
+}
+
+enum version_order
+planner_arrival_order(const struct plan_input *in, const struct standing *entry,
+                      const struct result *stands)
+{
+    if (!is_published_meanwhile(in, entry, stands)) {
+        return VERSION_NEWER;
+    }
+    if (!in->message->retried || entry->delay.waited_from == 0) {
+        return VERSION_UNKNOWN;
+    }
+    if (precedes(&in->message->delay, &entry->delay)) {
+        return VERSION_OLDER;
+    }
+    return precedes(&entry->delay, &in->message->delay) ? VERSION_NEWER : VERSION_UNKNOWN;
+}
+
+/* ---- earlier withdrawals ---- */
+
+/* Was this version certainly made before its order went into process again? */
+static bool
+is_before(const struct version *v, const struct version *unsaid)
+{
+    int64_t at = v->first_s != 0 ? v->last_s : v->sent_s;
+    return at != 0 && at < (unsaid->first_s != 0 ? unsaid->first_s : unsaid->sent_s) &&
+           (v->first_s != 0 || unsaid->sent_s == 0 || v->sent_s < unsaid->sent_s) &&
+           (unsaid->first_s != 0 || v->sent_s < unsaid->sent_s);
+}
+
+/* Whether the withdrawal reaches this version and means the result.  If not `surely`, it may
+ * mean another draw; or the value was sent after an error was withdrawn, and its report time
+ * was left unchanged. */
+static bool
+reaches(const struct plan_input *in, const struct withdrawal *withdrawal,
+        const struct result *result, const struct version *version, bool surely)
+{
+    const bool keeps_time = withdrawal->reason != REASON_CANCELLED &&
+                            withdrawal->version.first_s != 0 &&
+                            withdrawal->version.first_s == version->first_s;
+    const bool is_in_time =
+        withdrawal->unsaid
+            ? is_before(version, &withdrawal->version)
+            : identity_withdraws(&withdrawal->version, version) || (!surely && keeps_time);
+
+    /* A database that holds a result again has revoked its own withdrawal. */
+    const bool is_revoked =
+        in->message->polled &&
+        withdrawal->program == withdrawal_program(in->identity_key, in->message->report);
+    return is_in_time && !is_revoked &&
+           withdrawal_means(withdrawal, in->identity_key, result, surely);
+}
+
+bool
+planner_is_reached(const struct plan_input *in, const struct result *result,
+                   const struct version *version, bool surely)
+{
+    bool is_reached = false;
+    for (size_t i = 0; !is_reached && i < in->withdrawal_count; i++) {
+        is_reached = reaches(in, &in->withdrawals[i], result, version, surely);
+    }
+    return is_reached;
+}
+
+/* Whether stated times show that a version was made before the withdrawal that reaches it. */
+static bool
+is_dated_before(const struct version *version, const struct version *withdrawal)
+{
+    const bool was_reported_before =
+        version->first_s != 0 && version->last_s < withdrawal->first_s;
+    const bool was_sent_before =
+        version->sent_s != 0 && version->sent_s < withdrawal->sent_s && !version->exported;
+    return was_reported_before || was_sent_before;
+}
+
+/* Whether a version that the withdrawal reaches may nevertheless have followed it. */
+static bool
+may_follow(const struct version *version, const struct delay *delay,
+           const struct withdrawal *withdrawal)
+{
+    if (withdrawal->unsaid || withdrawal->reason == REASON_WRONG_PATIENT ||
+        is_dated_before(version, &withdrawal->version)) {
+        return false;
+    }
+    return delay->waited_from == 0 ||
+           (withdrawal->turn != 0 && delay->first_turn > withdrawal->turn);
+}
+
+/* Compare a value with those that the withdrawal took: the ones that it named, and the ones
+ * that were published.  While the result is current, its doubtful versions may be reissues. */
+static enum withdrawn_value
+compare_with_withdrawn(const struct plan_input *in, const struct withdrawal *withdrawal,
+                       const struct result *result, bool is_current)
+{
+    const enum withdrawn_value named = withdrawal_compare(withdrawal, in->identity_key, result);
+    bool is_known = named != WITHDRAWN_UNKNOWN, agrees = named == WITHDRAWN_SAME;
+    for (size_t i = 0; i < in->gone_count; i++) {
+        is_known |= has_version(&in->gone[i], result, !is_current, &agrees);
+    }
+
+    if (agrees) {
+        return WITHDRAWN_SAME;
+    }
+    return is_known || is_current ? WITHDRAWN_OTHER : WITHDRAWN_UNKNOWN;
+}
+
+const struct withdrawal *
+planner_find_withdrawal(const struct plan_input *in, const struct result *result,
+                        const struct version *version, const struct delay *delay,
+                        bool is_current)
+{
+    const struct withdrawal *found = NULL;
+    for (size_t i = 0; i < in->withdrawal_count; i++) {
+        const struct withdrawal *one = &in->withdrawals[i];
+        if (reaches(in, one, result, version, true) &&
+            (!may_follow(version, delay, one) ||
+             compare_with_withdrawn(in, one, result, is_current) != WITHDRAWN_OTHER)) {
+            found = one;
+        }
+    }
+    return found;
+}
+
+/* ---- withdrawals that come late or again ---- */
+
+/* Return the message's version of a published result; `item` is NULL if it states no value. */
+static struct result
+named_value(const struct publish_message *message, const struct result *stands)
+{
+    struct result named = {message->report, NULL};
+    for (size_t i = 0; i < message->report->n_items; i++) {
+        const struct result said = {message->report, message->report->items[i]};
+        if (said.item->value[0] != '\0' && identity_may_mean(&said, stands) &&
+            (named.item == NULL || identity_values_agree(&said, stands))) {
+            named = said;
+        }
+    }
+    return named;
+}
+
+/* Whether `stands` followed an earlier withdrawal, which the message may only repeat. */
+static bool
+repeats_withdrawal(const struct plan_input *in, const struct standing *entry,
+                   const struct result *stands, const struct result *named)
+{
+    const struct version version = planner_entry_version(in, entry);
+    for (size_t i = 0; i < in->withdrawal_count; i++) {
+        const struct withdrawal *earlier = &in->withdrawals[i];
+        const bool names_other =
+            named->item != NULL &&
+            withdrawal_compare(earlier, in->identity_key, named) == WITHDRAWN_OTHER;
+        if (!names_other && reaches(in, earlier, stands, &version, true) &&
+            may_follow(&version, &(struct delay){0}, earlier)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+plan_spares(const struct plan_input *in, const struct standing *entry,
+            const struct result *stands)
+{
+    const struct publish_message *message = in->message;
+    const struct version version = planner_entry_version(in, entry);
+    const struct version withdrawal = plan_version(message);
+    if (message->polled || message->withdraw == REASON_WRONG_PATIENT ||
+        is_dated_before(&version, &withdrawal)) {
+        return false;
+    }
+
+    const bool is_late =
+        message->retried && planner_arrival_order(in, entry, stands) != VERSION_NEWER;
+    if (message->unsays) {
+        return is_late;
+    }
+
+    const struct result named = named_value(message, stands);
+    if (named.item != NULL && identity_values_agree(&named, stands)) {
+        return false;
+    }
+    return is_late || repeats_withdrawal(in, entry, stands, &named);
+}

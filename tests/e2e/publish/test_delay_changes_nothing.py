@@ -1,0 +1,150 @@
+# Tier: change
+# Goal: what is published is what the laboratory last said, whatever waited or came twice, and a folder that is read again stays quiet.
+# Method: late_versions.py tells seeded and fixed stories for twin patients.  The other stories count notices and tasks.
+import os
+import pathlib
+
+import pytest
+
+from harness import mixed_program
+from late_versions import DelayChangesNothing, as_table, life, observe, row_of
+from network import Network
+from nodes import until
+from twins import assert_holds, seeded
+
+FIXED = {
+    "both wait": life("table", {"value": "4.2", "wait": "ID"}, {"value": "6.8", "wait": "ID"}, alone=True),
+    "a correction waits": life("table", "4.2", {"value": "6.8", "wait": "status"}, alone=True),
+    "a copy of what waited comes last": life("table", {"value": "4.2", "wait": "ID", "again": 3}, {"value": "6.8", "wait": "ID"}),
+    "a message waits, and a table corrects it": life("table", {"value": "4.2", "wait": "status", "route": "HL7"}, "6.8"),
+    "a table waits, and a message corrects it": life("sender", {"value": "4.2", "wait": "ID"}, "4.6", {"value": "6.8", "route": "HL7"}),
+    "a withdrawn value waited": life("sender", {"value": "4.2", "wait": "status"}, "void", "6.8", released=3),
+    "an earlier version waited": life("table", {"value": "4.2", "wait": "status"}, "6.8", "void", released=3),
+    "a withdrawn value comes by another route": life("table", {"value": "4.2", "again": 3, "again_by": "HL7"}, "void", "6.8"),
+    "status W follows a message that waits": life("HL7", {"value": "4.2", "wait": "ID"}, {"value": "void", "status": "wrong", "wait": "ID"}),
+    "status W follows a table that waits": life("sender", {"value": "4.2", "wait": "ID"}, {"value": "void", "status": "wrong", "route": "HL7"}),
+    "a withdrawal comes again": life("source", {"value": "4.2", "again": 3}, {"value": "void", "again": 3}, "6.8"),
+    "it comes again without an ID": life("table", "4.2", {"value": "void", "wait": "ID", "again": 3}, "6.8"),
+    "it takes both sides of a contradiction": life("table", {"value": "4.2", "again": 2}, "6.8", "6.8", {"value": "void", "wait": "ID"}),
+    "a withdrawal waits": life("table", "4.2", {"value": "void", "wait": "status"}, "6.8", released=3),
+}
+
+
+@pytest.fixture(scope="module")
+def net(work):
+    net = Network(work)
+    net.run("h1", "map", "T", "LAB.K")
+    return net
+
+
+def exports(net, patient, *versions):
+    """Write a folder with one undated table for each version, and return their paths."""
+    story, folder = life("table", *versions), pathlib.Path(net.work, f"folder{patient.serial}")
+    folder.mkdir()
+    return [net.file(f"{folder.name}/{step}.csv", as_table([row_of(story, patient, step, "")])) for step in range(len(versions))]
+
+
+def read(net, *paths):
+    net.run("h1", "import", *paths, codes=(0, 1))
+    net.settle()
+
+
+def notices(net):
+    return len(net.run("h2", "recall", "list", codes=(0, 1)))
+
+
+def tasks(net):
+    return [task for task in net.todo("h1") if task["kind"] == "contested"]
+
+
+def test_a_folder_that_is_read_again_stays_quiet(net):
+    patient = net.patient()
+    files = exports(net, patient, "6.8", "4.6", "4.2")
+    read(net, *files)
+    assert observe(net, patient) == {"4.2": ["corrected"]}
+
+    before = notices(net)
+    for paths in files, [os.path.dirname(files[0])]:
+        read(net, *paths)
+        assert observe(net, patient) in ({"4.2": ["corrected"]}, {"4.2": ["preselected"]})
+    assert notices(net) == before and not tasks(net)
+
+
+def test_a_folder_that_is_read_newest_first_causes_one_notice_and_one_task(net):
+    patient = net.patient()
+    old, new = exports(net, patient, "4.2", "6.8")
+    read(net, old, new)
+    assert observe(net, patient).keys() == {"6.8"}
+
+    before = notices(net)
+    read(net, new, old)
+    until("the notice arrives", lambda: notices(net) == before + 1)
+    for paths in (new, old), (old, new), (new,), (old,):
+        read(net, *paths)
+        seen = observe(net, patient)
+        assert seen.keys() == {"4.2", "6.8"} and all("contradicted" in caveats for caveats in seen.values())
+    assert notices(net) == before + 1 and len(tasks(net)) == 1
+
+    read(net, net.file("settled.csv", pathlib.Path(new).read_text().replace("final", "corrected")))
+    read(net, new, old)
+    assert observe(net, patient).keys() == {"6.8"} and "doubtful" not in observe(net, patient)["6.8"] and not tasks(net)
+
+
+def test_both_values_move_to_another_patient(net):
+    patient, other = net.patient(), net.patient()
+    old, new = exports(net, patient, "4.2", "6.8")
+    read(net, old, new, old)
+    net.run("h1", "move", f"MZ{patient.serial}", "--to", "RI:" + other.card)
+    net.settle()
+    assert observe(net, other).keys() == {"4.2", "6.8"} and not observe(net, patient)
+
+
+def test_a_reissue_is_doubtful_and_reaches_who_used_the_withdrawn_value(net):
+    patient = net.patient()
+    files = exports(net, patient, "4.2", "void", "6.8")
+    read(net, files[0])
+    assert observe(net, patient) == {"4.2": ["preselected"]}
+
+    before = notices(net)
+    read(net, *files[1:])
+    until("the withdrawal and the reissue are told", lambda: notices(net) == before + 2)
+    for paths in files, reversed(files):
+        read(net, *paths)
+        seen = observe(net, patient)
+        assert seen.keys() == {"6.8"} and "doubtful" in seen["6.8"]
+    assert notices(net) == before + 2
+
+
+def test_a_value_that_waits_does_not_replace_the_next_file_of_its_folder(net):
+    patient = net.patient()
+    files = exports(net, patient, {"value": "4.2", "wait": "ID"}, "6.8")
+    read(net, os.path.dirname(files[0]))
+    net.run("h1", "import", "--retry", codes=(0, 1))
+    net.settle()
+    assert "6.8" in observe(net, patient)
+
+
+def test_the_law(net):
+    law = DelayChangesNothing()
+    assert_holds(net, law, FIXED | seeded(law, 150))
+
+
+def test_records_that_the_last_release_kept(network, folder, old, monkeypatch):
+    current = os.environ["HUREN"]
+    monkeypatch.setenv("HUREN", mixed_program(folder, old, "h1"))
+    net = network()
+    net.run("h1", "map", "T", "LAB.K")
+    late, corrected, reissued = net.patient(), net.patient(), net.patient()
+    lives = [exports(net, late, {"value": "4.2", "wait": "status"}, "6.8"), exports(net, corrected, "4.2", {"value": "6.8", "wait": "status"}),
+             exports(net, reissued, "4.2", "void", "6.8")]
+    for path in sum(lives, []):
+        read(net, path)
+    net.stop("h1")
+
+    monkeypatch.setenv("HUREN", current)
+    net.start("h1")
+    net.run("h1", "map", "--sender", "*", "--system", "OBX-11", "QF", "final")
+    net.run("h1", "import", "--retry", codes=(0, 1))
+    read(net, *lives[2])
+    assert "6.8" in observe(net, late)
+    assert observe(net, corrected).keys() == observe(net, reissued).keys() == {"6.8"}

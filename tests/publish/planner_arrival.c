@@ -1,0 +1,224 @@
+/* Goal: where no time orders two versions, the order of their arrival does, however long they
+ * waited ("Delay changes nothing" in RESULTS.md).
+ * Method: tables of published entries, a message and the resulting plan, as in plans.h. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "tests/publish/plans.h"
+
+#define NEXT UNDATED " | "
+#define CONTESTED " doubtful note:同一报告先前的数值再次传来，无法判断哪个正确"
+#define VOIDED "earlier-withdrawal K=4.2 5turn" NEXT
+#define VOIDED_BLANK "earlier-withdrawal K 5turn" NEXT
+#define GROWTH " BACT.CULT.BLOOD=大肠埃希菌"
+#define NO_GROWTH " BACT.CULT.BLOOD=无细菌生长"
+#define BOTH_STAND "correct 1: 6.8?; new: 4.2; contradicts"
+
+static void
+a_version_that_waited_removes_none_that_came_later(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"both waited, and it came first",
+         "K=6.8 0waited 6turn" NEXT "K=4.2 0waited 5turn" UNDATED, "outdated"},
+        {"it came second", "K=4.2 0waited 5turn" NEXT "K=6.8 0waited 6turn" UNDATED,
+         "correct 1: 6.8"},
+        {"both came at once", "K=6.8 0waited 5turn" NEXT "K=4.2 0waited 5turn" UNDATED,
+         "new: 4.2; contradicts"},
+        {"it came first and last",
+         "K=6.8 0waited 6turn" NEXT "K=4.2 0waited 5turn 7last" UNDATED,
+         "new: 4.2; contradicts"},
+        {"the other one came first and last",
+         "K=4.2 0waited 5turn 7last" NEXT "K=6.8 0waited 6turn" UNDATED,
+         "new: 6.8; contradicts"},
+        {"the other one never waited", "K=6.8" NEXT "K=4.2 0waited 5turn" UNDATED,
+         "new: 4.2; contradicts"},
+        {"its status shows that it is newer",
+         "K=4.2 0waited 6turn" NEXT "K=6.8 corrected 0waited 5turn" UNDATED, "correct 1: 6.8"},
+        {"the arrival of a stored record does not outrank a correction",
+         "K=4.2 0waited 6turn 0reported 12sent | K=6.8 corrected 0reported", "correct 1: 6.8"},
+        {"the later value was marked for a third one",
+         "K=4.0 replaced | K=6.8 being-corrected" NEXT "K=4.2 1waited" UNDATED,
+         "new: 4.2; contradicts"},
+        {"the later value and its mark both came meanwhile",
+         "K=6.8 replaced | K=6.8 being-corrected" NEXT "K=4.2 0waited" UNDATED,
+         "new: 4.2; contradicts"},
+        {"the earlier value was sent again meanwhile",
+         "K=6.8 replaced | K=6.8" NEXT "K=4.2 1waited" UNDATED, "new: 4.2; contradicts"},
+        {"its copy was published and replaced meanwhile",
+         "K=6.8" NEXT "K=4.2 0waited seen-before" UNDATED, "outdated"},
+        {"a copy of it gains a note", "K=4.2" NEXT "K=4.2 note:溶血 0waited copy" UNDATED,
+         "correct 1: 4.2"},
+        {"a copy of it corrects what stood before", "K=4.2" NEXT "K=6.8 2waited copy" UNDATED,
+         "correct 1: 6.8"},
+        {"a copy of it comes by another program",
+         "K=6.8" NEXT "K=4.2 0waited copy" UNDATED OTHER_PROGRAM, "new: 4.2; contradicts"},
+    };
+    assert_phrases(rows, planned);
+}
+
+static void
+a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"it comes alone", "K=6.8" NEXT "K=4.2 seen-before" UNDATED, BOTH_STAND},
+        {"it has only waited before",
+         "K=6.8 0waited 6turn" NEXT "K=4.2 0waited 5turn copy" UNDATED, BOTH_STAND},
+        {"it waits when it comes again", "K=6.8" NEXT "K=4.2 seen-before 2waited" UNDATED,
+         BOTH_STAND},
+        {"more files may follow", "K=6.8" NEXT "K=4.2 seen-before among-files" UNDATED,
+         "doubt 1: 6.8?; outdated; contradicts"},
+        {"one of them had the correction", "K=6.8" NEXT "K=4.2 seen-before after-files" UNDATED,
+         "outdated"},
+        {"a further version waits",
+         "K=6.8 being-corrected" NEXT "K=4.2 seen-before after-files" UNDATED, "outdated"},
+        {"none of them had it", "K=6.8 doubtful" NEXT "K=4.2 seen-before after-files" UNDATED,
+         BOTH_STAND},
+        {"it comes a third time",
+         "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=4.2 seen-before" UNDATED, "nothing"},
+        {"the correction comes again",
+         "K=6.8" CONTESTED NEXT "K=4.2 0waited" NEXT "K=6.8 seen-before" UNDATED, "nothing"},
+        {"another old value comes",
+         "K=6.8" CONTESTED NEXT "K=4.0" CONTESTED NEXT "K=4.2 seen-before" UNDATED,
+         "new: 4.2; contradicts"},
+        {"the laboratory marks one as corrected",
+         "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=6.8 corrected seen-before" UNDATED,
+         "correct 1: 6.8; retire 2"},
+        {"it sends a new value", "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=7.0" UNDATED,
+         "correct 1: 7.0; retire 2"},
+        {"both are moved to another patient", "K=6.8" NEXT "K=4.2 1moved" UNDATED,
+         "new: 4.2; contradicts"},
+        {"one is moved to the patient of the other", "K=6.8" NEXT "K=4.2 2moved" UNDATED,
+         "correct 1: 4.2"},
+        {"a database holds one of them", "K=6.8" NEXT "K=4.2" NEXT "K=6.8 polled" UNDATED,
+         "retire 2"},
+        {"the value that never waited comes again",
+         "K=6.8" NEXT "K=4.2 0waited" NEXT "K=6.8" UNDATED, "retire 2"},
+        {"the one that waited comes again",
+         "K=6.8" NEXT "K=4.2 0waited" NEXT "K=4.2 0waited copy" UNDATED, "nothing"},
+        {"both have waited", "K=6.8 0waited" NEXT "K=4.2 0waited" NEXT "K=6.8" UNDATED,
+         "nothing"},
+    };
+    assert_phrases(rows, planned);
+}
+
+static void
+restrictions_planned(const char *given)
+{
+    struct story story;
+    struct plan plan;
+    story_read(&story, given);
+    assert_int_equal(plan_make(&story.in, phrase_memory, &plan), STATUS_OK);
+    for (size_t i = 0; i < plan.count; i++) {
+        see_clause(plan.steps[i].held ? "held" : "open");
+    }
+}
+
+static void
+a_value_beside_a_restricted_one_is_restricted(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the correction is restricted", "K=6.8 held" NEXT "K=4.2 seen-before" UNDATED,
+         "held; held"},
+        {"it is open", "K=6.8" NEXT "K=4.2 seen-before" UNDATED, "open; open"},
+        {"another test is restricted", "NA=140 held" NEXT "K=4.2" UNDATED, "open"},
+    };
+    assert_phrases(rows, restrictions_planned);
+}
+
+static void
+a_culture_that_waited_ends_no_later_finding(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"no growth waited", GROWTH NEXT NO_GROWTH " 0waited" UNDATED,
+         "correct 1: 无细菌生长 大肠埃希菌"},
+        {"another organism waited", GROWTH NEXT " BACT.CULT.BLOOD=屎肠球菌 0waited" UNDATED,
+         "correct 1: 屎肠球菌 大肠埃希菌"},
+        {"no growth comes again", GROWTH NEXT NO_GROWTH " seen-before" UNDATED, "outdated"},
+    };
+    assert_phrases(rows, planned);
+}
+
+static void
+only_another_value_follows_an_undated_withdrawal(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"another value follows", VOIDED "K=6.8" UNDATED, "new: 6.8?"},
+        {"the withdrawn value follows", VOIDED "K=4.20" UNDATED, "outdated"},
+        {"it comes by another route", VOIDED "K=4.2 0reported" OTHER_PROGRAM, "outdated"},
+        {"nobody knows the withdrawn value", VOIDED_BLANK "K=6.8" UNDATED, "outdated"},
+        {"it was published", VOIDED_BLANK "K=4.2 replaced | K=6.8" UNDATED,
+         "rest: 6.8?; correct -1: 6.8?"},
+        {"an earlier version follows", VOIDED "K=4.0 doubtful replaced | K=4.0" UNDATED,
+         "outdated"},
+        {"the other value had waited before", VOIDED "K=4.0 0waited 4turn" UNDATED, "outdated"},
+        {"it began to wait afterwards", VOIDED "K=6.8 0waited 6turn" UNDATED, "new: 6.8?"},
+        {"an earlier release did not note the withdrawal's arrival",
+         "earlier-withdrawal K=4.2" NEXT "K=6.8 0waited 6turn" UNDATED, "outdated"},
+        {"it was reported before", "earlier-withdrawal K=4.2 0sent | K=4.0 9reported 0sent",
+         "outdated"},
+        {"it was sent before", "earlier-withdrawal K=4.2 | K=4.0 10reported 9sent", "outdated"},
+        {"it was sent at once", "earlier-withdrawal K=4.2 | K=6.8" SAME_TIME, "new: 6.8?"},
+        {"the report was another patient's",
+         "earlier-withdrawal K=4.2 wrong-patient" NEXT "K=6.8" UNDATED, "outdated"},
+        {"the reissue comes again", VOIDED "K=6.8 doubtful" NEXT "K=6.8" UNDATED, "nothing"},
+        {"it is corrected", VOIDED "K=6.8 doubtful" NEXT "K=7.0" UNDATED, "correct 1: 7.0?"},
+        {"the withdrawn value comes after it",
+         VOIDED "K=6.8 doubtful" NEXT "K=4.2 corrected" UNDATED, "outdated"},
+    };
+    assert_phrases(rows, planned);
+}
+
+static void
+a_late_or_repeated_withdrawal_leaves_the_reissue(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"it comes again", VOIDED "K=6.8 doubtful" NEXT "K=4.2 withdraw" UNDATED, "outdated"},
+        {"it names no value", VOIDED_BLANK "K=6.8 doubtful" NEXT "K withdraw" UNDATED,
+         "outdated"},
+        {"it names no result", VOIDED "K=6.8 doubtful" NEXT "withdraw" UNDATED, "nothing"},
+        {"a second one names the reissue",
+         VOIDED_BLANK "K=6.8 doubtful" NEXT "K=6.8 withdraw" UNDATED, "withdraw 1"},
+        {"it names a third value", VOIDED "K=6.8 doubtful" NEXT "K=7.0 withdraw" UNDATED,
+         "withdraw 1"},
+        {"it is reported later",
+         "earlier-withdrawal K 0sent | K=6.8 doubtful 0sent | K withdraw 0sent", "withdraw 1"},
+        {"it names another patient", VOIDED "K=6.8 doubtful" NEXT "K wrong-patient" UNDATED,
+         "withdraw 1"},
+        {"a database drops the report", VOIDED "K=6.8 doubtful" NEXT "K withdraw polled",
+         "withdraw 1"},
+        {"the first one names another value", "K=6.8" NEXT "K=4.2 withdraw" UNDATED,
+         "withdraw 1"},
+        {"it waited while that was published", "K=6.8" NEXT "K=4.2 withdraw 0waited" UNDATED,
+         "doubt 1: 6.8?; outdated"},
+        {"that had waited before it",
+         "K=6.8 0waited 4turn" NEXT "K withdraw 0waited 5turn" UNDATED, "withdraw 1"},
+        {"the end of a review waited", "K=4.2" NEXT "K=4.2 unreviewed 0waited" UNDATED,
+         "doubt 1: 4.2?; outdated"},
+        {"it did not wait", VOIDED "K=6.8 doubtful" NEXT "K unreviewed" UNDATED, "withdraw 1"},
+    };
+    assert_phrases(rows, planned);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_version_that_waited_removes_none_that_came_later),
+        cmocka_unit_test(a_replaced_value_that_comes_again_stands_beside_its_correction),
+        cmocka_unit_test(a_value_beside_a_restricted_one_is_restricted),
+        cmocka_unit_test(a_culture_that_waited_ends_no_later_finding),
+        cmocka_unit_test(only_another_value_follows_an_undated_withdrawal),
+        cmocka_unit_test(a_late_or_repeated_withdrawal_leaves_the_reissue),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
