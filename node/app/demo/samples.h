@@ -10,6 +10,9 @@
 /* The patient of the start page. */
 #define DEMO_VISITOR "110105196705210025"
 
+/* The patient of the trial, of whom the demo publishes nothing. */
+#define DEMO_NEWCOMER "110105197508150021"
+
 enum { DEMO_HOSPITALS = 3, DEMO_CLINICS = 2 };
 
 /* Writes one file.  Its dates are relative to `now_s`. */

@@ -25,8 +25,9 @@ bool short_form_is_wanted(const struct cli *cli, struct short_options options);
 /* Print a page as layout_text (proto/layout.h) arranges it, and free it. */
 void short_form_print(FILE *out, struct page *p);
 
-/* Make the commands that this process starts leave room to indent their short forms. */
-void short_form_indent_children(unsigned indent);
+/* Make the commands that this process starts lay their short forms out for this width.  With
+ * SIZE_MAX, they keep every line whole. */
+void short_form_set_child_columns(size_t columns);
 
 /* Return a stream that appends to `p`, so that output can be held back until the verdict is
  * known.  The caller closes the stream. */

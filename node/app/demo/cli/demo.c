@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "node/app/demo/cli/tour.h"
-#include "node/core/commands/short_form.h"
+#include "node/app/demo/cli/trial.h"
 #include "node/core/net/control.h"
 
 cli_run cmd_demo;
@@ -118,9 +118,8 @@ say_where_to_begin(struct cli *cli)
 }
 
 static int
-play(struct stage *s, bool once)
+play(struct stage *s, const char *keep, bool once)
 {
-    short_form_indent_children(sizeof STAGE_INDENT - 1);
     if (once) {
         s->brief = true;
         fprintf(s->tour, "%s\n",
@@ -132,9 +131,8 @@ play(struct stage *s, bool once)
     }
     const bool complete = stage_is_well(s);
     if (complete && s->kept) {
-        cli_print(s->cli, "\nThe nodes keep running. Stop them with: huren demo --stop %s\n",
-                  s->directory);
         say_where_to_begin(s->cli);
+        trial_print(s, keep);
         return CLI_YES;
     }
     if (complete && !once) {
@@ -185,7 +183,7 @@ cmd_demo(struct cli *cli, int argc, char **argv)
     (void)setenv("HUREN_LOOKUP_TIMEOUT_MS", "4000", 0);
     stage_catch_signals();
     int code = enter(&s, keep);
-    code = code == CLI_YES ? play(&s, once) : code;
+    code = code == CLI_YES ? play(&s, keep, once) : code;
     free(s.said);
     return code;
 }

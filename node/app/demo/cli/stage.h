@@ -22,6 +22,7 @@ struct stage {
     bool kept;                              /* the daemons outlive this process */
     /* stage_show omits the output of a step that ends as expected; see stage_expect. */
     bool brief;
+    bool is_output_shown; /* The tour has printed all that the last command said. */
     bool failed;
     unsigned steps; /* the number of the last heading printed */
     FILE *tour;     /* where the steps are printed: the command's output, or tour.txt */
@@ -31,6 +32,9 @@ struct stage {
 };
 
 #define STAGE_INDENT "    " /* before each line of a command's output */
+
+/* This stands for a blank at which stage_print_command may continue on the next line. */
+#define STAGE_BREAK "\t"
 
 #define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
@@ -45,6 +49,11 @@ void stage_fail(struct stage *s, const char *what, const char *why);
 void stage_progress(struct stage *s, const char *text);
 void stage_heading(struct stage *s, const char *text);
 void stage_tell(struct stage *s, const char *text);
+/* Print a line for the shell.  Where it is too wide, it continues after a backslash. */
+__attribute__((format(printf, 2, 3))) void stage_print_command(const struct stage *s,
+                                                               const char *format, ...);
+/* Whether the steps are printed to a terminal, and not into a file or a pipe. */
+bool stage_is_at_terminal(const struct stage *s);
 void stage_write(struct stage *s, const char *file, demo_sample *sample);
 
 /* Run and show a command, with its output unless the tour is brief.  Unless it ends with
@@ -56,8 +65,8 @@ void stage_show_whole(struct stage *s, enum stage_node node, int exit_code,
 /* Like stage_show, for a supporting step that must succeed and that a brief tour does not
  * show. */
 void stage_prepare(struct stage *s, enum stage_node node, const char *const *args);
-/* Fail the demo unless the last command printed `text`.  A brief tour shows the matching
- * line. */
+/* Fail the demo unless the last command printed `text`.  If its output was omitted, show the
+ * matching line. */
 void stage_expect(struct stage *s, const char *text);
 /* Run a command silently with --json and return its first object, which the caller releases.
  * Return NULL if the demo has failed. */
