@@ -31,11 +31,12 @@ OPTION = re.compile(r"(?<![\w-])--?[a-z][a-z-]*")
 ANY_OPTION = re.compile(r"\[(OPTION|ANSWER|选项|确认项)\]")
 MORE = {"en": "`huren help {}` has the rest.", "zh": "其余说明见 `huren help {}`。"}
 OTHERS = {"en": "Other subcommands, each with its own `--help`: {}.", "zh": "其他子命令（各有 `--help`）：{}。"}
+FENCES = {"```sh": "code", "```console": "session"}  # A session is a command with its output.
 Block = tuple[str, Any]
 
 
 def blocks(path):
-    """Yield (kind, value): title, head and text are strings, usage and code lists of lines, items a
+    """Yield (kind, value): title, head and text are strings, usage, code and session lists of lines, items a
     list of (term or None, text).  The rows of a table are items, too."""
     lines = path.read_text(encoding="utf-8").splitlines() + [""]
     n = 0
@@ -47,7 +48,7 @@ def blocks(path):
                 n += 1
                 if n == len(lines):
                     sys.exit(f"{path}:{first + 1}: this block has no end")
-            yield "code" if line == "```sh" else "usage", lines[first + 1:n]
+            yield FENCES.get(line, "usage"), lines[first + 1:n]
             n += 1
         elif line.startswith("!["):
             continue  # A terminal cannot show a picture.
@@ -172,6 +173,8 @@ def as_man(name, page, language, summary):
     section = 1 if page[0][1].startswith("huren") else 7
     out = [f'.TH "{name.upper()}" "{section}" "" "Huren" "{"Huren" if language == "en" else "互认"}"', ".nh", ".ad l",
            f'.SH "{words[0]}"', rf"{name} \- {roff(summary)}"]
+    if page[1][0] == "session":  # A man page begins with its synopsis, and the sentence that follows it.
+        page = [page[0], *page[2:4], page[1], *page[4:]]
     if page[1][0] == "usage":
         out += [f'.SH "{words[1]}"', ".nf", *map(roff, page[1][1]), ".fi"]
     out.append(f'.SH "{words[2]}"')

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Tier: change
 # Goal: every command of README.md and of the manual does what its page says, in both languages: it
-# exists, knows its options, and ends with the exit code that stands there.
+# exists, knows its options, and ends with the exit code that stands there.  The examples that open the pages show the real output.
 # Method: the commands are taken out of the pages and typed in their order, each page in a folder of
 # its own, against a real alliance.  Where a page waits for somebody else (the authority lists a
 # hospital, a colleague signs), `before` is that somebody.
-# usage: manual.sh BINARY [PAGE...]     (regulator only after hospital)
+# usage: manual.sh BINARY [PAGE...]     (regulator only after hospital; `examples` stands for the opening examples)
 . tests/e2e/lib/common.sh
 . "$lib/small_network.sh"
 shift
@@ -17,6 +17,7 @@ done
 top=$PWD
 build=$(dirname "$HUREN")
 a=$A/authority
+newcomer=110105197508150021 # the patient of the trial
 # The node of the page `hospital` stops with that page.  With private summaries, every later look-up would be incomplete.
 HR_SETTINGS=open_summaries=true up 3
 
@@ -119,7 +120,7 @@ before() { # COMMAND
             python3 "$top/$lib/guide.py" workbooks en . ;;
         "hospital: huren import --dry-run"*) wait_status home 60 "all(g['state'] == 'open' for g in n['signing'].values())" ;;
         "hospital: huren lookup"*) wait_index home h1 2 2 ;;
-        "trial: huren import --member"*) cp "$top"/tests/cases/trial/own.* . && sed -i "s/2026-12-27/$(day -1)/; s/20261227/$(day -1 | tr -d -)/" own.* ;;
+        "trial: huren import own"*) cp "$top"/tests/cases/trial/own.* . && sed -i "s/11010519491231002X/$newcomer/; s/2026-12-27/$(day -1)/; s/20261227/$(day -1 | tr -d -)/" own.* ;;
         "outcome: "*recognized | "doubt: "*value*) ask_h3 && learn "$work/out" ;;
         "doubt: huren doubt answer"*) # at the issuer, once the doubt has come
             export HUREN_HOME=$A/h1
@@ -150,17 +151,17 @@ after() { # CODE PROMISED PLACE COMMAND
             started+=($!)
             wait_ready "$said" ;;
         'systemctl enable'*) started+=("$(cat node.pid)") ;;
-        'huren lookup --member c1 '*--all)
-            for value in 141 102 2.31; do grep -qF "$value mmol/L" "$said" || fail "the trial does not find its own file's $value"; done ;;
-        'huren lookup --member c1 '*potassium) # The trial's reader sits at a terminal.
-            at_terminal() { python3 "$top/$lib/guide.py" type bash -c "$*"; }
+        'huren demo --keep trial') pages=$(head -1 "$said") ;;
+        'for try in'*) # The trial's reader sits at a terminal.
+            at_terminal() { python3 "$top/$lib/guide.py" type "$HUREN" --home trial/h3 lookup --patient $newcomer --item potassium "$@"; }
             grep -q 'suggested: recognize' "$said" || fail "the piped answer is not in full"
-            [[ $(at_terminal "$4") =~ \[x\]\ Potassium.*to\ be\ recognized ]] || fail "a terminal does not get the short table"
-            [[ $(at_terminal "$4" --full) == *'suggested: recognize'* ]] || fail "--full does not explain the result" ;;
-        'huren token new --role doctor --member c1')
-            python3 "$top/$lib/guide.py" accept "$pages" "$(head -1 "$said")" 11010519491231002X potassium >accepted
+            [[ $(at_terminal) =~ \[x\]\ Potassium.*to\ be\ recognized ]] || fail "a terminal does not get the short table"
+            [[ $(at_terminal --full) == *'suggested: recognize'* ]] || fail "--full does not explain the result"
+            python3 "$top/$lib/guide.py" accept "$pages" $newcomer potassium >accepted
             grep -q '1 项不再开单.*4\.1 mmol/L' <(tr -d '\n' <accepted) || fail "the trial's reader cannot accept the result: $(cat accepted)" ;;
-        'huren network create'*) pages=$(sed -n 's/^Pages: //p' "$said") ;;
+        'huren import own.csv'*)
+            has_own() { [[ $("$HUREN" --home trial/h3 lookup --patient $newcomer --all) == *"$1 mmol/L"* ]]; }
+            for value in 141 102 2.31; do wait_until "the trial finds its own file's $value" has_own "$value"; done ;;
         'huren lookup'*) learn "$said" ;;
     esac
     [ "$1" = "$2" ] && return 0
@@ -192,7 +193,7 @@ run_page() { # PAGE HOME
         wait_status "$A/regulator" 60 "log['420581001/exch']['size'] >= $size"
     fi
     for pid in "${started[@]}"; do kill "$pid" && wait "$pid"; done 2>/dev/null
-    [ ! -d demo ] || "$HUREN" demo --stop demo >/dev/null 2>&1
+    for kept in demo trial; do [ ! -d $kept ] || "$HUREN" demo --stop $kept >/dev/null 2>&1; done
     exit $((failed > 0))
 }
 page() { # PAGE HOME [FILE]
@@ -203,6 +204,12 @@ page() { # PAGE HOME [FILE]
 wanted=$*
 page vendor "" & # Its demo is a network of its own, which mostly waits.
 vendor=$!
+for language in en zh; do
+    [ -z "$wanted" ] || [[ " $wanted " == *" examples "* ]] || continue
+    echo "== examples, $language"
+    mkdir "$work/examples-$language"
+    (cd "$work/examples-$language" && python3 "$top/$lib/manual_examples.py" $language) || fail "the examples in $language"
+done
 page readme "" README.md
 page trial ""
 page hospital ""

@@ -54,7 +54,7 @@ def test_the_demo_replaces_one_line_of_progress() -> None:
     _, *steps, end = at_terminal(72, "--lang", "en", "demo", "--keep", str(demo)).split(ERASE_LINE)
     assert len(steps) > 10 and all("\n" not in step and 0 < width(step) <= 72 for step in steps), steps
     assert end.startswith("http://127.0.0.1:"), end
-    assert_fits(end, 72)
+    assert_fits(re.sub(r"(?m)^.*/\S+ .*$", "", end), 72)  # A command with a long path cannot be broken.
     assert max(map(width, (demo / "tour.txt").read_text().splitlines())) <= 100
 
 

@@ -6,10 +6,9 @@ usage: guide.py workbooks LANGUAGE FOLDER    write the workbooks that the guides
        guide.py runbook LANGUAGE             print the commands that bring a node back
        guide.py type COMMAND...              run it at a terminal and answer its questions; $TYPED gets a line for each
        guide.py page URL TOKEN CARD ITEM     sign in, look a patient up, and print the text of the page
-       guide.py accept URL TOKEN CARD ITEM   the same, but accept the first line and print the page that follows
+       guide.py accept URL CARD ITEM         order from the demo's start page, accept the first line, and print the page that follows
        guide.py forge INVITATION FIELD VALUE print the invitation with another value and a check that fits it"""
 import datetime
-import functools
 import hashlib
 import html
 import http.cookiejar
@@ -102,9 +101,14 @@ def type_at_terminal(*command: str) -> int:
     return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
 
 
-def page(url: str, token: str, card: str, item: str, accepts: bool = False) -> None:
+def new_browser() -> urllib.request.OpenerDirector:
     browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar()))
     browser.addheaders = [("Accept-Language", "zh-CN")]
+    return browser
+
+
+def page(url: str, token: str, card: str, item: str) -> None:
+    browser = new_browser()
 
     def post(path: str, **fields: str) -> str:
         return str(browser.open(url + path, urllib.parse.urlencode(fields).encode(), timeout=60).read().decode())
@@ -112,11 +116,19 @@ def page(url: str, token: str, card: str, item: str, accepts: bool = False) -> N
     shown = post("lookup", proof=proof, type="RI", number=card, items=item)
     for path in re.findall('action="/([^"]*basis)"', shown):
         shown = post(path, proof=proof, view=re.findall('name=view value="([^"]+)', shown)[0], basis="treatment", person="D001")
-    if accepts:
-        hidden = dict(re.findall(r'<input type=hidden name="?(\w+)"? value="?([^">]*)', shown))
-        line = re.findall(r'name="?(\w+)"? value="?accept', shown)[0]
-        shown = post(re.findall('action="?/([^" >]*take)', shown)[0], **hidden, **{line: "accept"})
     print(re.sub("<[^>]*>", " ", shown))
+
+
+def accept(url: str, card: str, item: str) -> None:
+    browser = new_browser()
+
+    def post(action: str, **fields: str) -> str:
+        return str(browser.open(urllib.parse.urljoin(url, action), urllib.parse.urlencode(fields).encode(), timeout=60).read().decode())
+    start = browser.open(url, timeout=60).read().decode()
+    shown = post(re.findall('method=post action="([^"]*/demo/[^"]*)"', start)[0], type="RI", number=card, name="", items=item)
+    hidden = dict(re.findall(r'<input type=hidden name="?(\w+)"? value="?([^">]*)', shown))
+    line = re.findall(r'name="?(\w+)"? value="?accept', shown)[0]
+    print(re.sub("<[^>]*>", " ", post(re.findall('action="?(/[^" >]*take)', shown)[0], **hidden, **{line: "accept"})))
 
 
 def forge(path: str, field: str, value: str) -> None:
@@ -126,7 +138,7 @@ def forge(path: str, field: str, value: str) -> None:
 
 if __name__ == "__main__":
     todo = {"workbooks": workbooks, "steps": steps, "runbook": runbook, "type": type_at_terminal, "page": page, "forge": forge,
-            "accept": functools.partial(page, accepts=True)}
+            "accept": accept}
     if len(sys.argv) < 2 or sys.argv[1] not in todo:
         sys.exit(__doc__)
     sys.exit(todo[sys.argv[1]](*sys.argv[2:]))  # type: ignore[operator]
