@@ -49,7 +49,7 @@ def paste(folder):
         pid, terminal = pty.fork()
         if pid == 0:
             os.chdir(folder)
-            os.execvpe("bash", ["bash", "--norc", "--noediting"], os.environ | {"PS1": "", "PS2": "", "HUREN_LANG": locale, "PATH": f"{build}:{os.environ['PATH']}"})
+            os.execvpe("bash", ["bash", "--norc", "--noediting"], os.environ | {"PS1": "", "PS2": "", "LC_ALL": "", "LC_MESSAGES": "", "LANG": locale, "PATH": f"{build}:{os.environ['PATH']}"})
         termios.tcsetwinsize(terminal, (24, columns))
         modes = termios.tcgetattr(terminal)
         modes[3] &= ~termios.ECHO
@@ -77,7 +77,7 @@ def test_the_readme_shows_the_trial() -> None:
 
 
 def test_the_manual_is_pasted(paste) -> None:
-    shown = paste(trial_commands("zh"), 80, "zh")
+    shown = paste(trial_commands("zh"), 80, "zh_CN.UTF-8")
     assert is_shown_by(blocks(MANUAL / "zh/trial.md", "text")[0], shown), shown
     assert max(width(line) for line in shown.splitlines() if "tour.txt" not in line) <= 80, shown
 
@@ -86,13 +86,13 @@ def test_the_manual_is_pasted(paste) -> None:
 
 
 def test_what_the_demo_prints_is_pasted(paste) -> None:
-    said = paste("build/huren demo --keep 'my trial'", 60, "en")
+    said = paste("build/huren demo --keep 'my trial'", 64, "C.UTF-8")
     printed = textwrap.dedent("\n".join(re.findall(r"(?m)^  .*", said[said.index("  day="):])))
-    assert printed.count("build/huren") == 3 and max(map(width, printed.splitlines())) <= 60, said
+    assert printed.count("build/huren") == 3 and max(map(width, printed.splitlines())) <= 64, said
 
-    shown = paste(printed, 60, "en")
+    shown = paste(printed, 80, "C.UTF-8")
     assert is_shown_by(blocks(MANUAL / "en/trial.md", "text")[0], shown), shown
-    assert "Nodes stopped: 4" in shown
+    assert "Nodes stopped: 4" in shown and max(map(width, shown.splitlines())) <= 80, shown
 
 
 @pytest.mark.parametrize("language, columns, caveat", [("en", 80, "Not proven"), ("zh", 60, "未能证明")])

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "node/core/commands/own_members.h"
+#include "node/core/commands/short_form.h"
 #include "node/results/import/advice.h"
 #include "node/results/import/cli/codemap.h"
 #include "node/results/import/cli/command.h"
@@ -153,8 +154,11 @@ map_before_import(struct cli *cli, const json_t *codes)
     if (matched > 0) {
         json_t *stored = stored_codes(cli); /* earlier results may wait for the same codes */
         if (!cli->json) {
-            cli_print(cli, "These tests are mapped by their names (`map: exact` in "
-                           "config.yaml). Please check them:\n");
+            struct page note = {0};
+            page_put(&note, "%s",
+                     _("These tests are mapped by their names (`map: exact` in "
+                       "config.yaml). Please check them:\n"));
+            short_form_print(cli->out, &note);
         }
         good = add_exact_of(cli, codes, true, false) == CLI_YES;
         if (good && json_array_size(stored) > 0) {
