@@ -153,8 +153,9 @@ after() { # CODE PROMISED PLACE COMMAND
         'systemctl enable'*) started+=("$(cat node.pid)") ;;
         'huren demo --keep trial') pages=$(head -1 "$said") ;;
         'for try in'*) # The trial's reader sits at a terminal.
-            at_terminal() { python3 "$top/$lib/guide.py" type "$HUREN" --home trial/h3 lookup --patient $newcomer --item potassium "$@"; }
-            grep -q 'suggested: recognize' "$said" || fail "the piped answer is not in full"
+            local look_up=("$HUREN" --home trial/h3 lookup --patient "$newcomer" --item potassium)
+            at_terminal() { python3 "$top/$lib/guide.py" type "${look_up[@]}" "$@"; }
+            [[ $("${look_up[@]}") == *'suggested: recognize'* ]] || fail "the piped answer is not in full"
             [[ $(at_terminal) =~ \[x\]\ Potassium.*to\ be\ recognized ]] || fail "a terminal does not get the short table"
             [[ $(at_terminal --full) == *'suggested: recognize'* ]] || fail "--full does not explain the result"
             python3 "$top/$lib/guide.py" accept "$pages" $newcomer potassium >accepted
