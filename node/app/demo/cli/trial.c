@@ -23,7 +23,7 @@ trial_print(const struct stage *stage, const char *directory)
     const struct shell_word folder = shell_word(directory);
 
     cli_print(stage->cli,
-              "\nPaste these commands to publish a file at hospital h1, and look it "
+              "\nPaste these commands to publish a file at hospital h2, and look it "
               "up at h3:\n");
     stage_print_command(stage, "  day=$(date -d yesterday +%%F)");
     stage_print_command(stage,
@@ -32,7 +32,9 @@ trial_print(const struct stage *stage, const char *directory)
                         "\"R1,%s,Potassium,4.1,mmol/L,$day 08:00\"" BREAK
                         "\"R1,%s,Sodium,140,mmol/L,$day 08:00\"",
                         folder.text, DEMO_NEWCOMER, DEMO_NEWCOMER);
-    stage_print_command(stage, "  %s import" BREAK "%s/own.csv" BREAK "--home %s/h1",
+
+    /* Hospital h2 hosts no clinic, so it also takes a file that names another institution. */
+    stage_print_command(stage, "  %s import" BREAK "%s/own.csv" BREAK "--home %s/h2",
                         huren.text, folder.text, folder.text);
 
     /* The look-up finds nothing until the report's entry in the index has reached h3. */
