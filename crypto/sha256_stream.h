@@ -13,9 +13,9 @@ struct sha256_stream {
     SHA256_CTX state;
 };
 
-void sha256_begin(struct sha256_stream *s);
+void sha256_begin(struct sha256_stream *stream);
 /* `bytes` may be NULL when `count` is 0. */
-void sha256_add(struct sha256_stream *s, const void *bytes, size_t count);
-void sha256_end(struct sha256_stream *s, uint8_t out[HASH_BYTES]);
+void sha256_add(struct sha256_stream *stream, const void *bytes, size_t count);
+void sha256_end(struct sha256_stream *stream, uint8_t out[HASH_BYTES]);
 
 #endif

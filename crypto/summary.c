@@ -27,22 +27,23 @@ make_tag(const uint8_t *key, const uint8_t *brief_key, struct view plain,
 
 /* Encrypt or decrypt the bytes behind the tag. */
 static void
-apply_stream(const uint8_t *key, const uint8_t *brief_key, struct summary *s)
+apply_stream(const uint8_t *key, const uint8_t *brief_key, struct summary *summary)
 {
     const struct view parts[] = {
-        text_view("S"), {brief_key, KEY_BYTES}, {s->bytes, SUMMARY_TAG_BYTES}};
+        text_view("S"), {brief_key, KEY_BYTES}, {summary->bytes, SUMMARY_TAG_BYTES}};
     uint8_t stream[STREAM_BYTES];
     blake2b_parts(key, parts, 3, stream, sizeof stream);
-    for (size_t i = SUMMARY_TAG_BYTES; i < s->count; i++) {
-        s->bytes[i] ^= stream[i - SUMMARY_TAG_BYTES];
+    for (size_t i = SUMMARY_TAG_BYTES; i < summary->count; i++) {
+        summary->bytes[i] ^= stream[i - SUMMARY_TAG_BYTES];
     }
     sodium_memzero(stream, sizeof stream);
 }
 
 static struct view
-body_of(const struct summary *s)
+body_of(const struct summary *summary)
 {
-    return (struct view){s->bytes + SUMMARY_TAG_BYTES, (size_t)s->count - SUMMARY_TAG_BYTES};
+    return (struct view){summary->bytes + SUMMARY_TAG_BYTES,
+                         (size_t)summary->count - SUMMARY_TAG_BYTES};
 }
 
 enum status

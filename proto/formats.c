@@ -2,13 +2,14 @@
 
 #include <string.h>
 
-/* Parse the leading digits of `t`; at most 9, so that the number cannot overflow. */
+/* Parse the leading digits of `text`; at most 9, so that the number cannot overflow. */
 static unsigned long
-number_at(struct view t)
+number_at(struct view text)
 {
     unsigned long number = 0;
-    for (size_t i = 0; i < t.count && i < 9 && t.bytes[i] >= '0' && t.bytes[i] <= '9'; i++) {
-        number = number * 10 + (unsigned long)(t.bytes[i] - '0');
+    for (size_t i = 0; i < text.count && i < 9 && text.bytes[i] >= '0' && text.bytes[i] <= '9';
+         i++) {
+        number = number * 10 + (unsigned long)(text.bytes[i] - '0');
     }
     return number;
 }

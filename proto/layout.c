@@ -11,8 +11,8 @@ enum { CELLS_MAX = 24, CELL_COLUMNS_MAX = 44, GAP = 2, HANG = 4 };
 static size_t
 byte_width(char byte)
 {
-    const uint8_t c = (uint8_t)byte;
-    return (size_t)(c < 0x80 || c >= 0xC0) + (c >= 0xE3);
+    const uint8_t character = (uint8_t)byte;
+    return (size_t)(character < 0x80 || character >= 0xC0) + (character >= 0xE3);
 }
 
 size_t
@@ -27,13 +27,13 @@ layout_width(const char *text, size_t count)
 
 /* Fill the page's last line with blanks up to a column, and with at least one. */
 static void
-pad(struct page *p, size_t column)
+pad(struct page *page, size_t column)
 {
     size_t width = 0;
-    for (size_t i = p->size; i > 0 && p->bytes[i - 1] != '\n'; i--) {
-        width += byte_width(p->bytes[i - 1]);
+    for (size_t i = page->size; i > 0 && page->bytes[i - 1] != '\n'; i--) {
+        width += byte_width(page->bytes[i - 1]);
     }
-    page_put(p, "%*s", width < column ? (int)(column - width) : 1, "");
+    page_put(page, "%*s", width < column ? (int)(column - width) : 1, "");
 }
 
 /* Return the bytes of the command that begins at line[at], or 0 if none does.  A command ends
@@ -140,7 +140,7 @@ struct table {
 };
 
 static void
-measure_cell(struct table *t, size_t column, const char *cell, bool is_right)
+measure_cell(struct table *table, size_t column, const char *cell, bool is_right)
 {
     const size_t width = layout_width(cell, strlen(cell));
     if (width > CELL_COLUMNS_MAX) {
@@ -148,15 +148,15 @@ measure_cell(struct table *t, size_t column, const char *cell, bool is_right)
     }
 
     const size_t least = is_right ? width : layout_width(cell, first_piece(cell, 0));
-    t->widths[column] = width > t->widths[column] ? width : t->widths[column];
-    t->least[column] = least > t->least[column] ? least : t->least[column];
+    table->widths[column] = width > table->widths[column] ? width : table->widths[column];
+    table->least[column] = least > table->least[column] ? least : table->least[column];
     for (size_t w = 0; w <= width; w++) {
-        t->needing[column][w]++;
+        table->needing[column][w]++;
     }
 }
 
 static void
-measure_table(struct table *t, const char *text)
+measure_table(struct table *table, const char *text)
 {
     char before = '\n';
     bool has_figures = false;
@@ -169,7 +169,7 @@ measure_table(struct table *t, const char *text)
         /* A remark after a row's figures wraps like a sentence, so no cell gives way to it. */
         const bool is_remark = has_figures && before == '\t' && !has_next;
         if ((column > 0 || has_next) && !is_remark) {
-            measure_cell(t, column % CELLS_MAX, cell, before == '\v');
+            measure_cell(table, column % CELLS_MAX, cell, before == '\v');
         }
 
         column = has_next ? column + 1 : 0;
@@ -181,25 +181,26 @@ measure_table(struct table *t, const char *text)
 
 /* Narrow the table until it fits, each time in the column where the fewest cells suffer. */
 static void
-narrow_table(struct table *t, size_t columns)
+narrow_table(struct table *table, size_t columns)
 {
-    size_t total = t->widths[0];
+    size_t total = table->widths[0];
     for (size_t c = 1; c < CELLS_MAX; c++) {
-        total += t->widths[c] == 0 ? 0 : GAP + t->widths[c];
+        total += table->widths[c] == 0 ? 0 : GAP + table->widths[c];
     }
 
     for (; total > columns; total--) {
         size_t best = CELLS_MAX, fewest = SIZE_MAX;
         for (size_t c = 0; c < CELLS_MAX; c++) {
-            if (t->widths[c] > t->least[c] && t->needing[c][t->widths[c]] < fewest) {
+            if (table->widths[c] > table->least[c] &&
+                table->needing[c][table->widths[c]] < fewest) {
                 best = c;
-                fewest = t->needing[c][t->widths[c]];
+                fewest = table->needing[c][table->widths[c]];
             }
         }
         if (best == CELLS_MAX) {
             return;
         }
-        t->widths[best]--;
+        table->widths[best]--;
     }
 }
 

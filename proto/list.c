@@ -57,15 +57,15 @@ list_sort(void *list, size_t count, size_t bytes, int (*order)(const void *, con
 int
 list_order_u64(const void *a, const void *b)
 {
-    const uint64_t *x = a, *y = b;
-    return (*x > *y) - (*x < *y);
+    const uint64_t *one = a, *other = b;
+    return (*one > *other) - (*one < *other);
 }
 
 bool
-list_has_text(char *const *list, size_t count, const char *s)
+list_has_text(char *const *list, size_t count, const char *text)
 {
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(list[i], s) == 0) {
+        if (strcmp(list[i], text) == 0) {
             return true;
         }
     }

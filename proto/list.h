@@ -23,8 +23,8 @@ void list_sort(void *list, size_t count, size_t bytes,
 /* The ascending order of a list of uint64_t. */
 int list_order_u64(const void *a, const void *b);
 
-/* Return whether one of the `count` strings of `list` equals `s`. */
-bool list_has_text(char *const *list, size_t count, const char *s);
+/* Return whether one of the `count` strings of `list` equals `text`. */
+bool list_has_text(char *const *list, size_t count, const char *text);
 
 /* Each of the `count` pairs is a name and its English label.  Return the translated label of
  * `name`, or `otherwise` if it has none. */

@@ -24,18 +24,18 @@ copy_word(const char **from, char **to, const char *list, size_t cut)
     if (**from != ' ') {
         return false;
     }
-    const size_t n = 1 + strspn(*from + 1, "abcdefghijklmnopqrstuvwxyz-_");
+    const size_t length = 1 + strspn(*from + 1, "abcdefghijklmnopqrstuvwxyz-_");
     for (const char *at = list; at[1] != '\0'; at = strchr(at + 1, ' ')) {
-        if (strncmp(at, *from, n) != 0 || (at[n] != ' ' && at[n] != '/')) {
+        if (strncmp(at, *from, length) != 0 || (at[length] != ' ' && at[length] != '/')) {
             continue;
         }
-        const bool irregular = at[n] == '/';
-        const char *word = irregular ? at + n + 1 : at + 1;
-        const size_t letters = irregular ? strcspn(word, " ") : n - 1 - cut;
+        const bool irregular = at[length] == '/';
+        const char *word = irregular ? at + length + 1 : at + 1;
+        const size_t letters = irregular ? strcspn(word, " ") : length - 1 - cut;
         **to = ' ';
         memcpy(*to + 1, word, letters);
         *to += 1 + letters;
-        *from += n;
+        *from += length;
         return true;
     }
     return false;

@@ -10,69 +10,70 @@
 enum { DELETION_BYTES = 256 * 1024, UNDO_ROW_BYTES = 4096 };
 
 static enum status
-put_archived(struct store_txn *t, uint32_t id, const struct store_archived *archived)
+put_archived(struct store_txn *txn, uint32_t id, const struct store_archived *archived)
 {
     uint8_t key[5] = {[4] = NOTE_ARCHIVED}, row[24];
     put_be32(key, id);
     if (archived->to == 0) {
-        return raw_drop(t, DB_NOTES, view_of(key, sizeof key));
+        return raw_drop(txn, DB_NOTES, view_of(key, sizeof key));
     }
     put_be64(row, archived->to);
     put_be64(row + 8, archived->bytes);
     put_be64(row + 16, archived->last_bytes);
-    return row_put(t, DB_NOTES, view_of(key, sizeof key), view_of(row, sizeof row),
+    return row_put(txn, DB_NOTES, view_of(key, sizeof key), view_of(row, sizeof row),
                    view_of(NULL, 0));
 }
 
 /* Delete up to a block of rows whose keys lie in [from, to). */
 static enum status
-drop_between(struct store_txn *t, enum store_db db, struct view from, struct view to,
+drop_between(struct store_txn *txn, enum store_db db, struct view from, struct view to,
              bool *more)
 {
     MDB_val key = mdb_val_of(from), end = mdb_val_of(to), value;
-    MDB_cursor *c;
+    MDB_cursor *cursor;
     size_t left = ARCHIVE_BLOCK_ENTRIES;
-    TRY(status_of_mdb(mdb_cursor_open(t->mdb, t->s->dbi[db], &c)));
-    int rc = mdb_cursor_get(c, &key, &value, MDB_SET_RANGE);
-    for (; rc == 0 && left > 0 && mdb_cmp(t->mdb, t->s->dbi[db], &key, &end) < 0; left--) {
-        if ((rc = mdb_cursor_del(c, 0)) == 0) {
+    TRY(status_of_mdb(mdb_cursor_open(txn->mdb, txn->s->dbi[db], &cursor)));
+    int rc = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
+    for (; rc == 0 && left > 0 && mdb_cmp(txn->mdb, txn->s->dbi[db], &key, &end) < 0; left--) {
+        if ((rc = mdb_cursor_del(cursor, 0)) == 0) {
             key = mdb_val_of(from);
-            rc = mdb_cursor_get(c, &key, &value, MDB_SET_RANGE);
+            rc = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
         }
     }
-    mdb_cursor_close(c);
+    mdb_cursor_close(cursor);
     *more = *more || left == 0;
-    return rc == MDB_NOTFOUND ? STATUS_OK : txn_fail(t, status_of_mdb(rc));
+    return rc == MDB_NOTFOUND ? STATUS_OK : txn_fail(txn, status_of_mdb(rc));
 }
 
 enum status
-archive_drop_rows(struct store_txn *t, uint32_t id, bool *more)
+archive_drop_rows(struct store_txn *txn, uint32_t id, bool *more)
 {
     uint8_t from[TILE_KEY_BYTES], to[TILE_KEY_BYTES];
     struct store_archived archived;
     *more = false;
-    TRY(store_archived(t, id, &archived));
+    TRY(store_archived(txn, id, &archived));
     /* Keep entry 0 in LMDB, because it links the log to its predecessor. */
     leaf_key(from, id, 1);
     leaf_key(to, id, archived.to);
-    TRY(drop_between(t, DB_ENTRIES, view_of(from, STORE_LEAF_KEY_BYTES),
+    TRY(drop_between(txn, DB_ENTRIES, view_of(from, STORE_LEAF_KEY_BYTES),
                      view_of(to, STORE_LEAF_KEY_BYTES), more));
     tile_key(from, id, 0, 1);
     tile_key(to, id, 0, archived.to / TILE_HASHES);
-    return drop_between(t, DB_TILES, view_of(from, sizeof from), view_of(to, sizeof to), more);
+    return drop_between(txn, DB_TILES, view_of(from, sizeof from), view_of(to, sizeof to),
+                        more);
 }
 
 /* Write the next block's file, and advance *archived.  If the block extends a partial one,
  * *shorter gets that partial block. */
 static enum status
-write_next(struct store_txn *t, uint32_t id, uint64_t limit, struct store_archived *archived,
+write_next(struct store_txn *txn, uint32_t id, uint64_t limit, struct store_archived *archived,
            struct store_block *shorter)
 {
     struct store_log log;
     struct store_block block;
     size_t got;
-    TRY(store_log_get(t, id, &log));
-    TRY(store_archived(t, id, archived));
+    TRY(store_log_get(txn, id, &log));
+    TRY(store_archived(txn, id, archived));
     const uint64_t end = (archived->to / ARCHIVE_BLOCK_ENTRIES + 1) * ARCHIVE_BLOCK_ENTRIES;
     const uint64_t to = end < limit ? end : limit;
     if (to <= archived->to || to > log.indexed_to) {
@@ -82,16 +83,16 @@ write_next(struct store_txn *t, uint32_t id, uint64_t limit, struct store_archiv
      * the archive. */
     if (archived->to > 0) {
         const struct block_tile *last;
-        TRY(block_tile_get(t, &log, archived->to - 1, &last));
+        TRY(block_tile_get(txn, &log, archived->to - 1, &last));
     }
     if (archived->to % ARCHIVE_BLOCK_ENTRIES != 0) {
-        TRY(block_ending(t, &log, archived->to, shorter));
+        TRY(block_ending(txn, &log, archived->to, shorter));
         archived->bytes -= archived->last_bytes;
     }
-    TRY(block_ending(t, &log, to, &block));
+    TRY(block_ending(txn, &log, to, &block));
     struct view *entries = xcalloc(ARCHIVE_BLOCK_ENTRIES, sizeof *entries);
-    enum status st = store_entries_get(t, id, block.from, to - block.from, entries, &got);
-    THEN(st, block_write(t, &block, entries, &archived->last_bytes));
+    enum status st = store_entries_get(txn, id, block.from, to - block.from, entries, &got);
+    THEN(st, block_write(txn, &block, entries, &archived->last_bytes));
     free(entries);
     archived->to = to;
     archived->bytes += archived->last_bytes;
@@ -99,64 +100,64 @@ write_next(struct store_txn *t, uint32_t id, uint64_t limit, struct store_archiv
 }
 
 enum status
-store_archive_next(struct store *s, uint32_t id, uint64_t limit)
+store_archive_next(struct store *store, uint32_t id, uint64_t limit)
 {
     struct store_archived archived = {0};
     struct store_block shorter = {0};
-    struct store_txn *t;
+    struct store_txn *txn;
     bool more;
-    TRY(store_begin_write(s, STORE_EXCHANGE, DELETION_BYTES, &t));
-    enum status st = write_next(t, id, limit, &archived, &shorter);
-    THEN(st, put_archived(t, id, &archived));
-    THEN(st, archive_drop_rows(t, id, &more));
-    TRY(store_finish(t, st));
+    TRY(store_begin_write(store, STORE_EXCHANGE, DELETION_BYTES, &txn));
+    enum status st = write_next(txn, id, limit, &archived, &shorter);
+    THEN(st, put_archived(txn, id, &archived));
+    THEN(st, archive_drop_rows(txn, id, &more));
+    TRY(store_finish(txn, st));
     if (shorter.log != 0) {
         /* Readers of older snapshots fall back on the longer file. */
-        block_remove(s, &shorter);
+        block_remove(store, &shorter);
     }
     return STATUS_OK;
 }
 
 static enum status
-next_block(struct store_txn *t, struct store_block *block)
+next_block(struct store_txn *txn, struct store_block *block)
 {
     struct store_archived archived;
     struct store_log log;
     uint64_t from = block->to;
     for (uint32_t id = block->log; id <= LOGS_MAX; id++, from = 0) {
-        TRY(store_archived(t, id, &archived));
+        TRY(store_archived(txn, id, &archived));
         if (from < archived.to) {
             const uint64_t end = (from / ARCHIVE_BLOCK_ENTRIES + 1) * ARCHIVE_BLOCK_ENTRIES;
-            TRY(store_log_get(t, id, &log));
-            return block_ending(t, &log, end < archived.to ? end : archived.to, block);
+            TRY(store_log_get(txn, id, &log));
+            return block_ending(txn, &log, end < archived.to ? end : archived.to, block);
         }
     }
     return STATUS_NOT_FOUND;
 }
 
 enum status
-store_block_next(struct store *s, struct store_block *block)
+store_block_next(struct store *store, struct store_block *block)
 {
-    struct store_txn *t;
-    TRY(store_begin_read(s, &t));
-    return store_finish(t, next_block(t, block));
+    struct store_txn *txn;
+    TRY(store_begin_read(store, &txn));
+    return store_finish(txn, next_block(txn, block));
 }
 
 enum status
-store_block_verify(struct store *s, const struct store_block *block, char path[PATH_MAX])
+store_block_verify(struct store *store, const struct store_block *block, char path[PATH_MAX])
 {
-    struct store_txn *t;
-    TRY(store_begin_read(s, &t));
-    const enum status st = block_read(t, block, path, NULL);
-    store_abort(t);
+    struct store_txn *txn;
+    TRY(store_begin_read(store, &txn));
+    const enum status st = block_read(txn, block, path, NULL);
+    store_abort(txn);
     return st;
 }
 
 enum status
-store_block_at(struct store *s, uint32_t id, uint64_t entry, struct store_block *out)
+store_block_at(struct store *store, uint32_t id, uint64_t entry, struct store_block *out)
 {
     struct store_block block = {.log = id, .to = entry};
-    TRY(store_block_next(s, &block));
+    TRY(store_block_next(store, &block));
     if (block.log != id) {
         return STATUS_NOT_FOUND;
     }
@@ -165,43 +166,43 @@ store_block_at(struct store *s, uint32_t id, uint64_t entry, struct store_block 
 }
 
 enum status
-store_block_replace(struct store *s, const struct store_block *block,
+store_block_replace(struct store *store, const struct store_block *block,
                     const struct view *entries)
 {
-    struct store_txn *t;
+    struct store_txn *txn;
     uint64_t bytes;
-    TRY(store_begin_read(s, &t));
-    const enum status st = block_write(t, block, entries, &bytes);
-    store_abort(t);
+    TRY(store_begin_read(store, &txn));
+    const enum status st = block_write(txn, block, entries, &bytes);
+    store_abort(txn);
     return st;
 }
 
 enum status
-store_archive_status(const struct store_txn *t)
+store_archive_status(const struct store_txn *txn)
 {
-    if (t->block_failed) {
+    if (txn->block_failed) {
         return STATUS_IO;
     }
-    return t->damaged ? STATUS_CORRUPT : STATUS_OK;
+    return txn->damaged ? STATUS_CORRUPT : STATUS_OK;
 }
 
 bool
-store_accept_damage(struct store_txn *t)
+store_accept_damage(struct store_txn *txn)
 {
-    const bool damaged = t->damaged;
-    t->damaged = false;
+    const bool damaged = txn->damaged;
+    txn->damaged = false;
     return damaged;
 }
 
 bool
-store_block_failing(struct store *s, struct store_block *out)
+store_block_failing(struct store *store, struct store_block *out)
 {
     char path[PATH_MAX];
-    pthread_mutex_lock(&s->lock);
-    *out = s->failing;
-    s->failing.log = 0;
-    pthread_mutex_unlock(&s->lock);
-    return out->log != 0 && store_block_verify(s, out, path) == STATUS_IO;
+    pthread_mutex_lock(&store->lock);
+    *out = store->failing;
+    store->failing.log = 0;
+    pthread_mutex_unlock(&store->lock);
+    return out->log != 0 && store_block_verify(store, out, path) == STATUS_IO;
 }
 
 /* ---- undoing ---- */
@@ -209,48 +210,51 @@ store_block_failing(struct store *s, struct store_block *out)
 /* Copy the entries and tiles of a block back into LMDB.  After the log's last block, mark the
  * log as not archived. */
 static enum status
-undo_block(struct store_txn *t, const struct store_block *block)
+undo_block(struct store_txn *txn, const struct store_block *block)
 {
     struct store_archived archived;
     for (uint64_t at = block->from; at < block->to; at += TILE_HASHES) {
         const struct block_tile *tile;
         struct store_log log;
-        TRY(store_log_get(t, block->log, &log));
-        TRY(block_tile_get(t, &log, at, &tile));
+        TRY(store_log_get(txn, block->log, &log));
+        TRY(block_tile_get(txn, &log, at, &tile));
         for (size_t i = 0; i < tile->grid.width; i++) {
             uint8_t key[STORE_LEAF_KEY_BYTES];
             leaf_key(key, block->log, at + i);
-            TRY(raw_put(t, DB_ENTRIES, view_of(key, sizeof key), block_tile_entry(tile, i), 0));
+            TRY(raw_put(txn, DB_ENTRIES, view_of(key, sizeof key), block_tile_entry(tile, i),
+                        0));
         }
         if (tile->grid.width == TILE_HASHES) {
-            TRY(grid_write(t, block->log, 0, tile->index, &tile->grid));
+            TRY(grid_write(txn, block->log, 0, tile->index, &tile->grid));
         }
     }
-    TRY(store_archived(t, block->log, &archived));
+    TRY(store_archived(txn, block->log, &archived));
     return block->to < archived.to ? STATUS_OK
-                                   : put_archived(t, block->log, &(struct store_archived){0});
+                                   : put_archived(txn, block->log, &(struct store_archived){0});
 }
 
 static enum status
-count_undoing(struct store_txn *t)
+count_undoing(struct store_txn *txn)
 {
     const struct view name = text_view(ARCHIVE_UNDONE_NAME);
     uint64_t count = 0;
-    TRY(store_kv_get_u64(t, SPACE_HOME, text_view(""), name, &count));
-    return store_kv_put_u64(t, SPACE_HOME, text_view(""), name, count + 1);
+    TRY(store_kv_get_u64(txn, SPACE_HOME, text_view(""), name, &count));
+    return store_kv_put_u64(txn, SPACE_HOME, text_view(""), name, count + 1);
 }
 
 enum status
-store_archive_undo(struct store *s)
+store_archive_undo(struct store *store)
 {
     struct store_block block = {0};
     enum status st;
-    for (bool first = true; (st = store_block_next(s, &block)) == STATUS_OK; first = false) {
-        struct store_txn *t;
-        TRY(store_begin_write(s, STORE_EXCHANGE, (block.to - block.from) * UNDO_ROW_BYTES, &t));
-        st = first ? count_undoing(t) : STATUS_OK;
-        THEN(st, undo_block(t, &block));
-        TRY(store_finish(t, st));
+    for (bool first = true; (st = store_block_next(store, &block)) == STATUS_OK;
+         first = false) {
+        struct store_txn *txn;
+        TRY(store_begin_write(store, STORE_EXCHANGE, (block.to - block.from) * UNDO_ROW_BYTES,
+                              &txn));
+        st = first ? count_undoing(txn) : STATUS_OK;
+        THEN(st, undo_block(txn, &block));
+        TRY(store_finish(txn, st));
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

@@ -26,24 +26,24 @@ MUST_USE enum status store_archive_link(const char *store_path, const char *fold
  * STORE/archive names it, and false for the default. */
 bool store_archive_folder(const char *store_path, char out[PATH_MAX]);
 /* Make a copy of a store read the archive of the original at `store_path`.  The string must
- * outlive `s`. */
-void store_archive_borrow(struct store *s, const char *store_path);
+ * outlive `store`. */
+void store_archive_borrow(struct store *store, const char *store_path);
 
 struct store_archived {
     uint64_t to;         /* the entries below this index are archived */
     uint64_t bytes;      /* the total size of the log's block files */
     uint64_t last_bytes; /* the size of the log's last block file */
 };
-MUST_USE enum status store_archived(struct store_txn *t, uint32_t id,
+MUST_USE enum status store_archived(struct store_txn *txn, uint32_t id,
                                     struct store_archived *out);
 
 /* Archive the next block of a log, but no entry from `limit` on.  The file is synced and read
  * back before one transaction deletes the rows, so a failure or a crash loses nothing.  No
  * transaction may be open.  STATUS_NOT_FOUND: nothing is left to do, or the block is not fully
  * indexed yet.  STATUS_IO sets errno. */
-MUST_USE enum status store_archive_next(struct store *s, uint32_t id, uint64_t limit);
+MUST_USE enum status store_archive_next(struct store *store, uint32_t id, uint64_t limit);
 /* Bring all archived entries back into LMDB.  The files stay. */
-MUST_USE enum status store_archive_undo(struct store *s);
+MUST_USE enum status store_archive_undo(struct store *store);
 
 struct store_block {
     uint32_t log;
@@ -51,26 +51,26 @@ struct store_block {
     char name[ARCHIVE_NAME_CHARS]; /* the path below the archive's folder */
 };
 /* Advance to the next block; begin with zeros.  STATUS_NOT_FOUND: there is no other. */
-MUST_USE enum status store_block_next(struct store *s, struct store_block *block);
+MUST_USE enum status store_block_next(struct store *store, struct store_block *block);
 /* Verify every entry of a block, and name the file that holds them. */
-MUST_USE enum status store_block_verify(struct store *s, const struct store_block *block,
+MUST_USE enum status store_block_verify(struct store *store, const struct store_block *block,
                                         char path[PATH_MAX]);
 /* Describe the block that holds an entry.  STATUS_NOT_FOUND: the entry is not archived. */
-MUST_USE enum status store_block_at(struct store *s, uint32_t id, uint64_t entry,
+MUST_USE enum status store_block_at(struct store *store, uint32_t id, uint64_t entry,
                                     struct store_block *out);
 /* Write the file of a block again.  The entries need not be trusted: unless they match the
  * log's hashes, nothing is kept and the status is STATUS_IO with errno EBADMSG. */
-MUST_USE enum status store_block_replace(struct store *s, const struct store_block *block,
+MUST_USE enum status store_block_replace(struct store *store, const struct store_block *block,
                                          const struct view *entries);
 /* Return STATUS_IO if this transaction met a missing or damaged block, or else STATUS_CORRUPT
  * if it has a damaged row or entry on record (txn_heed).  Check this after a search whose
  * boolean helpers cannot report a failed read. */
-MUST_USE enum status store_archive_status(const struct store_txn *t);
+MUST_USE enum status store_archive_status(const struct store_txn *txn);
 /* Clear this transaction's record of damaged rows and entries, when the caller deliberately
  * goes on without them.  Returns whether there were any. */
-bool store_accept_damage(struct store_txn *t);
+bool store_accept_damage(struct store_txn *txn);
 /* Whether the latest failed read of a block still fails. *out gets the range of that read. */
-bool store_block_failing(struct store *s, struct store_block *out);
+bool store_block_failing(struct store *store, struct store_block *out);
 
 /* Give what root has created at `path` to the node's user, who owns `folder`. */
 void store_give_to_owner(const char *folder, const char *path);

@@ -82,19 +82,19 @@ store_archive_link(const char *store_path, const char *folder)
 }
 
 void
-store_archive_borrow(struct store *s, const char *store_path)
+store_archive_borrow(struct store *store, const char *store_path)
 {
-    s->original_path = store_path;
+    store->original_path = store_path;
 }
 
 enum status
-store_archived(struct store_txn *t, uint32_t id, struct store_archived *out)
+store_archived(struct store_txn *txn, uint32_t id, struct store_archived *out)
 {
     uint8_t key[5] = {[4] = NOTE_ARCHIVED};
     struct view row;
     put_be32(key, id);
     *out = (struct store_archived){0};
-    const enum status st = row_get(t, DB_NOTES, view_of(key, sizeof key), &row);
+    const enum status st = row_get(txn, DB_NOTES, view_of(key, sizeof key), &row);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
@@ -107,10 +107,10 @@ store_archived(struct store_txn *t, uint32_t id, struct store_archived *out)
 }
 
 enum status
-block_ending(struct store_txn *t, const struct store_log *log, uint64_t to,
+block_ending(struct store_txn *txn, const struct store_log *log, uint64_t to,
              struct store_block *out)
 {
-    struct tiles_reader reader = {.t = t, .log = log->id};
+    struct tiles_reader reader = {.t = txn, .log = log->id};
     struct hash origin, root;
     char root_text[33];
     TRY(tree_root_at(to, tiles_read_node, &reader, &root));
@@ -165,7 +165,7 @@ read_frame(int fd, size_t number, struct block_tile **tile, size_t *size)
 
 /* Compare the first `width` entries of a frame with the hashes that LMDB holds. */
 static enum status
-verify_tile(struct store_txn *t, struct block_tile *tile, size_t size, size_t width)
+verify_tile(struct store_txn *txn, struct block_tile *tile, size_t size, size_t width)
 {
     struct view entries[TILE_HASHES] = {{0}};
     struct hash leaves[TILE_HASHES];
@@ -181,7 +181,7 @@ verify_tile(struct store_txn *t, struct block_tile *tile, size_t size, size_t wi
     for (size_t i = 0; i < width; i++) {
         grid_push(&tile->grid, &leaves[i]);
     }
-    struct tiles_reader reader = {.t = t, .log = tile->log};
+    struct tiles_reader reader = {.t = txn, .log = tile->log};
     struct hash known;
     if (width == TILE_HASHES) {
         TRY(tiles_read_node(&reader, 8, tile->index, &known));
@@ -197,7 +197,7 @@ verify_tile(struct store_txn *t, struct block_tile *tile, size_t size, size_t wi
 /* Verify the tiles of `part`, a range within a block, in the file at `path`.  Unless `out` is
  * NULL, cache them in the transaction. */
 static enum status
-read_file(struct store_txn *t, const char *path, const struct store_block *part,
+read_file(struct store_txn *txn, const char *path, const struct store_block *part,
           const struct block_tile **out)
 {
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -212,11 +212,11 @@ read_file(struct store_txn *t, const char *path, const struct store_block *part,
         if (st == STATUS_OK) {
             tile->log = part->log;
             tile->index = at / TILE_HASHES;
-            st = verify_tile(t, tile, size,
+            st = verify_tile(txn, tile, size,
                              part->to - at < TILE_HASHES ? part->to - at : TILE_HASHES);
         }
         if (out != NULL) {
-            THEN(st, block_cache_add(t, tile, out));
+            THEN(st, block_cache_add(txn, tile, out));
         }
         free(tile);
     }
@@ -226,14 +226,14 @@ read_file(struct store_txn *t, const char *path, const struct store_block *part,
 
 /* Try the block's own file, then all that begin at the same entry: a longer one serves too. */
 static enum status
-read_folder(struct store_txn *t, const char *archive, const struct store_block *part,
+read_folder(struct store_txn *txn, const char *archive, const struct store_block *part,
             char path[PATH_MAX], const struct block_tile **out)
 {
     const char *name = part->name + ORIGIN_HASH_CHARS + 1;
     const struct dirent *entry;
     char folder[PATH_MAX];
     join(archive, part->name, path);
-    enum status st = read_file(t, path, part, out);
+    enum status st = read_file(txn, path, part, out);
     log_folder(archive, part, folder);
     DIR *dir = st == STATUS_IO ? opendir(folder) : NULL;
     if (dir == NULL) {
@@ -242,7 +242,7 @@ read_folder(struct store_txn *t, const char *archive, const struct store_block *
     while (st == STATUS_IO && (entry = readdir(dir)) != NULL) {
         if (strncmp(entry->d_name, name, strcspn(name, "-") + 1) == 0) {
             join(folder, entry->d_name, path);
-            st = read_file(t, path, part, out);
+            st = read_file(txn, path, part, out);
         }
     }
     (void)closedir(dir);
@@ -250,52 +250,53 @@ read_folder(struct store_txn *t, const char *archive, const struct store_block *
 }
 
 enum status
-block_read(struct store_txn *t, const struct store_block *part, char path[PATH_MAX],
+block_read(struct store_txn *txn, const struct store_block *part, char path[PATH_MAX],
            const struct block_tile **out)
 {
-    const char *store_path = t->s->original_path != NULL ? t->s->original_path : t->s->path;
+    const char *store_path =
+        txn->s->original_path != NULL ? txn->s->original_path : txn->s->path;
     char archive[PATH_MAX];
     const bool linked = store_archive_folder(store_path, archive);
-    enum status st = read_folder(t, archive, part, path, out);
+    enum status st = read_folder(txn, archive, part, path, out);
     if (st == STATUS_IO && linked) {
         join(store_path, DEFAULT_FOLDER, archive);
-        st = read_folder(t, archive, part, path, out);
+        st = read_folder(txn, archive, part, path, out);
     }
     if (st == STATUS_IO) {
         (void)store_archive_folder(store_path, archive);
         char missing[PATH_MAX];
         join(archive, part->name, missing);
         store_miss_record(missing);
-        t->block_failed = true;
-        pthread_mutex_lock(&t->s->lock);
-        t->s->failing = *part;
-        pthread_mutex_unlock(&t->s->lock);
+        txn->block_failed = true;
+        pthread_mutex_lock(&txn->s->lock);
+        txn->s->failing = *part;
+        pthread_mutex_unlock(&txn->s->lock);
     }
     return st;
 }
 
 enum status
-block_tile_get(struct store_txn *t, const struct store_log *log, uint64_t entry,
+block_tile_get(struct store_txn *txn, const struct store_log *log, uint64_t entry,
                const struct block_tile **out)
 {
     struct store_archived archived;
     struct store_block part;
     char path[PATH_MAX];
-    *out = block_cache_find(t, log->id, entry / TILE_HASHES);
+    *out = block_cache_find(txn, log->id, entry / TILE_HASHES);
     if (*out != NULL && entry % TILE_HASHES < (*out)->grid.width) {
         return STATUS_OK;
     }
-    TRY(store_archived(t, log->id, &archived));
+    TRY(store_archived(txn, log->id, &archived));
     if (entry >= archived.to) {
         return STATUS_NOT_FOUND;
     }
     const uint64_t end = (entry / ARCHIVE_BLOCK_ENTRIES + 1) * ARCHIVE_BLOCK_ENTRIES;
-    TRY(block_ending(t, log, end < archived.to ? end : archived.to, &part));
+    TRY(block_ending(txn, log, end < archived.to ? end : archived.to, &part));
     part.from = entry - entry % TILE_HASHES;
     if (part.to > part.from + TILE_HASHES) {
         part.to = part.from + TILE_HASHES;
     }
-    return block_read(t, &part, path, out);
+    return block_read(txn, &part, path, out);
 }
 
 /* ---- writing ---- */
@@ -358,31 +359,32 @@ store_give_to_owner(const char *folder, const char *path)
 }
 
 static enum status
-make_folder(const struct store *s, const char *path)
+make_folder(const struct store *store, const char *path)
 {
     char parent[PATH_MAX];
     if (mkdir(path, 0700) != 0 && errno != EEXIST) {
         return STATUS_IO;
     }
-    store_give_to_owner(s->path, path);
+    store_give_to_owner(store->path, path);
     join(path, "..", parent);
     return store_sync_folder(parent);
 }
 
 enum status
-block_write(struct store_txn *t, const struct store_block *block, const struct view *entries,
+block_write(struct store_txn *txn, const struct store_block *block, const struct view *entries,
             uint64_t *bytes)
 {
     char archive[PATH_MAX], folder[PATH_MAX], draft[PATH_MAX], path[PATH_MAX], name[48];
     /* A linked folder is never created: if it is missing, its disk is not mounted. */
-    if (!store_archive_folder(t->s->path, archive)) {
-        TRY(make_folder(t->s, archive));
+    if (!store_archive_folder(txn->s->path, archive)) {
+        TRY(make_folder(txn->s, archive));
     }
     log_folder(archive, block, folder);
-    TRY(make_folder(t->s, folder));
+    TRY(make_folder(txn->s, folder));
     /* Each store uses one fixed draft name per folder, so that stores can share an archive and
      * crashes leave no growing pile of drafts. */
-    snprintf(name, sizeof name, "draft-%jx-%jx", (uintmax_t)t->s->dev, (uintmax_t)t->s->ino);
+    snprintf(name, sizeof name, "draft-%jx-%jx", (uintmax_t)txn->s->dev,
+             (uintmax_t)txn->s->ino);
     join(folder, name, draft);
     join(archive, block->name, path);
     (void)unlink(draft);
@@ -390,10 +392,10 @@ block_write(struct store_txn *t, const struct store_block *block, const struct v
     if (fd < 0) {
         return STATUS_IO;
     }
-    store_give_to_owner(t->s->path, draft);
+    store_give_to_owner(txn->s->path, draft);
     enum status st = write_frames(fd, entries, block->to - block->from, bytes);
     (void)close(fd);
-    THEN(st, read_file(t, draft, block, NULL));
+    THEN(st, read_file(txn, draft, block, NULL));
     THEN(st, rename(draft, path) == 0 ? STATUS_OK : STATUS_IO);
     if (st != STATUS_OK) {
         const int saved = errno;
@@ -405,10 +407,10 @@ block_write(struct store_txn *t, const struct store_block *block, const struct v
 }
 
 void
-block_remove(const struct store *s, const struct store_block *block)
+block_remove(const struct store *store, const struct store_block *block)
 {
     char archive[PATH_MAX], path[PATH_MAX];
-    (void)store_archive_folder(s->path, archive);
+    (void)store_archive_folder(store->path, archive);
     join(archive, block->name, path);
     (void)unlink(path);
 }

@@ -39,10 +39,10 @@ chain_of(uint32_t id, uint64_t index)
 }
 
 const struct block_tile *
-block_cache_find(const struct store_txn *t, uint32_t id, uint64_t index)
+block_cache_find(const struct store_txn *txn, uint32_t id, uint64_t index)
 {
     const struct block_tile *tile =
-        t->blocks == NULL ? NULL : t->blocks->chains[chain_of(id, index)];
+        txn->blocks == NULL ? NULL : txn->blocks->chains[chain_of(id, index)];
     while (tile != NULL && (tile->log != id || tile->index != index)) {
         tile = tile->next;
     }
@@ -107,15 +107,15 @@ allocate(struct block_cache *cache, const char *folder, size_t bytes)
 }
 
 enum status
-block_cache_add(struct store_txn *t, const struct block_tile *tile,
+block_cache_add(struct store_txn *txn, const struct block_tile *tile,
                 const struct block_tile **out)
 {
     const size_t bytes = sizeof *tile + tile->starts[tile->grid.width];
-    if (t->blocks == NULL) {
-        t->blocks = xcalloc(1, sizeof *t->blocks);
+    if (txn->blocks == NULL) {
+        txn->blocks = xcalloc(1, sizeof *txn->blocks);
     }
-    struct block_tile **chain = &t->blocks->chains[chain_of(tile->log, tile->index)];
-    struct block_tile *copy = allocate(t->blocks, t->s->path, bytes);
+    struct block_tile **chain = &txn->blocks->chains[chain_of(tile->log, tile->index)];
+    struct block_tile *copy = allocate(txn->blocks, txn->s->path, bytes);
     if (copy == NULL) {
         return STATUS_NO_MEMORY;
     }
@@ -126,17 +126,17 @@ block_cache_add(struct store_txn *t, const struct block_tile *tile,
 }
 
 void
-block_cache_release(struct store_txn *t)
+block_cache_release(struct store_txn *txn)
 {
-    while (t->blocks != NULL && t->blocks->chunks != NULL) {
-        struct chunk *chunk = t->blocks->chunks;
-        t->blocks->chunks = chunk->next;
+    while (txn->blocks != NULL && txn->blocks->chunks != NULL) {
+        struct chunk *chunk = txn->blocks->chunks;
+        txn->blocks->chunks = chunk->next;
         if (chunk->size == FILE_BYTES) {
             (void)munmap(chunk, FILE_BYTES);
         } else {
             free(chunk);
         }
     }
-    free(t->blocks);
-    t->blocks = NULL;
+    free(txn->blocks);
+    txn->blocks = NULL;
 }

@@ -37,8 +37,9 @@ typedef void (*store_log_fn)(void *context, const struct store_log *log);
  * STATUS_UNSUPPORTED  `before` holds no marks of this form of store: make a whole copy.
  * STATUS_CORRUPT      the store is damaged.
  * STATUS_IO, STATUS_NO_SPACE  of a file or the store (errno is set). */
-MUST_USE enum status store_changes_write(struct store *s, const struct store_changes *c,
-                                         store_log_fn fn, void *context);
+MUST_USE enum status store_changes_write(struct store *store,
+                                         const struct store_changes *changes, store_log_fn fn,
+                                         void *context);
 
 /* Apply a file of changes to the store, which must hold exactly what `before` described.  The
  * store must be open as its owner, with its handle_of, and have no other writer or open
@@ -46,6 +47,6 @@ MUST_USE enum status store_changes_write(struct store *s, const struct store_cha
  *
  * STATUS_CORRUPT  the file is malformed or truncated, or the store is damaged.
  * STATUS_IO       an I/O error in the file, the store or its archive. */
-MUST_USE enum status store_changes_add(struct store *s, FILE *changes);
+MUST_USE enum status store_changes_add(struct store *store, FILE *changes);
 
 #endif

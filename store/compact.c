@@ -47,47 +47,47 @@ struct compactor {
 struct compactor *
 compact_new(void)
 {
-    struct compactor *c = xcalloc(1, sizeof *c);
+    struct compactor *compactor = xcalloc(1, sizeof *compactor);
 
-    if (pthread_mutex_init(&c->lock, NULL) != 0) {
-        free(c);
+    if (pthread_mutex_init(&compactor->lock, NULL) != 0) {
+        free(compactor);
         return NULL;
     }
-    secrets_add(c, sizeof *c);
-    return c;
+    secrets_add(compactor, sizeof *compactor);
+    return compactor;
 }
 
 void
-compact_free(struct compactor *c)
+compact_free(struct compactor *compactor)
 {
-    if (c != NULL) {
-        ZSTD_freeCCtx(c->packer);
-        ZSTD_freeDCtx(c->unpacker);
-        free(c->room);
-        pthread_mutex_destroy(&c->lock);
-        secrets_remove(c, sizeof *c);
-        free(c);
+    if (compactor != NULL) {
+        ZSTD_freeCCtx(compactor->packer);
+        ZSTD_freeDCtx(compactor->unpacker);
+        free(compactor->room);
+        pthread_mutex_destroy(&compactor->lock);
+        secrets_remove(compactor, sizeof *compactor);
+        free(compactor);
     }
 }
 
 void
-compact_set_key(struct compactor *c, const uint8_t seed[KEY_BYTES])
+compact_set_key(struct compactor *compactor, const uint8_t seed[KEY_BYTES])
 {
     const struct view key = text_view("huren compact key v1");
     const struct view nonce = text_view("huren compact nonce v1");
 
-    blake2b_parts(seed, &key, 1, c->key, KEY_BYTES);
-    blake2b_parts(seed, &nonce, 1, c->nonce_key, KEY_BYTES);
-    c->has_key = true;
+    blake2b_parts(seed, &key, 1, compactor->key, KEY_BYTES);
+    blake2b_parts(seed, &nonce, 1, compactor->nonce_key, KEY_BYTES);
+    compactor->has_key = true;
 }
 
 static void
 make_check(struct view row, const struct hash *sealed, uint8_t check[CHECK_BYTES])
 {
-    struct hash h;
+    struct hash hash;
 
-    sha256_2((struct view){sealed->bytes, HASH_BYTES}, view_from(row, LENGTH_AT), &h);
-    memcpy(check, h.bytes, CHECK_BYTES);
+    sha256_2((struct view){sealed->bytes, HASH_BYTES}, view_from(row, LENGTH_AT), &hash);
+    memcpy(check, hash.bytes, CHECK_BYTES);
 }
 
 /* Return the smallest of STEPS that holds `needed` bytes, is at least 3/8 of the record's
@@ -105,26 +105,28 @@ step_for(size_t needed, size_t record_bytes)
 }
 
 static bool
-can_make(struct compactor *c)
+can_make(struct compactor *compactor)
 {
-    c->packer = c->packer != NULL ? c->packer : ZSTD_createCCtx();
-    c->room = c->room != NULL ? c->room : xmalloc(2 * (size_t)RECORD_BYTES_MAX);
-    return c->packer != NULL;
+    compactor->packer = compactor->packer != NULL ? compactor->packer : ZSTD_createCCtx();
+    compactor->room =
+        compactor->room != NULL ? compactor->room : xmalloc(2 * (size_t)RECORD_BYTES_MAX);
+    return compactor->packer != NULL;
 }
 
 struct view
-compact_make(struct compactor *c, struct view record, const struct hash *sealed,
+compact_make(struct compactor *compactor, struct view record, const struct hash *sealed,
              const uint8_t k[KEY_BYTES])
 {
-    if (!c->has_key || record.count < SHORT_RECORD_BYTES || !can_make(c)) {
+    if (!compactor->has_key || record.count < SHORT_RECORD_BYTES || !can_make(compactor)) {
         return record;
     }
-    uint8_t *const opened = c->room, *const row = opened + record.count;
+    uint8_t *const opened = compactor->room, *const row = opened + record.count;
     uint8_t *const secret = row + SECRET_AT, *const frame = secret + KEY_BYTES;
     memcpy(opened, record.bytes, record.count);
     record_toggle_cipher(opened, record.count, k);
-    const size_t packed = ZSTD_compressCCtx(c->packer, frame, record.count - OVERHEAD_BYTES,
-                                            opened, record.count, ZSTD_LEVEL);
+    const size_t packed =
+        ZSTD_compressCCtx(compactor->packer, frame, record.count - OVERHEAD_BYTES, opened,
+                          record.count, ZSTD_LEVEL);
     const size_t bytes =
         ZSTD_isError(packed) ? 0 : step_for(OVERHEAD_BYTES + packed, record.count);
     sodium_memzero(opened, record.count);
@@ -137,9 +139,9 @@ compact_make(struct compactor *c, struct view record, const struct hash *sealed,
     put_be32(row + LENGTH_AT, (uint32_t)record.count);
     memcpy(secret, k, KEY_BYTES);
     memset(frame + packed, 0, bytes - OVERHEAD_BYTES - packed);
-    blake2b_parts(c->nonce_key, &plain, 1, row + NONCE_AT, NONCE_BYTES);
-    (void)crypto_aead_xchacha20poly1305_ietf_encrypt(secret, NULL, plain.bytes, plain.count,
-                                                     NULL, 0, NULL, row + NONCE_AT, c->key);
+    blake2b_parts(compactor->nonce_key, &plain, 1, row + NONCE_AT, NONCE_BYTES);
+    (void)crypto_aead_xchacha20poly1305_ietf_encrypt(
+        secret, NULL, plain.bytes, plain.count, NULL, 0, NULL, row + NONCE_AT, compactor->key);
     make_check((struct view){row, bytes}, sealed, row + CHECK_AT);
     return (struct view){row, bytes};
 }
@@ -161,7 +163,7 @@ compact_record_bytes(struct view row, const struct hash *sealed)
 }
 
 static enum status
-unpack(struct compactor *c, struct view frame, uint8_t *out, size_t bytes)
+unpack(struct compactor *compactor, struct view frame, uint8_t *out, size_t bytes)
 {
     const size_t packed = ZSTD_findFrameCompressedSize(frame.bytes, frame.count);
     enum status st = STATUS_NO_MEMORY;
@@ -169,29 +171,30 @@ unpack(struct compactor *c, struct view frame, uint8_t *out, size_t bytes)
     if (ZSTD_isError(packed)) {
         return STATUS_CORRUPT;
     }
-    pthread_mutex_lock(&c->lock);
-    c->unpacker = c->unpacker != NULL ? c->unpacker : ZSTD_createDCtx();
-    if (c->unpacker != NULL) {
-        st = ZSTD_decompressDCtx(c->unpacker, out, bytes, frame.bytes, packed) == bytes
+    pthread_mutex_lock(&compactor->lock);
+    compactor->unpacker = compactor->unpacker != NULL ? compactor->unpacker : ZSTD_createDCtx();
+    if (compactor->unpacker != NULL) {
+        st = ZSTD_decompressDCtx(compactor->unpacker, out, bytes, frame.bytes, packed) == bytes
                  ? STATUS_OK
                  : STATUS_CORRUPT;
     }
-    pthread_mutex_unlock(&c->lock);
+    pthread_mutex_unlock(&compactor->lock);
     return st;
 }
 
 enum status
-compact_rebuild(struct compactor *c, struct view row, uint8_t *out, size_t record_bytes)
+compact_rebuild(struct compactor *compactor, struct view row, uint8_t *out, size_t record_bytes)
 {
     const struct view sealed = view_from(row, SECRET_AT);
     const size_t count = sealed.count - TAG_BYTES;
     uint8_t *plain = xmalloc(count);
     enum status st = STATUS_BAD_KEY;
 
-    if (c->has_key && crypto_aead_xchacha20poly1305_ietf_decrypt(
-                          plain, NULL, NULL, sealed.bytes, sealed.count, NULL, 0,
-                          row.bytes + NONCE_AT, c->key) == 0) {
-        st = unpack(c, (struct view){plain + KEY_BYTES, count - KEY_BYTES}, out, record_bytes);
+    if (compactor->has_key && crypto_aead_xchacha20poly1305_ietf_decrypt(
+                                  plain, NULL, NULL, sealed.bytes, sealed.count, NULL, 0,
+                                  row.bytes + NONCE_AT, compactor->key) == 0) {
+        st = unpack(compactor, (struct view){plain + KEY_BYTES, count - KEY_BYTES}, out,
+                    record_bytes);
     }
     if (st == STATUS_OK) {
         record_toggle_cipher(out, record_bytes, plain);

@@ -19,13 +19,13 @@
 struct compactor; /* Opaque: holds the encryption keys and zstd's state. */
 
 struct compactor *compact_new(void); /* Returns NULL if the mutex cannot be initialized. */
-void compact_free(struct compactor *c);
-void compact_set_key(struct compactor *c, const uint8_t seed[KEY_BYTES]);
+void compact_free(struct compactor *compactor);
+void compact_set_key(struct compactor *compactor, const uint8_t seed[KEY_BYTES]);
 
 /* The row for a record with the hash `sealed` and the key `k`: its compact form, which is valid
  * until the next call, or else `record` itself.  Only the store's writer calls this. */
-struct view compact_make(struct compactor *c, struct view record, const struct hash *sealed,
-                         const uint8_t k[KEY_BYTES]);
+struct view compact_make(struct compactor *compactor, struct view record,
+                         const struct hash *sealed, const uint8_t k[KEY_BYTES]);
 
 /* The length of the record if `row` is an undamaged compact form of the record with this hash,
  * and otherwise 0.  It needs no key. */
@@ -34,7 +34,7 @@ size_t compact_record_bytes(struct view row, const struct hash *sealed);
 /* Rebuild the sealed record from a compact row; `record_bytes` comes from compact_record_bytes.
  * Any thread may call this.  STATUS_BAD_KEY: no key, or the wrong key, was set.  Other failures
  * are STATUS_CORRUPT and STATUS_NO_MEMORY. */
-MUST_USE enum status compact_rebuild(struct compactor *c, struct view row, uint8_t *out,
+MUST_USE enum status compact_rebuild(struct compactor *compactor, struct view row, uint8_t *out,
                                      size_t record_bytes);
 
 #endif

@@ -23,25 +23,25 @@ struct cursor {
 };
 
 /* The cursor borrows `network`, and copies `prefix`, which may be empty. */
-struct cursor cursor_under(struct store_txn *t, uint8_t space, const char *network,
+struct cursor cursor_under(struct store_txn *txn, uint8_t space, const char *network,
                            struct view prefix);
 /* Go to the next row.  False: there is none, or `status` says why it cannot be read. */
-MUST_USE bool cursor_next(struct cursor *c);
+MUST_USE bool cursor_next(struct cursor *cursor);
 /* Delete the current row. */
-MUST_USE enum status cursor_drop(const struct cursor *c);
+MUST_USE enum status cursor_drop(const struct cursor *cursor);
 
 /* Take one step without a cursor: find the first name after `after` that shares its first
  * `prefix_count` bytes.  STATUS_NOT_FOUND: there is none. */
-MUST_USE enum status store_kv_next_under(struct store_txn *t, uint8_t space,
+MUST_USE enum status store_kv_next_under(struct store_txn *txn, uint8_t space,
                                          struct view network, struct view after,
                                          size_t prefix_count, struct view *name,
                                          struct view *value);
 
 /* Delete all rows whose names are longer than the prefix and begin with it. */
-MUST_USE enum status store_kv_drop_under(struct store_txn *t, uint8_t space,
+MUST_USE enum status store_kv_drop_under(struct store_txn *txn, uint8_t space,
                                          const char *network, struct view prefix);
 
 /* STATUS_OK: the space has a row of this network.  STATUS_NOT_FOUND: it has none. */
-MUST_USE enum status store_kv_any(struct store_txn *t, uint8_t space, const char *network);
+MUST_USE enum status store_kv_any(struct store_txn *txn, uint8_t space, const char *network);
 
 #endif

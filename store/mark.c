@@ -74,9 +74,9 @@ file_has_mark(int fd, const char *store_path, enum mark_kind kind)
 }
 
 bool
-mark_is(const struct store *s, enum mark_kind kind)
+mark_is(const struct store *store, enum mark_kind kind)
 {
-    return file_has_mark(s->owner_fd, s->path, kind);
+    return file_has_mark(store->owner_fd, store->path, kind);
 }
 
 static int
@@ -120,25 +120,25 @@ mark_write(const char *store_path, enum mark_kind kind)
 }
 
 void
-mark_put(struct store *s, enum mark_kind kind)
+mark_put(struct store *store, enum mark_kind kind)
 {
-    mark_write(s->path, kind);
+    mark_write(store->path, kind);
     /* Check for errors after the write, so that an error which another thread has just met is
      * not overwritten. */
-    if (atomic_load(&s->met_damage)) {
-        mark_write(s->path, MARK_DAMAGED);
-    } else if (atomic_load(&s->met_io_error)) {
-        mark_write(s->path, MARK_NONE);
+    if (atomic_load(&store->met_damage)) {
+        mark_write(store->path, MARK_DAMAGED);
+    } else if (atomic_load(&store->met_io_error)) {
+        mark_write(store->path, MARK_NONE);
     }
 }
 
 enum status
-mark_heed(struct store *s, enum status st)
+mark_heed(struct store *store, enum status st)
 {
-    if (st == STATUS_CORRUPT && !atomic_exchange(&s->met_damage, true)) {
-        mark_write(s->path, MARK_DAMAGED);
-    } else if (st == STATUS_IO && !atomic_exchange(&s->met_io_error, true)) {
-        mark_write(s->path, MARK_NONE);
+    if (st == STATUS_CORRUPT && !atomic_exchange(&store->met_damage, true)) {
+        mark_write(store->path, MARK_DAMAGED);
+    } else if (st == STATUS_IO && !atomic_exchange(&store->met_io_error, true)) {
+        mark_write(store->path, MARK_NONE);
     }
     return st;
 }

@@ -19,7 +19,7 @@ enum {
 };
 
 struct warming {
-    struct store *s;
+    struct store *store;
     const uint8_t *index_keys; /* the index keys to prefetch, or NULL to prefetch `names` */
     uint8_t space;
     struct view network;
@@ -29,15 +29,16 @@ struct warming {
 };
 
 static void
-touch(const struct warming *w, struct store_txn *t, size_t i)
+touch(const struct warming *warming, struct store_txn *txn, size_t index)
 {
     struct view value;
-    if (w->index_keys != NULL) {
-        const uint8_t *key = w->index_keys + i * STORE_HANDLE_KEY_BYTES;
-        (void)!raw_get(t, DB_HANDLES, view_of(key, STORE_HANDLE_KEY_BYTES), &value);
+    if (warming->index_keys != NULL) {
+        const uint8_t *key = warming->index_keys + index * STORE_HANDLE_KEY_BYTES;
+        (void)!raw_get(txn, DB_HANDLES, view_of(key, STORE_HANDLE_KEY_BYTES), &value);
         return;
     }
-    if (kv_peek(t, w->space, w->network, w->names[i], &value) != STATUS_OK ||
+    if (kv_peek(txn, warming->space, warming->network, warming->names[index], &value) !=
+            STATUS_OK ||
         value.count == 0) {
         return;
     }
@@ -52,15 +53,15 @@ touch(const struct warming *w, struct store_txn *t, size_t i)
 static void *
 touch_some(void *ctx)
 {
-    struct warming *w = ctx;
-    struct store_txn t = {.s = w->s};
+    struct warming *warming = ctx;
+    struct store_txn txn = {.s = warming->store};
     size_t i;
     /* The caller's open transaction keeps the map from being moved. */
-    if (mdb_txn_begin(w->s->env, NULL, MDB_RDONLY, &t.mdb) == 0) {
-        while ((i = atomic_fetch_add(&w->next, 1)) < w->count) {
-            touch(w, &t, i);
+    if (mdb_txn_begin(warming->store->env, NULL, MDB_RDONLY, &txn.mdb) == 0) {
+        while ((i = atomic_fetch_add(&warming->next, 1)) < warming->count) {
+            touch(warming, &txn, i);
         }
-        mdb_txn_abort(t.mdb);
+        mdb_txn_abort(txn.mdb);
     }
     return NULL;
 }
@@ -68,26 +69,26 @@ touch_some(void *ctx)
 static long
 disk_reads(void)
 {
-    struct rusage u;
-    return getrusage(RUSAGE_THREAD, &u) == 0 ? u.ru_majflt : 0;
+    struct rusage usage;
+    return getrusage(RUSAGE_THREAD, &usage) == 0 ? usage.ru_majflt : 0;
 }
 
 static void
-warm(struct warming *w, struct store_txn *t)
+warm(struct warming *warming, struct store_txn *txn)
 {
-    const size_t count = w->count, samples = SAMPLES + count / ROWS_A_SAMPLE;
+    const size_t count = warming->count, samples = SAMPLES + count / ROWS_A_SAMPLE;
     pthread_t threads[THREADS_MAX];
     pthread_attr_t attr;
     size_t begun = 0, wanted = count < THREADS_MAX ? count : THREADS_MAX;
     long before = disk_reads();
     for (size_t i = 0; i < samples && i < count && disk_reads() == before; i++) {
-        touch(w, t, i * (count - 1) / samples);
+        touch(warming, txn, i * (count - 1) / samples);
     }
     if (count <= SAMPLES || disk_reads() == before || pthread_attr_init(&attr) != 0) {
         return; /* Usually the sampled rows were in memory, so no threads are needed. */
     }
     (void)pthread_attr_setstacksize(&attr, STACK_BYTES);
-    while (begun < wanted && pthread_create(&threads[begun], &attr, touch_some, w) == 0) {
+    while (begun < wanted && pthread_create(&threads[begun], &attr, touch_some, warming) == 0) {
         begun++;
     }
     (void)pthread_attr_destroy(&attr);
@@ -97,29 +98,29 @@ warm(struct warming *w, struct store_txn *t)
 }
 
 void
-store_kv_warm(struct store_txn *t, uint8_t space, struct view network, const struct view *names,
-              size_t count)
+store_kv_warm(struct store_txn *txn, uint8_t space, struct view network,
+              const struct view *names, size_t count)
 {
-    warm(&(struct warming){t->s, NULL, space, network, names, count, 0}, t);
+    warm(&(struct warming){txn->s, NULL, space, network, names, count, 0}, txn);
 }
 
 void
-index_warm(struct store_txn *t, const uint8_t *keys, size_t count)
+index_warm(struct store_txn *txn, const uint8_t *keys, size_t count)
 {
-    warm(&(struct warming){.s = t->s, .index_keys = keys, .count = count}, t);
+    warm(&(struct warming){.store = txn->s, .index_keys = keys, .count = count}, txn);
 }
 
 /* Call madvise on the whole map.  LMDB does not reveal the map's address, but each page begins
  * with its number (store/pages.c), so the page of any small row leads to it. */
 void
-map_advise(struct store_txn *t, int advice)
+map_advise(struct store_txn *txn, int advice)
 {
-    const struct store *s = t->s;
+    const struct store *store = txn->s;
     struct view row;
     MDB_envinfo info;
     MDB_stat stat;
-    if (raw_get(t, DB_META, view_of("format", 6), &row) == STATUS_OK &&
-        mdb_env_info(s->env, &info) == 0 && mdb_env_stat(s->env, &stat) == 0) {
+    if (raw_get(txn, DB_META, view_of("format", 6), &row) == STATUS_OK &&
+        mdb_env_info(store->env, &info) == 0 && mdb_env_stat(store->env, &stat) == 0) {
         uint64_t number;
         const uint8_t *page = row.bytes - (uintptr_t)row.bytes % stat.ms_psize;
         memcpy(&number, page, sizeof number);
@@ -131,19 +132,20 @@ map_advise(struct store_txn *t, int advice)
 }
 
 void
-map_limit_readahead(struct store_txn *t)
+map_limit_readahead(struct store_txn *txn)
 {
-    const uint64_t limit = t->s->options.readahead_bytes_max;
-    if (limit != 0 && t->s->length > limit && !atomic_exchange(&t->s->lacks_readahead, true)) {
-        map_advise(t, MADV_RANDOM);
+    const uint64_t limit = txn->s->options.readahead_bytes_max;
+    if (limit != 0 && txn->s->length > limit &&
+        !atomic_exchange(&txn->s->lacks_readahead, true)) {
+        map_advise(txn, MADV_RANDOM);
     }
 }
 
 void
-map_read_ahead(const struct store *s, const uint8_t *place)
+map_read_ahead(const struct store *store, const uint8_t *place)
 {
-    if (atomic_load(&s->lacks_readahead)) {
-        const uintptr_t from = (uintptr_t)place - (uintptr_t)place % s->page_bytes;
+    if (atomic_load(&store->lacks_readahead)) {
+        const uintptr_t from = (uintptr_t)place - (uintptr_t)place % store->page_bytes;
         (void)madvise((void *)from, READAHEAD_BYTES, MADV_WILLNEED);
     }
 }

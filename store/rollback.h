@@ -5,6 +5,6 @@
 #include "store/store.h"
 
 /* Write a lower format number.  Commit and close the store next. */
-MUST_USE enum status store_form_lower(struct store_txn *t, uint32_t number);
+MUST_USE enum status store_form_lower(struct store_txn *txn, uint32_t number);
 
 #endif

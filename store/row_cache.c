@@ -23,48 +23,48 @@ struct known {
 struct known *
 known_new(void)
 {
-    struct known *k = xcalloc(1, sizeof *k);
-    k->thread = pthread_self();
-    return k;
+    struct known *known = xcalloc(1, sizeof *known);
+    known->thread = pthread_self();
+    return known;
 }
 
 static bool
-may_keep(const struct known *k, enum store_db db, struct view key, struct view stored)
+may_keep(const struct known *known, enum store_db db, struct view key, struct view stored)
 {
     return (db == DB_ORIGINS || db == DB_LOGS || db == DB_NOTES || db == DB_TILES) &&
-           key.count > 0 && key.count <= sizeof k->rows[0].key &&
-           stored.count <= ROW_BYTES_MAX && pthread_equal(k->thread, pthread_self());
+           key.count > 0 && key.count <= sizeof known->rows[0].key &&
+           stored.count <= ROW_BYTES_MAX && pthread_equal(known->thread, pthread_self());
 }
 
 /* Return the cache slot that has this key, or ROWS if there is none. */
 static size_t
-place_of(const struct known *k, enum store_db db, struct view key)
+place_of(const struct known *known, enum store_db db, struct view key)
 {
     size_t i = 0;
-    while (i < ROWS && (k->rows[i].db != db || k->rows[i].key_count != key.count ||
-                        memcmp(k->rows[i].key, key.bytes, key.count) != 0)) {
+    while (i < ROWS && (known->rows[i].db != db || known->rows[i].key_count != key.count ||
+                        memcmp(known->rows[i].key, key.bytes, key.count) != 0)) {
         i++;
     }
     return i;
 }
 
 bool
-known_has(const struct known *k, enum store_db db, struct view key, struct view stored)
+known_has(const struct known *known, enum store_db db, struct view key, struct view stored)
 {
-    size_t i = may_keep(k, db, key, stored) ? place_of(k, db, key) : ROWS;
-    return i < ROWS && view_equal(stored, view_of(k->stored[i], k->rows[i].count));
+    size_t i = may_keep(known, db, key, stored) ? place_of(known, db, key) : ROWS;
+    return i < ROWS && view_equal(stored, view_of(known->stored[i], known->rows[i].count));
 }
 
 void
-known_add(struct known *k, enum store_db db, struct view key, struct view stored)
+known_add(struct known *known, enum store_db db, struct view key, struct view stored)
 {
-    if (may_keep(k, db, key, stored)) {
-        size_t i = place_of(k, db, key);
-        i = i < ROWS ? i : k->next++ % ROWS;
-        k->rows[i].db = db;
-        k->rows[i].key_count = (uint32_t)key.count;
-        k->rows[i].count = (uint32_t)stored.count;
-        memcpy(k->rows[i].key, key.bytes, key.count);
-        memcpy(k->stored[i], stored.bytes, stored.count);
+    if (may_keep(known, db, key, stored)) {
+        size_t i = place_of(known, db, key);
+        i = i < ROWS ? i : known->next++ % ROWS;
+        known->rows[i].db = db;
+        known->rows[i].key_count = (uint32_t)key.count;
+        known->rows[i].count = (uint32_t)stored.count;
+        memcpy(known->rows[i].key, key.bytes, key.count);
+        memcpy(known->stored[i], stored.bytes, stored.count);
     }
 }

@@ -6,17 +6,17 @@
 #include "store/internal.h"
 
 enum status
-store_salt_from(struct store_txn *t, uint32_t log, uint64_t *leaf,
+store_salt_from(struct store_txn *txn, uint32_t log, uint64_t *leaf,
                 uint8_t salt[STORE_SALT_BYTES], struct view *text)
 {
-    enum status st = store_salt_get(t, log, *leaf, salt, text);
+    enum status st = store_salt_get(txn, log, *leaf, salt, text);
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
     uint8_t after[STORE_LEAF_KEY_BYTES];
     struct view key, row;
     leaf_key(after, log, *leaf);
-    st = row_next(t, DB_SALTS, view_of(after, sizeof after), sizeof log, &key, &row);
+    st = row_next(txn, DB_SALTS, view_of(after, sizeof after), sizeof log, &key, &row);
     if (st != STATUS_OK) {
         return st;
     }

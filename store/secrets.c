@@ -18,10 +18,10 @@ static struct secret *all;
 void
 secrets_add(void *start, size_t bytes)
 {
-    struct secret *s = xmalloc(sizeof *s);
+    struct secret *secret = xmalloc(sizeof *secret);
     pthread_mutex_lock(&lock);
-    *s = (struct secret){all, start, bytes};
-    all = s;
+    *secret = (struct secret){all, start, bytes};
+    all = secret;
     pthread_mutex_unlock(&lock);
 }
 
@@ -47,7 +47,7 @@ secrets_remove(void *start, size_t bytes)
 void
 secrets_wipe_all(void)
 {
-    for (const struct secret *s = all; s != NULL; s = s->next) {
-        sodium_memzero(s->start, s->bytes);
+    for (const struct secret *secret = all; secret != NULL; secret = secret->next) {
+        sodium_memzero(secret->start, secret->bytes);
     }
 }

@@ -37,16 +37,16 @@ store_process(void)
 }
 
 bool
-store_poisoned(const struct store *s)
+store_poisoned(const struct store *store)
 {
-    return atomic_load(&s->poisoned);
+    return atomic_load(&store->poisoned);
 }
 
 static enum status
-usable(const struct store *s)
+usable(const struct store *store)
 {
-    assert(s->pid == store_process()); /* L5: a store does not survive fork. */
-    if (atomic_load(&s->poisoned)) {
+    assert(store->pid == store_process()); /* L5: a store does not survive fork. */
+    if (atomic_load(&store->poisoned)) {
         errno = EIO;
         return STATUS_IO;
     }
@@ -54,124 +54,125 @@ usable(const struct store *s)
 }
 
 enum status
-store_begin_read(struct store *s, struct store_txn **out)
+store_begin_read(struct store *store, struct store_txn **out)
 {
-    struct store_txn *t;
+    struct store_txn *txn;
     enum status st;
     int rc = MDB_MAP_RESIZED;
 
     *out = NULL;
-    TRY(st = usable(s));
-    t = xcalloc(1, sizeof *t);
-    t->s = s;
+    TRY(st = usable(store));
+    txn = xcalloc(1, sizeof *txn);
+    txn->s = store;
     for (int i = 0; i < RESIZE_TRIES && rc == MDB_MAP_RESIZED; i++) {
-        pthread_mutex_lock(&s->lock);
-        while (s->growing) {
-            pthread_cond_wait(&s->changed, &s->lock);
+        pthread_mutex_lock(&store->lock);
+        while (store->growing) {
+            pthread_cond_wait(&store->changed, &store->lock);
         }
-        if ((rc = mdb_txn_begin(s->env, NULL, MDB_RDONLY, &t->mdb)) == 0) {
-            t->id = mdb_txn_id(t->mdb);
-            t->log_changes = s->log_changes;
-            s->readers++;
-            t->next = s->reading;
-            if (t->next != NULL) {
-                t->next->previous = t;
+        if ((rc = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn->mdb)) == 0) {
+            txn->id = mdb_txn_id(txn->mdb);
+            txn->log_changes = store->log_changes;
+            store->readers++;
+            txn->next = store->reading;
+            if (txn->next != NULL) {
+                txn->next->previous = txn;
             }
-            s->reading = t;
+            store->reading = txn;
         }
-        pthread_mutex_unlock(&s->lock);
-        if (rc == MDB_MAP_RESIZED && (st = space_set_map(s, 0)) != STATUS_OK) {
-            free(t);
+        pthread_mutex_unlock(&store->lock);
+        if (rc == MDB_MAP_RESIZED && (st = space_set_map(store, 0)) != STATUS_OK) {
+            free(txn);
             return st;
         }
     }
     if (rc != 0) {
-        free(t);
+        free(txn);
         return status_of_mdb(rc);
     }
-    *out = t;
+    *out = txn;
     return STATUS_OK;
 }
 
 uint64_t
-store_oldest_reader(struct store *s)
+store_oldest_reader(struct store *store)
 {
     uint64_t oldest = UINT64_MAX;
 
-    pthread_mutex_lock(&s->lock);
-    for (const struct store_txn *t = s->reading; t != NULL; t = t->next) {
-        if (t->id < oldest) {
-            oldest = t->id;
+    pthread_mutex_lock(&store->lock);
+    for (const struct store_txn *txn = store->reading; txn != NULL; txn = txn->next) {
+        if (txn->id < oldest) {
+            oldest = txn->id;
         }
     }
-    pthread_mutex_unlock(&s->lock);
+    pthread_mutex_unlock(&store->lock);
     return oldest;
 }
 
 void
-txn_release_writer(struct store *s)
+txn_release_writer(struct store *store)
 {
-    pthread_mutex_lock(&s->lock);
-    s->writer = false;
-    pthread_cond_broadcast(&s->changed);
-    pthread_mutex_unlock(&s->lock);
+    pthread_mutex_lock(&store->lock);
+    store->writer = false;
+    pthread_cond_broadcast(&store->changed);
+    pthread_mutex_unlock(&store->lock);
 }
 
 uint64_t
-store_log_changes(const struct store_txn *t)
+store_log_changes(const struct store_txn *txn)
 {
-    return t->s->options.counts == NULL ? 0 : t->log_changes + 1;
+    return txn->s->options.counts == NULL ? 0 : txn->log_changes + 1;
 }
 
 enum status
-store_begin_write(struct store *s, enum store_purpose purpose, uint64_t bytes,
+store_begin_write(struct store *store, enum store_purpose purpose, uint64_t bytes,
                   struct store_txn **out)
 {
-    struct store_txn *t = NULL;
+    struct store_txn *txn = NULL;
     enum status st;
     int rc;
 
     *out = NULL;
-    if (s->options.read_only) {
+    if (store->options.read_only) {
         return STATUS_REFUSED;
     }
-    TRY(st = usable(s));
-    pthread_mutex_lock(&s->lock);
-    assert(!s->writer || !pthread_equal(s->writer_thread, pthread_self()));
-    while (s->writer) {
-        pthread_cond_wait(&s->changed, &s->lock);
+    TRY(st = usable(store));
+    pthread_mutex_lock(&store->lock);
+    assert(!store->writer || !pthread_equal(store->writer_thread, pthread_self()));
+    while (store->writer) {
+        pthread_cond_wait(&store->changed, &store->lock);
     }
-    s->writer = true;
-    s->writer_thread = pthread_self();
-    pthread_mutex_unlock(&s->lock);
+    store->writer = true;
+    store->writer_thread = pthread_self();
+    pthread_mutex_unlock(&store->lock);
 
-    t = xcalloc(1, sizeof *t);
-    if ((st = usable(s)) == STATUS_OK && (st = space_prepare(s, purpose, bytes)) == STATUS_OK) {
-        t->s = s;
-        t->write = true;
-        rc = mdb_txn_begin(s->env, NULL, 0, &t->mdb);
-        if (rc == MDB_MAP_RESIZED && (st = space_set_map(s, 0)) == STATUS_OK) {
-            rc = mdb_txn_begin(s->env, NULL, 0, &t->mdb);
+    txn = xcalloc(1, sizeof *txn);
+    if ((st = usable(store)) == STATUS_OK &&
+        (st = space_prepare(store, purpose, bytes)) == STATUS_OK) {
+        txn->s = store;
+        txn->write = true;
+        rc = mdb_txn_begin(store->env, NULL, 0, &txn->mdb);
+        if (rc == MDB_MAP_RESIZED && (st = space_set_map(store, 0)) == STATUS_OK) {
+            rc = mdb_txn_begin(store->env, NULL, 0, &txn->mdb);
         }
         if ((st = st == STATUS_OK ? status_of_mdb(rc) : st) == STATUS_OK) {
-            t->id = mdb_txn_id(t->mdb);
-            map_limit_readahead(t);
-            *out = t;
+            txn->id = mdb_txn_id(txn->mdb);
+            map_limit_readahead(txn);
+            *out = txn;
             return STATUS_OK;
         }
     }
-    free(t);
-    txn_release_writer(s);
+    free(txn);
+    txn_release_writer(store);
     return st;
 }
 
 static void
-cursors_close(struct store_txn *t)
+cursors_close(struct store_txn *txn)
 {
     for (int i = 0; i < DB_COUNT; i++) {
-        if (t->cursor[i] != NULL) {
-            mdb_cursor_close(t->cursor[i]);
-            t->cursor[i] = NULL;
+        if (txn->cursor[i] != NULL) {
+            mdb_cursor_close(txn->cursor[i]);
+            txn->cursor[i] = NULL;
         }
     }
 }
@@ -179,107 +180,107 @@ cursors_close(struct store_txn *t)
 /* Free everything that belongs to the transaction; the LMDB transaction itself has already
  * ended. */
 static void
-txn_free(struct store_txn *t)
+txn_free(struct store_txn *txn)
 {
-    struct store *s = t->s;
+    struct store *store = txn->s;
 
-    if (t->write) {
-        txn_release_writer(s);
+    if (txn->write) {
+        txn_release_writer(store);
     } else {
-        pthread_mutex_lock(&s->lock);
-        assert(s->readers > 0);
-        s->readers--;
-        if (t->previous != NULL) {
-            t->previous->next = t->next;
+        pthread_mutex_lock(&store->lock);
+        assert(store->readers > 0);
+        store->readers--;
+        if (txn->previous != NULL) {
+            txn->previous->next = txn->next;
         } else {
-            s->reading = t->next;
+            store->reading = txn->next;
         }
-        if (t->next != NULL) {
-            t->next->previous = t->previous;
+        if (txn->next != NULL) {
+            txn->next->previous = txn->previous;
         }
-        if (s->readers == 0) {
-            pthread_cond_broadcast(&s->changed);
+        if (store->readers == 0) {
+            pthread_cond_broadcast(&store->changed);
         }
-        pthread_mutex_unlock(&s->lock);
+        pthread_mutex_unlock(&store->lock);
     }
-    records_release(t);
-    block_cache_release(t);
-    free(t->pending);
-    free(t->pending_heads);
-    free(t->touched);
-    free(t);
+    records_release(txn);
+    block_cache_release(txn);
+    free(txn->pending);
+    free(txn->pending_heads);
+    free(txn->touched);
+    free(txn);
 }
 
 enum status
-store_commit(struct store_txn *t)
+store_commit(struct store_txn *txn)
 {
-    struct store *s = t->s;
-    enum status st = t->failed;
+    struct store *store = txn->s;
+    enum status st = txn->failed;
     int rc;
 
-    assert(s->pid == store_process());
-    if (!t->write) {
-        store_abort(t);
+    assert(store->pid == store_process());
+    if (!txn->write) {
+        store_abort(txn);
         return STATUS_OK;
     }
     if (st == STATUS_OK) {
         /* Every own row that was written ahead of its log entry must have that entry by now. */
-        assert(t->ahead == 0);
-        st = tail_prepare(t);
+        assert(txn->ahead == 0);
+        st = tail_prepare(txn);
     }
     if (st != STATUS_OK) {
-        store_abort(t);
+        store_abort(txn);
         return st;
     }
-    cursors_close(t);
-    rc = mdb_txn_commit(t->mdb);
+    cursors_close(txn);
+    rc = mdb_txn_commit(txn->mdb);
     if (rc == 0) {
-        pthread_mutex_lock(&s->lock);
-        s->log_changes += t->changes_log;
-        pthread_mutex_unlock(&s->lock);
-        tail_take(t);
+        pthread_mutex_lock(&store->lock);
+        store->log_changes += txn->changes_log;
+        pthread_mutex_unlock(&store->lock);
+        tail_take(txn);
     } else if (rc != MDB_MAP_FULL && rc != MDB_TXN_FULL && rc != MDB_BAD_TXN) {
-        atomic_store(&s->poisoned, true); /* L9: nobody knows what reached the disk. */
+        atomic_store(&store->poisoned, true); /* L9: nobody knows what reached the disk. */
         /* A full disk damages nothing: LMDB had not begun to use the new pages. */
-        s->whole = s->whole && rc == ENOSPC;
+        store->whole = store->whole && rc == ENOSPC;
     }
-    atomic_store(&s->map_full, rc == MDB_MAP_FULL);
-    st = mark_heed(s, status_of_mdb(rc));
-    if (rc == 0 && space_fill_file(s) != STATUS_OK) {
+    atomic_store(&store->map_full, rc == MDB_MAP_FULL);
+    st = mark_heed(store, status_of_mdb(rc));
+    if (rc == 0 && space_fill_file(store) != STATUS_OK) {
         /* The commit has succeeded anyway, and the next one tries to fill the file again. */
     }
-    txn_free(t);
+    txn_free(txn);
     return st;
 }
 
 void
-store_abort(struct store_txn *t)
+store_abort(struct store_txn *txn)
 {
-    if (t == NULL) {
+    if (txn == NULL) {
         return;
     }
-    assert(t->s->pid == store_process());
-    cursors_close(t);
-    mdb_txn_abort(t->mdb);
-    txn_free(t);
+    assert(txn->s->pid == store_process());
+    cursors_close(txn);
+    mdb_txn_abort(txn->mdb);
+    txn_free(txn);
 }
 
 enum status
-store_reader_check(struct store *s, int *dead)
+store_reader_check(struct store *store, int *dead)
 {
-    enum status st = usable(s);
+    enum status st = usable(store);
 
     *dead = 0;
     TRY(st);
-    return status_of_mdb(mdb_reader_check(s->env, dead));
+    return status_of_mdb(mdb_reader_check(store->env, dead));
 }
 
 enum status
-store_finish(struct store_txn *t, enum status work)
+store_finish(struct store_txn *txn, enum status work)
 {
     if (work != STATUS_OK) {
-        store_abort(t);
+        store_abort(txn);
         return work;
     }
-    return store_commit(t);
+    return store_commit(txn);
 }

@@ -62,26 +62,26 @@ take_reader(const char *line, void *context)
 
 /* Overwrite a page with zeros, unless it is already zero or is one of the two meta pages. */
 static enum status
-wipe_page(struct store *s, int fd, uint64_t page, uint8_t *bytes, bool *wrote)
+wipe_page(struct store *store, int fd, uint64_t page, uint8_t *bytes, bool *wrote)
 {
-    off_t at = (off_t)(page * s->page_bytes);
-    ssize_t n = page < 2 ? 0 : pread(fd, bytes, s->page_bytes, at);
+    off_t at = (off_t)(page * store->page_bytes);
+    ssize_t got = page < 2 ? 0 : pread(fd, bytes, store->page_bytes, at);
 
-    if (n <= 0 || all_zero(bytes, (size_t)n)) {
-        return n < 0 ? STATUS_IO : STATUS_OK; /* A page beyond the file's end is no error. */
+    if (got <= 0 || all_zero(bytes, (size_t)got)) {
+        return got < 0 ? STATUS_IO : STATUS_OK; /* A page beyond the file's end is no error. */
     }
     *wrote = true;
-    return wipe_write(fd, bytes, (size_t)n, (uint64_t)at);
+    return wipe_write(fd, bytes, (size_t)got, (uint64_t)at);
 }
 
 /* Return the i-th 64-bit number in a row of the free list, or 0 past the row's end. */
 static uint64_t
-number_at(MDB_val v, uint64_t i)
+number_at(MDB_val value, uint64_t index)
 {
     uint64_t number = 0;
 
-    if (v.mv_size / sizeof number > i) {
-        memcpy(&number, (const uint8_t *)v.mv_data + i * sizeof number, sizeof number);
+    if (value.mv_size / sizeof number > index) {
+        memcpy(&number, (const uint8_t *)value.mv_data + index * sizeof number, sizeof number);
     }
     return number;
 }
@@ -89,24 +89,26 @@ number_at(MDB_val v, uint64_t i)
 /* Wipe up to PAGES_AT_ONCE pages that no reader needs and that were freed by at->last or
  * earlier, starting at *at. *over is set when no such pages remain. */
 static enum status
-wipe_listed(struct store *s, MDB_txn *txn, struct free_place *at, uint8_t *bytes, bool *over)
+wipe_listed(struct store *store, MDB_txn *txn, struct free_place *at, uint8_t *bytes,
+            bool *over)
 {
     uint64_t oldest = mdb_txn_id(txn);
-    MDB_cursor *c = NULL;
-    MDB_val k = {sizeof at->row, &at->row}, v;
+    MDB_cursor *cursor = NULL;
+    MDB_val key = {sizeof at->row, &at->row}, value;
     size_t done = 0;
     int fd, rc;
     enum status st = STATUS_OK;
 
-    (void)mdb_reader_list(s->env, take_reader, &oldest);
-    if ((rc = mdb_env_get_fd(s->env, &fd)) != 0 || (rc = mdb_cursor_open(txn, 0, &c)) != 0) {
+    (void)mdb_reader_list(store->env, take_reader, &oldest);
+    if ((rc = mdb_env_get_fd(store->env, &fd)) != 0 ||
+        (rc = mdb_cursor_open(txn, 0, &cursor)) != 0) {
         return status_of_mdb(rc);
     }
-    rc = mdb_cursor_get(c, &k, &v, MDB_SET_RANGE);
+    rc = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
     while (rc == 0 && st == STATUS_OK && done < PAGES_AT_ONCE) {
         /* A row is a count followed by that many page numbers. */
-        uint64_t row, count = number_at(v, 0);
-        memcpy(&row, k.mv_data, sizeof row);
+        uint64_t row, count = number_at(value, 0);
+        memcpy(&row, key.mv_data, sizeof row);
         if (row > at->last || row >= oldest) {
             rc = MDB_NOTFOUND;
             break;
@@ -114,61 +116,61 @@ wipe_listed(struct store *s, MDB_txn *txn, struct free_place *at, uint8_t *bytes
         at->index = row == at->row ? at->index : 0;
         at->row = row;
         while (st == STATUS_OK && at->index < count && done < PAGES_AT_ONCE) {
-            st = wipe_page(s, fd, number_at(v, ++at->index), bytes, &at->wrote);
+            st = wipe_page(store, fd, number_at(value, ++at->index), bytes, &at->wrote);
             done++;
         }
         if (at->index >= count) {
-            rc = mdb_cursor_get(c, &k, &v, MDB_NEXT);
+            rc = mdb_cursor_get(cursor, &key, &value, MDB_NEXT);
         }
     }
-    mdb_cursor_close(c);
+    mdb_cursor_close(cursor);
     *over = rc == MDB_NOTFOUND;
     return st != STATUS_OK || *over ? st : status_of_mdb(rc);
 }
 
 void
-wipe_take_turn(struct store *s)
+wipe_take_turn(struct store *store)
 {
-    pthread_mutex_lock(&s->lock);
-    while (s->writer || s->growing) {
-        pthread_cond_wait(&s->changed, &s->lock);
+    pthread_mutex_lock(&store->lock);
+    while (store->writer || store->growing) {
+        pthread_cond_wait(&store->changed, &store->lock);
     }
-    s->writer = true;
-    s->writer_thread = pthread_self();
-    s->readers++;
-    atomic_store(&s->beside.yield, false);
-    pthread_mutex_unlock(&s->lock);
+    store->writer = true;
+    store->writer_thread = pthread_self();
+    store->readers++;
+    atomic_store(&store->beside.yield, false);
+    pthread_mutex_unlock(&store->lock);
 }
 
 /* Run wipe_listed while holding the writer's turn, so that no free page is reused meanwhile. */
 static enum status
-wipe_some(struct store *s, struct free_place *at, uint8_t *bytes, bool *over)
+wipe_some(struct store *store, struct free_place *at, uint8_t *bytes, bool *over)
 {
     MDB_txn *txn = NULL;
 
     *over = false;
-    wipe_take_turn(s);
-    enum status st = atomic_load(&s->poisoned)
+    wipe_take_turn(store);
+    enum status st = atomic_load(&store->poisoned)
                          ? STATUS_IO
-                         : status_of_mdb(mdb_txn_begin(s->env, NULL, MDB_RDONLY, &txn));
+                         : status_of_mdb(mdb_txn_begin(store->env, NULL, MDB_RDONLY, &txn));
     if (st == STATUS_OK) {
         at->last = at->last == 0 ? mdb_txn_id(txn) : at->last;
-        st = wipe_listed(s, txn, at, bytes, over);
+        st = wipe_listed(store, txn, at, bytes, over);
         mdb_txn_abort(txn);
     }
-    pthread_mutex_lock(&s->lock);
-    s->writer = false;
-    s->readers--;
-    pthread_cond_broadcast(&s->changed);
-    pthread_mutex_unlock(&s->lock);
+    pthread_mutex_lock(&store->lock);
+    store->writer = false;
+    store->readers--;
+    pthread_cond_broadcast(&store->changed);
+    pthread_mutex_unlock(&store->lock);
     return st;
 }
 
 enum status
-wipe_free_pages(struct store *s)
+wipe_free_pages(struct store *store)
 {
     struct free_place at = {.last = 0};
-    uint8_t *bytes = xmalloc(s->page_bytes);
+    uint8_t *bytes = xmalloc(store->page_bytes);
     enum status st = STATUS_OK;
 
     /* Repeat until a round wipes nothing, up to ROUNDS_MAX, because writers take pages from the
@@ -177,10 +179,10 @@ wipe_free_pages(struct store *s)
         bool over = false;
         at.row = at.index = 0;
         at.wrote = false;
-        while (st == STATUS_OK && !over && !atomic_load(&s->beside.stop)) {
-            st = wipe_some(s, &at, bytes, &over);
+        while (st == STATUS_OK && !over && !atomic_load(&store->beside.stop)) {
+            st = wipe_some(store, &at, bytes, &over);
         }
-        if (!at.wrote || atomic_load(&s->beside.stop)) {
+        if (!at.wrote || atomic_load(&store->beside.stop)) {
             break;
         }
     }

@@ -135,11 +135,11 @@ const struct lookup_watcher *const lookup_watchers[] = {
     &images_watcher, &emergency_watcher, &repeated_watcher, &lookup_rate_watcher, NULL};
 
 static enum status
-watch_publication(struct network *n, struct store_txn *txn, const struct publish_step *step,
-                  uint64_t leaf)
+watch_publication(struct network *network, struct store_txn *txn,
+                  const struct publish_step *step, uint64_t leaf)
 {
-    TRY(engine_repeated_look(n, txn, step, leaf));
-    return lookup_rate_note_publication(n, txn, step, leaf);
+    TRY(engine_repeated_look(network, txn, step, leaf));
+    return lookup_rate_note_publication(network, txn, step, leaf);
 }
 
 enum status (*const publish_watcher)(struct network *, struct store_txn *,

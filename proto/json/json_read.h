@@ -6,18 +6,19 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* Read a member of an object.  The result is "", 0 or false if `o` is NULL, or has no member of
- * this name and type. */
-const char *json_text(const json_t *o, const char *name);
-long long json_number(const json_t *o, const char *name);
-bool json_flag(const json_t *o, const char *name);
+/* Read a member of an object.  The result is "", 0 or false if `object` is NULL, or has no
+ * member of this name and type. */
+const char *json_text(const json_t *object, const char *name);
+long long json_number(const json_t *object, const char *name);
+bool json_flag(const json_t *object, const char *name);
 
-#define json_says(o, name, text) (strcmp(json_text(o, name), text) == 0)
-#define json_has_text(o, name) (json_text(o, name)[0] != '\0')
+#define json_says(object, name, text) (strcmp(json_text(object, name), text) == 0)
+#define json_has_text(object, name) (json_text(object, name)[0] != '\0')
 
-#define json_set_text(o, name, text) json_object_set_new(o, name, json_string(text))
-#define json_set_number(o, name, n) json_object_set_new(o, name, json_integer((json_int_t)(n)))
-#define json_set_flag(o, name, flag) json_object_set_new(o, name, json_boolean(flag))
+#define json_set_text(object, name, text) json_object_set_new(object, name, json_string(text))
+#define json_set_number(object, name, number)                                                  \
+    json_object_set_new(object, name, json_integer((json_int_t)(number)))
+#define json_set_flag(object, name, flag) json_object_set_new(object, name, json_boolean(flag))
 
 /* Loop over an array, which may be NULL.  `break` and `continue` work as usual. */
 #define JSON_EACH(one, array)                                                                  \

@@ -5,12 +5,12 @@
 #include <jansson.h>
 
 /* Set the member unless `text` is NULL or empty. */
-void json_set_stated(json_t *o, const char *name, const char *text);
+void json_set_stated(json_t *object, const char *name, const char *text);
 /* Set the member unless the array `list` is empty.  Release `list` in either case. */
-void json_set_if_any(json_t *o, const char *name, json_t *list);
+void json_set_if_any(json_t *object, const char *name, json_t *list);
 
-/* Return the member, which is first added as an empty object or array if `o` lacks it. */
-json_t *json_object_in(json_t *o, const char *name);
-json_t *json_array_in(json_t *o, const char *name);
+/* Return the member, which is first added as an empty object or array if `object` lacks it. */
+json_t *json_object_in(json_t *object, const char *name);
+json_t *json_array_in(json_t *object, const char *name);
 
 #endif

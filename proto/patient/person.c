@@ -8,7 +8,7 @@
 enum { YEAR_MIN = 1850 };
 
 const char *
-person_sex(struct view v)
+person_sex(struct view text)
 {
     static const struct {
         const char *word, *sex;
@@ -18,25 +18,25 @@ person_sex(struct view v)
                  {"男性", "M"},  {"女性", "F"}, {"Male", "M"},   {"Female", "F"},
                  {"未知", "U"},  {"不详", "U"}, {"未说明", "U"}, {"Unknown", "U"},
                  {"Other", "O"}, {"UNK", "U"}};
-    v = text_trim(v);
+    text = text_trim(text);
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (text_is_nocase(v, words[i].word)) {
+        if (text_is_nocase(text, words[i].word)) {
             return words[i].sex;
         }
     }
-    return v.count == 0 ? "" : "U";
+    return text.count == 0 ? "" : "U";
 }
 
 bool
-person_birth_date(struct view v, char out[PERSON_DATE_CHARS])
+person_birth_date(struct view view, char out[PERSON_DATE_CHARS])
 {
-    struct civil c;
+    struct civil civil;
     char text[CIVIL_CHARS_MAX];
-    if (civil_parse(text_trim(v), &c) != STATUS_OK || c.year < YEAR_MIN) {
+    if (civil_parse(text_trim(view), &civil) != STATUS_OK || civil.year < YEAR_MIN) {
         return false;
     }
-    c.precision = c.precision > CIVIL_DAY ? CIVIL_DAY : c.precision;
-    civil_format(&c, text);
+    civil.precision = civil.precision > CIVIL_DAY ? CIVIL_DAY : civil.precision;
+    civil_format(&civil, text);
     snprintf(out, PERSON_DATE_CHARS, "%.10s", text);
     return true;
 }

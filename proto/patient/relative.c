@@ -25,13 +25,14 @@ date_of(struct view text)
 
 /* Return the birth date in a card number (GB 11643), or 0 if the document has none. */
 static int32_t
-birth_of_holder(const struct stated_patient *p)
+birth_of_holder(const struct stated_patient *patient)
 {
     enum { CARD_CHARS = 18, BIRTH_AT = 6, BIRTH_CHARS = 8 };
-    if (!text_is_any(text_view(p->type), "RI|RP") || strlen(p->value) != CARD_CHARS) {
+    if (!text_is_any(text_view(patient->type), "RI|RP") ||
+        strlen(patient->value) != CARD_CHARS) {
         return 0;
     }
-    return date_of((struct view){(const uint8_t *)p->value + BIRTH_AT, BIRTH_CHARS});
+    return date_of((struct view){(const uint8_t *)patient->value + BIRTH_AT, BIRTH_CHARS});
 }
 
 static bool
@@ -41,13 +42,14 @@ is_child(int32_t born, int32_t today)
 }
 
 bool
-relative_holds_document(const struct stated_patient *p, int32_t today)
+relative_holds_document(const struct stated_patient *patient, int32_t today)
 {
     const int32_t now = number_of(civil_from_days(today));
-    const int32_t holder = birth_of_holder(p);
-    const int32_t born = p->birth_date == NULL ? 0 : date_of(text_view(p->birth_date));
+    const int32_t holder = birth_of_holder(patient);
+    const int32_t born =
+        patient->birth_date == NULL ? 0 : date_of(text_view(patient->birth_date));
 
-    if (p->name != NULL && name_is_child(p->name)) {
+    if (patient->name != NULL && name_is_child(patient->name)) {
         const bool is_own_card = is_child(holder, now) && (born == 0 || born == holder);
         return !is_own_card;
     }

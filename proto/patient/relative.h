@@ -22,7 +22,7 @@ struct stated_patient {
  * baby's, or the birth date is that of a child under 14 whose card is of somebody
  * RELATIVE_YEARS older.  A child's own card counts even under a baby's name.  `today` is in
  * days since 1970. */
-bool relative_holds_document(const struct stated_patient *p, int32_t today);
+bool relative_holds_document(const struct stated_patient *patient, int32_t today);
 
 /* What the name of a ward or department says of its patients, the strongest sign last.  NICU
  * is the intensive care unit of neonatology in some hospitals, and of neurology in others. */

@@ -20,14 +20,14 @@ put_segment(FILE *out, unsigned number, const char *name, const char *type, stru
 /* Write the PDF operators that show one line of text, encoded as UCS-2.  `text` has only ASCII
  * and three-byte UTF-8 characters. */
 static void
-put_line(struct page *p, const char *text)
+put_line(struct page *page, const char *text)
 {
-    page_put(p, "<");
-    for (const uint8_t *c = (const uint8_t *)text; *c != 0; c += *c < 0x80 ? 1 : 3) {
-        page_put(p, "%04X",
-                 *c < 0x80 ? *c : (c[0] & 15U) << 12 | (c[1] & 63U) << 6 | (c[2] & 63U));
+    page_put(page, "<");
+    for (const uint8_t *at = (const uint8_t *)text; *at != 0; at += *at < 0x80 ? 1 : 3) {
+        page_put(page, "%04X",
+                 *at < 0x80 ? *at : (at[0] & 15U) << 12 | (at[1] & 63U) << 6 | (at[2] & 63U));
     }
-    page_put(p, "> Tj T* ");
+    page_put(page, "> Tj T* ");
 }
 
 void
@@ -73,19 +73,20 @@ demo_attach_pdf(FILE *out, unsigned number, const char *conclusion)
 
 /* The row of the curve in column x.  The waves P, Q, R, S, T and U are drawn as parabolas. */
 static int
-curve_at(int x)
+curve_at(int column)
 {
     static const struct {
         int centre, half_width, height;
     } waves[] = {{14, 6, 7}, {28, 2, -5}, {32, 3, 60}, {36, 2, -14}, {60, 10, 5}, {78, 8, 7}};
-    int y = BASELINE;
+    int height = BASELINE;
     for (size_t i = 0; i < sizeof waves / sizeof *waves; i++) {
-        const int d = x % BEAT - waves[i].centre, w = waves[i].half_width;
-        if (abs(d) < w) {
-            y -= waves[i].height * (w * w - d * d) / (w * w);
+        const int distance = column % BEAT - waves[i].centre, half_width = waves[i].half_width;
+        if (abs(distance) < half_width) {
+            height -= waves[i].height * (half_width * half_width - distance * distance) /
+                      (half_width * half_width);
         }
     }
-    return y;
+    return height;
 }
 
 void

@@ -50,9 +50,9 @@ static const struct {
 enum { ROWS = sizeof rows / sizeof *rows, ITEMS = ROWS + sizeof others / sizeof *others };
 
 static const char *
-item_at(size_t i)
+item_at(size_t index)
 {
-    return i < ROWS ? rows[i].item : others[i - ROWS].item;
+    return index < ROWS ? rows[index].item : others[index - ROWS].item;
 }
 
 void
@@ -193,44 +193,45 @@ struct report {
 };
 
 static void
-put_head(FILE *out, int64_t now_s, const struct report *r)
+put_head(FILE *out, int64_t now_s, const struct report *report)
 {
     char taken[STAMP_CHARS], done[STAMP_CHARS];
-    const char status = r->corrected ? 'C' : 'F';
-    stamp(now_s, r->days_ago, r->corrected ? "150000" : "100000", done);
+    const char status = report->corrected ? 'C' : 'F';
+    stamp(now_s, report->days_ago, report->corrected ? "150000" : "100000", done);
     fprintf(out,
             "MSH|^~\\&|LIS|h%u|||%s||ORU^R01^ORU_R01|%s%c|P|2.5.1||||||UNICODE UTF-8\r"
             "PID|1||%s^^^^NI||%s|F\r"
             "OBR|1|A%s|%s|%s|||%s|||||||||||||||%s||%s|%c\r",
-            r->hospital, done, r->number, status, r->visitor ? DEMO_VISITOR : DEMO_PATIENT,
-            r->visitor ? "田^秀兰||19670521" : _("Demo Patient||19670312"), r->number,
-            r->number, r->service, stamp(now_s, r->days_ago, "073000", taken), done, r->section,
-            status);
+            report->hospital, done, report->number, status,
+            report->visitor ? DEMO_VISITOR : DEMO_PATIENT,
+            report->visitor ? "田^秀兰||19670521" : _("Demo Patient||19670312"), report->number,
+            report->number, report->service, stamp(now_s, report->days_ago, "073000", taken),
+            done, report->section, status);
 }
 
 static void
-put_rows(FILE *out, const struct report *r, size_t first, size_t end)
+put_rows(FILE *out, const struct report *report, size_t first, size_t end)
 {
     for (size_t i = first; i < end; i++) {
-        const struct row *w = &rows[i];
-        const char *value = w->value[r->visitor ? 1 : r->hospital - 1];
-        const bool changed = r->corrected && strcmp(w->item, "LAB.K") == 0;
-        fprintf(out, "OBX|%zu|NM|%s^%s^LN||%s|%s|%s||||%c\r", i - first + 1, w->loinc,
-                words_english() ? w->item + strlen("LAB.") : w->name, changed ? "6.9" : value,
-                w->unit, w->reference, changed ? 'C' : 'F');
-        if (r->hospital == 1 && strcmp(w->item, "LAB.PHOS") == 0) {
+        const struct row *row = &rows[i];
+        const char *value = row->value[report->visitor ? 1 : report->hospital - 1];
+        const bool changed = report->corrected && strcmp(row->item, "LAB.K") == 0;
+        fprintf(out, "OBX|%zu|NM|%s^%s^LN||%s|%s|%s||||%c\r", i - first + 1, row->loinc,
+                words_english() ? row->item + strlen("LAB.") : row->name,
+                changed ? "6.9" : value, row->unit, row->reference, changed ? 'C' : 'F');
+        if (report->hospital == 1 && strcmp(row->item, "LAB.PHOS") == 0) {
             fprintf(out, "NTE|1||%s\r", _("Analyser alarm; please repeat the test"));
         }
     }
 }
 
 static void
-put_panel(FILE *out, int64_t now_s, struct report r, bool blood)
+put_panel(FILE *out, int64_t now_s, struct report report, bool blood)
 {
-    r.service = blood ? "58410-2^血常规^LN" : "24323-8^生化全套^LN";
-    r.section = blood ? "HM" : "CH";
-    put_head(out, now_s, &r);
-    put_rows(out, &r, blood ? 0 : BLOOD_ROWS, blood ? BLOOD_ROWS : ROWS);
+    report.service = blood ? "58410-2^血常规^LN" : "24323-8^生化全套^LN";
+    report.section = blood ? "HM" : "CH";
+    put_head(out, now_s, &report);
+    put_rows(out, &report, blood ? 0 : BLOOD_ROWS, blood ? BLOOD_ROWS : ROWS);
 }
 
 static void

@@ -11,7 +11,7 @@ struct worker {
 
     /* The worker is wanted while the part of this name has work, unless `wanted` decides. */
     const char *part;
-    bool (*wanted)(struct engine *e, struct console_child *c);
+    bool (*wanted)(struct engine *engine, struct console_child *child);
 
     /* A server should run for as long as it is wanted.  Any other worker ends by itself, with
      * an exit code up to `highest_code`. */
@@ -22,40 +22,40 @@ struct worker {
 };
 
 static bool
-console_is_wanted(struct engine *e, struct console_child *c)
+console_is_wanted(struct engine *engine, struct console_child *child)
 {
-    (void)c;
-    return e->config->http[0] != '\0';
+    (void)child;
+    return engine->config->http[0] != '\0';
 }
 
 static bool
-mllp_is_wanted(struct engine *e, struct console_child *c)
+mllp_is_wanted(struct engine *engine, struct console_child *child)
 {
-    (void)c;
-    return e->config->mllp[0] != '\0';
+    (void)child;
+    return engine->config->mllp[0] != '\0';
 }
 
 /* The figures' worker gets a twentieth of a core, but
  * runs often enough that no page calls the figures stale. */
 static bool
-figures_are_wanted(struct engine *e, struct console_child *c)
+figures_are_wanted(struct engine *engine, struct console_child *child)
 {
     enum { SHARE = 20, REST_MS_MAX = 10 * 60 * 1000 };
-    const int64_t since_ms = net_time_ms() - c->began_ms;
-    const bool rested = since_ms >= SHARE * c->cpu_ms || since_ms >= REST_MS_MAX;
-    return rested && parts_have_work(e, "figures");
+    const int64_t since_ms = net_time_ms() - child->began_ms;
+    const bool rested = since_ms >= SHARE * child->cpu_ms || since_ms >= REST_MS_MAX;
+    return rested && parts_have_work(engine, "figures");
 }
 
 /* The alarm worker runs once a minute if an alarm is configured, and sooner for a test. */
 static bool
-schedule_alarm(struct engine *e, struct console_child *c)
+schedule_alarm(struct engine *engine, struct console_child *child)
 {
     enum { HURRY_MS = 1000 };
-    const bool has_test = parts_have_work(e, "alarm");
-    if (has_test && c->next_ms > c->began_ms + HURRY_MS) {
-        c->next_ms = c->began_ms + HURRY_MS;
+    const bool has_test = parts_have_work(engine, "alarm");
+    if (has_test && child->next_ms > child->began_ms + HURRY_MS) {
+        child->next_ms = child->began_ms + HURRY_MS;
     }
-    return has_test || e->config->alarm[0] != '\0';
+    return has_test || engine->config->alarm[0] != '\0';
 }
 
 enum { CONSOLE, MLLP };
@@ -82,42 +82,42 @@ static struct worker workers[] = {
 /* Log that a worker ended unexpectedly.  A worker other than a server is not logged again while
  * it keeps failing with the same exit code.  Death by a signal is always logged. */
 static void
-log_end(struct engine *e, const struct worker *w, bool wanted, int code)
+log_end(struct engine *engine, const struct worker *worker, bool wanted, int code)
 {
     char name[64];
-    const char *option = w->child.option;
-    snprintf(name, sizeof name, "%s%s%s", w->child.command, option == NULL ? "" : " ",
+    const char *option = worker->child.option;
+    snprintf(name, sizeof name, "%s%s%s", worker->child.command, option == NULL ? "" : " ",
              option == NULL ? "" : option);
 
-    const bool is_new_failure = code > w->highest_code && code != w->last_code;
+    const bool is_new_failure = code > worker->highest_code && code != worker->last_code;
     if (code < 0) {
-        engine_error(e, "huren %s ended by signal %d", name, -code);
-    } else if (w->is_server ? wanted : is_new_failure) {
-        engine_warn(e, "huren %s ended with exit code %d", name, code);
+        engine_error(engine, "huren %s ended by signal %d", name, -code);
+    } else if (worker->is_server ? wanted : is_new_failure) {
+        engine_warn(engine, "huren %s ended with exit code %d", name, code);
     }
 }
 
 void
-workers_supervise(struct engine *e, const char *home)
+workers_supervise(struct engine *engine, const char *home)
 {
-    for (struct worker *w = workers; w->child.command != NULL; w++) {
-        const bool wanted =
-            w->wanted != NULL ? w->wanted(e, &w->child) : parts_have_work(e, w->part);
+    for (struct worker *worker = workers; worker->child.command != NULL; worker++) {
+        const bool wanted = worker->wanted != NULL ? worker->wanted(engine, &worker->child)
+                                                   : parts_have_work(engine, worker->part);
         int code;
 
-        w->child.home = home;
-        if ((!wanted && w->child.pid == 0) ||
-            !console_child_keep(&w->child, net_time_ms(), &code)) {
+        worker->child.home = home;
+        if ((!wanted && worker->child.pid == 0) ||
+            !console_child_keep(&worker->child, net_time_ms(), &code)) {
             continue;
         }
-        log_end(e, w, wanted, code);
-        w->last_code = code;
+        log_end(engine, worker, wanted, code);
+        worker->last_code = code;
 
         /* The status must no longer say that this server listens. */
-        if (w == &workers[CONSOLE]) {
-            e->http[0] = '\0';
-        } else if (w == &workers[MLLP]) {
-            e->mllp[0] = '\0';
+        if (worker == &workers[CONSOLE]) {
+            engine->http[0] = '\0';
+        } else if (worker == &workers[MLLP]) {
+            engine->mllp[0] = '\0';
         }
     }
 }
@@ -125,7 +125,7 @@ workers_supervise(struct engine *e, const char *home)
 void
 workers_end(void)
 {
-    for (struct worker *w = workers; w->child.command != NULL; w++) {
-        console_child_end(&w->child);
+    for (struct worker *worker = workers; worker->child.command != NULL; worker++) {
+        console_child_end(&worker->child);
     }
 }

@@ -6,7 +6,7 @@
 
 /* Reap the workers that have ended, and start those that are wanted.  Call this in each
  * iteration of the event loop.  `home` must stay valid until workers_end. */
-void workers_supervise(struct engine *e, const char *home);
+void workers_supervise(struct engine *engine, const char *home);
 
 /* End all workers and wait for them.  Close the engine first, which ends their calls. */
 void workers_end(void);

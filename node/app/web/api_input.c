@@ -26,15 +26,16 @@ stated_charset(const char *type)
 
 /* Errors never quote the body, because it names a patient. */
 static json_t *
-parse(struct turn *t, struct view v)
+parse(struct turn *turn, struct view body)
 {
     char text[200];
     json_error_t wrong;
-    json_t *o = json_loadb((const char *)v.bytes, v.count, JSON_REJECT_DUPLICATES, &wrong);
-    if (json_is_object(o)) {
-        return o;
+    json_t *json =
+        json_loadb((const char *)body.bytes, body.count, JSON_REJECT_DUPLICATES, &wrong);
+    if (json_is_object(json)) {
+        return json;
     }
-    if (o != NULL) {
+    if (json != NULL) {
         snprintf(text, sizeof text, "the body has to be a JSON object, such as {\"a\": 1}");
     } else {
         snprintf(text, sizeof text, "%s in line %d, column %d of the body",
@@ -43,66 +44,66 @@ parse(struct turn *t, struct view v)
                      : "this is no JSON: there is a mistake",
                  wrong.line, wrong.column);
     }
-    json_decref(o);
-    live_problem(t->a, 400, NULL, text);
+    json_decref(json);
+    live_problem(turn->a, 400, NULL, text);
     return NULL;
 }
 
 /* Decoding comes before parsing, because the second byte of a GBK character may be "\". */
 static json_t *
-parse_gbk(struct turn *t, struct view v)
+parse_gbk(struct turn *turn, struct view body)
 {
     static const struct charset_hints hints = {.stated = CHARSET_GB18030};
     struct charset_choice choice;
     size_t count = 0;
-    json_t *o = NULL;
-    uint8_t *text = xmalloc(3 * v.count);
-    if (charset_decode(v, &hints, text, &count, &choice) != STATUS_OK || choice.cut > 0) {
-        live_problem(t->a, 400, NULL, "the body is not in UTF-8, and not in GBK either");
+    json_t *json = NULL;
+    uint8_t *text = xmalloc(3 * body.count);
+    if (charset_decode(body, &hints, text, &count, &choice) != STATUS_OK || choice.cut > 0) {
+        live_problem(turn->a, 400, NULL, "the body is not in UTF-8, and not in GBK either");
     } else {
-        o = parse(t, (struct view){text, count});
+        json = parse(turn, (struct view){text, count});
     }
     free(text);
-    return o;
+    return json;
 }
 
 json_t *
-api_body(struct turn *t)
+api_body(struct turn *turn)
 {
     /* .NET writes this byte order mark (RFC 8259, 8.1). */
     static const char mark[] = "\xef\xbb\xbf";
-    struct view v = t->q->body;
-    bool marked = text_begins(v, mark);
-    v = marked ? view_from(v, strlen(mark)) : v;
-    if (v.count == 0) {
+    struct view body = turn->q->body;
+    bool marked = text_begins(body, mark);
+    body = marked ? view_from(body, strlen(mark)) : body;
+    if (body.count == 0) {
         return json_object();
     }
     /* Some names are valid in both UTF-8 and GBK.  Unless the client states a charset, the
      * importer's rule chooses one. */
-    const struct charset_hints hints = {.stated =
-                                            marked ? CHARSET_UTF8 : stated_charset(t->q->type)};
-    bool utf8 = text_is_utf8(v, NULL) && charset_choose(v, &hints) != CHARSET_GB18030;
-    return utf8 ? parse(t, v) : parse_gbk(t, v);
+    const struct charset_hints hints = {.stated = marked ? CHARSET_UTF8
+                                                         : stated_charset(turn->q->type)};
+    bool utf8 = text_is_utf8(body, NULL) && charset_choose(body, &hints) != CHARSET_GB18030;
+    return utf8 ? parse(turn, body) : parse_gbk(turn, body);
 }
 
 /* ---- normalizing the JSON members ---- */
 
 static void
-remove_nulls(json_t *v)
+remove_nulls(json_t *value)
 {
     const char *name;
     json_t *member;
     void *next;
-    json_object_foreach_safe(v, next, name, member)
+    json_object_foreach_safe(value, next, name, member)
     {
         if (json_is_null(member)) {
-            json_object_del(v, name);
+            json_object_del(value, name);
         } else {
             remove_nulls(member);
         }
     }
-    for (size_t i = 0; i < json_array_size(v); i++) {
-        remove_nulls(json_array_get(v, i));
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        remove_nulls(json_array_get(value, i));
     }
 }
 
@@ -110,21 +111,22 @@ remove_nulls(json_t *v)
  * the look-up: the call is logged without a department, and the client is warned.  Unless the
  * client is a hosted clinic, the code is also noted for the operator. */
 static void
-map_department(struct turn *t, json_t *args)
+map_department(struct turn *turn, json_t *args)
 {
-    const struct site_options *o = &t->site->options;
+    const struct site_options *options = &turn->site->options;
     const char *code = json_string_value(json_object_get(args, "department"));
     if (code == NULL) {
         return;
     }
     /* departments.csv has the host's codes, so it does not apply to a hosted clinic. */
-    const bool has_map = o->departments != NULL && t->token.member[0] == '\0';
-    const char *national = departments_find(has_map ? o->departments(o->ctx) : NULL, code);
+    const bool has_map = options->departments != NULL && turn->token.member[0] == '\0';
+    const char *national =
+        departments_find(has_map ? options->departments(options->ctx) : NULL, code);
     if (national == NULL) {
-        if (t->token.member[0] == '\0') {
-            usage_add_code(&t->site->gate.usage, &t->site->gate.usage.departments, code);
+        if (turn->token.member[0] == '\0') {
+            usage_add_code(&turn->site->gate.usage, &turn->site->gate.usage.departments, code);
         }
-        t->a->warning = "department is not in departments.csv; logged without a department";
+        turn->a->warning = "department is not in departments.csv; logged without a department";
     }
     if (national == NULL || national[0] == '\0') {
         json_object_del(args, "department");
@@ -134,31 +136,31 @@ map_department(struct turn *t, json_t *args)
 }
 
 static void
-normalize(const struct ask_member *m, json_t *args)
+normalize(const struct ask_member *member, json_t *args)
 {
-    const json_t *v = json_object_get(args, m->name);
-    bool text = m->how == ASK_TEXT || m->how == ASK_SEX || m->how == ASK_BIRTH;
-    if (text && json_is_integer(v)) {
-        json_object_set_new(args, m->name,
-                            json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(v)));
-    } else if (json_is_string(v) && json_string_length(v) == 0 && !ask_needs(m) &&
-               m->how != ASK_PATIENT_IF_ANY) {
+    const json_t *value = json_object_get(args, member->name);
+    bool text = member->how == ASK_TEXT || member->how == ASK_SEX || member->how == ASK_BIRTH;
+    if (text && json_is_integer(value)) {
+        json_object_set_new(args, member->name,
+                            json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value)));
+    } else if (json_is_string(value) && json_string_length(value) == 0 && !ask_needs(member) &&
+               member->how != ASK_PATIENT_IF_ANY) {
         /* Drop an empty optional member.  Dropping a patient would turn a check off. */
-        json_object_del(args, m->name);
+        json_object_del(args, member->name);
     }
 }
 
 void
-api_normalize(struct turn *t, const struct ask *a, json_t *args)
+api_normalize(struct turn *turn, const struct ask *ask, json_t *args)
 {
     remove_nulls(args);
-    for (size_t i = 0; a != NULL && a->members[i].name != NULL; i++) {
-        normalize(&a->members[i], args);
-        if (strcmp(a->members[i].name, "department") == 0) {
-            map_department(t, args);
-        } else if (a->members[i].how == ASK_ITEMS) {
-            JSON_EACH (item, json_object_get(args, a->members[i].name)) {
-                order_names_note(t, json_string_value(item));
+    for (size_t i = 0; ask != NULL && ask->members[i].name != NULL; i++) {
+        normalize(&ask->members[i], args);
+        if (strcmp(ask->members[i].name, "department") == 0) {
+            map_department(turn, args);
+        } else if (ask->members[i].how == ASK_ITEMS) {
+            JSON_EACH (item, json_object_get(args, ask->members[i].name)) {
+                order_names_note(turn, json_string_value(item));
             }
         }
     }

@@ -7,12 +7,12 @@
 
 /* Parse the UTF-8 or GBK body as a JSON object.  On failure, set an error response and return
  * NULL. */
-json_t *api_body(struct turn *t);
+json_t *api_body(struct turn *turn);
 
 /* Bring the members of a call into the form that ask_check accepts.  Nulls and empty optional
  * strings (except a patient) are removed, whole numbers become text where text is expected, and
- * the hospital's own department code becomes the national one.  `a` is NULL for a call that
+ * the hospital's own department code becomes the national one.  `ask` is NULL for a call that
  * questions/ask.h does not describe; then only nulls are removed. */
-void api_normalize(struct turn *t, const struct ask *a, json_t *args);
+void api_normalize(struct turn *turn, const struct ask *ask, json_t *args);
 
 #endif

@@ -94,11 +94,11 @@ struct live_server {
 void *request_note_address(void *ctx, const char *address, struct MHD_Connection *connection);
 /* Read the request line and headers.  Return the reason to refuse the request at once, if any.
  * A permitted CORS preflight is returned as the status 204. */
-struct refusal request_read_head(struct visit *v, const char *url, const char *method,
+struct refusal request_read_head(struct visit *visit, const char *url, const char *method,
                                  const char *version);
 /* Prepare to receive the body of a request whose headers have been admitted. */
-struct refusal request_begin_body(struct visit *v);
+struct refusal request_begin_body(struct visit *visit);
 /* Append received bytes to the body.  The size of a chunked body is not known in advance. */
-void request_add_to_body(struct visit *v, const char *bytes, size_t count);
+void request_add_to_body(struct visit *visit, const char *bytes, size_t count);
 
 #endif

@@ -36,30 +36,31 @@ departments_read(struct view file, char error[DEPARTMENTS_ERROR_CHARS])
 {
     static const struct columns_wanted wanted = {
         names, COLUMNS, .needed = {COLUMNS_BIT(OWN), COLUMNS_BIT(NATIONAL)}};
-    struct sheet s = {0};
-    struct columns c;
+    struct sheet sheet = {0};
+    struct columns columns;
     char missing[COLUMNS_SAID_CHARS];
     json_t *map = NULL;
-    if (sheet_read(file, "departments.csv", &s, error, DEPARTMENTS_ERROR_CHARS) != STATUS_OK) {
+    if (sheet_read(file, "departments.csv", &sheet, error, DEPARTMENTS_ERROR_CHARS) !=
+        STATUS_OK) {
         return NULL;
     }
-    if (columns_find(&s, &wanted, &c, missing)) {
+    if (columns_find(&sheet, &wanted, &columns, missing)) {
         map = json_object();
     } else {
         snprintf(error, DEPARTMENTS_ERROR_CHARS, "departments.csv: %s",
                  _("the table needs the columns code and department"));
     }
-    for (size_t row = c.begin; map != NULL && row < s.row_count; row++) {
-        const char *wrong =
-            add_row(map, columns_cell(&s, &c, row, OWN), columns_cell(&s, &c, row, NATIONAL));
+    for (size_t row = columns.begin; map != NULL && row < sheet.row_count; row++) {
+        const char *wrong = add_row(map, columns_cell(&sheet, &columns, row, OWN),
+                                    columns_cell(&sheet, &columns, row, NATIONAL));
         if (wrong != NULL) {
             snprintf(error, DEPARTMENTS_ERROR_CHARS, "departments.csv:%u: %s",
-                     (unsigned)s.rows[row].line, wrong);
+                     (unsigned)sheet.rows[row].line, wrong);
             json_decref(map);
             map = NULL;
         }
     }
-    sheet_free(&s);
+    sheet_free(&sheet);
     return map;
 }
 

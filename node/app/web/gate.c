@@ -10,78 +10,78 @@
 enum { MINUTE_S = 60, TYPE_CHARS = 8 };
 
 void
-gate_clear(struct gate *g)
+gate_clear(struct gate *gate)
 {
-    for (size_t i = 0; i < g->quota_count; i++) {
-        quota_clear(&g->quotas[i]);
+    for (size_t i = 0; i < gate->quota_count; i++) {
+        quota_clear(&gate->quotas[i]);
     }
-    free(g->quotas);
-    usage_clear(&g->usage);
-    json_decref(g->order_names);
-    json_decref(g->attempts);
-    g->order_names = g->attempts = NULL;
+    free(gate->quotas);
+    usage_clear(&gate->usage);
+    json_decref(gate->order_names);
+    json_decref(gate->attempts);
+    gate->order_names = gate->attempts = NULL;
 }
 
 /* ---- tokens ---- */
 
 /* Times are kept to the minute, so that a busy token does not cause a write per request. */
 static void
-stamp(struct usage *u, int64_t *at_s, int64_t now_s)
+stamp(struct usage *usage, int64_t *at_s, int64_t now_s)
 {
     if (*at_s / MINUTE_S != now_s / MINUTE_S) {
         *at_s = now_s;
-        u->changed = true;
+        usage->changed = true;
     }
 }
 
 static bool
-accept_token(struct turn *t, const struct live_token *token)
+accept_token(struct turn *turn, const struct live_token *token)
 {
-    struct gate *g = &t->site->gate;
-    enum live_token_state state = live_token_state(token, t->q->now_s);
-    memcpy(t->shown, token->id, sizeof t->shown);
+    struct gate *gate = &turn->site->gate;
+    enum live_token_state state = live_token_state(token, turn->q->now_s);
+    memcpy(turn->shown, token->id, sizeof turn->shown);
     if (state != LIVE_TOKEN_VALID && state != LIVE_TOKEN_EXPIRED) {
-        t->refusal = N_("its token was revoked");
+        turn->refusal = N_("its token was revoked");
         return false;
     }
-    size_t row = usage_row(&g->usage, token->id);
+    size_t row = usage_row(&gate->usage, token->id);
     assert(row != SIZE_MAX);
-    list_grow(&g->quotas, &g->quota_room, row + 1, sizeof *g->quotas);
-    while (g->quota_count <= row) {
-        g->quotas[g->quota_count++] = (struct quota){0};
+    list_grow(&gate->quotas, &gate->quota_room, row + 1, sizeof *gate->quotas);
+    while (gate->quota_count <= row) {
+        gate->quotas[gate->quota_count++] = (struct quota){0};
     }
-    stamp(&g->usage, &g->usage.tokens[row].used_s, t->q->now_s);
+    stamp(&gate->usage, &gate->usage.tokens[row].used_s, turn->q->now_s);
     if (state == LIVE_TOKEN_EXPIRED) {
         /* The attempt was recorded above, which keeps the warning about this expired token
          * active. */
-        t->expired = true;
-        t->refusal = N_("its token has expired");
+        turn->expired = true;
+        turn->refusal = N_("its token has expired");
         return false;
     }
-    t->token = *token;
+    turn->token = *token;
     return true;
 }
 
 bool
-gate_id(struct turn *t, const char *id)
+gate_id(struct turn *turn, const char *id)
 {
-    const struct site_options *o = &t->site->options;
-    const struct live_token *token = live_token_by_id(o->tokens(o->ctx), id);
-    return token != NULL && accept_token(t, token);
+    const struct site_options *options = &turn->site->options;
+    const struct live_token *token = live_token_by_id(options->tokens(options->ctx), id);
+    return token != NULL && accept_token(turn, token);
 }
 
 const struct accounts *
-gate_accounts(const struct turn *t)
+gate_accounts(const struct turn *turn)
 {
     static const struct accounts none;
-    const struct site_options *o = &t->site->options;
-    return o->accounts == NULL ? &none : o->accounts(o->ctx);
+    const struct site_options *options = &turn->site->options;
+    return options->accounts == NULL ? &none : options->accounts(options->ctx);
 }
 
 /* Return why this token cannot authenticate the request by its text alone, or NULL if it
  * can. */
 static const char *
-refusal_of(const struct turn *t, const struct live_token *token)
+refusal_of(const struct turn *turn, const struct live_token *token)
 {
     if (token == NULL) {
         return N_("its token is unknown");
@@ -89,34 +89,35 @@ refusal_of(const struct turn *t, const struct live_token *token)
     if (token->role == LIVE_PROXY) {
         return N_("a proxy's token only names users");
     }
-    const bool is_person = live_token_is_personal(token) && !live_is_health(t->q->path);
-    return is_person && gate_accounts(t)->level == LEVEL_3
+    const bool is_person = live_token_is_personal(token) && !live_is_health(turn->q->path);
+    return is_person && gate_accounts(turn)->level == LEVEL_3
                ? N_("level 3 refuses the tokens of people")
                : NULL;
 }
 
 bool
-gate_text(struct turn *t, const char *text)
+gate_text(struct turn *turn, const char *text)
 {
-    const struct site_options *o = &t->site->options;
-    const struct live_token *token = live_token_by_text(o->tokens(o->ctx), text);
-    t->guessed = token == NULL;
-    t->refusal = refusal_of(t, token);
-    snprintf(t->shown, sizeof t->shown, "%s", token == NULL ? "" : token->id);
-    return t->refusal == NULL && accept_token(t, token);
+    const struct site_options *options = &turn->site->options;
+    const struct live_token *token = live_token_by_text(options->tokens(options->ctx), text);
+    turn->guessed = token == NULL;
+    turn->refusal = refusal_of(turn, token);
+    snprintf(turn->shown, sizeof turn->shown, "%s", token == NULL ? "" : token->id);
+    return turn->refusal == NULL && accept_token(turn, token);
 }
 
 bool
-gate_proxy(struct turn *t, char member[INSTITUTION_CHARS_MAX + 1])
+gate_proxy(struct turn *turn, char member[INSTITUTION_CHARS_MAX + 1])
 {
-    const struct site_options *o = &t->site->options;
-    const struct live_token *token = live_token_by_text(o->tokens(o->ctx), t->q->proxy_token);
+    const struct site_options *options = &turn->site->options;
+    const struct live_token *token =
+        live_token_by_text(options->tokens(options->ctx), turn->q->proxy_token);
     /* Check the proxy's token on a copy of the turn, so that the request never acts with that
      * token. */
-    struct turn of_proxy = *t;
-    t->guessed = token == NULL;
+    struct turn of_proxy = *turn;
+    turn->guessed = token == NULL;
     if (token == NULL || token->role != LIVE_PROXY || !accept_token(&of_proxy, token)) {
-        t->refusal = N_("it names a user without a valid token of a proxy");
+        turn->refusal = N_("it names a user without a valid token of a proxy");
         return false;
     }
     memcpy(member, token->member, sizeof token->member);
@@ -127,51 +128,51 @@ gate_proxy(struct turn *t, char member[INSTITUTION_CHARS_MAX + 1])
  * header is not used for that URL, because the same host may serve another node under another
  * prefix. */
 static bool
-accept_jwt(struct turn *t, const char *text)
+accept_jwt(struct turn *turn, const char *text)
 {
-    const struct site_options *o = &t->site->options;
+    const struct site_options *options = &turn->site->options;
     char own[LIVE_PATH_CHARS_MAX + 300], named[sizeof own], outside[sizeof own];
-    const char *scheme = strncmp(o->url, "https:", 6) == 0 ? "https" : "http";
+    const char *scheme = strncmp(options->url, "https:", 6) == 0 ? "https" : "http";
     struct live_token token;
-    snprintf(own, sizeof own, "%s%s", o->url, t->q->path);
-    snprintf(named, sizeof named, "%s://%.290s%s", scheme, t->q->host, t->q->path);
-    snprintf(outside, sizeof outside, "%s%s", o->public_url, t->q->path);
-    struct jwt_call call = {{own, outside, o->proxied ? NULL : named}, t->q->now_s};
-    const char *issuer =
-        jwt_check(text_view(text), o->clients(o->ctx), &call, &t->site->gate.jwts, &t->refusal);
+    snprintf(own, sizeof own, "%s%s", options->url, turn->q->path);
+    snprintf(named, sizeof named, "%s://%.290s%s", scheme, turn->q->host, turn->q->path);
+    snprintf(outside, sizeof outside, "%s%s", options->public_url, turn->q->path);
+    struct jwt_call call = {{own, outside, options->proxied ? NULL : named}, turn->q->now_s};
+    const char *issuer = jwt_check(text_view(text), options->clients(options->ctx), &call,
+                                   &turn->site->gate.jwts, &turn->refusal);
     if (issuer == NULL) {
         return false;
     }
-    t->guessed = false;
+    turn->guessed = false;
     live_token_of_client(issuer, &token);
-    return accept_token(t, &token);
+    return accept_token(turn, &token);
 }
 
 bool
-gate_bearer(struct turn *t)
+gate_bearer(struct turn *turn)
 {
     static const char bearer[] = "Bearer";
-    const char *text = t->q->authorization;
+    const char *text = turn->q->authorization;
     size_t scheme = strcspn(text, " \t");
-    if (t->q->admitted[0] != '\0') {
+    if (turn->q->admitted[0] != '\0') {
         /* The token was checked before the body arrived.  Use its id, because a JWT is accepted
          * only once. */
-        return gate_id(t, t->q->admitted);
+        return gate_id(turn, turn->q->admitted);
     }
     if (scheme != strlen(bearer) || strncasecmp(text, bearer, scheme) != 0) {
-        t->refusal = N_("it shows no token");
+        turn->refusal = N_("it shows no token");
         return false;
     }
     text += scheme + strspn(text + scheme, " \t");
-    return gate_text(t, text) ||
-           (t->guessed && strncmp(text, "hr_", 3) != 0 && accept_jwt(t, text));
+    return gate_text(turn, text) ||
+           (turn->guessed && strncmp(text, "hr_", 3) != 0 && accept_jwt(turn, text));
 }
 
 /* ---- the patient limit ---- */
 
 /* Hash a patient's normalized number, so that different spellings of it count once. */
 static uint64_t
-hash_patient(const struct gate *g, const char *patient)
+hash_patient(const struct gate *gate, const char *patient)
 {
     char type[TYPE_CHARS], value[IDENTIFIER_CHARS_MAX + 1], normal[sizeof type + sizeof value];
     size_t count = strcspn(patient, ":");
@@ -184,43 +185,44 @@ hash_patient(const struct gate *g, const char *patient)
         snprintf(normal, sizeof normal, "%s:%s", kind, value);
         patient = normal;
     }
-    (void)crypto_shorthash((uint8_t *)&hash, (const uint8_t *)patient, strlen(patient), g->key);
+    (void)crypto_shorthash((uint8_t *)&hash, (const uint8_t *)patient, strlen(patient),
+                           gate->key);
     sodium_memzero(value, sizeof value);
     sodium_memzero(normal, sizeof normal);
     return hash;
 }
 
 bool
-gate_patient(struct turn *t, const char *patient)
+gate_patient(struct turn *turn, const char *patient)
 {
-    struct gate *g = &t->site->gate;
-    if (t->site->options.count_patient != NULL) {
-        t->a->retry_s = t->site->options.count_patient(patient);
-        return t->a->retry_s == 0;
+    struct gate *gate = &turn->site->gate;
+    if (turn->site->options.count_patient != NULL) {
+        turn->a->retry_s = turn->site->options.count_patient(patient);
+        return turn->a->retry_s == 0;
     }
     /* Derive the key by hashing, because parts of the random bytes in `chance` become public
      * ids. */
-    if (!g->keyed) {
-        (void)crypto_generichash(g->key, sizeof g->key, t->q->chance, sizeof t->q->chance, NULL,
-                                 0);
-        g->keyed = true;
+    if (!gate->keyed) {
+        (void)crypto_generichash(gate->key, sizeof gate->key, turn->q->chance,
+                                 sizeof turn->q->chance, NULL, 0);
+        gate->keyed = true;
     }
-    size_t row = usage_row(&g->usage, t->token.id);
-    assert(row < g->quota_count);
-    t->a->retry_s = quota_take(&g->quotas[row], hash_patient(g, patient),
-                               live_token_patients(&t->token), t->q->now_s);
-    if (t->a->retry_s > 0) {
-        stamp(&g->usage, &g->usage.tokens[row].limited_s, t->q->now_s);
+    size_t row = usage_row(&gate->usage, turn->token.id);
+    assert(row < gate->quota_count);
+    turn->a->retry_s = quota_take(&gate->quotas[row], hash_patient(gate, patient),
+                                  live_token_patients(&turn->token), turn->q->now_s);
+    if (turn->a->retry_s > 0) {
+        stamp(&gate->usage, &gate->usage.tokens[row].limited_s, turn->q->now_s);
     }
-    return t->a->retry_s == 0;
+    return turn->a->retry_s == 0;
 }
 
 bool
-gate_question(struct turn *t, const struct ask *a, const json_t *question)
+gate_question(struct turn *turn, const struct ask *ask, const json_t *question)
 {
-    for (const struct ask_member *m = a->members; m->name != NULL; m++) {
-        if (m->how == ASK_PATIENT) {
-            return gate_patient(t, json_text(question, m->name));
+    for (const struct ask_member *member = ask->members; member->name != NULL; member++) {
+        if (member->how == ASK_PATIENT) {
+            return gate_patient(turn, json_text(question, member->name));
         }
     }
     return true;
@@ -239,21 +241,22 @@ gate_limit_text(void)
 /* Only failures are delayed, and no address or token is ever locked.  All users behind a proxy
  * share one address, so a lock would let a stranger keep the physicians out. */
 bool
-gate_finish(struct turn *t)
+gate_finish(struct turn *turn)
 {
-    struct gate *g = &t->site->gate;
-    struct live_answer *a = t->a;
-    if (a->retry_s > 0) {
-        a->status = 429;
+    struct gate *gate = &turn->site->gate;
+    struct live_answer *answer = turn->a;
+    if (answer->retry_s > 0) {
+        answer->status = 429;
     }
-    if (t->refusal == NULL || t->token.role != LIVE_NOBODY ||
-        (a->status != 401 && a->status != 403)) {
+    if (turn->refusal == NULL || turn->token.role != LIVE_NOBODY ||
+        (answer->status != 401 && answer->status != 403)) {
         return false;
     }
-    if (t->guessed) {
-        g->failures = g->failure_minute == t->q->now_s / MINUTE_S ? g->failures + 1 : 1;
-        g->failure_minute = t->q->now_s / MINUTE_S;
-        a->delayed = g->failures > GATE_FREE_FAILURES;
+    if (turn->guessed) {
+        gate->failures =
+            gate->failure_minute == turn->q->now_s / MINUTE_S ? gate->failures + 1 : 1;
+        gate->failure_minute = turn->q->now_s / MINUTE_S;
+        answer->delayed = gate->failures > GATE_FREE_FAILURES;
     }
     return true;
 }

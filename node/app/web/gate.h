@@ -31,33 +31,33 @@ struct gate {
     json_t *attempts;  /* maps a credential to the {count, at} of its failed passwords */
 };
 
-void gate_clear(struct gate *g);
+void gate_clear(struct gate *gate);
 
 /* These three functions authenticate a request: if its token is accepted, they set turn.token
  * and return true. gate_bearer reads the Authorization header (a token or a JWT), gate_text
  * takes a token's text, and gate_id its id.  The text of a proxy's token is refused, and at
  * level 3 so is that of a person's, except for monitoring. */
-bool gate_bearer(struct turn *t);
-bool gate_text(struct turn *t, const char *text);
-bool gate_id(struct turn *t, const char *id);
+bool gate_bearer(struct turn *turn);
+bool gate_text(struct turn *turn, const char *text);
+bool gate_id(struct turn *turn, const char *id);
 
 /* Whether the request carries a valid proxy token.  If so, `member` gets the token's clinic, or
  * "". */
-bool gate_proxy(struct turn *t, char member[INSTITUTION_CHARS_MAX + 1]);
+bool gate_proxy(struct turn *turn, char member[INSTITUTION_CHARS_MAX + 1]);
 /* Return the user accounts, which are valid until the next call or until other requests run. */
-const struct accounts *gate_accounts(const struct turn *t);
+const struct accounts *gate_accounts(const struct turn *turn);
 
 /* Count a patient (TYPE:VALUE) against the limit of turn.token.  Call it before any request
  * that shows something about a patient whom the caller names.  False: the limit is reached; the
  * caller answers with gate_limit_text, and gate_finish sets the status 429. */
-bool gate_patient(struct turn *t, const char *patient);
+bool gate_patient(struct turn *turn, const char *patient);
 /* Like gate_patient, for a request of questions/ask.h.  A kind of request that has no
  * ASK_PATIENT member always passes. */
-bool gate_question(struct turn *t, const struct ask *a, const json_t *question);
+bool gate_question(struct turn *turn, const struct ask *ask, const json_t *question);
 const char *gate_limit_text(void);
 
 /* Complete the answer with the status 429 or the delay of a failed sign-in.  Return whether the
  * caller was refused for turn.refusal. */
-bool gate_finish(struct turn *t);
+bool gate_finish(struct turn *turn);
 
 #endif

@@ -8,6 +8,6 @@
 
 /* Serve a monitoring endpoint to a client that is on this machine or has a token.  This
  * switches the request's language to English. */
-void health_answer(struct turn *t);
+void health_answer(struct turn *turn);
 
 #endif

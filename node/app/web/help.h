@@ -8,6 +8,6 @@
 #define HELP_PATH "/help/"
 
 /* Serve a page of the manual.  Return false, without a response, if the path names none. */
-bool help_answer(struct turn *t);
+bool help_answer(struct turn *turn);
 
 #endif

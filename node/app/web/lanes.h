@@ -6,8 +6,8 @@
 #include "node/app/web/message.h"
 #include "node/app/web/route.h"
 
-enum live_lane lane_of_page(const struct route *r);
+enum live_lane lane_of_page(const struct route *route);
 /* Return the queue for an API call whose token has this role. */
-enum live_lane lane_of_call(const struct live_request *q, enum live_role role);
+enum live_lane lane_of_call(const struct live_request *request, enum live_role role);
 
 #endif

@@ -10,7 +10,7 @@ struct lingering;
 /* Start the thread that drains sockets.  Return NULL if that fails. */
 struct lingering *linger_open(void);
 /* Keep a duplicate of the socket open.  Does nothing if too many linger already. */
-void linger_add(struct lingering *l, int fd);
-void linger_close(struct lingering *l); /* `l` may be NULL. */
+void linger_add(struct lingering *lingering, int fd);
+void linger_close(struct lingering *lingering); /* `lingering` may be NULL. */
 
 #endif

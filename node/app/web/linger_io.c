@@ -29,79 +29,80 @@ static bool
 discard(int fd)
 {
     char bytes[64 * 1024];
-    ssize_t n = recv(fd, bytes, sizeof bytes, MSG_DONTWAIT);
-    bool open = n > 0 || (n < 0 && (errno == EAGAIN || errno == EINTR));
-    sodium_memzero(bytes, n > 0 ? (size_t)n : 0);
+    ssize_t got = recv(fd, bytes, sizeof bytes, MSG_DONTWAIT);
+    bool open = got > 0 || (got < 0 && (errno == EAGAIN || errno == EINTR));
+    sodium_memzero(bytes, got > 0 ? (size_t)got : 0);
     return open;
 }
 
 static void *
 run(void *ctx)
 {
-    struct lingering *l = ctx;
+    struct lingering *lingering = ctx;
     struct pollfd watched[SOCKETS_MAX];
-    pthread_mutex_lock(&l->lock);
-    while (l->count > 0 || !l->closing) {
-        size_t count = l->count;
+    pthread_mutex_lock(&lingering->lock);
+    while (lingering->count > 0 || !lingering->closing) {
+        size_t count = lingering->count;
         if (count == 0) {
-            pthread_cond_wait(&l->added, &l->lock);
+            pthread_cond_wait(&lingering->added, &lingering->lock);
             continue;
         }
-        memcpy(watched, l->sockets, sizeof watched);
-        pthread_mutex_unlock(&l->lock);
+        memcpy(watched, lingering->sockets, sizeof watched);
+        pthread_mutex_unlock(&lingering->lock);
         (void)poll(watched, count, POLL_MS);
-        pthread_mutex_lock(&l->lock);
-        for (size_t i = l->count; i-- > 0;) {
-            if (l->closing || loop_now_ms() > l->until_ms[i] || !discard(l->sockets[i].fd)) {
-                close(l->sockets[i].fd);
-                l->count--;
-                l->sockets[i] = l->sockets[l->count];
-                l->until_ms[i] = l->until_ms[l->count];
+        pthread_mutex_lock(&lingering->lock);
+        for (size_t i = lingering->count; i-- > 0;) {
+            if (lingering->closing || loop_now_ms() > lingering->until_ms[i] ||
+                !discard(lingering->sockets[i].fd)) {
+                close(lingering->sockets[i].fd);
+                lingering->count--;
+                lingering->sockets[i] = lingering->sockets[lingering->count];
+                lingering->until_ms[i] = lingering->until_ms[lingering->count];
             }
         }
     }
-    pthread_mutex_unlock(&l->lock);
+    pthread_mutex_unlock(&lingering->lock);
     return NULL;
 }
 
 struct lingering *
 linger_open(void)
 {
-    struct lingering *l = xcalloc(1, sizeof *l);
-    pthread_mutex_init(&l->lock, NULL);
-    pthread_cond_init(&l->added, NULL);
-    if (pthread_create(&l->thread, NULL, run, l) != 0) {
-        free(l);
+    struct lingering *lingering = xcalloc(1, sizeof *lingering);
+    pthread_mutex_init(&lingering->lock, NULL);
+    pthread_cond_init(&lingering->added, NULL);
+    if (pthread_create(&lingering->thread, NULL, run, lingering) != 0) {
+        free(lingering);
         return NULL;
     }
-    return l;
+    return lingering;
 }
 
 void
-linger_add(struct lingering *l, int fd)
+linger_add(struct lingering *lingering, int fd)
 {
-    pthread_mutex_lock(&l->lock);
-    int copy = l->count < SOCKETS_MAX ? fcntl(fd, F_DUPFD_CLOEXEC, 0) : -1;
+    pthread_mutex_lock(&lingering->lock);
+    int copy = lingering->count < SOCKETS_MAX ? fcntl(fd, F_DUPFD_CLOEXEC, 0) : -1;
     if (copy >= 0) {
-        l->sockets[l->count] = (struct pollfd){.fd = copy, .events = POLLIN};
-        l->until_ms[l->count++] = loop_now_ms() + LINGER_MS;
-        pthread_cond_signal(&l->added);
+        lingering->sockets[lingering->count] = (struct pollfd){.fd = copy, .events = POLLIN};
+        lingering->until_ms[lingering->count++] = loop_now_ms() + LINGER_MS;
+        pthread_cond_signal(&lingering->added);
     }
-    pthread_mutex_unlock(&l->lock);
+    pthread_mutex_unlock(&lingering->lock);
 }
 
 void
-linger_close(struct lingering *l)
+linger_close(struct lingering *lingering)
 {
-    if (l == NULL) {
+    if (lingering == NULL) {
         return;
     }
-    pthread_mutex_lock(&l->lock);
-    l->closing = true;
-    pthread_cond_signal(&l->added);
-    pthread_mutex_unlock(&l->lock);
-    pthread_join(l->thread, NULL);
-    pthread_cond_destroy(&l->added);
-    pthread_mutex_destroy(&l->lock);
-    free(l);
+    pthread_mutex_lock(&lingering->lock);
+    lingering->closing = true;
+    pthread_cond_signal(&lingering->added);
+    pthread_mutex_unlock(&lingering->lock);
+    pthread_join(lingering->thread, NULL);
+    pthread_cond_destroy(&lingering->added);
+    pthread_mutex_destroy(&lingering->lock);
+    free(lingering);
 }

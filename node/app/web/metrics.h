@@ -10,8 +10,8 @@
 #include "proto/page.h"
 
 /* Write all metrics.  `status` and `counters` are the answers of the RPCs with those names. */
-void metrics_put(struct page *p, const json_t *status, const json_t *counters, bool openmetrics,
-                 int64_t now_s);
+void metrics_put(struct page *page, const json_t *status, const json_t *counters,
+                 bool openmetrics, int64_t now_s);
 
 /* For one network of the `status` answer, return how many members are connected, and whether
  * the log "pub" or "exch" is being signed. */

@@ -32,22 +32,23 @@ words_schema(const char *words)
 }
 
 static json_t *
-member_schema(const struct ask_member *m)
+member_schema(const struct ask_member *member)
 {
-    switch (m->how) {
+    switch (member->how) {
     case ASK_TEXTS:
     case ASK_ITEMS:
         return json_pack("{s:s,s:o,s:i}", "type", "array", "items",
-                         strcmp(m->name, "codes") == 0 ? ref("ReasonCode")
-                                                       : json_pack("{s:s}", "type", "string"),
-                         "maxItems", (int)ask_list_max(m));
+                         strcmp(member->name, "codes") == 0
+                             ? ref("ReasonCode")
+                             : json_pack("{s:s}", "type", "string"),
+                         "maxItems", (int)ask_list_max(member));
     case ASK_FLAG:
         return json_pack("{s:s}", "type", "boolean");
     case ASK_NUMBER:
         return json_pack("{s:s,s:i,s:I}", "type", "integer", "minimum", 0, "maximum",
                          (json_int_t)UINT32_MAX);
     case ASK_WORD:
-        return words_schema(m->words);
+        return words_schema(member->words);
     case ASK_TIME:
         return json_pack("{s:s,s:s}", "type", "string", "format", "date-time");
     case ASK_ORDER:
@@ -71,7 +72,7 @@ member_schema(const struct ask_member *m)
 /* Return the permitted values, separated by blanks, of a text member that its command validates
  * itself.  Return NULL if none are listed here. */
 static const char *
-words_of(const struct ask_member *m)
+words_of(const struct ask_member *member)
 {
     static const char *const known[][2] = {{"what", "recognized repeated undone read"},
                                            {"reason", "patient value images other"},
@@ -82,7 +83,7 @@ words_of(const struct ask_member *m)
                                            {"title", "junior intermediate associate chief"},
                                            {"informed", "patient family nobody"}};
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
-        if (strcmp(known[i][0], m->name) == 0) {
+        if (strcmp(known[i][0], member->name) == 0) {
             return known[i][1];
         }
     }
@@ -90,15 +91,16 @@ words_of(const struct ask_member *m)
 }
 
 static json_t *
-question_schema(const struct ask *a)
+question_schema(const struct ask *ask)
 {
     json_t *properties = json_object(), *required = json_array();
-    for (const struct ask_member *m = a->members; m->name != NULL; m++) {
-        json_t *one = words_of(m) != NULL ? words_schema(words_of(m)) : member_schema(m);
-        json_set_text(one, "description", m->about);
-        json_object_set_new(properties, m->name, one);
-        if (ask_needs(m)) {
-            json_array_append_new(required, json_string(m->name));
+    for (const struct ask_member *member = ask->members; member->name != NULL; member++) {
+        json_t *one =
+            words_of(member) != NULL ? words_schema(words_of(member)) : member_schema(member);
+        json_set_text(one, "description", member->about);
+        json_object_set_new(properties, member->name, one);
+        if (ask_needs(member)) {
+            json_array_append_new(required, json_string(member->name));
         }
     }
     return json_pack("{s:s,s:b,s:o,s:o}", "type", "object", "additionalProperties", 0,
@@ -147,40 +149,40 @@ named_schema(const char *name)
 }
 
 static json_t *
-enum_schema(const ProtobufCEnumDescriptor *d)
+enum_schema(const ProtobufCEnumDescriptor *descriptor)
 {
     json_t *list = json_array();
-    for (unsigned i = 0; i < d->n_values; i++) {
-        json_array_append_new(list, json_string(d->values[i].name));
+    for (unsigned i = 0; i < descriptor->n_values; i++) {
+        json_array_append_new(list, json_string(descriptor->values[i].name));
     }
     return json_pack("{s:s,s:o}", "type", "string", "enum", list);
 }
 
 static json_t *
-value_schema(const ProtobufCFieldDescriptor *f, enum answer_form form)
+value_schema(const ProtobufCFieldDescriptor *field, enum answer_form form)
 {
-    if (f->type == PROTOBUF_C_TYPE_MESSAGE) {
-        const ProtobufCMessageDescriptor *message = f->descriptor;
+    if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
+        const ProtobufCMessageDescriptor *message = field->descriptor;
         return ref(message->short_name);
     }
-    if (f->type == PROTOBUF_C_TYPE_ENUM) {
-        return enum_schema(f->descriptor);
+    if (field->type == PROTOBUF_C_TYPE_ENUM) {
+        return enum_schema(field->descriptor);
     }
-    if (f->type == PROTOBUF_C_TYPE_BOOL) {
+    if (field->type == PROTOBUF_C_TYPE_BOOL) {
         return named_schema("boolean");
     }
     if (form == ANSWER_TIME) {
         return json_pack("{s:s,s:s}", "type", "string", "format", "date-time");
     }
-    const bool is_text = f->type == PROTOBUF_C_TYPE_STRING || form == ANSWER_DAY;
+    const bool is_text = field->type == PROTOBUF_C_TYPE_STRING || form == ANSWER_DAY;
     return named_schema(is_text ? "string" : "integer");
 }
 
 static json_t *
-field_schema(const ProtobufCFieldDescriptor *f, enum answer_form form)
+field_schema(const ProtobufCFieldDescriptor *field, enum answer_form form)
 {
-    json_t *one = value_schema(f, form);
-    return f->label != PROTOBUF_C_LABEL_REPEATED
+    json_t *one = value_schema(field, form);
+    return field->label != PROTOBUF_C_LABEL_REPEATED
                ? one
                : json_pack("{s:s,s:o}", "type", "array", "items", one);
 }
@@ -229,38 +231,39 @@ or_null(json_t *schema)
 }
 
 static json_t *
-schema_of_member(const struct answer_object *o, const ProtobufCMessageDescriptor *message,
-                 const struct answer_member *m)
+schema_of_member(const struct answer_object *object, const ProtobufCMessageDescriptor *message,
+                 const struct answer_member *member)
 {
-    if (strcmp(o->name, "Result") == 0 && strcmp(m->name, "status") == 0) {
+    if (strcmp(object->name, "Result") == 0 && strcmp(member->name, "status") == 0) {
         return ref("ResultStatus");
     }
-    if (m->made != NULL) {
-        return named_schema(m->made);
+    if (member->made != NULL) {
+        return named_schema(member->made);
     }
-    return field_schema(protobuf_c_message_descriptor_get_field_by_name(message, m->name),
-                        m->form);
+    return field_schema(protobuf_c_message_descriptor_get_field_by_name(message, member->name),
+                        member->form);
 }
 
 static json_t *
-object_schema(const struct answer_object *o)
+object_schema(const struct answer_object *object)
 {
     json_t *properties = json_object(), *required = json_array();
-    for (size_t i = 0; i < ANSWER_PARTS_MAX && o->parts[i].message != NULL; i++) {
-        for (const struct answer_member *m = o->parts[i].members; m->name != NULL; m++) {
-            json_t *one = schema_of_member(o, o->parts[i].message, m);
-            bool null = m->when == ANSWER_OR_NULL || m->when == ANSWER_OPENED;
+    for (size_t i = 0; i < ANSWER_PARTS_MAX && object->parts[i].message != NULL; i++) {
+        for (const struct answer_member *member = object->parts[i].members;
+             member->name != NULL; member++) {
+            json_t *one = schema_of_member(object, object->parts[i].message, member);
+            bool null = member->when == ANSWER_OR_NULL || member->when == ANSWER_OPENED;
             one = null ? or_null(one) : one;
-            json_set_text(one, "description", m->about);
-            json_object_set_new(properties, m->name, one);
-            if (m->when == ANSWER_OPENED ||
-                (i == 0 && m->with == NULL && m->when != ANSWER_IF_ANY)) {
-                json_array_append_new(required, json_string(m->name));
+            json_set_text(one, "description", member->about);
+            json_object_set_new(properties, member->name, one);
+            if (member->when == ANSWER_OPENED ||
+                (i == 0 && member->with == NULL && member->when != ANSWER_IF_ANY)) {
+                json_array_append_new(required, json_string(member->name));
             }
         }
     }
-    return json_pack("{s:s,s:s,s:o,s:o}", "type", "object", "description", o->about, "required",
-                     required, "properties", properties);
+    return json_pack("{s:s,s:s,s:o,s:o}", "type", "object", "description", object->about,
+                     "required", required, "properties", properties);
 }
 
 /* Copy into the schema `name` the properties of the schema `from` that it lacks, except those
@@ -287,19 +290,20 @@ struct call {
 /* Add a call to `paths`.  This steals the reference to `sent`, the request's schema, which is
  * NULL for a binary body. */
 static void
-add_call(json_t *paths, const struct call *c, json_t *sent)
+add_call(json_t *paths, const struct call *call, json_t *sent)
 {
     char path[64], text[500];
-    int n = snprintf(text, sizeof text, "%s For tokens of the roles", c->about);
+    int length = snprintf(text, sizeof text, "%s For tokens of the roles", call->about);
     for (unsigned role = LIVE_DOCTOR; role < LIVE_ROLES; role++) {
-        if ((c->roles & 1U << role) != 0 && n > 0 && (size_t)n < sizeof text) {
-            n += snprintf(text + n, sizeof text - (size_t)n, " %s",
-                          live_role_name((enum live_role)role));
+        if ((call->roles & 1U << role) != 0 && length > 0 && (size_t)length < sizeof text) {
+            length += snprintf(text + length, sizeof text - (size_t)length, " %s",
+                               live_role_name((enum live_role)role));
         }
     }
-    snprintf(path, sizeof path, "/api/v1/%s", c->name);
-    json_t *given =
-        c->rows ? json_pack("{s:s,s:o}", "type", "array", "items", ref(c->name)) : ref(c->name);
+    snprintf(path, sizeof path, "/api/v1/%s", call->name);
+    json_t *given = call->rows
+                        ? json_pack("{s:s,s:o}", "type", "array", "items", ref(call->name))
+                        : ref(call->name);
     bool needed = json_array_size(json_object_get(sent, "required")) > 0;
     json_t *body = sent == NULL
                        ? json_pack("{s:b,s:{s:{s:{s:s,s:s,s:s}}}}", "required", 1, "content",
@@ -317,12 +321,12 @@ add_call(json_t *paths, const struct call *c, json_t *sent)
     }
     json_object_set_new(responses, "429",
                         json_pack("{s:s}", "$ref", "#/components/responses/Limited"));
-    json_object_set_new(paths, path,
-                        json_pack("{s:{s:s,s:o,s:s,s:o,s:o}}", "post", "operationId", c->name,
-                                  "summary", json_stringn(c->about, strcspn(c->about, ".:")),
-                                  "description", text, "requestBody", body, "responses",
-                                  responses));
-    if (c->rows && sent != NULL) {
+    json_object_set_new(
+        paths, path,
+        json_pack("{s:{s:s,s:o,s:s,s:o,s:o}}", "post", "operationId", call->name, "summary",
+                  json_stringn(call->about, strcspn(call->about, ".:")), "description", text,
+                  "requestBody", body, "responses", responses));
+    if (call->rows && sent != NULL) {
         /* The header is optional, so that the calls of a regenerated client still compile. */
         json_object_set_new(json_object_get(json_object_get(paths, path), "post"), "parameters",
                             json_pack("[{s:s,s:s,s:b,s:s,s:o}]", "name", "Accept", "in",
@@ -338,10 +342,10 @@ static json_t *
 paths_json(void)
 {
     json_t *paths = json_object();
-    const struct ask *a;
-    for (size_t i = 0; (a = ask_at(i)) != NULL; i++) {
-        add_call(paths, &(struct call){a->name, a->about, a->roles, a->rows},
-                 question_schema(a));
+    const struct ask *ask;
+    for (size_t i = 0; (ask = ask_at(i)) != NULL; i++) {
+        add_call(paths, &(struct call){ask->name, ask->about, ask->roles, ask->rows},
+                 question_schema(ask));
     }
     json_t *launch = question_schema(ask_find("lookup"));
     json_object_set_new(json_object_get(launch, "properties"), "doctor",
@@ -393,13 +397,13 @@ paths_json(void)
 json_t *
 openapi(const char *url, const struct policy_set *packs)
 {
-    const struct embedded_file *f = embedded_find("web/answers.json");
-    json_t *schemas = f == NULL ? NULL
-                                : json_loadb((const char *)f->data.bytes, f->data.count,
-                                             JSON_REJECT_DUPLICATES, NULL);
-    const struct answer_object *o;
-    for (size_t i = 0; (o = answer_object_at(i)) != NULL; i++) {
-        json_object_set_new(schemas, o->name, object_schema(o));
+    const struct embedded_file *file = embedded_find("web/answers.json");
+    json_t *schemas = file == NULL ? NULL
+                                   : json_loadb((const char *)file->data.bytes,
+                                                file->data.count, JSON_REJECT_DUPLICATES, NULL);
+    const struct answer_object *object;
+    for (size_t i = 0; (object = answer_object_at(i)) != NULL; i++) {
+        json_object_set_new(schemas, object->name, object_schema(object));
     }
     inherit(schemas, "ReportRows", "Result",
             (const char *const[]){"decisions", "obligations", "caveats", "preselected",

@@ -32,40 +32,40 @@ may_name_patient(const char *line)
 }
 
 void
-order_names_note(struct turn *t, const char *line)
+order_names_note(struct turn *turn, const char *line)
 {
     enum { REMEMBERED_MAX = 4096 };
-    const struct site_options *o = &t->site->options;
-    struct gate *g = &t->site->gate;
+    const struct site_options *options = &turn->site->options;
+    struct gate *gate = &turn->site->gate;
     if (line == NULL || line[0] == '\0' || strlen(line) >= USAGE_CODE_CHARS ||
-        o->orders == NULL || g->usage.orders.count == USAGE_CODES_MAX ||
-        json_flag(g->order_names, line)) {
+        options->orders == NULL || gate->usage.orders.count == USAGE_CODES_MAX ||
+        json_flag(gate->order_names, line)) {
         return;
     }
-    if (g->order_names == NULL || json_object_size(g->order_names) == REMEMBERED_MAX) {
-        json_decref(g->order_names);
-        g->order_names = json_object();
+    if (gate->order_names == NULL || json_object_size(gate->order_names) == REMEMBERED_MAX) {
+        json_decref(gate->order_names);
+        gate->order_names = json_object();
     }
-    const struct ordered_book *book = o->orders(o->ctx);
+    const struct ordered_book *book = options->orders(options->ctx);
     if (book == NULL || may_name_patient(line)) {
         return;
     }
     if (is_understood(book, line)) {
-        json_set_flag(g->order_names, line, true);
+        json_set_flag(gate->order_names, line, true);
     } else {
-        usage_add_code(&g->usage, &g->usage.orders, line);
+        usage_add_code(&gate->usage, &gate->usage.orders, line);
     }
 }
 
 void
-order_names_prune(struct site *s)
+order_names_prune(struct site *site)
 {
-    struct usage *u = &s->gate.usage;
+    struct usage *usage = &site->gate.usage;
     const struct ordered_book *book =
-        u->orders.count == 0 ? NULL : s->options.orders(s->options.ctx);
-    for (size_t i = u->orders.count; book != NULL && i-- > 0;) {
-        if (is_understood(book, u->orders.at[i])) {
-            usage_remove_code(u, &u->orders, i);
+        usage->orders.count == 0 ? NULL : site->options.orders(site->options.ctx);
+    for (size_t i = usage->orders.count; book != NULL && i-- > 0;) {
+        if (is_understood(book, usage->orders.at[i])) {
+            usage_remove_code(usage, &usage->orders, i);
         }
     }
 }

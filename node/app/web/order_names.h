@@ -7,10 +7,10 @@
 
 /* Note a line of an order if it has an unknown name, unless it is too long, may name a patient,
  * or the list is full.  `line` may be NULL. */
-void order_names_note(struct turn *t, const char *line);
+void order_names_note(struct turn *turn, const char *line);
 
 /* Remove from the list of unknown order names those that the code map or the catalog now
  * explains. */
-void order_names_prune(struct site *s);
+void order_names_prune(struct site *site);
 
 #endif

@@ -68,21 +68,22 @@ rewrite(const char *prefix, const char *html, struct page *out)
 }
 
 void
-prefix_add(const char *prefix, struct live_answer *a)
+prefix_add(const char *prefix, struct live_answer *answer)
 {
     if (prefix[0] == '\0') {
         return;
     }
-    if (is_rooted(a->location)) {
-        char path[sizeof a->location];
-        memcpy(path, a->location, sizeof path);
-        snprintf(a->location, sizeof a->location, "%.150s%.300s", prefix, path);
+    if (is_rooted(answer->location)) {
+        char path[sizeof answer->location];
+        memcpy(path, answer->location, sizeof path);
+        snprintf(answer->location, sizeof answer->location, "%.150s%.300s", prefix, path);
     }
-    if (a->body != NULL && a->disposition[0] == '\0' && strncmp(a->type, "text/html", 9) == 0) {
-        struct page p = {0};
-        rewrite(prefix, a->body, &p);
-        free(a->body);
-        a->body = page_take(&p);
-        a->size = strlen(a->body);
+    if (answer->body != NULL && answer->disposition[0] == '\0' &&
+        strncmp(answer->type, "text/html", 9) == 0) {
+        struct page page = {0};
+        rewrite(prefix, answer->body, &page);
+        free(answer->body);
+        answer->body = page_take(&page);
+        answer->size = strlen(answer->body);
     }
 }

@@ -13,6 +13,6 @@ const char *prefix_of(const char *url);
 const char *prefix_strip(const char *prefix, const char *path);
 /* Add the prefix to a redirect, and to the attributes href, action, formaction, src and data-at
  * of a page where they begin with one slash.  The body of a download stays as it is. */
-void prefix_add(const char *prefix, struct live_answer *a);
+void prefix_add(const char *prefix, struct live_answer *answer);
 
 #endif

@@ -25,19 +25,20 @@ static const struct {
     {503, "Service Unavailable", "too much is asked at once, or memory is short: try again"},
 };
 
-/* Replace the response's body with the JSON of `o`, and release `o`. */
+/* Replace the response's body with the JSON of `body`, and release `body`. */
 static void
-answer_with(struct live_answer *a, const char *type, json_t *o)
+answer_with(struct live_answer *answer, const char *type, json_t *body)
 {
-    free(a->body);
-    a->type = type;
-    a->body = o == NULL ? NULL : json_dumps(o, JSON_COMPACT);
-    a->size = a->body == NULL ? 0 : strlen(a->body);
-    json_decref(o);
+    free(answer->body);
+    answer->type = type;
+    answer->body = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
+    answer->size = answer->body == NULL ? 0 : strlen(answer->body);
+    json_decref(body);
 }
 
 void
-live_problem(struct live_answer *a, unsigned status, const char *member, const char *detail)
+live_problem(struct live_answer *answer, unsigned status, const char *member,
+             const char *detail)
 {
     const char *title = "Error";
     for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
@@ -47,21 +48,22 @@ live_problem(struct live_answer *a, unsigned status, const char *member, const c
         }
     }
     detail = detail == NULL ? title : detail;
-    json_t *o =
+    json_t *problem =
         json_pack("{s:s,s:s,s:i,s:s,s:s*,s:s}", "type", "about:blank", "title", title, "status",
                   (int)status, "detail", detail, "member", member, "error", detail);
-    a->status = status;
-    answer_with(a, "application/problem+json", o);
+    answer->status = status;
+    answer_with(answer, "application/problem+json", problem);
 }
 
 void
-live_problem_as_outcome(struct live_answer *a)
+live_problem_as_outcome(struct live_answer *answer)
 {
-    json_auto_t *said = a->body == NULL ? NULL : json_loadb(a->body, a->size, 0, NULL);
+    json_auto_t *said =
+        answer->body == NULL ? NULL : json_loadb(answer->body, answer->size, 0, NULL);
     const char *detail = json_string_value(json_object_get(said, "detail"));
-    json_t *o =
-        json_pack("{s:s,s:[{s:s,s:s,s:s}]}", "resourceType", "OperationOutcome", "issue",
-                  "severity", "error", "code", a->status >= 500 ? "transient" : "processing",
-                  "diagnostics", detail == NULL ? "error" : detail);
-    answer_with(a, "application/fhir+json; charset=utf-8", o);
+    json_t *outcome = json_pack("{s:s,s:[{s:s,s:s,s:s}]}", "resourceType", "OperationOutcome",
+                                "issue", "severity", "error", "code",
+                                answer->status >= 500 ? "transient" : "processing",
+                                "diagnostics", detail == NULL ? "error" : detail);
+    answer_with(answer, "application/fhir+json; charset=utf-8", outcome);
 }

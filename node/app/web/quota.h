@@ -26,7 +26,7 @@ struct quota {
 
 /* Count a look-up and return 0, or refuse it and return the seconds until it would pass.  A
  * patient who is already in the window always passes. */
-unsigned quota_take(struct quota *q, uint64_t patient, uint32_t limit, int64_t now_s);
-void quota_clear(struct quota *q);
+unsigned quota_take(struct quota *quota, uint64_t patient, uint32_t limit, int64_t now_s);
+void quota_clear(struct quota *quota);
 
 #endif

@@ -2,17 +2,17 @@
 #include "proto/memory.h"
 
 static const char *
-root_of(const struct turn *t)
+root_of(const struct turn *turn)
 {
-    const struct site_options *o = &t->site->options;
-    return o->root == NULL ? "" : o->root(o->ctx);
+    const struct site_options *options = &turn->site->options;
+    return options->root == NULL ? "" : options->root(options->ctx);
 }
 
 void
-root_offer(const struct turn *t, struct page *p)
+root_offer(const struct turn *turn, struct page *page)
 {
-    if (root_of(t)[0] != '\0') {
-        page_html(p, "<p class=note><a href=\"/huren.crt\">%s</a> %s</p>",
+    if (root_of(turn)[0] != '\0') {
+        page_html(page, "<p class=note><a href=\"/huren.crt\">%s</a> %s</p>",
                   _("Download the certificate"),
                   _("On each Windows PC, install it under \"Trusted Root Certification "
                     "Authorities\"."));
@@ -20,16 +20,17 @@ root_offer(const struct turn *t, struct page *p)
 }
 
 bool
-root_offer_answer(struct turn *t)
+root_offer_answer(struct turn *turn)
 {
-    if (strcmp(t->q->path, "/huren.crt") != 0) {
+    if (strcmp(turn->q->path, "/huren.crt") != 0) {
         return false;
     }
-    const char *root = root_of(t);
+    const char *root = root_of(turn);
     if (root[0] == '\0') {
-        turn_say(t, 404, _("This node has no certificate."));
+        turn_say(turn, 404, _("This node has no certificate."));
     } else {
-        turn_download(t, "application/octet-stream", "huren.crt", xstrdup(root), strlen(root));
+        turn_download(turn, "application/octet-stream", "huren.crt", xstrdup(root),
+                      strlen(root));
     }
     return true;
 }

@@ -6,8 +6,8 @@
 
 /* Add a download link for the root certificate to a page, if this node made its own
  * certificate. */
-void root_offer(const struct turn *t, struct page *p);
+void root_offer(const struct turn *turn, struct page *page);
 /* Serve /huren.crt.  Return false if the request is for another path. */
-bool root_offer_answer(struct turn *t);
+bool root_offer_answer(struct turn *turn);
 
 #endif

@@ -4,12 +4,12 @@
 #include "proto/base.h"
 
 const struct route *
-route_at(const struct route *const *tables, size_t i)
+route_at(const struct route *const *tables, size_t index)
 {
     for (; *tables != NULL; tables++) {
-        for (const struct route *r = *tables; r->path != NULL; r++) {
-            if (i-- == 0) {
-                return r;
+        for (const struct route *route = *tables; route->path != NULL; route++) {
+            if (index-- == 0) {
+                return route;
             }
         }
     }
@@ -25,29 +25,29 @@ matches(const char *pattern, const char *path)
 }
 
 bool
-route_is_open(const struct route *r, unsigned roles)
+route_is_open(const struct route *route, unsigned roles)
 {
-    if ((r->roles & roles & ~ROUTE_CLINIC) == 0) {
+    if ((route->roles & roles & ~ROUTE_CLINIC) == 0) {
         return false;
     }
     const bool of_clinic = (roles & ROUTE_CLINIC) != 0;
-    if ((r->roles & ROUTE_CLINIC) != 0) {
+    if ((route->roles & ROUTE_CLINIC) != 0) {
         return of_clinic;
     }
-    return !of_clinic || clinic_may_use(r->path);
+    return !of_clinic || clinic_may_use(route->path);
 }
 
 const struct route *
 route_find(const struct route *const *tables, bool post, const char *path, unsigned roles)
 {
-    const struct route *r;
-    for (size_t i = 0; (r = route_at(tables, i)) != NULL; i++) {
-        if ((r->method != ROUTE_GET) == post && route_is_open(r, roles) &&
-            matches(r->path, path)) {
+    const struct route *route;
+    for (size_t i = 0; (route = route_at(tables, i)) != NULL; i++) {
+        if ((route->method != ROUTE_GET) == post && route_is_open(route, roles) &&
+            matches(route->path, path)) {
             break;
         }
     }
-    return r;
+    return route;
 }
 
 struct route_menu
@@ -57,17 +57,17 @@ route_menu(const struct route *const *tables, unsigned roles)
                                            LIVE_COMMISSION, LIVE_OFFICIAL,    LIVE_OPERATOR,
                                            LIVE_AUDITOR,    LIVE_CLERK};
     struct route_menu menu = {0};
-    const struct route *r;
+    const struct route *route;
     unsigned earlier = 0;
     for (size_t k = 0; k < sizeof order / sizeof *order; k++) {
         const unsigned role = roles & ROUTE_FOR(order[k]);
-        for (size_t i = 0; role != 0 && (r = route_at(tables, i)) != NULL; i++) {
+        for (size_t i = 0; role != 0 && (route = route_at(tables, i)) != NULL; i++) {
             const bool is_entry =
-                r->title != NULL && r->under == NULL && route_is_open(r, roles);
-            if (is_entry && (r->roles & role) != 0 && (r->roles & earlier) == 0) {
+                route->title != NULL && route->under == NULL && route_is_open(route, roles);
+            if (is_entry && (route->roles & role) != 0 && (route->roles & earlier) == 0) {
                 assert(menu.count < ROUTE_MENU_MAX);
                 menu.roles[menu.count] = order[k];
-                menu.entries[menu.count++] = r;
+                menu.entries[menu.count++] = route;
             }
         }
         earlier |= role;
@@ -78,14 +78,14 @@ route_menu(const struct route *const *tables, unsigned roles)
 const struct route *
 route_listed(const struct route *const *tables, const char *path, unsigned roles)
 {
-    const struct route *r, *nearest = NULL;
-    for (size_t i = 0; (r = route_at(tables, i)) != NULL; i++) {
-        const size_t length = strlen(r->path);
-        const bool above = strncmp(r->path, path, length) == 0 &&
+    const struct route *route, *nearest = NULL;
+    for (size_t i = 0; (route = route_at(tables, i)) != NULL; i++) {
+        const size_t length = strlen(route->path);
+        const bool above = strncmp(route->path, path, length) == 0 &&
                            (path[length] == '\0' || path[length] == '/');
-        const bool listed = r->title != NULL && route_is_open(r, roles);
+        const bool listed = route->title != NULL && route_is_open(route, roles);
         if (above && listed && (nearest == NULL || length > strlen(nearest->path))) {
-            nearest = r;
+            nearest = route;
         }
     }
     return nearest;

@@ -35,7 +35,7 @@ struct route {
      * turn.rest has the remainder. */
     const char *path;
     unsigned roles; /* the permitted roles, as ROUTE_FOR bits */
-    void (*answer)(struct turn *t);
+    void (*answer)(struct turn *turn);
     /* The page's name in the navigation, marked with N_(), or NULL if it is not listed. */
     const char *title;
     /* For a tab, the path of the menu entry that it belongs to.  NULL for a top-level page. */
@@ -43,8 +43,8 @@ struct route {
 };
 
 /* Return the i-th route across the NULL-terminated list `tables`, or NULL past the end. */
-const struct route *route_at(const struct route *const *tables, size_t i);
-bool route_is_open(const struct route *r, unsigned roles);
+const struct route *route_at(const struct route *const *tables, size_t index);
+bool route_is_open(const struct route *route, unsigned roles);
 /* The row that answers this request, or NULL. */
 const struct route *route_find(const struct route *const *tables, bool post, const char *path,
                                unsigned roles);

@@ -7,9 +7,9 @@
 /* A person of demo.json has a title, a place, roles, a token and a link.  The texts are marked
  * for translation where the demo writes them. */
 static void
-begin_card(struct page *p, const json_t *person)
+begin_card(struct page *page, const json_t *person)
 {
-    page_html(p,
+    page_html(page,
               "<section class=card><div class=hd><h2>%s</h2><span class=s>%s</span></div><div "
               "class=in><p>%s</p>",
               words_text(json_text(person, "title")), words_text(json_text(person, "place")),
@@ -17,19 +17,19 @@ begin_card(struct page *p, const json_t *person)
 }
 
 static void
-put_physician(struct page *p, const json_t *demo, const json_t *person)
+put_physician(struct page *page, const json_t *demo, const json_t *person)
 {
     const char *link = json_text(person, "link"), *patient = json_text(demo, "patient");
-    begin_card(p, person);
+    begin_card(page, person);
     page_html(
-        p,
+        page,
         "<form class=fields method=post action=\"%s\"><input type=hidden name=type "
         "value=RI><label>%s<input name=number required maxlength=18 value=\"%s\"></label>",
         link, _("Resident card"), patient);
-    page_html(p, "<label>%s<input name=name maxlength=6 value=\"%s\"></label>",
+    page_html(page, "<label>%s<input name=name maxlength=6 value=\"%s\"></label>",
               _("Name of the patient"), json_text(demo, "name"));
     page_html(
-        p,
+        page,
         "<label class=wide>%s<input name=items maxlength=100 value=\"%s\" "
         "placeholder=\"%s\"></label><button class=main>%s</button></form></div></section>",
         _("Examinations to order"), json_text(demo, "order"),
@@ -40,75 +40,76 @@ put_physician(struct page *p, const json_t *demo, const json_t *person)
 /* Write the cards of the people with `several` roles, or else of those with one, except the
  * physician. */
 static void
-put_people(struct page *p, const json_t *people, bool several)
+put_people(struct page *page, const json_t *people, bool several)
 {
-    page_html(p, "<div class=row>");
+    page_html(page, "<div class=row>");
     JSON_EACH (person, people) {
         const char *roles = json_text(person, "roles");
         if (strcmp(roles, "doctor") != 0 && (strchr(roles, ',') != NULL) == several) {
-            begin_card(p, person);
-            page_html(p, "<p><a class=btn href=\"%s\">%s</a></p></div></section>",
+            begin_card(page, person);
+            page_html(page, "<p><a class=btn href=\"%s\">%s</a></p></div></section>",
                       json_text(person, "link"), _("Open as this role"));
         }
     }
-    page_html(p, "</div>");
+    page_html(page, "</div>");
 }
 
 static void
-show(struct turn *t, const json_t *demo)
+show(struct turn *turn, const json_t *demo)
 {
     const json_t *people = json_object_get(demo, "people");
-    struct page p = {0};
-    html_begin(&p, &(struct html_frame){
-                       .title = _("Demo"), .institution = _("Demo"), .path = t->path});
-    page_html(&p,
+    struct page page = {0};
+    html_begin(&page, &(struct html_frame){
+                          .title = _("Demo"), .institution = _("Demo"), .path = turn->path});
+    page_html(&page,
               "<div class=airy><div class=sum><h1><span class=ok>%s</span> %s</h1><span "
               "class=s>%s</span></div>",
               _("The demo is ready."), _("Choose a role; you need not sign in."),
               _("All patients and hospitals are made up."));
-    put_physician(&p, demo, json_array_get(people, 0));
-    put_people(&p, people, false);
-    put_people(&p, people, true);
-    page_html(&p, "<p class=s>%s <code>%s/official.key</code></p></div>",
+    put_physician(&page, demo, json_array_get(people, 0));
+    put_people(&page, people, false);
+    put_people(&page, people, true);
+    page_html(&page, "<p class=s>%s <code>%s/official.key</code></p></div>",
               _("The official signs with this key file, which has no passphrase:"),
               json_text(demo, "directory"));
-    turn_page(t, &p);
+    turn_page(turn, &page);
 }
 
 /* Sign the visitor in with the token that demo.json has for this person. */
 static bool
-enter(struct turn *t, const json_t *person)
+enter(struct turn *turn, const json_t *person)
 {
-    if (!gate_text(t, json_text(person, "token"))) {
+    if (!gate_text(turn, json_text(person, "token"))) {
         return false;
     }
-    t->session = live_session_begin(&t->site->sessions, &t->token, t->q->chance, t->q->now_s);
-    snprintf(t->session->user, sizeof t->session->user, "%s", t->token.name);
-    turn_remember(t);
-    if (t->q->post && live_session_is_doctor(t->session)) {
-        doctor_post(t, "/lookup");
+    turn->session = live_session_begin(&turn->site->sessions, &turn->token, turn->q->chance,
+                                       turn->q->now_s);
+    snprintf(turn->session->user, sizeof turn->session->user, "%s", turn->token.name);
+    turn_remember(turn);
+    if (turn->q->post && live_session_is_doctor(turn->session)) {
+        doctor_post(turn, "/lookup");
     } else {
-        turn_go(t, json_text(person, "page"));
+        turn_go(turn, json_text(person, "page"));
     }
     return true;
 }
 
 bool
-start_page_answer(struct turn *t, const char *rest)
+start_page_answer(struct turn *turn, const char *rest)
 {
-    const struct site_options *o = &t->site->options;
-    const bool local = t->q->near && !o->proxied;
-    json_auto_t *demo = local && o->demo != NULL ? o->demo(o->ctx) : NULL;
+    const struct site_options *options = &turn->site->options;
+    const bool local = turn->q->near && !options->proxied;
+    json_auto_t *demo = local && options->demo != NULL ? options->demo(options->ctx) : NULL;
     const char *key = json_text(demo, "key");
     const size_t length = strcspn(rest, "/");
     if (length == 0 || length != strlen(key) || sodium_memcmp(rest, key, length) != 0) {
         return false;
     }
     if (rest[length] == '\0') {
-        show(t, demo);
+        show(turn, demo);
         return true;
     }
     uint32_t number;
     return text_to_u32(text_view(rest + length + 1), &number) &&
-           enter(t, json_array_get(json_object_get(demo, "people"), number));
+           enter(turn, json_array_get(json_object_get(demo, "people"), number));
 }

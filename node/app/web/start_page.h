@@ -9,6 +9,6 @@
 
 /* Serve /demo/`rest`.  Return false, without a response, if there is no such page or its
  * person's token is refused. */
-MUST_USE bool start_page_answer(struct turn *t, const char *rest);
+MUST_USE bool start_page_answer(struct turn *turn, const char *rest);
 
 #endif

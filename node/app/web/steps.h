@@ -16,16 +16,16 @@ struct step {
 };
 
 /* Write the checklist, and highlight the button of the first step that waits for this user. */
-void steps_put(struct page *p, const struct turn *t, struct step *steps, size_t count);
+void steps_put(struct page *page, const struct turn *turn, struct step *steps, size_t count);
 /* Write a shell command inside a collapsed "For engineers" section. */
-void steps_put_command(struct page *p, const char *command);
+void steps_put_command(struct page *page, const char *command);
 
 /* steps_flag returns one flag of the RPC `progress` (engine/progress.c), and steps_progress a
  * new reference to all of them.  If the RPC fails, all flags read as false. */
-bool steps_flag(struct turn *t, const char *name);
-json_t *steps_progress(struct turn *t);
+bool steps_flag(struct turn *turn, const char *name);
+json_t *steps_progress(struct turn *turn);
 
 /* Add the authority's task to send a published change by drive, if it has one. */
-void steps_put_unsent(struct page *p, struct turn *t);
+void steps_put_unsent(struct page *page, struct turn *turn);
 
 #endif

@@ -97,11 +97,12 @@ attachment_matches(struct view content, const char *sha256)
 }
 
 bool
-attachment_is_valid(const Hr__Attachment *a)
+attachment_is_valid(const Hr__Attachment *attachment)
 {
-    const size_t digits = strspn(a->sha256, "0123456789abcdef");
-    return digits == ATTACHMENT_HASH_CHARS - 1 && a->sha256[digits] == '\0' &&
-           a->bytes <= ATTACHMENT_BYTES_MAX && attachment_type_named(a->media_type) != NULL;
+    const size_t digits = strspn(attachment->sha256, "0123456789abcdef");
+    return digits == ATTACHMENT_HASH_CHARS - 1 && attachment->sha256[digits] == '\0' &&
+           attachment->bytes <= ATTACHMENT_BYTES_MAX &&
+           attachment_type_named(attachment->media_type) != NULL;
 }
 
 bool

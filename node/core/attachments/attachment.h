@@ -36,7 +36,7 @@ void attachment_hash(struct view content, char out[ATTACHMENT_HASH_CHARS]);
 bool attachment_matches(struct view content, const char *sha256);
 /* Whether an attachment's description has a well-formed hash, an allowed size and a known media
  * type, so that it is safe in a page and in a file name. */
-bool attachment_is_valid(const Hr__Attachment *a);
+bool attachment_is_valid(const Hr__Attachment *attachment);
 bool attachment_is_listed(const Hr__Report *report, const char *sha256);
 /* The name under which a file is stored.  It does not reveal the hash. */
 void attachment_name(const char *network, const char *sha256, char out[ATTACHMENT_HASH_CHARS]);

@@ -12,36 +12,36 @@ struct reader {
 /* Return the institution of a row.  A checked row begins with that field, whose length takes
  * one byte. */
 static struct view
-institution_at(struct reader *r, size_t i, struct view *row)
+institution_at(struct reader *reader, size_t index, struct view *row)
 {
     _Static_assert(INSTITUTION_CHARS_MAX < 128, "the length is a varint of one byte");
-    THEN(r->status, store_charter_row_by_hash(r->txn, &r->leaves[i], row));
-    if (r->status == STATUS_NOT_FOUND ||
-        (r->status == STATUS_OK && (row->count < 2 || row->count - 2 < row->bytes[1]))) {
-        r->status = STATUS_CORRUPT;
+    THEN(reader->status, store_charter_row_by_hash(reader->txn, &reader->leaves[index], row));
+    if (reader->status == STATUS_NOT_FOUND ||
+        (reader->status == STATUS_OK && (row->count < 2 || row->count - 2 < row->bytes[1]))) {
+        reader->status = STATUS_CORRUPT;
     }
-    return r->status == STATUS_OK ? (struct view){row->bytes + 2, row->bytes[1]}
-                                  : text_view("");
+    return reader->status == STATUS_OK ? (struct view){row->bytes + 2, row->bytes[1]}
+                                       : text_view("");
 }
 
 /* Return the index of the first row after `from` that belongs to another institution, or
- * r->count.  Hospitals have similar numbers of rows, so the search begins `guess` rows
+ * reader->count.  Hospitals have similar numbers of rows, so the search begins `guess` rows
  * ahead. */
 static size_t
-end_of(struct reader *r, size_t from, struct view institution, size_t guess)
+end_of(struct reader *reader, size_t from, struct view institution, size_t guess)
 {
-    size_t inside = from, outside = r->count, step = 1, at = from + guess;
-    while (inside + 1 < outside && r->status == STATUS_OK) {
+    size_t inside = from, outside = reader->count, step = 1, at = from + guess;
+    while (inside + 1 < outside && reader->status == STATUS_OK) {
         struct view row;
         at = at > inside && at < outside ? at : inside + (outside - inside) / 2;
-        if (view_equal(institution_at(r, at, &row), institution)) {
+        if (view_equal(institution_at(reader, at, &row), institution)) {
             inside = at;
             at += step;
         } else {
             outside = at;
             at -= step < at ? step : at;
         }
-        step *= step < r->count ? 2 : 1;
+        step *= step < reader->count ? 2 : 1;
     }
     return outside;
 }
@@ -51,8 +51,8 @@ charter_excerpt_read(struct store_txn *txn, const struct store_charter_key *key,
                      struct view note, uint32_t row_count, const char *institution,
                      struct charter_document *out)
 {
-    struct reader r = {txn, xcalloc((size_t)row_count + 1, sizeof *r.leaves), row_count,
-                       STATUS_OK};
+    struct reader reader = {txn, xcalloc((size_t)row_count + 1, sizeof *reader.leaves),
+                            row_count, STATUS_OK};
     struct note parsed;
     *out = (struct charter_document){.note = note,
                                      .rows = xcalloc((size_t)row_count + 1, sizeof *out->rows),
@@ -61,18 +61,19 @@ charter_excerpt_read(struct store_txn *txn, const struct store_charter_key *key,
     if (note_parse(note, &parsed) != STATUS_OK ||
         charter_header_parse(parsed.text, &out->header) != STATUS_OK ||
         out->header.row_count != row_count) {
-        r.status = STATUS_CORRUPT;
+        reader.status = STATUS_CORRUPT;
     } else {
-        r.status = store_charter_leaves(txn, key, 0, r.leaves, &r.count);
+        reader.status = store_charter_leaves(txn, key, 0, reader.leaves, &reader.count);
     }
-    for (size_t at = 0, length = 1; r.status == STATUS_OK && at < r.count; at += length) {
-        struct view whose = institution_at(&r, at, &out->rows[out->row_count]);
+    for (size_t at = 0, length = 1; reader.status == STATUS_OK && at < reader.count;
+         at += length) {
+        struct view whose = institution_at(&reader, at, &out->rows[out->row_count]);
         out->indexes[out->row_count++] = (uint32_t)at;
-        length = text_is(whose, institution) ? 1 : end_of(&r, at, whose, length) - at;
+        length = text_is(whose, institution) ? 1 : end_of(&reader, at, whose, length) - at;
     }
-    free(r.leaves);
-    if (r.status != STATUS_OK) {
+    free(reader.leaves);
+    if (reader.status != STATUS_OK) {
         charter_document_free(out);
     }
-    return r.status;
+    return reader.status;
 }

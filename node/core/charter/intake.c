@@ -19,21 +19,21 @@ enum status
 charter_intake_begin(struct view note, const struct view *rows, size_t row_count,
                      struct charter_intake **out)
 {
-    struct charter_document d = {.note = note,
-                                 .whole = true,
-                                 .row_count = row_count,
-                                 .rows = (struct view *)(uintptr_t)rows};
+    struct charter_document document = {.note = note,
+                                        .whole = true,
+                                        .row_count = row_count,
+                                        .rows = (struct view *)(uintptr_t)rows};
     struct note parsed;
     *out = NULL;
     if (row_count <= CHARTER_SLICE_ROWS || row_count > CHARTER_ROWS_MAX ||
         note_parse(note, &parsed) != STATUS_OK ||
-        charter_header_parse(parsed.text, &d.header) != STATUS_OK ||
-        d.header.kind != CHARTER_QUALITY || d.header.row_count != row_count) {
+        charter_header_parse(parsed.text, &document.header) != STATUS_OK ||
+        document.header.kind != CHARTER_QUALITY || document.header.row_count != row_count) {
         return STATUS_UNSUPPORTED;
     }
     struct charter_intake *in = xcalloc(1, sizeof *in);
     in->leaves = xcalloc(row_count, sizeof *in->leaves);
-    in->stored = charter_stored_new(&d);
+    in->stored = charter_stored_new(&document);
     in->rows = rows;
     in->slices = (row_count + CHARTER_SLICE_ROWS - 1) / CHARTER_SLICE_ROWS;
     *out = in;
@@ -68,18 +68,18 @@ is_before(const Hr__QualityRow *a, const Hr__QualityRow *b)
 enum status
 charter_intake_check(struct charter_intake *in)
 {
-    struct charter_stored *s = in->stored;
+    struct charter_stored *stored = in->stored;
     char ignored[CHARTER_REASON_CHARS];
-    size_t from = (size_t)in->edge.size, left = s->doc.row_count - from;
+    size_t from = (size_t)in->edge.size, left = stored->doc.row_count - from;
     size_t count = left < CHARTER_SLICE_ROWS ? left : CHARTER_SLICE_ROWS;
     enum status st = STATUS_OK;
     tree_leaf_hashes(in->rows + from, count, in->leaves + from);
     for (size_t i = from; st == STATUS_OK && i < from + count; i++) {
         in->bytes += in->rows[i].count;
-        st = charter_stored_add(s, i, in->rows[i], ignored);
+        st = charter_stored_add(stored, i, in->rows[i], ignored);
         if (st == STATUS_OK && i > 0 &&
-            !is_before((const Hr__QualityRow *)s->rows[i - 1],
-                       (const Hr__QualityRow *)s->rows[i])) {
+            !is_before((const Hr__QualityRow *)stored->rows[i - 1],
+                       (const Hr__QualityRow *)stored->rows[i])) {
             st = STATUS_MALFORMED;
         }
         THEN(st, tree_edge_append(&in->edge, &in->leaves[i], NULL, NULL));
@@ -89,19 +89,19 @@ charter_intake_check(struct charter_intake *in)
     }
     struct hash root;
     tree_edge_root(&in->edge, &root);
-    return hash_equal(&root, &s->doc.header.tree) ? STATUS_OK : STATUS_BAD_PROOF;
+    return hash_equal(&root, &stored->doc.header.tree) ? STATUS_OK : STATUS_BAD_PROOF;
 }
 
 /* A slice is a range of hashes, so that it changes neighbouring pages of the store. */
 enum status
 charter_intake_write(const struct charter_intake *in, struct store_txn *txn)
 {
-    const struct charter_document *d = &in->stored->doc;
+    const struct charter_document *document = &in->stored->doc;
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < d->row_count; i++) {
+    for (size_t i = 0; st == STATUS_OK && i < document->row_count; i++) {
         const uint8_t *hash = in->leaves[i].bytes;
         if ((((size_t)hash[0] << 8 | hash[1]) * in->slices) >> 16 == in->slice) {
-            st = store_charter_row_put(txn, &in->leaves[i], d->rows[i]);
+            st = store_charter_row_put(txn, &in->leaves[i], document->rows[i]);
         }
     }
     return st;

@@ -6,40 +6,42 @@
 #include "proto/text.h"
 
 const Hr__Listing *
-listing_on(const Hr__MemberRow *m, const char *pack, const char *day)
+listing_on(const Hr__MemberRow *member, const char *pack, const char *day)
 {
-    for (size_t i = m->n_listings; i-- > 0;) {
-        const Hr__Listing *l = m->listings[i];
-        if (strcmp(l->pack, pack) == 0 && strcmp(l->from, day) <= 0 &&
-            (l->to[0] == '\0' || strcmp(day, l->to) <= 0)) {
-            return l;
+    for (size_t i = member->n_listings; i-- > 0;) {
+        const Hr__Listing *listing = member->listings[i];
+        if (strcmp(listing->pack, pack) == 0 && strcmp(listing->from, day) <= 0 &&
+            (listing->to[0] == '\0' || strcmp(day, listing->to) <= 0)) {
+            return listing;
         }
     }
     return NULL;
 }
 
 bool
-listing_concerns(const Hr__MemberRow *m)
+listing_concerns(const Hr__MemberRow *member)
 {
     /* A hosted clinic has no roles, and the row of a former hospital need not have any. */
-    return m->n_roles == 0 || charter_has_role(m, "hospital");
+    return member->n_roles == 0 || charter_has_role(member, "hospital");
 }
 
 bool
-listing_outlasts_membership(const struct charter *c, const Hr__MemberRow *m, int64_t now_s)
+listing_outlasts_membership(const struct charter *charter, const Hr__MemberRow *member,
+                            int64_t now_s)
 {
-    if (charter_is_member(m, now_s) || !listing_concerns(m)) {
+    if (charter_is_member(member, now_s) || !listing_concerns(member)) {
         return false;
     }
 
     char today[CHARTER_DATE_CHARS];
     charter_date(now_s, today);
-    for (size_t i = 0; i < charter_pack_count(c); i++) {
-        const Hr__PolicyRow *pack = charter_pack_at(c, i);
-        const Hr__Listing *l = listing_on(m, pack->pack, today);
+    for (size_t i = 0; i < charter_pack_count(charter); i++) {
+        const Hr__PolicyRow *pack = charter_pack_at(charter, i);
+        const Hr__Listing *listing = listing_on(member, pack->pack, today);
 
         /* Some packs also bind hospitals that are on no list. */
-        if (!pack_has_ended(pack, today) && (l == NULL || strcmp(l->status, "listed") == 0)) {
+        if (!pack_has_ended(pack, today) &&
+            (listing == NULL || strcmp(listing->status, "listed") == 0)) {
             return true;
         }
     }
@@ -47,11 +49,11 @@ listing_outlasts_membership(const struct charter *c, const Hr__MemberRow *m, int
 }
 
 const Hr__Alliance *
-member_alliance(const Hr__MemberRow *m, const char *kinds)
+member_alliance(const Hr__MemberRow *member, const char *kinds)
 {
-    for (size_t i = 0; m != NULL && i < m->n_alliances; i++) {
-        if (text_is_any(text_view(m->alliances[i]->kind), kinds)) {
-            return m->alliances[i];
+    for (size_t i = 0; member != NULL && i < member->n_alliances; i++) {
+        if (text_is_any(text_view(member->alliances[i]->kind), kinds)) {
+            return member->alliances[i];
         }
     }
     return NULL;

@@ -10,6 +10,6 @@ struct name_list {
 };
 
 /* The list starts zeroed, and its text is complete after each call. */
-void name_list_add(struct name_list *list, const Hr__MemberRow *m);
+void name_list_add(struct name_list *list, const Hr__MemberRow *member);
 
 #endif

@@ -3,13 +3,14 @@
 #include "proto/base.h"
 
 struct round_list
-quality_rounds(const Hr__QualityRow *q)
+quality_rounds(const Hr__QualityRow *quality)
 {
-    if (q == NULL) {
+    if (quality == NULL) {
         return (struct round_list){0};
     }
-    return q->n_local_rounds > 0 ? (struct round_list){q->local_rounds, q->n_local_rounds}
-                                 : (struct round_list){q->rounds, q->n_rounds};
+    return quality->n_local_rounds > 0
+               ? (struct round_list){quality->local_rounds, quality->n_local_rounds}
+               : (struct round_list){quality->rounds, quality->n_rounds};
 }
 
 const char *
@@ -19,12 +20,13 @@ quality_item(const char *item)
 }
 
 bool
-charter_has_round(const Hr__QualityRow *q, const Hr__Round *r)
+charter_has_round(const Hr__QualityRow *quality, const Hr__Round *round)
 {
-    const struct round_list rounds = quality_rounds(q);
+    const struct round_list rounds = quality_rounds(quality);
     for (size_t i = 0; i < rounds.count; i++) {
-        if (strcmp(rounds.at[i]->organiser, r->organiser) == 0 &&
-            strcmp(rounds.at[i]->date, r->date) == 0 && rounds.at[i]->passed == r->passed) {
+        if (strcmp(rounds.at[i]->organiser, round->organiser) == 0 &&
+            strcmp(rounds.at[i]->date, round->date) == 0 &&
+            rounds.at[i]->passed == round->passed) {
             return true;
         }
     }
@@ -32,15 +34,16 @@ charter_has_round(const Hr__QualityRow *q, const Hr__Round *r)
 }
 
 const Hr__Round *
-quality_last_round(const Hr__QualityRow *q, const char *organiser, const char *date)
+quality_last_round(const Hr__QualityRow *quality, const char *organiser, const char *date)
 {
     const Hr__Round *last = NULL;
-    const struct round_list rounds = quality_rounds(q);
+    const struct round_list rounds = quality_rounds(quality);
     for (size_t i = 0; i < rounds.count; i++) {
-        const Hr__Round *r = rounds.at[i];
-        if ((organiser == NULL || strcmp(r->organiser, organiser) == 0) &&
-            strcmp(r->date, date) <= 0 && (last == NULL || strcmp(r->date, last->date) >= 0)) {
-            last = r;
+        const Hr__Round *round = rounds.at[i];
+        if ((organiser == NULL || strcmp(round->organiser, organiser) == 0) &&
+            strcmp(round->date, date) <= 0 &&
+            (last == NULL || strcmp(round->date, last->date) >= 0)) {
+            last = round;
         }
     }
     return last;

@@ -16,17 +16,17 @@ struct round_list {
 };
 
 /* Return the row's rounds, whether they are local or not.  NULL has none. */
-struct round_list quality_rounds(const Hr__QualityRow *q);
+struct round_list quality_rounds(const Hr__QualityRow *quality);
 /* Return the row's last round up to `date`, or NULL.  An `organiser` of NULL means any. */
-const Hr__Round *quality_last_round(const Hr__QualityRow *q, const char *organiser,
+const Hr__Round *quality_last_round(const Hr__QualityRow *quality, const char *organiser,
                                     const char *date);
 /* Return the code in a row's `item`, without the prefix of local rounds. */
 const char *quality_item(const char *item);
 
-struct round_list charter_local_rounds(const struct charter *c, const char *institution,
+struct round_list charter_local_rounds(const struct charter *charter, const char *institution,
                                        const char *item);
-/* Return whether `q` has local rounds of an item that also has a row of wider ones. */
-bool charter_is_overruled(const struct charter *c, const Hr__QualityRow *q);
+/* Return whether `quality` has local rounds of an item that also has a row of wider ones. */
+bool charter_is_overruled(const struct charter *charter, const Hr__QualityRow *quality);
 
 bool organiser_is_local(const char *organiser);
 /* Return who holds the rounds of a valid `organiser`, as "the county's centre", in the user's

@@ -17,6 +17,6 @@ void settings_merge(Hr__NetworkSettings *to, const Hr__NetworkSettings *before,
 
 /* Switch a network to replication by digests.  Because such a network is large, also set a
  * longer checkpoint interval unless one is set. */
-void settings_use_digests(Hr__NetworkSettings *s);
+void settings_use_digests(Hr__NetworkSettings *settings);
 
 #endif

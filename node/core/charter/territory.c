@@ -86,29 +86,29 @@ charter_are_distant(const Hr__MemberRow *a, const Hr__MemberRow *b)
 }
 
 bool
-charter_is_distant_node(const struct charter *c, const Hr__MemberRow *us,
+charter_is_distant_node(const struct charter *charter, const Hr__MemberRow *us,
                         const Hr__MemberRow *node)
 {
     const Hr__MemberRow *clinic;
     bool distant = us != NULL && charter_are_distant(us, node);
     for (size_t at = 0;
-         distant && (clinic = charter_next_hosted(c, node->institution, &at)) != NULL;) {
+         distant && (clinic = charter_next_hosted(charter, node->institution, &at)) != NULL;) {
         distant = charter_are_distant(us, clinic);
     }
     return distant;
 }
 
 bool
-charter_oversees(const struct charter *c, const Hr__MemberRow *auditor, const char *node)
+charter_oversees(const struct charter *charter, const Hr__MemberRow *auditor, const char *node)
 {
-    const Hr__MemberRow *m = charter_member(c, node);
+    const Hr__MemberRow *member = charter_member(charter, node);
     return auditor != NULL && charter_may(auditor, RIGHT_EXCH) &&
-           territory_contains(auditor->oversees, m == NULL ? "" : m->territory);
+           territory_contains(auditor->oversees, member == NULL ? "" : member->territory);
 }
 
 bool
-charter_excludes(const struct charter *c, const Hr__MemberRow *us, const char *node)
+charter_excludes(const struct charter *charter, const Hr__MemberRow *us, const char *node)
 {
     return us != NULL && us->oversees[0] != '\0' && strcmp(us->institution, node) != 0 &&
-           !charter_oversees(c, us, node);
+           !charter_oversees(charter, us, node);
 }

@@ -27,17 +27,18 @@ void territory_city(const char *code, char out[TERRITORY_CHARS]);
 bool charter_are_distant(const Hr__MemberRow *a, const Hr__MemberRow *b);
 /* Whether a node and all clinics that it ever hosts are distant from `us`.  False if `us` is
  * NULL. */
-bool charter_is_distant_node(const struct charter *c, const Hr__MemberRow *us,
+bool charter_is_distant_node(const struct charter *charter, const Hr__MemberRow *us,
                              const Hr__MemberRow *node);
 /* Whether two members have the same territory, usually a county, or share an alliance. */
 bool charter_are_neighbours(const Hr__MemberRow *a, const Hr__MemberRow *b);
 
 /* Whether `auditor`, which may be NULL, gets the exchange logs, samples and figures of `node`.
  * A hosted clinic's entries are in its host's log, so pass the host (charter_node_at). */
-bool charter_oversees(const struct charter *c, const Hr__MemberRow *auditor, const char *node);
+bool charter_oversees(const struct charter *charter, const Hr__MemberRow *auditor,
+                      const char *node);
 
 /* Whether `us`, which may be NULL, is an auditor whose territory excludes this other node.  It
  * may still hold that node's older entries, which then belong in no audit and no figure. */
-bool charter_excludes(const struct charter *c, const Hr__MemberRow *us, const char *node);
+bool charter_excludes(const struct charter *charter, const Hr__MemberRow *us, const char *node);
 
 #endif

@@ -56,11 +56,12 @@ command_event_start(const struct cli *cli, const struct cli_option *options,
     if (strchr(event.act, ' ') == NULL) {
         name_act(cli->command, operand);
     }
-    for (const struct cli_option *o = options; o->name != NULL; o++) {
-        if ((o->flag != NULL && *o->flag) ||
-            (o->value != NULL && *o->value != NULL && strcmp(o->name, "--network") != 0)) {
-            add_word(o->name);
-            is_recorded &= strcmp(o->name, "--dry-run") != 0;
+    for (const struct cli_option *option = options; option->name != NULL; option++) {
+        if ((option->flag != NULL && *option->flag) ||
+            (option->value != NULL && *option->value != NULL &&
+             strcmp(option->name, "--network") != 0)) {
+            add_word(option->name);
+            is_recorded &= strcmp(option->name, "--dry-run") != 0;
         }
     }
     is_recorded &=
@@ -71,19 +72,19 @@ command_event_start(const struct cli *cli, const struct cli_option *options,
 void
 command_event_change(const struct cli *cli, const char *act, json_t *details)
 {
-    struct event e = event;
+    struct event copy = event;
     /* On a page, name the token's holder.  The request's own event follows, with the
      * address. */
     if (cli->token != NULL) {
-        e = (struct event){0};
-        snprintf(e.user, sizeof e.user, "%s", cli->token->name);
-        snprintf(e.token, sizeof e.token, "%s", cli->token->id);
+        copy = (struct event){0};
+        snprintf(copy.user, sizeof copy.user, "%s", cli->token->name);
+        snprintf(copy.token, sizeof copy.token, "%s", cli->token->id);
     }
-    snprintf(e.act, sizeof e.act, "%s", act);
-    e.outcome = "done";
-    e.details = json_printable(details);
-    events_record(cli->home, &e);
-    json_decref(e.details);
+    snprintf(copy.act, sizeof copy.act, "%s", act);
+    copy.outcome = "done";
+    copy.details = json_printable(details);
+    events_record(cli->home, &copy);
+    json_decref(copy.details);
     json_decref(details);
 }
 

@@ -66,16 +66,16 @@ door_config(void)
 }
 
 int
-door_run(struct cli *cli, const struct door *d, int argc, char **argv)
+door_run(struct cli *cli, const struct door *kind, int argc, char **argv)
 {
     const char *given;
-    const struct cli_option options[] = {{d->option, .value = &given}, {0}};
+    const struct cli_option options[] = {{kind->option, .value = &given}, {0}};
     char error[CONFIG_ERROR_CHARS];
     int code = CLI_TROUBLE;
     if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL)) {
         return CLI_TROUBLE;
     }
-    door = d;
+    door = kind;
     home = cli->home;
     (void)config_changed(home, &seen);
     if (config_read(home, &next, error, sizeof error) != STATUS_OK) {
@@ -91,14 +91,14 @@ door_run(struct cli *cli, const struct door *d, int argc, char **argv)
         config = next;
         next = NULL;
         (void)is_renewed();
-        const char *address = given != NULL ? given : d->address(config);
+        const char *address = given != NULL ? given : kind->address(config);
         if (address[0] == '\0') {
-            code = cli_error(cli, CLI_TROUBLE, "%s", _(d->missing));
+            code = cli_error(cli, CLI_TROUBLE, "%s", _(kind->missing));
             break;
         }
-        d->turns->network = config_main_network(config);
-        caller_take_turns(d->turns);
-        code = d->serve(cli, config, address);
+        kind->turns->network = config_main_network(config);
+        caller_take_turns(kind->turns);
+        code = kind->serve(cli, config, address);
         config_free(latest);
         latest = NULL;
     }

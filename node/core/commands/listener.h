@@ -11,7 +11,7 @@ struct door {
     /* the command-line option that overrides the configured address */
     const char *option;
     /* Return the configured address, or "" if there is none. */
-    const char *(*address)(const struct config *c);
+    const char *(*address)(const struct config *config);
     /* the error message for a missing address */
     const char *missing;
     /* how the server calls the daemon; passed to caller_take_turns */
@@ -19,15 +19,16 @@ struct door {
     /* Return the file names of the certificate and its key, or "" for none.  The listener
      * restarts when either file changes.  Leave both NULL if the server needs no such
      * restart. */
-    const char *(*certificate)(const struct config *c), *(*key)(const struct config *c);
+    const char *(*certificate)(const struct config *config),
+        *(*key)(const struct config *config);
     /* Whether the listener can keep running when configuration `a` changes to `b`.  If this is
      * NULL, every change restarts the listener. */
     bool (*is_same)(const struct config *a, const struct config *b);
     /* Listen, and answer while door_is_open. */
-    int (*serve)(struct cli *cli, const struct config *c, const char *address);
+    int (*serve)(struct cli *cli, const struct config *config, const char *address);
 };
 
-int door_run(struct cli *cli, const struct door *d, int argc, char **argv);
+int door_run(struct cli *cli, const struct door *kind, int argc, char **argv);
 
 /* Whether the server should keep listening.  False after SIGTERM or SIGINT, or when a new
  * configuration or certificate requires a restart of the listener. */

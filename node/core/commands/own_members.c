@@ -39,11 +39,11 @@ own_members_acting(struct cli *cli)
 }
 
 void
-own_members_print_hosts(struct cli *cli, const json_t *o)
+own_members_print_hosts(struct cli *cli, const json_t *answer)
 {
     char names[OTHER_HOSTS_CHARS];
-    if (json_has_text(o, "other_hosts")) {
-        text_show(text_view(json_text(o, "other_hosts")), names, sizeof names);
+    if (json_has_text(answer, "other_hosts")) {
+        text_show(text_view(json_text(answer, "other_hosts")), names, sizeof names);
         fprintf(cli->json ? cli->err : cli->out, "%s%s\n", charter_other_hosts_notice(), names);
     }
 }

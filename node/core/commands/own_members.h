@@ -15,7 +15,7 @@ MUST_USE bool own_members_check(struct cli *cli);
 /* Return the row of own_members_ask for cli->member (the node's own row for ""), or NULL.  The
  * caller releases it. */
 MUST_USE json_t *own_members_acting(struct cli *cli);
-/* If `o` has `other_hosts`, tell the user to repeat the command at those hosts. */
-void own_members_print_hosts(struct cli *cli, const json_t *o);
+/* If `answer` has `other_hosts`, tell the user to repeat the command at those hosts. */
+void own_members_print_hosts(struct cli *cli, const json_t *answer);
 
 #endif

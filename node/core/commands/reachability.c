@@ -41,8 +41,8 @@ reach_is_own(const char *url, char why[REACH_CHARS])
         return false;
     }
     bool own = true;
-    for (const struct addrinfo *a = list; a != NULL; a = a->ai_next) {
-        own = own && live_is_near(a->ai_addr);
+    for (const struct addrinfo *address = list; address != NULL; address = address->ai_next) {
+        own = own && live_is_near(address->ai_addr);
     }
     (void)getnameinfo(list->ai_addr, list->ai_addrlen, number, sizeof number, NULL, 0,
                       NI_NUMERICHOST);

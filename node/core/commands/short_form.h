@@ -13,24 +13,24 @@
 struct short_options {
     bool compact, full;
 };
-#define SHORT_OPTIONS(o)                                                                       \
-    {"--compact", .flag = &(o).compact},                                                       \
+#define SHORT_OPTIONS(options)                                                                 \
+    {"--compact", .flag = &(options).compact},                                                 \
     {                                                                                          \
-        "--full", .flag = &(o).full                                                            \
+        "--full", .flag = &(options).full                                                      \
     }
 
 /* A terminal and --compact get the short form, unless --full or --json is given. */
 bool short_form_is_wanted(const struct cli *cli, struct short_options options);
 
 /* Print a page as layout_text (proto/layout.h) arranges it, and free it. */
-void short_form_print(FILE *out, struct page *p);
+void short_form_print(FILE *out, struct page *page);
 
 /* Make the commands that this process starts lay their short forms out for this width.  With
  * SIZE_MAX, they keep every line whole. */
 void short_form_set_child_columns(size_t columns);
 
-/* Return a stream that appends to `p`, so that output can be held back until the verdict is
+/* Return a stream that appends to `page`, so that output can be held back until the verdict is
  * known.  The caller closes the stream. */
-FILE *short_form_stream(struct page *p);
+FILE *short_form_stream(struct page *page);
 
 #endif

@@ -14,8 +14,8 @@ struct beside {
 
 /* Open the store of cli->home.  After any other status than STATUS_OK nothing is open, and
  * beside_close does no harm. */
-MUST_USE enum status beside_open(const struct cli *cli, struct beside *b);
-void beside_close(struct beside *b);
+MUST_USE enum status beside_open(const struct cli *cli, struct beside *beside);
+void beside_close(struct beside *beside);
 
 /* Load a network's charter from the store of cli->home.  On STATUS_OK the caller frees *out.
  * After STATUS_NOT_FOUND or an error of the store, *out is NULL. */

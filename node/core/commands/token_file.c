@@ -92,22 +92,22 @@ token_file_commit(struct cli *cli, const struct live_tokens *tokens, json_t *cha
 }
 
 void
-token_file_revoke(json_t *changes, struct live_token *t)
+token_file_revoke(json_t *changes, struct live_token *token)
 {
-    if (t->revoked_s == 0) {
-        t->revoked_s = (int64_t)time(NULL);
-        token_changes_note(changes, "revoked", t);
+    if (token->revoked_s == 0) {
+        token->revoked_s = (int64_t)time(NULL);
+        token_changes_note(changes, "revoked", token);
     }
 }
 
 void
 token_file_revoke_holder(const struct cli *cli, struct live_tokens *tokens, json_t *changes,
-                         const struct live_token *t, unsigned roles)
+                         const struct live_token *token, unsigned roles)
 {
     for (size_t i = 0; i < tokens->count; i++) {
         struct live_token *other = &tokens->at[i];
-        const bool is_hers = other->bound && strcmp(other->name, t->name) == 0 &&
-                             strcmp(other->member, t->member) == 0;
+        const bool is_hers = other->bound && strcmp(other->name, token->name) == 0 &&
+                             strcmp(other->member, token->member) == 0;
         const bool is_callers = cli->token != NULL && strcmp(cli->token->id, other->id) == 0;
         if (is_hers && !is_callers && (live_token_roles(other) & roles) != 0) {
             token_file_revoke(changes, other);
@@ -144,7 +144,7 @@ token_file_has_room(struct cli *cli, const struct live_tokens *tokens, size_t mo
 }
 
 void
-token_file_add(struct cli *cli, struct live_tokens *tokens, struct live_token *t,
+token_file_add(struct cli *cli, struct live_tokens *tokens, struct live_token *token,
                char text[LIVE_TOKEN_CHARS])
 {
     struct live_token drawn;
@@ -153,9 +153,9 @@ token_file_add(struct cli *cli, struct live_tokens *tokens, struct live_token *t
         randombytes_buf(chance, sizeof chance);
         live_token_make(chance, text, &drawn);
     } while (live_token_by_id(tokens, drawn.id) != NULL);
-    t->hash = drawn.hash;
-    t->made_s = (int64_t)time(NULL);
-    memcpy(t->id, drawn.id, sizeof t->id);
-    memcpy(t->member, cli->member, sizeof t->member);
-    live_tokens_add(tokens, t);
+    token->hash = drawn.hash;
+    token->made_s = (int64_t)time(NULL);
+    memcpy(token->id, drawn.id, sizeof token->id);
+    memcpy(token->member, cli->member, sizeof token->member);
+    live_tokens_add(tokens, token);
 }

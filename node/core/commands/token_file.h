@@ -15,18 +15,18 @@ MUST_USE bool token_file_load(struct cli *cli, struct live_tokens *tokens);
 /* Write the changes to the token log, save the tokens, and record an event for each change. */
 MUST_USE bool token_file_commit(struct cli *cli, const struct live_tokens *tokens,
                                 json_t *changes, const char *person);
-/* Revoke *t and add that to `changes`, unless *t is already revoked. */
-void token_file_revoke(json_t *changes, struct live_token *t);
-/* Revoke every bound token that has the same holder as *t and one of `roles`, except the
+/* Revoke *token and add that to `changes`, unless *token is already revoked. */
+void token_file_revoke(json_t *changes, struct live_token *token);
+/* Revoke every bound token that has the same holder as *token and one of `roles`, except the
  * caller's own token. */
 void token_file_revoke_holder(const struct cli *cli, struct live_tokens *tokens,
-                              json_t *changes, const struct live_token *t, unsigned roles);
+                              json_t *changes, const struct live_token *token, unsigned roles);
 MUST_USE bool token_file_has_room(struct cli *cli, const struct live_tokens *tokens,
                                   size_t more);
-/* Give *t a new secret, returned in `text`, and append it to `tokens`.  Its ID is made unique,
- * because sessions know a token only by its ID, and random IDs are likely to collide among
- * 100,000 tokens. */
-void token_file_add(struct cli *cli, struct live_tokens *tokens, struct live_token *t,
+/* Give *token a new secret, returned in `text`, and append it to `tokens`.  Its ID is made
+ * unique, because sessions know a token only by its ID, and random IDs are likely to collide
+ * among 100,000 tokens. */
+void token_file_add(struct cli *cli, struct live_tokens *tokens, struct live_token *token,
                     char text[LIVE_TOKEN_CHARS]);
 
 #endif

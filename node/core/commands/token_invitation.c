@@ -24,147 +24,154 @@ struct inviting {
     json_t *rows, *changes, *answers;
 };
 
-/* Append one person's result to v->answers.  `key` is "invitation" if `text` is the invitation
- * code, or "outcome" if `text` says what was done instead. */
+/* Append one person's result to inviting->answers.  `key` is "invitation" if `text` is the
+ * invitation code, or "outcome" if `text` says what was done instead. */
 static bool
-answer(struct inviting *v, const struct live_token *t, const char *key, const char *text)
+answer(struct inviting *inviting, const struct live_token *token, const char *key,
+       const char *text)
 {
-    return json_array_append_new(v->answers,
-                                 json_pack("{s:s,s:s,s:s,s:s*}", "id", t->id, "name", t->name,
-                                           key, text, "member",
-                                           t->member[0] == '\0' ? NULL : t->member)) == 0;
+    return json_array_append_new(
+               inviting->answers,
+               json_pack("{s:s,s:s,s:s,s:s*}", "id", token->id, "name", token->name, key, text,
+                         "member", token->member[0] == '\0' ? NULL : token->member)) == 0;
 }
 
 static bool
-invite(struct inviting *v, const struct live_token *t)
+invite(struct inviting *inviting, const struct live_token *token)
 {
     char code[ACCOUNT_INVITATION_CHARS];
-    if (live_token_state(t, v->now_s) != LIVE_TOKEN_VALID) {
-        return cli_fail(v->cli, "the account has expired; extend its token %s first", t->id);
+    if (live_token_state(token, inviting->now_s) != LIVE_TOKEN_VALID) {
+        return cli_fail(inviting->cli, "the account has expired; extend its token %s first",
+                        token->id);
     }
-    token_changes_note(v->changes, "invited", t);
-    if (v->needs_two) {
-        account_invite_half(v->rows, t->id, v->cli->token->name, v->now_s, code);
+    token_changes_note(inviting->changes, "invited", token);
+    if (inviting->needs_two) {
+        account_invite_half(inviting->rows, token->id, inviting->cli->token->name,
+                            inviting->now_s, code);
     } else {
-        account_invite(v->rows, t->id, v->now_s, code);
+        account_invite(inviting->rows, token->id, inviting->now_s, code);
     }
-    return answer(v, t, "invitation", code);
+    return answer(inviting, token, "invitation", code);
 }
 
-/* Add *t as a new token, and revoke `old` unless it is NULL.  A change of roles needs a new
+/* Add *token as a new token, and revoke `old` unless it is NULL.  A change of roles needs a new
  * token, because only a revocation survives a restore.  On a page, also revoke the holder's
  * other tokens that have a role which is being removed. */
 static bool
-replace_token(struct inviting *v, struct live_token *old, struct live_token *t)
+replace_token(struct inviting *inviting, struct live_token *old, struct live_token *token)
 {
     char unused[LIVE_TOKEN_CHARS];
-    const struct live_token *caller = v->cli->token;
+    const struct live_token *caller = inviting->cli->token;
     const bool is_own = old != NULL && caller != NULL && strcmp(caller->id, old->id) == 0;
-    if (is_own && (live_token_roles(t) & 1U << LIVE_OPERATOR) == 0) {
-        return cli_fail(v->cli, "this replaces your own account, so tick Operator too");
+    if (is_own && (live_token_roles(token) & 1U << LIVE_OPERATOR) == 0) {
+        return cli_fail(inviting->cli, "this replaces your own account, so tick Operator too");
     }
     if (old != NULL) {
-        token_file_revoke(v->changes, old);
+        token_file_revoke(inviting->changes, old);
     }
     if (old != NULL && caller != NULL) {
-        token_file_revoke_holder(v->cli, &v->tokens, v->changes, old,
-                                 live_token_roles(old) & ~live_token_roles(t));
+        token_file_revoke_holder(inviting->cli, &inviting->tokens, inviting->changes, old,
+                                 live_token_roles(old) & ~live_token_roles(token));
     }
-    const bool fits = token_file_has_room(v->cli, &v->tokens, 1);
-    token_file_add(v->cli, &v->tokens, t, unused);
+    const bool fits = token_file_has_room(inviting->cli, &inviting->tokens, 1);
+    token_file_add(inviting->cli, &inviting->tokens, token, unused);
     return fits;
 }
 
-/* Give an account the roles of *t, or only propose them if a second operator must still agree.
- * The password, authenticator and expiry move to the new token. */
+/* Give an account the roles of *token, or only propose them if a second operator must still
+ * agree. The password, authenticator and expiry move to the new token. */
 static bool
-change_roles(struct inviting *v, struct live_token *old, struct live_token *t)
+change_roles(struct inviting *inviting, struct live_token *old, struct live_token *token)
 {
     char roles[LIVE_ROLES_CHARS], old_id[LIVE_TOKEN_ID_CHARS];
-    json_t *row = json_object_get(v->rows, old->id);
-    const json_t *proposal = account_proposal(row, v->now_s);
-    const char *by = v->cli->token->name;
-    const bool is_second = json_says(proposal, "roles", live_token_role_names(t, roles)) &&
+    json_t *row = json_object_get(inviting->rows, old->id);
+    const json_t *proposal = account_proposal(row, inviting->now_s);
+    const char *by = inviting->cli->token->name;
+    const bool is_second = json_says(proposal, "roles", live_token_role_names(token, roles)) &&
                            strcasecmp(json_text(proposal, "by"), by) != 0;
-    if (v->needs_two && !is_second) {
+    if (inviting->needs_two && !is_second) {
         json_object_set_new(row, "proposal",
                             json_pack("{s:s,s:s,s:I}", "roles", roles, "by", by, "since",
-                                      (json_int_t)v->now_s));
+                                      (json_int_t)inviting->now_s));
         command_event_change(
-            v->cli, "roles proposed",
+            inviting->cli, "roles proposed",
             json_pack("{s:s,s:s,s:s}", "id", old->id, "holder", old->name, "roles", roles));
-        return answer(v, old, "outcome", "proposed");
+        return answer(inviting, old, "outcome", "proposed");
     }
     memcpy(old_id, old->id, sizeof old_id); /* Adding a token may move `old`. */
-    t->expires_s = old->expires_s;
-    if (!replace_token(v, old, t)) {
+    token->expires_s = old->expires_s;
+    if (!replace_token(inviting, old, token)) {
         return false;
     }
-    token_changes_note(v->changes, "created", t);
+    token_changes_note(inviting->changes, "created", token);
     json_object_del(row, "proposal");
-    json_object_set(v->rows, t->id, row);
-    json_object_del(v->rows, old_id);
-    return answer(v, t, "outcome", "changed");
+    json_object_set(inviting->rows, token->id, row);
+    json_object_del(inviting->rows, old_id);
+    return answer(inviting, token, "outcome", "changed");
 }
 
 static bool
-admit(struct inviting *v, const char *name)
+admit(struct inviting *inviting, const char *name)
 {
-    struct live_token t = *v->like;
-    t.bound = true;
-    snprintf(t.name, sizeof t.name, "%s", name);
-    if (!token_may_name(v->cli, &t, name)) {
+    struct live_token token = *inviting->like;
+    token.bound = true;
+    snprintf(token.name, sizeof token.name, "%s", name);
+    if (!token_may_name(inviting->cli, &token, name)) {
         return false;
     }
-    const struct live_token *found = account_by_name(v->rows, &v->tokens, v->cli->member, name);
-    if (found == NULL && t.role == LIVE_NOBODY) {
-        return cli_fail(v->cli, "%s has no account yet; give --role", name);
+    const struct live_token *found =
+        account_by_name(inviting->rows, &inviting->tokens, inviting->cli->member, name);
+    if (found == NULL && token.role == LIVE_NOBODY) {
+        return cli_fail(inviting->cli, "%s has no account yet; give --role", name);
     }
     if (found == NULL) {
-        return replace_token(v, NULL, &t) && invite(v, &t);
+        return replace_token(inviting, NULL, &token) && invite(inviting, &token);
     }
-    struct live_token *old = live_token_by_id(&v->tokens, found->id);
-    if (t.role == LIVE_NOBODY) {
-        return invite(v, old);
+    struct live_token *old = live_token_by_id(&inviting->tokens, found->id);
+    if (token.role == LIVE_NOBODY) {
+        return invite(inviting, old);
     }
     const struct view state =
-        text_view(account_state(json_object_get(v->rows, old->id), v->now_s));
-    const bool on_page = v->cli->token != NULL;
-    if (live_token_roles(&t) != live_token_roles(old)) {
-        return on_page && text_is(state, "active") ? change_roles(v, old, &t)
-                                                   : replace_token(v, old, &t) && invite(v, &t);
+        text_view(account_state(json_object_get(inviting->rows, old->id), inviting->now_s));
+    const bool on_page = inviting->cli->token != NULL;
+    if (live_token_roles(&token) != live_token_roles(old)) {
+        return on_page && text_is(state, "active")
+                   ? change_roles(inviting, old, &token)
+                   : replace_token(inviting, old, &token) && invite(inviting, &token);
     }
     if (on_page && text_is_any(state, "active|invited")) {
-        return answer(v, old, "outcome", "unchanged");
+        return answer(inviting, old, "outcome", "unchanged");
     }
-    old->expires_s = t.expires_s;
-    return invite(v, old);
+    old->expires_s = token.expires_s;
+    return invite(inviting, old);
 }
 
-/* Invite or update everybody in v->staff, under the token file's lock.  Returns STATUS_REFUSED
- * after printing an error. */
+/* Invite or update everybody in inviting->staff, under the token file's lock.  Returns
+ * STATUS_REFUSED after printing an error. */
 static enum status
 admit_all(json_t *rows, void *ctx)
 {
-    struct inviting *v = ctx;
-    const int held = token_file_lock(v->cli, &v->tokens);
+    struct inviting *inviting = ctx;
+    const int held = token_file_lock(inviting->cli, &inviting->tokens);
     if (held < 0) {
         return STATUS_REFUSED;
     }
-    v->rows = rows;
-    v->needs_two = v->cli->token != NULL && accounts_current(v->cli->home)->level == LEVEL_3;
+    inviting->rows = rows;
+    inviting->needs_two =
+        inviting->cli->token != NULL && accounts_current(inviting->cli->home)->level == LEVEL_3;
     bool good = true;
-    for (void *at = json_object_iter(v->staff); good && at != NULL;
-         at = json_object_iter_next(v->staff, at)) {
-        good = admit(v, json_object_iter_key(at));
-        if (!good && json_object_size(v->staff) > 1) {
-            cli_error(v->cli, CLI_TROUBLE, "nobody was invited; untick %s, and try again",
-                      json_object_iter_key(at));
+    for (void *at = json_object_iter(inviting->staff); good && at != NULL;
+         at = json_object_iter_next(inviting->staff, at)) {
+        good = admit(inviting, json_object_iter_key(at));
+        if (!good && json_object_size(inviting->staff) > 1) {
+            cli_error(inviting->cli, CLI_TROUBLE,
+                      "nobody was invited; untick %s, and try again", json_object_iter_key(at));
         }
     }
-    good = good && token_file_commit(v->cli, &v->tokens, v->changes, v->person);
+    good = good && token_file_commit(inviting->cli, &inviting->tokens, inviting->changes,
+                                     inviting->person);
     (void)close(held);
-    live_tokens_clear(&v->tokens);
+    live_tokens_clear(&inviting->tokens);
     return good ? STATUS_OK : STATUS_REFUSED;
 }
 
@@ -183,21 +190,21 @@ token_invite_staff(struct cli *cli, json_t *staff, const struct live_token *like
     if (!token_member_may_have(cli, like)) {
         return CLI_TROUBLE;
     }
-    struct inviting v = {
+    struct inviting inviting = {
         cli, staff, like, person, (int64_t)time(NULL), .changes = changes, .answers = answers};
-    const enum status st = accounts_change(cli->home, admit_all, &v, error);
+    const enum status st = accounts_change(cli->home, admit_all, &inviting, error);
     if (st != STATUS_OK) {
         return st == STATUS_REFUSED ? CLI_TROUBLE : cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    JSON_EACH (o, answers) {
+    JSON_EACH (invited, answers) {
         if (cli->json) {
-            cli_answer(cli, o);
+            cli_answer(cli, invited);
             continue;
         }
         cli_print(cli,
                   "The invitation for %s is shown only now: %s\nWithin seven days, choose \"I "
                   "have an invitation\" on the sign-in page, and set a password.\n",
-                  json_text(o, "name"), json_text(o, "invitation"));
+                  json_text(invited, "name"), json_text(invited, "invitation"));
     }
     return CLI_YES;
 }

@@ -10,9 +10,9 @@
 #include "node/core/tokens/account_io.h"
 
 bool
-token_may_bind(struct cli *cli, const struct live_token *t, const char *name)
+token_may_bind(struct cli *cli, const struct live_token *token, const char *name)
 {
-    const bool of_system = !live_token_is_personal(t);
+    const bool of_system = !live_token_is_personal(token);
     if (of_system || text_trim(text_view(name)).count == 0) {
         return cli_fail(cli, "only a person's token with a name can be bound");
     }
@@ -33,23 +33,23 @@ token_may_give_to(struct cli *cli, const char *name)
 }
 
 bool
-token_may_name(struct cli *cli, const struct live_token *t, const char *name)
+token_may_name(struct cli *cli, const struct live_token *token, const char *name)
 {
     if (strlen(name) >= LIVE_TOKEN_NAME_CHARS || strchr(name, '\n') != NULL ||
         !text_is_utf8(text_view(name), NULL)) {
         return cli_fail(cli, "the name is one line of at most 63 bytes of UTF-8");
     }
-    const bool reads_patients = t->role == LIVE_PROXY || t->role == LIVE_INTEGRATION;
+    const bool reads_patients = token->role == LIVE_PROXY || token->role == LIVE_INTEGRATION;
     if (reads_patients && cli->token != NULL && accounts_current(cli->home)->level == LEVEL_3) {
         return cli_fail(
             cli, "this token opens patients' results without a code, so at level 3 only huren "
                  "token new on the server creates it");
     }
-    return (!t->bound || token_may_bind(cli, t, name)) && token_may_give_to(cli, name);
+    return (!token->bound || token_may_bind(cli, token, name)) && token_may_give_to(cli, name);
 }
 
 bool
-token_member_may_have(struct cli *cli, const struct live_token *t)
+token_member_may_have(struct cli *cli, const struct live_token *token)
 {
     if (!own_members_check(cli)) {
         return false;
@@ -57,7 +57,7 @@ token_member_may_have(struct cli *cli, const struct live_token *t)
     if (cli->member[0] == '\0') {
         return true;
     }
-    if ((live_token_roles(t) & LIVE_HOST_ROLES) != 0) {
+    if ((live_token_roles(token) & LIVE_HOST_ROLES) != 0) {
         return cli_fail(
             cli, "a clinic's token cannot have the role auditor, commission or official");
     }
@@ -69,7 +69,7 @@ token_member_may_have(struct cli *cli, const struct live_token *t)
 }
 
 bool
-token_may_readmit(struct cli *cli, const json_t *persons, const struct live_token *t)
+token_may_readmit(struct cli *cli, const json_t *persons, const struct live_token *token)
 {
     static struct live_tokens tokens;
     json_auto_t *revoked = json_object();
@@ -84,7 +84,7 @@ token_may_readmit(struct cli *cli, const json_t *persons, const struct live_toke
         }
         if (old->revoked_s != 0) {
             json_set_number(revoked, old->name, old->revoked_s);
-        } else if ((live_token_roles(t) & ~live_token_roles(old)) == 0) {
+        } else if ((live_token_roles(token) & ~live_token_roles(old)) == 0) {
             json_object_del(revoked, old->name);
         }
     }

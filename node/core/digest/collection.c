@@ -81,8 +81,8 @@ row_of(struct view name, struct view value)
 static enum status
 read_rows(struct store_txn *txn, struct view network, struct view origin, struct rows *out)
 {
-    uint8_t n[NAME_BYTES];
-    struct view name = name_of(ROW, origin, NULL, n), value;
+    uint8_t row_name[NAME_BYTES];
+    struct view name = name_of(ROW, origin, NULL, row_name), value;
     enum status st;
     out->count = 0;
     while ((st = next_row(txn, network, ROW, origin, &name, &value)) == STATUS_OK) {
@@ -95,28 +95,28 @@ read_rows(struct store_txn *txn, struct view network, struct view origin, struct
 }
 
 static enum status
-put_row(struct store_txn *txn, struct view network, struct view origin, const struct row *r)
+put_row(struct store_txn *txn, struct view network, struct view origin, const struct row *row)
 {
     uint8_t name[NAME_BYTES], value[ROW_BYTES];
-    put_be64(value, r->of.from);
-    put_be64(value + 8, r->of.to);
-    put_be64(value + 16, (uint64_t)r->of.since_s);
-    put_be64(value + 24, (uint64_t)r->of.until_s);
-    put_be32(value + 32, r->of.count);
-    put_be32(value + 36, r->number);
-    return store_kv_put(txn, SPACE_DIGEST, network, name_of(ROW, origin, &r->of.leaf, name),
+    put_be64(value, row->of.from);
+    put_be64(value + 8, row->of.to);
+    put_be64(value + 16, (uint64_t)row->of.since_s);
+    put_be64(value + 24, (uint64_t)row->of.until_s);
+    put_be32(value + 32, row->of.count);
+    put_be32(value + 36, row->number);
+    return store_kv_put(txn, SPACE_DIGEST, network, name_of(ROW, origin, &row->of.leaf, name),
                         (struct view){value, sizeof value});
 }
 
 static enum status
-drop_row(struct store_txn *txn, const char *network, struct view origin, const struct row *r)
+drop_row(struct store_txn *txn, const char *network, struct view origin, const struct row *row)
 {
     uint8_t name[NAME_BYTES];
     struct view net = text_view(network);
     enum status st =
-        store_kv_drop(txn, SPACE_DIGEST, net, name_of(ROW, origin, &r->of.leaf, name));
-    THEN(st, store_kv_drop(txn, SPACE_DIGEST, net, name_of(ITEM, origin, &r->of.leaf, name)));
-    return st == STATUS_OK && r->number != 0 ? shelf_forget(txn, network, r->number) : st;
+        store_kv_drop(txn, SPACE_DIGEST, net, name_of(ROW, origin, &row->of.leaf, name));
+    THEN(st, store_kv_drop(txn, SPACE_DIGEST, net, name_of(ITEM, origin, &row->of.leaf, name)));
+    return st == STATUS_OK && row->number != 0 ? shelf_forget(txn, network, row->number) : st;
 }
 
 /* ---- what is covered -----------------------------------------------------------------------
@@ -128,27 +128,28 @@ static enum status
 put_cover(struct store_txn *txn, struct view network, struct view origin,
           const struct rows *rows)
 {
-    struct digest_cover c = {.to = 0};
-    uint8_t n[NAME_BYTES], value[COVER_BYTES];
-    struct view name = name_of(COVER, origin, NULL, n);
+    struct digest_cover cover = {.to = 0};
+    uint8_t row_name[NAME_BYTES], value[COVER_BYTES];
+    struct view name = name_of(COVER, origin, NULL, row_name);
     if (rows->count == 0) {
         return store_kv_drop(txn, SPACE_DIGEST, network, name);
     }
     for (size_t i = 0; i < rows->count; i++) {
-        const struct row *r = &rows->at[i];
-        if (i == 0 || r->of.from > c.to) { /* The covered range starts again after a gap. */
-            c = (struct digest_cover){
-                .from = r->of.from, .to = r->of.to, .since_s = r->of.since_s};
+        const struct row *row = &rows->at[i];
+        if (i == 0 ||
+            row->of.from > cover.to) { /* The covered range starts again after a gap. */
+            cover = (struct digest_cover){
+                .from = row->of.from, .to = row->of.to, .since_s = row->of.since_s};
         }
-        c.to = r->of.to > c.to ? r->of.to : c.to;
-        c.until_s = r->of.until_s > c.until_s ? r->of.until_s : c.until_s;
-        c.leaf = r->of.leaf;
+        cover.to = row->of.to > cover.to ? row->of.to : cover.to;
+        cover.until_s = row->of.until_s > cover.until_s ? row->of.until_s : cover.until_s;
+        cover.leaf = row->of.leaf;
     }
-    put_be64(value, c.from);
-    put_be64(value + 8, c.to);
-    put_be64(value + 16, (uint64_t)c.since_s);
-    put_be64(value + 24, (uint64_t)c.until_s);
-    put_be64(value + 32, c.leaf);
+    put_be64(value, cover.from);
+    put_be64(value + 8, cover.to);
+    put_be64(value + 16, (uint64_t)cover.since_s);
+    put_be64(value + 24, (uint64_t)cover.until_s);
+    put_be64(value + 32, cover.leaf);
     put_be64(value + 40, (uint64_t)rows->at[0].of.until_s);
     return store_kv_put(txn, SPACE_DIGEST, network, name, (struct view){value, sizeof value});
 }
@@ -180,8 +181,8 @@ static enum status
 next_cover(struct store_txn *txn, struct view network, char origin[ORIGIN_CHARS_MAX + 1],
            struct view *value)
 {
-    uint8_t n[NAME_BYTES];
-    struct view name = name_of(COVER, text_view(origin), NULL, n);
+    uint8_t row_name[NAME_BYTES];
+    struct view name = name_of(COVER, text_view(origin), NULL, row_name);
     TRY(store_kv_next_under(txn, SPACE_DIGEST, network, name, 1, &name, value));
     if (value->count != COVER_BYTES || name.count > ORIGIN_CHARS_MAX + 2) {
         return STATUS_CORRUPT;
@@ -202,29 +203,29 @@ digest_next_log(struct store_txn *txn, const char *network, char origin[ORIGIN_C
  */
 
 static enum status
-check(const struct digest_item *item, int64_t now_s, struct digest_entry *d,
+check(const struct digest_item *item, int64_t now_s, struct digest_entry *entry,
       struct digest_set *set)
 {
     struct hash hash;
-    enum status st = digest_read(item->entry, d);
+    enum status st = digest_read(item->entry, entry);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_MALFORMED : st;
     }
     if (item->proof.count > DIGEST_PROOF_BYTES_MAX || item->origin.count > ORIGIN_CHARS_MAX) {
         return STATUS_TOO_BIG;
     }
-    if (item->entry.count > DIGEST_ENTRY_BYTES_MAX || d->to > item->leaf) {
+    if (item->entry.count > DIGEST_ENTRY_BYTES_MAX || entry->to > item->leaf) {
         return STATUS_MALFORMED;
     }
-    if (d->until_s > now_s + CHARTER_SKEW_S_MAX) {
+    if (entry->until_s > now_s + CHARTER_SKEW_S_MAX) {
         return STATUS_NOT_YET;
     }
     sha256(item->set.bytes, item->set.count, &hash);
-    if (!hash_equal(&hash, &d->hash)) {
+    if (!hash_equal(&hash, &entry->hash)) {
         return STATUS_BAD_PROOF;
     }
     st = digest_set_open(item->set, set);
-    return st == STATUS_OK && set->count != d->count ? STATUS_MALFORMED : st;
+    return st == STATUS_OK && set->count != entry->count ? STATUS_MALFORMED : st;
 }
 
 /* Whether digest `a` makes `b` redundant.  If both have the same entries and end time, the
@@ -237,20 +238,20 @@ covers(const struct digest_stretch *a, const struct digest_stretch *b)
             a->leaf >= b->leaf);
 }
 
-/* Drop the digests that `r` covers, and insert `r` into `rows` in leaf order.  STATUS_EXISTS: a
- * stored digest already covers `r`. */
+/* Drop the digests that `row` covers, and insert `row` into `rows` in leaf order.
+ * STATUS_EXISTS: a stored digest already covers `row`. */
 static enum status
 replace(struct store_txn *txn, const char *network, struct view origin, struct rows *rows,
-        const struct row *r)
+        const struct row *row)
 {
     size_t left = 0;
     for (size_t i = 0; i < rows->count; i++) {
-        if (covers(&rows->at[i].of, &r->of)) {
+        if (covers(&rows->at[i].of, &row->of)) {
             return STATUS_EXISTS;
         }
     }
     for (size_t i = 0; i < rows->count; i++) {
-        if (covers(&r->of, &rows->at[i].of)) {
+        if (covers(&row->of, &rows->at[i].of)) {
             TRY(drop_row(txn, network, origin, &rows->at[i]));
         } else {
             rows->at[left++] = rows->at[i];
@@ -260,10 +261,10 @@ replace(struct store_txn *txn, const char *network, struct view origin, struct r
         return STATUS_TOO_BIG;
     }
     rows->count = left + 1;
-    for (; left > 0 && rows->at[left - 1].of.leaf > r->of.leaf; left--) {
+    for (; left > 0 && rows->at[left - 1].of.leaf > row->of.leaf; left--) {
         rows->at[left] = rows->at[left - 1];
     }
-    rows->at[left] = *r;
+    rows->at[left] = *row;
     return STATUS_OK;
 }
 
@@ -272,16 +273,16 @@ put_item(struct store_txn *txn, struct view network, const struct digest_item *i
 {
     uint8_t name[NAME_BYTES];
     size_t count = 1 + item->entry.count + 4 + item->proof.count + item->set.count;
-    uint8_t *value = xmalloc(count), *p = value;
-    *p++ = (uint8_t)item->entry.count;
-    memcpy(p, item->entry.bytes, item->entry.count);
-    p += item->entry.count;
-    put_be32(p, (uint32_t)item->proof.count);
-    p += 4;
+    uint8_t *value = xmalloc(count), *at = value;
+    *at++ = (uint8_t)item->entry.count;
+    memcpy(at, item->entry.bytes, item->entry.count);
+    at += item->entry.count;
+    put_be32(at, (uint32_t)item->proof.count);
+    at += 4;
     if (item->proof.count > 0) {
-        memcpy(p, item->proof.bytes, item->proof.count);
+        memcpy(at, item->proof.bytes, item->proof.count);
     }
-    memcpy(p + item->proof.count, item->set.bytes, item->set.count);
+    memcpy(at + item->proof.count, item->set.bytes, item->set.count);
     enum status st =
         store_kv_put(txn, SPACE_DIGEST, network, name_of(ITEM, item->origin, &item->leaf, name),
                      (struct view){value, count});
@@ -293,18 +294,19 @@ enum status
 digest_keep(struct store_txn *txn, const char *network, const struct digest_item *item,
             int64_t now_s)
 {
-    struct digest_entry d;
+    struct digest_entry entry;
     struct digest_set set;
     struct rows rows;
     struct view net = text_view(network);
     const struct shelf_place place = {item->origin, item->leaf};
-    TRY(check(item, now_s, &d, &set));
+    TRY(check(item, now_s, &entry, &set));
 
-    struct row row = {.of = {item->leaf, d.from, d.to, d.since_s, d.until_s, d.count}};
+    struct row row = {
+        .of = {item->leaf, entry.from, entry.to, entry.since_s, entry.until_s, entry.count}};
     TRY(read_rows(txn, net, item->origin, &rows));
     TRY(replace(txn, network, item->origin, &rows, &row));
     if (set.count > 0) {
-        TRY(shelf_add(txn, network, (uint32_t)(d.until_s / DAY_S), now_s, &place, &set,
+        TRY(shelf_add(txn, network, (uint32_t)(entry.until_s / DAY_S), now_s, &place, &set,
                       &row.number));
     }
 
@@ -334,12 +336,12 @@ enum status
 digest_next(struct store_txn *txn, const char *network, struct view origin, uint64_t from_leaf,
             struct digest_item *out)
 {
-    uint8_t n[NAME_BYTES];
+    uint8_t row_name[NAME_BYTES];
     uint64_t before = from_leaf - 1;
     if (origin.count > ORIGIN_CHARS_MAX) {
         return STATUS_NOT_FOUND;
     }
-    struct view name = name_of(ITEM, origin, from_leaf == 0 ? NULL : &before, n), value;
+    struct view name = name_of(ITEM, origin, from_leaf == 0 ? NULL : &before, row_name), value;
     TRY(next_row(txn, text_view(network), ITEM, origin, &name, &value));
     out->leaf = get_be64(name.bytes + name.count - 8);
     out->origin = (struct view){name.bytes + 1, origin.count};
@@ -350,12 +352,12 @@ enum status
 digest_next_stretch(struct store_txn *txn, const char *network, struct view origin,
                     uint64_t from_leaf, struct digest_stretch *out)
 {
-    uint8_t n[NAME_BYTES];
+    uint8_t row_name[NAME_BYTES];
     uint64_t before = from_leaf - 1;
     if (origin.count > ORIGIN_CHARS_MAX) {
         return STATUS_NOT_FOUND;
     }
-    struct view name = name_of(ROW, origin, from_leaf == 0 ? NULL : &before, n), value;
+    struct view name = name_of(ROW, origin, from_leaf == 0 ? NULL : &before, row_name), value;
     TRY(next_row(txn, text_view(network), ROW, origin, &name, &value));
     if (value.count != ROW_BYTES) {
         return STATUS_CORRUPT;
@@ -379,73 +381,75 @@ struct search {
 static enum status
 note_set(void *context, const struct shelf_place *place, size_t which)
 {
-    struct search *s = context;
+    struct search *search = context;
     size_t before = 0;
-    for (size_t i = 0; i < s->count; i++) {
-        before += text_is(place->origin, s->at[i].origin);
+    for (size_t i = 0; i < search->count; i++) {
+        before += text_is(place->origin, search->at[i].origin);
     }
     if (before >= DIGEST_HITS_MAX) {
-        s->left_out++;
+        search->left_out++;
         return STATUS_OK;
     }
-    list_grow(&s->at, &s->room, s->count + 1, sizeof *s->at);
-    struct where *w = &s->at[s->count++];
-    *w = (struct where){.leaf = place->leaf, .which = which};
-    memcpy(w->origin, place->origin.bytes, place->origin.count);
+    list_grow(&search->at, &search->room, search->count + 1, sizeof *search->at);
+    struct where *where = &search->at[search->count++];
+    *where = (struct where){.leaf = place->leaf, .which = which};
+    memcpy(where->origin, place->origin.bytes, place->origin.count);
     return STATUS_OK;
 }
 
 static void
-add_hit(struct digest_hits *hits, const struct where *w, const struct digest_entry *d,
+add_hit(struct digest_hits *hits, const struct where *where, const struct digest_entry *entry,
         uint32_t at)
 {
     list_grow(&hits->at, &hits->room, hits->count + 1, sizeof *hits->at);
-    struct digest_hit *h = &hits->at[hits->count++];
-    *h = (struct digest_hit){.leaf = w->leaf,
-                             .since_s = d->since_s,
-                             .until_s = d->until_s,
-                             .place = at,
-                             .which = w->which};
-    memcpy(h->origin, w->origin, sizeof h->origin);
+    struct digest_hit *hit = &hits->at[hits->count++];
+    *hit = (struct digest_hit){.leaf = where->leaf,
+                               .since_s = entry->since_s,
+                               .until_s = entry->until_s,
+                               .place = at,
+                               .which = where->which};
+    memcpy(hit->origin, where->origin, sizeof hit->origin);
 }
 
 /* Find the places of a token in a set. */
 static enum status
-look_into(struct store_txn *txn, struct view network, const struct where *w,
+look_into(struct store_txn *txn, struct view network, const struct where *where,
           const struct token *token, int64_t from_s, struct digest_hits *hits)
 {
     struct digest_set set;
-    struct digest_entry d;
+    struct digest_entry entry;
     struct digest_item item;
     struct view value;
     uint8_t name[NAME_BYTES];
     uint32_t at = 0;
-    enum status st = store_kv_get(txn, SPACE_DIGEST, network,
-                                  name_of(ITEM, text_view(w->origin), &w->leaf, name), &value);
+    enum status st =
+        store_kv_get(txn, SPACE_DIGEST, network,
+                     name_of(ITEM, text_view(where->origin), &where->leaf, name), &value);
     THEN(st, read_item(value, &item));
-    THEN(st, digest_read(item.entry, &d));
+    THEN(st, digest_read(item.entry, &entry));
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_CORRUPT : st;
     }
-    if (d.until_s < from_s) {
+    if (entry.until_s < from_s) {
         return STATUS_OK;
     }
     digest_set_again(item.set, &set);
     for (unsigned n = digest_set_find(&set, token, &at); n > 0; n--) {
-        add_hit(hits, w, &d, at++);
+        add_hit(hits, where, &entry, at++);
     }
     return st;
 }
 
 static void
-warm_sets(struct store_txn *txn, struct view network, const struct search *s)
+warm_sets(struct store_txn *txn, struct view network, const struct search *search)
 {
-    uint8_t(*bytes)[NAME_BYTES] = xcalloc(s->count + 1, sizeof *bytes);
-    struct view *names = xcalloc(s->count + 1, sizeof *names);
-    for (size_t i = 0; i < s->count; i++) {
-        names[i] = name_of(ITEM, text_view(s->at[i].origin), &s->at[i].leaf, bytes[i]);
+    uint8_t(*bytes)[NAME_BYTES] = xcalloc(search->count + 1, sizeof *bytes);
+    struct view *names = xcalloc(search->count + 1, sizeof *names);
+    for (size_t i = 0; i < search->count; i++) {
+        names[i] =
+            name_of(ITEM, text_view(search->at[i].origin), &search->at[i].leaf, bytes[i]);
     }
-    store_kv_warm(txn, SPACE_DIGEST, network, names, s->count);
+    store_kv_warm(txn, SPACE_DIGEST, network, names, search->count);
     free(names);
     free(bytes);
 }
@@ -454,19 +458,19 @@ enum status
 digest_search(struct store_txn *txn, const char *network, const struct token *tokens,
               size_t count, int64_t from_s, struct digest_hits *out)
 {
-    struct search s = {.at = NULL};
+    struct search search = {.at = NULL};
     struct view net = text_view(network);
     uint32_t from_day = from_s <= 0 ? 0 : (uint32_t)(from_s / DAY_S);
     *out = (struct digest_hits){.at = NULL};
-    enum status st = shelf_search(txn, network, from_day, tokens, count, note_set, &s);
+    enum status st = shelf_search(txn, network, from_day, tokens, count, note_set, &search);
     if (st == STATUS_OK) {
-        warm_sets(txn, net, &s);
+        warm_sets(txn, net, &search);
     }
-    for (size_t i = 0; st == STATUS_OK && i < s.count; i++) {
-        st = look_into(txn, net, &s.at[i], &tokens[s.at[i].which], from_s, out);
+    for (size_t i = 0; st == STATUS_OK && i < search.count; i++) {
+        st = look_into(txn, net, &search.at[i], &tokens[search.at[i].which], from_s, out);
     }
-    out->left_out = s.left_out;
-    free(s.at);
+    out->left_out = search.left_out;
+    free(search.at);
     return st;
 }
 

@@ -24,7 +24,7 @@ struct digest_entry {
  * STATUS_MALFORMED  the bytes are not an entry, or the Digest violates a limit. */
 MUST_USE enum status digest_read(struct view entry, struct digest_entry *out);
 
-/* Encode `d` as an entry of a publication log, and return its length. */
-size_t digest_write(const struct digest_entry *d, uint8_t out[DIGEST_ENTRY_BYTES_MAX]);
+/* Encode `entry` as an entry of a publication log, and return its length. */
+size_t digest_write(const struct digest_entry *entry, uint8_t out[DIGEST_ENTRY_BYTES_MAX]);
 
 #endif

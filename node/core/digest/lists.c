@@ -64,8 +64,8 @@ lists_read(struct store_txn *txn, struct view network, uint32_t from_day,
 enum status
 lists_put(struct store_txn *txn, struct view network, const struct shelf_list *list)
 {
-    uint8_t n[LIST_NAME_BYTES], value[LIST_VALUE_BYTES];
-    struct view name = list_name(list->day, list->id, n);
+    uint8_t row_name[LIST_NAME_BYTES], value[LIST_VALUE_BYTES];
+    struct view name = list_name(list->day, list->id, row_name);
     if (list->entries == 0) {
         return none_is_fine(store_kv_drop(txn, SPACE_DIGEST, network, name));
     }
@@ -80,7 +80,7 @@ lists_number(struct store_txn *txn, struct view network, uint32_t *out)
 {
     static const uint8_t last[] = {LAST_NUMBER};
     const struct view name = {last, sizeof last};
-    uint8_t n[LIST_NAME_BYTES];
+    uint8_t row_name[LIST_NAME_BYTES];
     struct view value;
     uint64_t number;
     enum status st = store_kv_get_u64(txn, SPACE_DIGEST, network, name, &number);
@@ -88,8 +88,8 @@ lists_number(struct store_txn *txn, struct view network, uint32_t *out)
     while (st == STATUS_OK) {
         *out = (uint32_t)++number;
         if (set_number(*out) != 0) {
-            st = store_kv_get(txn, SPACE_DIGEST, network, number_name(set_number(*out), n),
-                              &value);
+            st = store_kv_get(txn, SPACE_DIGEST, network,
+                              number_name(set_number(*out), row_name), &value);
         }
     }
     return st == STATUS_NOT_FOUND ? store_kv_put_u64(txn, SPACE_DIGEST, network, name, number)
@@ -108,39 +108,39 @@ lists_name_set(struct store_txn *txn, struct view network, uint32_t number,
 }
 
 void
-list_names_open(struct list_names *n, size_t room)
+list_names_open(struct list_names *names, size_t room)
 {
-    *n = (struct list_names){xcalloc(room + 1, sizeof *n->at),
-                             xcalloc(room + 1, sizeof *n->bytes), 0};
+    *names = (struct list_names){xcalloc(room + 1, sizeof *names->at),
+                                 xcalloc(room + 1, sizeof *names->bytes), 0};
 }
 
 void
-list_names_free(struct list_names *n)
+list_names_free(struct list_names *names)
 {
-    free(n->at);
-    free(n->bytes);
+    free(names->at);
+    free(names->bytes);
 }
 
 void
-list_names_row(struct list_names *n, uint32_t list, uint64_t from)
+list_names_row(struct list_names *names, uint32_t list, uint64_t from)
 {
-    n->at[n->count] = entries_name(list, from, n->bytes[n->count]);
-    n->count++;
+    names->at[names->count] = entries_name(list, from, names->bytes[names->count]);
+    names->count++;
 }
 
 void
-list_names_set(struct list_names *n, uint64_t entry)
+list_names_set(struct list_names *names, uint64_t entry)
 {
-    n->at[n->count] = number_name(set_number(entry), n->bytes[n->count]);
-    n->count++;
+    names->at[names->count] = number_name(set_number(entry), names->bytes[names->count]);
+    names->count++;
 }
 
 enum status
 list_row(struct store_txn *txn, struct view network, uint32_t list, uint64_t from,
          uint64_t *last, struct view *entries)
 {
-    uint8_t n[LIST_NAME_BYTES];
-    struct view name = entries_name(list, from - 1, n);
+    uint8_t row_name[LIST_NAME_BYTES];
+    struct view name = entries_name(list, from - 1, row_name);
     name.count = from == 0 ? 5 : name.count;
     TRY(store_kv_next_under(txn, SPACE_DIGEST, network, name, 5, &name, entries));
     if (name.count != LIST_NAME_BYTES || entries->count == 0 || entries->count % 8 != 0 ||

@@ -62,10 +62,10 @@ struct list_names {
     uint8_t (*bytes)[LIST_NAME_BYTES];
     size_t count;
 };
-void list_names_open(struct list_names *n, size_t room);
-void list_names_free(struct list_names *n);
-void list_names_row(struct list_names *n, uint32_t list, uint64_t from);
-void list_names_set(struct list_names *n, uint64_t entry);
+void list_names_open(struct list_names *names, size_t room);
+void list_names_free(struct list_names *names);
+void list_names_row(struct list_names *names, uint32_t list, uint64_t from);
+void list_names_set(struct list_names *names, uint64_t entry);
 
 /* Get the log and leaf of the set to which a list entry belongs.  STATUS_NOT_FOUND:
  * shelf_forget has removed the set. */

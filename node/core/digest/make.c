@@ -28,34 +28,34 @@ enum status
 digest_tokens(struct store_txn *txn, uint32_t log, uint64_t from, uint64_t to,
               struct digest_tokens *out)
 {
-    struct reader r = {.txn = txn, .log = log};
+    struct reader reader = {.txn = txn, .log = log};
     struct store_log row;
     *out = (struct digest_tokens){.at = NULL};
     TRY(store_log_get(txn, log, &row));
     if (to > row.size) {
         return STATUS_NOT_FOUND;
     }
-    return collect(reader_entry, &r, row.origin, from, to, out);
+    return collect(reader_entry, &reader, row.origin, from, to, out);
 }
 
 void
-digest_tokens_free(struct digest_tokens *t)
+digest_tokens_free(struct digest_tokens *tokens)
 {
-    free(t->at);
-    *t = (struct digest_tokens){.at = NULL};
+    free(tokens->at);
+    *tokens = (struct digest_tokens){.at = NULL};
 }
 
 /* Encode `tokens` as a newly allocated set, and put the token count and the set's hash into
- * *d. */
+ * *entry. */
 static void
-make_set(const struct digest_tokens *tokens, struct digest_entry *d, uint8_t **set,
+make_set(const struct digest_tokens *tokens, struct digest_entry *entry, uint8_t **set,
          size_t *count)
 {
     *count = digest_set_bytes(tokens->count);
     *set = xmalloc(*count);
     digest_set_make(tokens->at, tokens->count, *set);
-    d->count = (uint32_t)tokens->count;
-    sha256(*set, *count, &d->hash);
+    entry->count = (uint32_t)tokens->count;
+    sha256(*set, *count, &entry->hash);
 }
 
 enum status
@@ -63,38 +63,39 @@ digest_make(struct store_txn *txn, uint32_t log, uint64_t from, uint64_t to, int
             int64_t until_s, struct digest_made *out)
 {
     struct digest_tokens tokens;
-    struct digest_entry d = {.from = from, .to = to, .since_s = since_s, .until_s = until_s};
+    struct digest_entry entry = {
+        .from = from, .to = to, .since_s = since_s, .until_s = until_s};
     memset(out, 0, sizeof *out);
     enum status st = digest_tokens(txn, log, from, to, &tokens);
     if (st == STATUS_OK) {
-        make_set(&tokens, &d, &out->set, &out->set_count);
-        out->entry_count = digest_write(&d, out->entry);
+        make_set(&tokens, &entry, &out->set, &out->set_count);
+        out->entry_count = digest_write(&entry, out->entry);
     }
     digest_tokens_free(&tokens);
     return st;
 }
 
 void
-digest_made_free(struct digest_made *m)
+digest_made_free(struct digest_made *made)
 {
-    free(m->set);
-    memset(m, 0, sizeof *m);
+    free(made->set);
+    memset(made, 0, sizeof *made);
 }
 
 enum status
-digest_check(const struct digest_entry *d, uint64_t leaf, struct view origin,
+digest_check(const struct digest_entry *entry, uint64_t leaf, struct view origin,
              digest_source_fn source, void *context)
 {
     struct digest_tokens tokens = {.at = NULL};
     struct digest_entry again = {.count = 0};
     uint8_t *set = NULL;
     size_t count;
-    enum status st = d->to > leaf ? STATUS_TOO_BIG : STATUS_OK;
-    THEN(st, collect(source, context, origin, d->from, d->to, &tokens));
+    enum status st = entry->to > leaf ? STATUS_TOO_BIG : STATUS_OK;
+    THEN(st, collect(source, context, origin, entry->from, entry->to, &tokens));
     if (st == STATUS_OK) {
         make_set(&tokens, &again, &set, &count);
     }
-    bool same = again.count == d->count && hash_equal(&again.hash, &d->hash);
+    bool same = again.count == entry->count && hash_equal(&again.hash, &entry->hash);
     /* A digest is also false if its range exceeds a limit or reaches past its own leaf. */
     st = st == STATUS_TOO_BIG || (st == STATUS_OK && !same) ? STATUS_BAD_PROOF : st;
     digest_tokens_free(&tokens);
@@ -103,10 +104,11 @@ digest_check(const struct digest_entry *d, uint64_t leaf, struct view origin,
 }
 
 enum status
-digest_verify(struct store_txn *txn, uint32_t log, uint64_t leaf, const struct digest_entry *d)
+digest_verify(struct store_txn *txn, uint32_t log, uint64_t leaf,
+              const struct digest_entry *entry)
 {
-    struct reader r = {.txn = txn, .log = log};
+    struct reader reader = {.txn = txn, .log = log};
     struct store_log row;
     TRY(store_log_get(txn, log, &row));
-    return digest_check(d, leaf, row.origin, reader_entry, &r);
+    return digest_check(entry, leaf, row.origin, reader_entry, &reader);
 }

@@ -24,7 +24,7 @@ struct digest_tokens {
  * Other statuses come from the store. */
 MUST_USE enum status digest_tokens(struct store_txn *txn, uint32_t log, uint64_t from,
                                    uint64_t to, struct digest_tokens *out);
-void digest_tokens_free(struct digest_tokens *t);
+void digest_tokens_free(struct digest_tokens *tokens);
 
 struct digest_made {
     uint8_t entry[DIGEST_ENTRY_BYTES_MAX];
@@ -39,21 +39,21 @@ struct digest_made {
 MUST_USE enum status digest_make(struct store_txn *txn, uint32_t log, uint64_t from,
                                  uint64_t to, int64_t since_s, int64_t until_s,
                                  struct digest_made *out);
-void digest_made_free(struct digest_made *m);
+void digest_made_free(struct digest_made *made);
 
 /* Gives the entry at `index` of a log, with the statuses of store_entry_get. */
 typedef enum status (*digest_source_fn)(void *context, uint64_t index, struct view *entry);
 
-/* Verify the Digest `d`, which is entry `leaf` of the log `origin`, by recomputing it.
+/* Verify the Digest `entry`, which is entry `leaf` of the log `origin`, by recomputing it.
  *
  * STATUS_BAD_PROOF  the digest contradicts the log, for example by omitting a patient.
  * Other failures come from `source`. */
-MUST_USE enum status digest_check(const struct digest_entry *d, uint64_t leaf,
+MUST_USE enum status digest_check(const struct digest_entry *entry, uint64_t leaf,
                                   struct view origin, digest_source_fn source, void *context);
 
 /* Run digest_check on a log in the store.  STATUS_NOT_FOUND: the log is missing or too
  * short. */
 MUST_USE enum status digest_verify(struct store_txn *txn, uint32_t log, uint64_t leaf,
-                                   const struct digest_entry *d);
+                                   const struct digest_entry *entry);
 
 #endif

@@ -42,29 +42,30 @@ struct merge {
 };
 
 static enum status
-load(struct merge *m, struct source *s)
+load(struct merge *merge, struct source *source)
 {
     struct view row;
-    enum status st = list_row(m->txn, m->network, s->list->id, 0, &s->last, &row);
-    s->next = s->count = 0;
+    enum status st =
+        list_row(merge->txn, merge->network, source->list->id, 0, &source->last, &row);
+    source->next = source->count = 0;
     if (st == STATUS_NOT_FOUND) {
-        s->list->entries = 0;
+        source->list->entries = 0;
         return STATUS_OK;
     }
-    for (; st == STATUS_OK && s->count < row.count / 8; s->count++) {
-        s->row[s->count] = get_be64(row.bytes + 8 * s->count);
+    for (; st == STATUS_OK && source->count < row.count / 8; source->count++) {
+        source->row[source->count] = get_be64(row.bytes + 8 * source->count);
     }
     return st;
 }
 
 static enum status
-is_kept(struct merge *m, uint64_t entry, bool *kept)
+is_kept(struct merge *merge, uint64_t entry, bool *kept)
 {
-    uint32_t number = set_number(entry), *memo = &m->memo[number % MEMO];
+    uint32_t number = set_number(entry), *memo = &merge->memo[number % MEMO];
     struct shelf_place place;
     enum status st = STATUS_OK;
     if (*memo >> 1 != number) {
-        st = list_place(m->txn, m->network, entry, &place);
+        st = list_place(merge->txn, merge->network, entry, &place);
         *memo = number << 1 | (st == STATUS_OK);
     }
     *kept = (*memo & 1) != 0;
@@ -72,14 +73,15 @@ is_kept(struct merge *m, uint64_t entry, bool *kept)
 }
 
 static enum status
-flush(struct merge *m)
+flush(struct merge *merge)
 {
     enum status st = STATUS_OK;
-    if (m->out_count > 0) {
-        st = list_row_put(m->txn, m->network, m->into.id, m->out, m->out_count);
-        m->into.entries += m->out_count;
-        m->out_count = 0;
-        m->rows++;
+    if (merge->out_count > 0) {
+        st = list_row_put(merge->txn, merge->network, merge->into.id, merge->out,
+                          merge->out_count);
+        merge->into.entries += merge->out_count;
+        merge->out_count = 0;
+        merge->rows++;
     }
     return st;
 }
@@ -87,68 +89,71 @@ flush(struct merge *m)
 /* Move the next entry of source `which` to the output, or discard it if its set was removed.
  * Delete the source's row once it is used up. */
 static enum status
-take(struct merge *m, size_t which)
+take(struct merge *merge, size_t which)
 {
-    struct source *s = &m->from[which];
+    struct source *source = &merge->from[which];
     bool kept;
-    enum status st = is_kept(m, m->heads[which], &kept);
+    enum status st = is_kept(merge, merge->heads[which], &kept);
     if (st == STATUS_OK && kept) {
-        m->out[m->out_count++] = m->heads[which];
-        st = m->out_count == LIST_ROW_ENTRIES ? flush(m) : STATUS_OK;
+        merge->out[merge->out_count++] = merge->heads[which];
+        st = merge->out_count == LIST_ROW_ENTRIES ? flush(merge) : STATUS_OK;
     }
-    s->next++;
-    if (st == STATUS_OK && s->next == s->count) {
-        s->list->entries -= s->count < s->list->entries ? s->count : s->list->entries;
-        m->rows++;
-        st = list_row_drop(m->txn, m->network, s->list->id, s->last);
-        THEN(st, load(m, s));
+    source->next++;
+    if (st == STATUS_OK && source->next == source->count) {
+        source->list->entries -=
+            source->count < source->list->entries ? source->count : source->list->entries;
+        merge->rows++;
+        st = list_row_drop(merge->txn, merge->network, source->list->id, source->last);
+        THEN(st, load(merge, source));
     }
-    m->heads[which] = s->next < s->count ? s->row[s->next] : NO_ENTRY;
+    merge->heads[which] = source->next < source->count ? source->row[source->next] : NO_ENTRY;
     return st;
 }
 
 static size_t
-smallest(const struct merge *m)
+smallest(const struct merge *merge)
 {
     size_t found = 0;
-    for (size_t i = 1; i < m->count; i++) {
-        found = m->heads[i] < m->heads[found] ? i : found;
+    for (size_t i = 1; i < merge->count; i++) {
+        found = merge->heads[i] < merge->heads[found] ? i : found;
     }
     return found;
 }
 
 /* Write back the unmerged remainder of a source list. */
 static enum status
-leave(struct merge *m, struct source *s)
+leave(struct merge *merge, struct source *source)
 {
-    if (s->next > 0) { /* A row's key is its last entry, so the remainder overwrites the row. */
-        TRY(list_row_put(m->txn, m->network, s->list->id, s->row + s->next,
-                         s->count - s->next));
-        s->list->entries -= s->next < s->list->entries ? s->next : s->list->entries;
+    if (source->next >
+        0) { /* A row's key is its last entry, so the remainder overwrites the row. */
+        TRY(list_row_put(merge->txn, merge->network, source->list->id,
+                         source->row + source->next, source->count - source->next));
+        source->list->entries -=
+            source->next < source->list->entries ? source->next : source->list->entries;
     }
-    return lists_put(m->txn, m->network, s->list);
+    return lists_put(merge->txn, merge->network, source->list);
 }
 
 /* Move the smallest entries of all sources to the end of the new list. */
 static enum status
-move_some(struct merge *m)
+move_some(struct merge *merge)
 {
-    for (size_t i = 0; i < m->count; i++) {
-        TRY(load(m, &m->from[i]));
-        m->heads[i] = m->from[i].count > 0 ? m->from[i].row[0] : NO_ENTRY;
+    for (size_t i = 0; i < merge->count; i++) {
+        TRY(load(merge, &merge->from[i]));
+        merge->heads[i] = merge->from[i].count > 0 ? merge->from[i].row[0] : NO_ENTRY;
     }
-    while (m->rows < STEP_ROWS) {
-        size_t next = smallest(m);
-        if (m->heads[next] == NO_ENTRY) {
+    while (merge->rows < STEP_ROWS) {
+        size_t next = smallest(merge);
+        if (merge->heads[next] == NO_ENTRY) {
             break;
         }
-        TRY(take(m, next));
+        TRY(take(merge, next));
     }
-    TRY(flush(m));
-    for (size_t i = 0; i < m->count; i++) {
-        TRY(leave(m, &m->from[i]));
+    TRY(flush(merge));
+    for (size_t i = 0; i < merge->count; i++) {
+        TRY(leave(merge, &merge->from[i]));
     }
-    return lists_put(m->txn, m->network, &m->into);
+    return lists_put(merge->txn, merge->network, &merge->into);
 }
 
 /* Do one step of merging the lists that are marked for the target list `into`. */
@@ -156,33 +161,33 @@ static enum status
 merge_some(struct store_txn *txn, struct view network, struct shelf_list *lists, size_t count,
            uint32_t into)
 {
-    struct merge *m = xcalloc(1, sizeof *m);
+    struct merge *merge = xcalloc(1, sizeof *merge);
 
-    m->txn = txn;
-    m->network = network;
-    m->into.id = into;
+    merge->txn = txn;
+    merge->network = network;
+    merge->into.id = into;
     for (size_t i = 0; i < count; i++) {
         if (lists[i].id == into) {
-            m->into.entries = lists[i].entries;
-        } else if (lists[i].into == into && m->count < SOURCES_MAX) {
-            m->from[m->count++].list = &lists[i];
+            merge->into.entries = lists[i].entries;
+        } else if (lists[i].into == into && merge->count < SOURCES_MAX) {
+            merge->from[merge->count++].list = &lists[i];
         }
         if (lists[i].id == into || lists[i].into == into) {
-            m->into.day = lists[i].day > m->into.day ? lists[i].day : m->into.day;
-            m->into.made_s =
-                lists[i].made_s > m->into.made_s ? lists[i].made_s : m->into.made_s;
+            merge->into.day = lists[i].day > merge->into.day ? lists[i].day : merge->into.day;
+            merge->into.made_s =
+                lists[i].made_s > merge->into.made_s ? lists[i].made_s : merge->into.made_s;
         }
     }
-    const enum status st = move_some(m);
-    free(m);
+    const enum status st = move_some(merge);
+    free(merge);
     return st;
 }
 
 static int
 by_size(const void *a, const void *b)
 {
-    const struct shelf_list *x = a, *y = b;
-    return (x->entries > y->entries) - (x->entries < y->entries);
+    const struct shelf_list *one = a, *other = b;
+    return (one->entries > other->entries) - (one->entries < other->entries);
 }
 
 /* Return how many of a shelf's smallest lists to merge now.  `lists` is sorted by size. */

@@ -30,22 +30,23 @@ static enum status
 find_joined(struct store_txn *txn, const char *network, struct view origin,
             const struct digest_clock *clock, struct digest_due *out, bool *found)
 {
-    struct digest_stretch d = {.leaf = UINT64_MAX};
+    struct digest_stretch stretch = {.leaf = UINT64_MAX};
     uint64_t patients = 0;
     int64_t span = 0;
     size_t count = 0;
     enum status st;
-    while ((st = digest_next_stretch(txn, network, origin, d.leaf + 1, &d)) == STATUS_OK) {
-        int64_t of = span_of(clock, d.until_s);
-        bool joins = count > 0 && d.from == out->to && of == span &&
-                     patients + d.count <= DIGEST_TOKENS_MAX &&
-                     d.to - out->from <= DIGEST_ENTRIES_MAX;
+    while ((st = digest_next_stretch(txn, network, origin, stretch.leaf + 1, &stretch)) ==
+           STATUS_OK) {
+        int64_t of = span_of(clock, stretch.until_s);
+        bool joins = count > 0 && stretch.from == out->to && of == span &&
+                     patients + stretch.count <= DIGEST_TOKENS_MAX &&
+                     stretch.to - out->from <= DIGEST_ENTRIES_MAX;
         if (of == 0 || (!joins && count > 1)) {
             break;
         }
-        *out = (struct digest_due){joins ? out->from : d.from, d.to,
-                                   joins ? out->since_s : d.since_s, d.until_s};
-        patients = joins ? patients + d.count : d.count;
+        *out = (struct digest_due){joins ? out->from : stretch.from, stretch.to,
+                                   joins ? out->since_s : stretch.since_s, stretch.until_s};
+        patients = joins ? patients + stretch.count : stretch.count;
         count = joins ? count + 1 : 1;
         span = of;
     }
@@ -58,22 +59,22 @@ digest_due_find(struct store_txn *txn, const char *network, const struct store_l
                 const struct digest_clock *clock, struct digest_due *out, bool *found)
 {
     struct digest_stretch last;
-    struct digest_cover c = {.to = 0};
+    struct digest_cover cover = {.to = 0};
     *found = false;
-    enum status st = digest_covered(txn, network, log->origin, &c);
-    THEN(st, digest_next_stretch(txn, network, log->origin, c.leaf, &last));
+    enum status st = digest_covered(txn, network, log->origin, &cover);
+    THEN(st, digest_next_stretch(txn, network, log->origin, cover.leaf, &last));
     bool first = st == STATUS_NOT_FOUND;
     if (st != STATUS_OK && !first) {
         return st;
     }
     /* The last digest's own entry is not news.  Any other uncovered entry is, even one before
      * it. */
-    bool news = log->size > c.to + 1;
+    bool news = log->size > cover.to + 1;
     /* More entries are uncovered than one new digest takes, as when a large log gets its first
      * digests. */
-    bool behind = log->size > c.to + DIGEST_TOKENS_MAX;
-    if (!first && !behind && (!news || clock->now_s < c.until_s + clock->every_s) &&
-        hour_of(clock, clock->now_s) <= hour_of(clock, c.until_s)) {
+    bool behind = log->size > cover.to + DIGEST_TOKENS_MAX;
+    if (!first && !behind && (!news || clock->now_s < cover.until_s + clock->every_s) &&
+        hour_of(clock, clock->now_s) <= hour_of(clock, cover.until_s)) {
         return STATUS_OK;
     }
     st = first ? STATUS_OK : find_joined(txn, network, log->origin, clock, out, found);
@@ -83,13 +84,13 @@ digest_due_find(struct store_txn *txn, const char *network, const struct store_l
     /* Reuse the last digest's start time if that digest was cut at the size limit, and so
      * covers only part of its period, or if it is empty and this one replaces it. */
     bool cut = !first && (last.to - last.from == DIGEST_TOKENS_MAX || last.to == last.from);
-    uint64_t most = c.to + DIGEST_TOKENS_MAX;
+    uint64_t most = cover.to + DIGEST_TOKENS_MAX;
     int64_t since_s = 0;
     if (!first) {
         since_s = cut ? last.since_s : last.until_s;
     }
-    *out =
-        (struct digest_due){c.to, log->size < most ? log->size : most, since_s, clock->now_s};
+    *out = (struct digest_due){cover.to, log->size < most ? log->size : most, since_s,
+                               clock->now_s};
     *found = true;
     return STATUS_OK;
 }

@@ -53,16 +53,16 @@ digest_set_bytes(size_t count)
 
 /* Return `count` bits of a token, starting at bit `from`. from + count must not exceed 64. */
 static uint32_t
-token_bits(const struct token *t, unsigned from, unsigned count)
+token_bits(const struct token *token, unsigned from, unsigned count)
 {
-    return count == 0 ? 0 : (uint32_t)(get_be64(t->bytes) << from >> (WORD_BITS - count));
+    return count == 0 ? 0 : (uint32_t)(get_be64(token->bytes) << from >> (WORD_BITS - count));
 }
 
 static uint32_t
 get_low(const uint8_t *low, size_t place)
 {
-    const uint8_t *p = low + LOW_BYTES * place;
-    return (uint32_t)p[0] << 16 | get_be16(p + 1);
+    const uint8_t *bytes = low + LOW_BYTES * place;
+    return (uint32_t)bytes[0] << 16 | get_be16(bytes + 1);
 }
 
 static bool
@@ -90,39 +90,39 @@ digest_set_make(const struct token *tokens, size_t count, uint8_t *out)
 bool
 digest_set_next(struct digest_walk *walk, uint64_t *bits)
 {
-    const struct digest_set *s = walk->set;
-    if (walk->place == s->count) {
+    const struct digest_set *set = walk->set;
+    if (walk->place == set->count) {
         return false;
     }
-    while (!get_bit(s->high, walk->bit)) {
+    while (!get_bit(set->high, walk->bit)) {
         walk->bit++;
     }
     uint64_t bucket = walk->bit++ - walk->place;
-    uint64_t value = bucket << DIGEST_LOW_BITS | get_low(s->low.bytes, walk->place++);
-    *bits = value << (WORD_BITS - DIGEST_LOW_BITS - s->bucket_bits);
+    uint64_t value = bucket << DIGEST_LOW_BITS | get_low(set->low.bytes, walk->place++);
+    *bits = value << (WORD_BITS - DIGEST_LOW_BITS - set->bucket_bits);
     return true;
 }
 
 /* Whether the high part has a 1 for each token and ends with the 0 of the last bucket, no
  * bucket is too full, and the tokens are sorted. */
 static bool
-is_sorted(const struct digest_set *s)
+is_sorted(const struct digest_set *set)
 {
     uint32_t place = 0, alike = 0;
-    size_t end = high_bits(s->count);
+    size_t end = high_bits(set->count);
     for (size_t at = 0; at < end; at++) {
-        if (!get_bit(s->high, at)) {
+        if (!get_bit(set->high, at)) {
             alike = 0;
             continue;
         }
-        if (place == s->count || ++alike > DIGEST_ALIKE_MAX ||
+        if (place == set->count || ++alike > DIGEST_ALIKE_MAX ||
             (alike > 1 &&
-             get_low(s->low.bytes, place) < get_low(s->low.bytes, (size_t)place - 1))) {
+             get_low(set->low.bytes, place) < get_low(set->low.bytes, (size_t)place - 1))) {
             return false;
         }
         place++;
     }
-    return place == s->count && (end == 0 || !get_bit(s->high, end - 1));
+    return place == set->count && (end == 0 || !get_bit(set->high, end - 1));
 }
 
 /* Whether the bits of the last byte behind the first `used` bits are 0. */
@@ -134,31 +134,31 @@ ends_with_0(struct view part, size_t used)
 
 /* Check the size of an encoded set, and locate its low and high parts. */
 static enum status
-lay_out(struct view bytes, struct digest_set *s)
+lay_out(struct view bytes, struct digest_set *set)
 {
-    s->count = bytes.count < COUNT_BYTES ? 0 : get_be32(bytes.bytes);
-    if (s->count > DIGEST_TOKENS_MAX) {
+    set->count = bytes.count < COUNT_BYTES ? 0 : get_be32(bytes.bytes);
+    if (set->count > DIGEST_TOKENS_MAX) {
         return STATUS_TOO_BIG;
     }
-    if (bytes.count != digest_set_bytes(s->count)) {
+    if (bytes.count != digest_set_bytes(set->count)) {
         return STATUS_MALFORMED;
     }
-    s->bucket_bits = bucket_bits(s->count);
-    s->low = (struct view){bytes.bytes + COUNT_BYTES, LOW_BYTES * (size_t)s->count};
-    s->high =
-        (struct view){s->low.bytes + s->low.count, bytes.count - COUNT_BYTES - s->low.count};
+    set->bucket_bits = bucket_bits(set->count);
+    set->low = (struct view){bytes.bytes + COUNT_BYTES, LOW_BYTES * (size_t)set->count};
+    set->high = (struct view){set->low.bytes + set->low.count,
+                              bytes.count - COUNT_BYTES - set->low.count};
     return STATUS_OK;
 }
 
 enum status
 digest_set_open(struct view bytes, struct digest_set *out)
 {
-    struct digest_set s;
-    TRY(lay_out(bytes, &s));
-    if (!ends_with_0(s.high, high_bits(s.count)) || !is_sorted(&s)) {
+    struct digest_set set;
+    TRY(lay_out(bytes, &set));
+    if (!ends_with_0(set.high, high_bits(set.count)) || !is_sorted(&set)) {
         return STATUS_MALFORMED;
     }
-    *out = s;
+    *out = set;
     return STATUS_OK;
 }
 

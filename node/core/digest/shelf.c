@@ -76,13 +76,14 @@ first_alike(const struct token *token)
 }
 
 static enum status
-search_list(struct search *s, uint32_t list, const struct token *token, size_t which)
+search_list(struct search *search, uint32_t list, const struct token *token, size_t which)
 {
     uint64_t bits = get_be64(token->bytes), from = first_alike(token), last;
     const uint64_t to = from | ((UINT64_C(1) << BUCKET_BITS) - 1);
     struct view row;
     enum status st;
-    while ((st = list_row(s->txn, s->network, list, from, &last, &row)) == STATUS_OK) {
+    while ((st = list_row(search->txn, search->network, list, from, &last, &row)) ==
+           STATUS_OK) {
         for (size_t i = first_from(row, from); i < row.count / 8; i++) {
             uint64_t entry = get_be64(row.bytes + 8 * i);
             if (entry > to) {
@@ -91,8 +92,9 @@ search_list(struct search *s, uint32_t list, const struct token *token, size_t w
             if (!is_alike(entry, bits)) {
                 continue;
             }
-            list_grow(&s->found, &s->found_room, s->found_count + 1, sizeof *s->found);
-            s->found[s->found_count++] = (struct match){entry, which};
+            list_grow(&search->found, &search->found_room, search->found_count + 1,
+                      sizeof *search->found);
+            search->found[search->found_count++] = (struct match){entry, which};
         }
         if (last >= to) {
             return STATUS_OK;
@@ -103,7 +105,7 @@ search_list(struct search *s, uint32_t list, const struct token *token, size_t w
 }
 
 static enum status
-search_lists(struct search *s, const struct shelf_list *lists, size_t lists_count,
+search_lists(struct search *search, const struct shelf_list *lists, size_t lists_count,
              const struct token *tokens, size_t count)
 {
     struct list_names names;
@@ -113,10 +115,10 @@ search_lists(struct search *s, const struct shelf_list *lists, size_t lists_coun
     for (size_t i = 0; i < lists_count * count; i++) {
         list_names_row(&names, lists[i / count].id, first_alike(&tokens[i % count]));
     }
-    store_kv_warm(s->txn, SPACE_DIGEST, s->network, names.at, names.count);
+    store_kv_warm(search->txn, SPACE_DIGEST, search->network, names.at, names.count);
     for (size_t i = lists_count; st == STATUS_OK && i > 0; i--) {
         for (size_t k = 0; st == STATUS_OK && k < count; k++) {
-            st = search_list(s, lists[i - 1].id, &tokens[k], k);
+            st = search_list(search, lists[i - 1].id, &tokens[k], k);
         }
     }
     list_names_free(&names);
@@ -125,20 +127,20 @@ search_lists(struct search *s, const struct shelf_list *lists, size_t lists_coun
 
 /* Call `hit` for each match whose set is still stored. */
 static enum status
-tell_sets(const struct search *s, shelf_hit_fn hit, void *context)
+tell_sets(const struct search *search, shelf_hit_fn hit, void *context)
 {
     struct list_names names;
     struct shelf_place place;
     enum status st = STATUS_OK;
 
-    list_names_open(&names, s->found_count);
-    for (size_t i = 0; i < s->found_count; i++) {
-        list_names_set(&names, s->found[i].entry);
+    list_names_open(&names, search->found_count);
+    for (size_t i = 0; i < search->found_count; i++) {
+        list_names_set(&names, search->found[i].entry);
     }
-    store_kv_warm(s->txn, SPACE_DIGEST, s->network, names.at, names.count);
-    for (size_t i = 0; st == STATUS_OK && i < s->found_count; i++) {
-        st = list_place(s->txn, s->network, s->found[i].entry, &place);
-        st = st == STATUS_OK ? hit(context, &place, s->found[i].which) : none_is_fine(st);
+    store_kv_warm(search->txn, SPACE_DIGEST, search->network, names.at, names.count);
+    for (size_t i = 0; st == STATUS_OK && i < search->found_count; i++) {
+        st = list_place(search->txn, search->network, search->found[i].entry, &place);
+        st = st == STATUS_OK ? hit(context, &place, search->found[i].which) : none_is_fine(st);
     }
     list_names_free(&names);
     return st;
@@ -159,13 +161,13 @@ enum status
 shelf_search(struct store_txn *txn, const char *network, uint32_t from_day,
              const struct token *tokens, size_t count, shelf_hit_fn hit, void *context)
 {
-    struct search s = {.txn = txn, .network = text_view(network)};
+    struct search search = {.txn = txn, .network = text_view(network)};
     struct shelf_list *lists;
     size_t lists_count;
-    enum status st = lists_read(txn, s.network, from_day, &lists, &lists_count);
-    THEN(st, search_lists(&s, lists, lists_count, tokens, count));
-    THEN(st, tell_sets(&s, hit, context));
-    free(s.found);
+    enum status st = lists_read(txn, search.network, from_day, &lists, &lists_count);
+    THEN(st, search_lists(&search, lists, lists_count, tokens, count));
+    THEN(st, tell_sets(&search, hit, context));
+    free(search.found);
     free(lists);
     return st;
 }

@@ -7,8 +7,8 @@
 
 /* On the authority's node, save as files the future member lists that the new charter `after`
  * cancels.  A failure is not returned, because it must not hold up a revocation. */
-void cancelled_save(const struct network *n, struct store_txn *txn,
+void cancelled_save(const struct network *network, struct store_txn *txn,
                     const struct charter *after);
-void cancelled_warn(const struct network *n, json_t *status);
+void cancelled_warn(const struct network *network, json_t *status);
 
 #endif

@@ -20,90 +20,95 @@ extern const struct part engine_chores_part;
 static enum status
 write_slice(struct store_txn *txn, void *ctx)
 {
-    const struct chore *c = ctx;
-    return c->row->write(c->network, txn);
+    const struct chore *chore = ctx;
+    return chore->row->write(chore->network, txn);
 }
 
 static void
 slice_written(void *ctx, enum status st)
 {
-    struct chore *c = ctx;
+    struct chore *chore = ctx;
     if (st == STATUS_OK) {
-        c->pause_ms = 0;
-        c->next_ms = net_time_ms() + REST_MS;
+        chore->pause_ms = 0;
+        chore->next_ms = net_time_ms() + REST_MS;
     } else {
-        c->next_ms = net_time_ms() + timer_pause(&c->pause_ms, PAUSE_MIN_MS, PAUSE_MAX_MS);
+        chore->next_ms =
+            net_time_ms() + timer_pause(&chore->pause_ms, PAUSE_MIN_MS, PAUSE_MAX_MS);
     }
-    if (c->row->written != NULL) {
-        c->row->written(c->network, st);
+    if (chore->row->written != NULL) {
+        chore->row->written(chore->network, st);
     }
 }
 
 static int64_t
-due_ms(const struct chore *c)
+due_ms(const struct chore *chore)
 {
-    const bool may_run =
-        c->row->may_run == NULL ? c->network->engine->daemon : c->row->may_run(c->network);
-    return may_run ? c->next_ms : INT64_MAX;
+    const bool may_run = chore->row->may_run == NULL ? chore->network->engine->daemon
+                                                     : chore->row->may_run(chore->network);
+    return may_run ? chore->next_ms : INT64_MAX;
 }
 
 static void
-begin_slice(struct engine *e, struct chore *c, int64_t now_ms)
+begin_slice(struct engine *engine, struct chore *chore, int64_t now_ms)
 {
     struct store_txn *txn = NULL;
-    enum status st = store_begin_read(e->store, &txn);
-    const bool found = st == STATUS_OK && c->row->find(c->network, txn);
+    enum status st = store_begin_read(engine->store, &txn);
+    const bool found = st == STATUS_OK && chore->row->find(chore->network, txn);
     THEN(st, store_archive_status(txn));
     store_abort(txn);
     if (found) {
-        c->next_ms = INT64_MAX;
-        engine_write(e, &c->job, c->row->purpose, c->row->bytes, write_slice, slice_written, c);
+        chore->next_ms = INT64_MAX;
+        engine_write(engine, &chore->job, chore->row->purpose, chore->row->bytes, write_slice,
+                     slice_written, chore);
     } else if (st != STATUS_OK) {
-        c->next_ms = now_ms + timer_pause(&c->pause_ms, PAUSE_MIN_MS, PAUSE_MAX_MS);
+        chore->next_ms = now_ms + timer_pause(&chore->pause_ms, PAUSE_MIN_MS, PAUSE_MAX_MS);
     } else {
-        c->next_ms = now_ms + c->row->period_ms;
+        chore->next_ms = now_ms + chore->row->period_ms;
     }
 }
 
 static struct chore *
-chores_of(const struct network *n)
+chores_of(const struct network *network)
 {
-    return network_state(n, &engine_chores_part);
+    return network_state(network, &engine_chores_part);
 }
 
 static enum status
-on_open(struct network *n, struct store_txn *txn)
+on_open(struct network *network, struct store_txn *txn)
 {
     size_t count = 0;
     (void)txn;
-    for (const struct part *const *p = n->engine->parts; *p != NULL; p++) {
-        if ((*p)->chore != NULL) {
+    for (const struct part *const *part = network->engine->parts; *part != NULL; part++) {
+        if ((*part)->chore != NULL) {
             assert(count < CHORES_MAX);
-            chores_of(n)[count++] = (struct chore){.row = (*p)->chore, .network = n};
+            chores_of(network)[count++] =
+                (struct chore){.row = (*part)->chore, .network = network};
         }
     }
     return STATUS_OK;
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        for (struct chore *c = chores_of(n); c->row != NULL; c++) {
-            if (now_ms >= c->next_ms && now_ms >= due_ms(c)) {
-                begin_slice(e, c, now_ms);
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        for (struct chore *chore = chores_of(network); chore->row != NULL; chore++) {
+            if (now_ms >= chore->next_ms && now_ms >= due_ms(chore)) {
+                begin_slice(engine, chore, now_ms);
             }
         }
     }
 }
 
 static int64_t
-deadline_ms(const struct engine *e)
+deadline_ms(const struct engine *engine)
 {
     int64_t soonest = INT64_MAX;
-    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        for (const struct chore *c = chores_of(n); c->row != NULL; c++) {
-            soonest = due_ms(c) < soonest ? due_ms(c) : soonest;
+    for (const struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        for (const struct chore *chore = chores_of(network); chore->row != NULL; chore++) {
+            soonest = due_ms(chore) < soonest ? due_ms(chore) : soonest;
         }
     }
     return soonest;

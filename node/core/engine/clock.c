@@ -37,57 +37,58 @@ struct clock_watch {
 extern const struct part engine_clock_part;
 
 static struct clock_watch *
-watch_of(const struct engine *e)
+watch_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_clock_part);
+    return engine_state(engine, &engine_clock_part);
 }
 
 static const Hr__MemberRow *
-member_of(const struct clock_reading *r)
+member_of(const struct clock_reading *reading)
 {
-    return charter_member(r->network->charter, r->institution);
+    return charter_member(reading->network->charter, reading->institution);
 }
 
 /* Return a lower bound for the true time: the issue time of the newest charter document, less
  * the allowed skew. */
 static int64_t
-earliest_s(const struct engine *e)
+earliest_s(const struct engine *engine)
 {
     int64_t newest_s = 0;
-    for (size_t i = 0; i < e->network_count; i++) {
-        const struct charter *c = e->networks[i].charter;
-        if (c != NULL && charter_newest_issued_s(c) > newest_s) {
-            newest_s = charter_newest_issued_s(c);
+    for (size_t i = 0; i < engine->network_count; i++) {
+        const struct charter *charter = engine->networks[i].charter;
+        if (charter != NULL && charter_newest_issued_s(charter) > newest_s) {
+            newest_s = charter_newest_issued_s(charter);
         }
     }
     return newest_s - CHARTER_SKEW_S_MAX;
 }
 
 static void
-count_votes(struct engine *e)
+count_votes(struct engine *engine)
 {
-    struct clock_watch *w = watch_of(e);
+    struct clock_watch *watch = watch_of(engine);
     struct clock_vote *vote = engine_clock_vote();
     struct peer_clock peers[SESSIONS_MAX];
     const int64_t now_ms = net_time_ms();
     const bool was_outvoted = vote->verdict == CLOCK_OUTVOTED;
-    w->voters = 0;
-    for (const struct clock_reading *r = w->readings; r < w->readings + w->count; r++) {
-        const Hr__MemberRow *m = r->votes ? member_of(r) : NULL;
-        if (m != NULL && m->left[0] == '\0') {
-            peers[w->voters++] =
-                (struct peer_clock){r->offset_ms, charter_has_role(m, "witness")};
-            w->had_peers_ms = now_ms;
+    watch->voters = 0;
+    for (const struct clock_reading *reading = watch->readings;
+         reading < watch->readings + watch->count; reading++) {
+        const Hr__MemberRow *member = reading->votes ? member_of(reading) : NULL;
+        if (member != NULL && member->left[0] == '\0') {
+            peers[watch->voters++] =
+                (struct peer_clock){reading->offset_ms, charter_has_role(member, "witness")};
+            watch->had_peers_ms = now_ms;
         }
     }
     const bool still_wrong = was_outvoted && engine_clock_error_ms() != 0;
-    if (w->voters == 0 && still_wrong && now_ms - w->had_peers_ms < STEADY_MS) {
+    if (watch->voters == 0 && still_wrong && now_ms - watch->had_peers_ms < STEADY_MS) {
         return; /* Keep the verdict, because losing all peers does not correct the clock. */
     }
-    clock_vote_count(vote, engine_system_offset_ms(), earliest_s(e) * 1000 - now_ms, peers,
-                     w->voters);
+    clock_vote_count(vote, engine_system_offset_ms(), earliest_s(engine) * 1000 - now_ms, peers,
+                     watch->voters);
     if (!was_outvoted && vote->verdict == CLOCK_OUTVOTED) {
-        engine_warn(e,
+        engine_warn(engine,
                     "the clock of this machine is off by %lld s; the node uses the time of the "
                     "other members",
                     (long long)(engine_clock_error_ms() / 1000));
@@ -95,104 +96,107 @@ count_votes(struct engine *e)
 }
 
 static void
-add_reading(struct clock_watch *w, struct network *n, const struct net_event *ev)
+add_reading(struct clock_watch *watch, struct network *network, const struct net_event *ev)
 {
-    struct clock_reading fresh = {.network = n, .session = ev->session, .votes = true};
+    struct clock_reading fresh = {.network = network, .session = ev->session, .votes = true};
     snprintf(fresh.institution, sizeof fresh.institution, "%s", ev->institution);
-    if (w->count == SESSIONS_MAX ||
+    if (watch->count == SESSIONS_MAX ||
         __builtin_add_overflow(ev->skew_ms, engine_system_offset_ms(), &fresh.offset_ms)) {
         return;
     }
-    for (struct clock_reading *r = w->readings; r < w->readings + w->count; r++) {
-        if (strcmp(r->institution, fresh.institution) == 0) {
-            r->offset_ms = fresh.offset_ms;
-            r->votes = false;
+    for (struct clock_reading *reading = watch->readings;
+         reading < watch->readings + watch->count; reading++) {
+        if (strcmp(reading->institution, fresh.institution) == 0) {
+            reading->offset_ms = fresh.offset_ms;
+            reading->votes = false;
         }
     }
-    w->readings[w->count++] = fresh;
+    watch->readings[watch->count++] = fresh;
 }
 
 static void
-remove_reading(struct clock_watch *w, const struct net_event *ev)
+remove_reading(struct clock_watch *watch, const struct net_event *ev)
 {
     bool voted = false;
-    for (size_t i = 0; i < w->count; i++) {
-        if (w->readings[i].session == ev->session) {
-            voted = w->readings[i].votes;
-            w->readings[i] = w->readings[--w->count];
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->readings[i].session == ev->session) {
+            voted = watch->readings[i].votes;
+            watch->readings[i] = watch->readings[--watch->count];
         }
     }
-    for (size_t i = 0; voted && i < w->count; i++) {
-        if (strcmp(w->readings[i].institution, ev->institution) == 0) {
-            w->readings[i].votes = true;
+    for (size_t i = 0; voted && i < watch->count; i++) {
+        if (strcmp(watch->readings[i].institution, ev->institution) == 0) {
+            watch->readings[i].votes = true;
             return;
         }
     }
 }
 
 static void
-on_peer(struct network *n, const struct net_event *ev)
+on_peer(struct network *network, const struct net_event *ev)
 {
-    if (!n->engine->daemon) {
+    if (!network->engine->daemon) {
         return;
     }
     if (ev->type == NET_UP) {
-        add_reading(watch_of(n->engine), n, ev);
+        add_reading(watch_of(network->engine), network, ev);
     } else {
-        remove_reading(watch_of(n->engine), ev);
+        remove_reading(watch_of(network->engine), ev);
     }
-    count_votes(n->engine);
+    count_votes(network->engine);
 }
 
 static void
-ask_peers_again(struct engine *e)
+ask_peers_again(struct engine *engine)
 {
-    const struct clock_watch *w = watch_of(e);
-    for (const struct clock_reading *r = w->readings; r < w->readings + w->count; r++) {
-        const Hr__MemberRow *m = member_of(r);
-        if (m == NULL || m->n_addresses == 0) {
-            net_close_session(e->net, r->session); /* The member will dial us again. */
-        } else if (r->votes) {
-            engine_dial(r->network, r->institution);
+    const struct clock_watch *watch = watch_of(engine);
+    for (const struct clock_reading *reading = watch->readings;
+         reading < watch->readings + watch->count; reading++) {
+        const Hr__MemberRow *member = member_of(reading);
+        if (member == NULL || member->n_addresses == 0) {
+            net_close_session(engine->net,
+                              reading->session); /* The member will dial us again. */
+        } else if (reading->votes) {
+            engine_dial(reading->network, reading->institution);
         }
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct clock_watch *w = watch_of(e);
+    struct clock_watch *watch = watch_of(engine);
     const int64_t own_ms = engine_system_offset_ms();
-    if (w->began_ms == 0) {
-        w->began_ms = w->asked_ms = now_ms;
-    } else if (clocks_differ(own_ms, w->own_ms)) {
-        w->jumped_ms = w->asked_ms = now_ms;
-        count_votes(e);
-        ask_peers_again(e);
+    if (watch->began_ms == 0) {
+        watch->began_ms = watch->asked_ms = now_ms;
+    } else if (clocks_differ(own_ms, watch->own_ms)) {
+        watch->jumped_ms = watch->asked_ms = now_ms;
+        count_votes(engine);
+        ask_peers_again(engine);
     }
-    w->own_ms = own_ms;
-    if (timer_every(&w->counted_ms, now_ms, COUNT_MS)) {
-        count_votes(e);
+    watch->own_ms = own_ms;
+    if (timer_every(&watch->counted_ms, now_ms, COUNT_MS)) {
+        count_votes(engine);
     }
     if (engine_clock_vote()->verdict != CLOCK_CONFIRMED &&
-        timer_every(&w->asked_ms, now_ms, ASK_AGAIN_MS)) {
-        ask_peers_again(e);
+        timer_every(&watch->asked_ms, now_ms, ASK_AGAIN_MS)) {
+        ask_peers_again(engine);
     }
 }
 
 bool
-engine_clock_differs(const struct engine *e)
+engine_clock_differs(const struct engine *engine)
 {
     const bool against_several =
-        engine_clock_vote()->verdict == CLOCK_DISPUTED && watch_of(e)->voters > 1;
+        engine_clock_vote()->verdict == CLOCK_DISPUTED && watch_of(engine)->voters > 1;
     return against_several || engine_clock_error_ms() != 0;
 }
 
 static bool
-expects_peers(const struct engine *e)
+expects_peers(const struct engine *engine)
 {
-    for (size_t i = 0; i < e->network_count; i++) {
-        if (!gossip_gate(e->networks[i].gossip)->unreachable) {
+    for (size_t i = 0; i < engine->network_count; i++) {
+        if (!gossip_gate(engine->networks[i].gossip)->unreachable) {
             return true;
         }
     }
@@ -200,25 +204,26 @@ expects_peers(const struct engine *e)
 }
 
 bool
-engine_clock_is_trusted(const struct engine *e)
+engine_clock_is_trusted(const struct engine *engine)
 {
-    const struct clock_watch *w = watch_of(e);
+    const struct clock_watch *watch = watch_of(engine);
     const enum clock_verdict verdict = engine_clock_vote()->verdict;
     if (verdict != CLOCK_ALONE) {
         return verdict == CLOCK_CONFIRMED && engine_clock_error_ms() == 0;
     }
-    if (w->jumped_ms != 0) {
-        return net_time_ms() - w->jumped_ms >= STEADY_MS;
+    if (watch->jumped_ms != 0) {
+        return net_time_ms() - watch->jumped_ms >= STEADY_MS;
     }
-    return !expects_peers(e) || net_time_ms() - w->began_ms >= STEADY_MS;
+    return !expects_peers(engine) || net_time_ms() - watch->began_ms >= STEADY_MS;
 }
 
 bool
-engine_clock_is_being_checked(const struct engine *e)
+engine_clock_is_being_checked(const struct engine *engine)
 {
-    const struct clock_watch *w = watch_of(e);
-    const bool unnoticed = clocks_differ(engine_system_offset_ms(), w->own_ms);
-    return engine_clock_differs(e) && (unnoticed || net_time_ms() - w->jumped_ms < CHECK_MS);
+    const struct clock_watch *watch = watch_of(engine);
+    const bool unnoticed = clocks_differ(engine_system_offset_ms(), watch->own_ms);
+    return engine_clock_differs(engine) &&
+           (unnoticed || net_time_ms() - watch->jumped_ms < CHECK_MS);
 }
 
 const struct part engine_clock_part = {

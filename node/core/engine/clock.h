@@ -20,14 +20,14 @@ int64_t engine_clock_error_ms(void);
 /* ---- engine/clock.c ---- */
 
 /* Do the peers show that our clock is the wrong one? */
-bool engine_clock_differs(const struct engine *e);
+bool engine_clock_differs(const struct engine *engine);
 
 /* May data be deleted because of its age?  With peers, they must confirm the clock.  Without
  * any, the clock must have run steadily for an hour, or since the start if no peers are
  * expected. */
-bool engine_clock_is_trusted(const struct engine *e);
+bool engine_clock_is_trusted(const struct engine *engine);
 
 /* Has the clock just jumped away from the peers' time, so that they are being asked again? */
-bool engine_clock_is_being_checked(const struct engine *e);
+bool engine_clock_is_being_checked(const struct engine *engine);
 
 #endif

@@ -8,9 +8,10 @@
 
 enum counter { COUNTER_MESSAGES, COUNTER_LOOKUPS, COUNTER_OUTCOMES, COUNTERS };
 
-void counters_add(const struct engine *e, enum counter which, const char *label, size_t count);
+void counters_add(const struct engine *engine, enum counter which, const char *label,
+                  size_t count);
 
 /* Count a look-up, and add its duration to the histogram. */
-void counters_lookup(const struct engine *e, const char *result, int64_t took_ms);
+void counters_lookup(const struct engine *engine, const char *result, int64_t took_ms);
 
 #endif

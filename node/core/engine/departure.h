@@ -11,14 +11,14 @@
 
 /* Whether the network has removed this hospital, and the hospital no longer publishes to it and
  * remains in another network. */
-bool departure_is_complete(const struct network *n);
+bool departure_is_complete(const struct network *network);
 
 /* If a call uses the default network, and the hospital has left that network
  * (departure_is_complete), redirect the call to a remaining one. */
-void departure_redirect(struct engine *e, json_t *args);
+void departure_redirect(struct engine *engine, json_t *args);
 
-/* Append the deleted networks to e->networks, with only their names.  STATUS_TOO_BIG: there
- * are more than ENGINE_NETWORKS_MAX networks in all. */
-MUST_USE enum status departure_find_deleted(struct engine *e);
+/* Append the deleted networks to engine->networks, with only their names.  STATUS_TOO_BIG:
+ * there are more than ENGINE_NETWORKS_MAX networks in all. */
+MUST_USE enum status departure_find_deleted(struct engine *engine);
 
 #endif

@@ -62,17 +62,17 @@ fan_out_sum(json_t *all, json_t *objects, const json_t *args)
 static void
 on_data(void *ctx, struct view json)
 {
-    const struct branch *b = ctx;
-    json_array_append_new(b->objects,
+    const struct branch *branch = ctx;
+    json_array_append_new(branch->objects,
                           json_loadb((const char *)json.bytes, json.count, 0, NULL));
 }
 
 static void
 on_note(void *ctx, struct view json)
 {
-    struct branch *b = ctx;
-    free(b->note);
-    b->note = memcpy(xcalloc(1, json.count + 1), json.bytes, json.count);
+    struct branch *branch = ctx;
+    free(branch->note);
+    branch->note = memcpy(xcalloc(1, json.count + 1), json.bytes, json.count);
 }
 
 static void
@@ -87,18 +87,18 @@ on_done(void *ctx, int exit_code)
     }
     json_auto_t *answer = json_array();
     const struct branch *failed = NULL;
-    for (const struct branch *b = all->at; b < all->at + all->count; b++) {
+    for (const struct branch *branch = all->at; branch < all->at + all->count; branch++) {
         const bool reports = all->rule->reports_faults;
-        if (reports ? b->exit_code > exit_code : b->exit_code < exit_code) {
-            exit_code = b->exit_code;
+        if (reports ? branch->exit_code > exit_code : branch->exit_code < exit_code) {
+            exit_code = branch->exit_code;
         }
-        if (b->exit_code < 2 || reports) {
-            all->rule->combine(answer, b->objects, b->call.args);
+        if (branch->exit_code < 2 || reports) {
+            all->rule->combine(answer, branch->objects, branch->call.args);
         }
-        if (b->exit_code >= 2) {
-            failed = b;
-        } else if (reports && b->note != NULL) {
-            caller->note(caller->ctx, text_view(b->note));
+        if (branch->exit_code >= 2) {
+            failed = branch;
+        } else if (reports && branch->note != NULL) {
+            caller->note(caller->ctx, text_view(branch->note));
         }
     }
     if (failed != NULL && exit_code < 2) {
@@ -125,45 +125,45 @@ on_done(void *ctx, int exit_code)
 }
 
 static void
-add_branch(struct branches *all, const struct network *n, const struct call *call,
+add_branch(struct branches *all, const struct network *network, const struct call *call,
            const char *named)
 {
     const char *member = acting_member(call);
-    if (n->charter == NULL || (all->rule->needs_key && n->current_key == NULL) ||
+    if (network->charter == NULL || (all->rule->needs_key && network->current_key == NULL) ||
         (member[0] != '\0' &&
-         !charter_ever_hosts(n->charter, n->engine->institution, member))) {
+         !charter_ever_hosts(network->charter, network->engine->institution, member))) {
         return;
     }
     assert(all->count < CONFIG_NETWORKS_MAX);
-    struct branch *b = &all->at[all->count++];
-    *b = (struct branch){.all = all,
-                         .call = {.command = call->command, .args = json_copy(call->args)},
-                         .sink = {b, on_data, on_note, NULL, on_done},
-                         .objects = json_array()};
-    json_set_text(b->call.args, "network", n->name);
-    json_set_text(b->call.args, "named_network", named);
+    struct branch *branch = &all->at[all->count++];
+    *branch = (struct branch){.all = all,
+                              .call = {.command = call->command, .args = json_copy(call->args)},
+                              .sink = {branch, on_data, on_note, NULL, on_done},
+                              .objects = json_array()};
+    json_set_text(branch->call.args, "network", network->name);
+    json_set_text(branch->call.args, "named_network", named);
 }
 
 bool
-fan_out_run(struct engine *e, const struct part_call *row, const struct call *call,
+fan_out_run(struct engine *engine, const struct part_call *row, const struct call *call,
             struct call_sink *sink, fan_out_step *run)
 {
-    if (row->fan_out == NULL || part_call_networks(row, e) < 2) {
+    if (row->fan_out == NULL || part_call_networks(row, engine) < 2) {
         return false;
     }
     const char *given = json_text(call->args, "network");
     const char *named = acting_names_network(call->args) ? given : "";
     const struct network *first =
-        row->for_deleted ? engine_stored_network(e, given) : engine_network(e, given);
+        row->for_deleted ? engine_stored_network(engine, given) : engine_network(engine, given);
     struct branches *all = xmalloc(sizeof *all);
     *all = (struct branches){.rule = row->fan_out, .caller = sink};
     if (first != NULL && (named[0] == '\0' || all->rule->even_if_named)) {
         add_branch(all, first, call, named);
     }
     const bool reaches_others = named[0] == '\0' || all->count > 0;
-    for (size_t i = 0; reaches_others && i < part_call_networks(row, e); i++) {
-        if (&e->networks[i] != first) {
-            add_branch(all, &e->networks[i], call, named);
+    for (size_t i = 0; reaches_others && i < part_call_networks(row, engine); i++) {
+        if (&engine->networks[i] != first) {
+            add_branch(all, &engine->networks[i], call, named);
         }
     }
     const size_t count = all->running = all->count;
@@ -171,7 +171,7 @@ fan_out_run(struct engine *e, const struct part_call *row, const struct call *ca
         free(all);
     }
     for (size_t i = 0; i < count; i++) { /* The last branch to finish frees `all`. */
-        run(e, row, &all->at[i].call, &all->at[i].sink);
+        run(engine, row, &all->at[i].call, &all->at[i].sink);
     }
     return count > 0;
 }

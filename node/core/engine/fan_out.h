@@ -25,7 +25,7 @@ typedef void fan_out_step(struct engine *, const struct part_call *, const struc
 /* Call `run` for each network.  The exit code is 2 if any network failed, and otherwise the
  * lowest one (but see reports_faults).  Returns false, having done nothing, if the call does
  * not fan out. */
-bool fan_out_run(struct engine *e, const struct part_call *row, const struct call *call,
+bool fan_out_run(struct engine *engine, const struct part_call *row, const struct call *call,
                  struct call_sink *sink, fan_out_step *run);
 
 /* A `combine` for answers of one object.  It adds numbers, unites lists, and sets a flag that

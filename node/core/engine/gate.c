@@ -27,107 +27,110 @@ struct gate_queue {
 extern const struct part engine_gate_part;
 
 static struct gate_queue *
-queue_of(const struct engine *e)
+queue_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_gate_part);
+    return engine_state(engine, &engine_gate_part);
 }
 
 static bool
-lacks_documents(const struct network *n)
+lacks_documents(const struct network *network)
 {
-    return n->engine->restored && gossip_awaits_documents(n->gossip);
+    return network->engine->restored && gossip_awaits_documents(network->gossip);
 }
 
 static bool
-awaits_answers(const struct engine *e)
+awaits_answers(const struct engine *engine)
 {
-    const int64_t began_ms = queue_of(e)->began_ms;
+    const int64_t began_ms = queue_of(engine)->began_ms;
     const bool starting = began_ms == 0 || net_time_ms() - began_ms < ENGINE_ASKING_MS;
-    for (size_t i = 0; starting && i < e->network_count; i++) {
-        const struct network *n = &e->networks[i];
-        if (gossip_awaits_witnesses(n->gossip, n->pub.origin) || lacks_documents(n)) {
+    for (size_t i = 0; starting && i < engine->network_count; i++) {
+        const struct network *network = &engine->networks[i];
+        if (gossip_awaits_witnesses(network->gossip, network->pub.origin) ||
+            lacks_documents(network)) {
             return true;
         }
     }
-    return engine_clock_is_being_checked(e);
+    return engine_clock_is_being_checked(engine);
 }
 
 void
-engine_gate_call(struct engine *e, const struct call *call, struct call_sink *sink)
+engine_gate_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    struct gate_queue *q = queue_of(e);
-    const struct part_call *handler = parts_call(e, call->command);
+    struct gate_queue *queue = queue_of(engine);
+    const struct part_call *handler = parts_call(engine, call->command);
     const bool writes = handler != NULL && !handler->only_reads;
-    const bool waits =
-        writes ? q->first != NULL || awaits_answers(e) : engine_clock_is_being_checked(e);
+    const bool waits = writes ? queue->first != NULL || awaits_answers(engine)
+                              : engine_clock_is_being_checked(engine);
     if (!waits) {
-        engine_call(e, call, sink);
+        engine_call(engine, call, sink);
         return;
     }
-    struct waiting_call *w = xmalloc(sizeof *w);
-    *w = (struct waiting_call){.call = *call, .sink = sink};
-    if (q->first == NULL) {
-        q->first = w;
+    struct waiting_call *waiting_call = xmalloc(sizeof *waiting_call);
+    *waiting_call = (struct waiting_call){.call = *call, .sink = sink};
+    if (queue->first == NULL) {
+        queue->first = waiting_call;
     } else {
-        q->last->next = w;
+        queue->last->next = waiting_call;
     }
-    q->last = w;
+    queue->last = waiting_call;
 }
 
 static struct waiting_call
-take_first(struct gate_queue *q)
+take_first(struct gate_queue *queue)
 {
-    const struct waiting_call w = *q->first;
-    free(q->first);
-    q->first = w.next;
-    return w;
+    const struct waiting_call call = *queue->first;
+    free(queue->first);
+    queue->first = call.next;
+    return call;
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct gate_queue *q = queue_of(e);
-    if (q->began_ms == 0) {
-        q->began_ms = now_ms;
+    struct gate_queue *queue = queue_of(engine);
+    if (queue->began_ms == 0) {
+        queue->began_ms = now_ms;
     }
-    while (q->first != NULL && !awaits_answers(e)) {
-        const struct waiting_call w = take_first(q);
-        engine_call(e, &w.call, w.sink);
+    while (queue->first != NULL && !awaits_answers(engine)) {
+        const struct waiting_call waiting_call = take_first(queue);
+        engine_call(engine, &waiting_call.call, waiting_call.sink);
     }
 }
 
 static int64_t
-deadline_ms(const struct engine *e)
+deadline_ms(const struct engine *engine)
 {
-    return queue_of(e)->first == NULL ? INT64_MAX : net_time_ms() + POLL_MS;
+    return queue_of(engine)->first == NULL ? INT64_MAX : net_time_ms() + POLL_MS;
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    for (struct gate_queue *q = queue_of(e); q->first != NULL;) {
-        engine_fail(take_first(q).sink, CALL_STORE, "{s:i}", "why", (int)STATUS_UNAVAILABLE);
+    for (struct gate_queue *queue = queue_of(engine); queue->first != NULL;) {
+        engine_fail(take_first(queue).sink, CALL_STORE, "{s:i}", "why",
+                    (int)STATUS_UNAVAILABLE);
     }
 }
 
 /* Why officials must not sign a charter document here now; "" if they may. */
 static const char *
-charter_obstacle(const struct network *n)
+charter_obstacle(const struct network *network)
 {
-    const enum signgate_state state = signgate_state(gossip_gate(n->gossip), n->pub.origin);
-    if (engine_clock_differs(n->engine)) {
+    const enum signgate_state state =
+        signgate_state(gossip_gate(network->gossip), network->pub.origin);
+    if (engine_clock_differs(network->engine)) {
         return _("the clock of this machine differs from those of the other members, and the "
                  "document would carry its date. Set the clock first");
     }
     if (state == SIGNGATE_TWIN) {
         return signgate_text(state);
     }
-    if (n->engine->restored && (state == SIGNGATE_WAITING || state == SIGNGATE_HELD)) {
+    if (network->engine->restored && (state == SIGNGATE_WAITING || state == SIGNGATE_HELD)) {
         return _("this node was restored from a backup and has not heard from its witnesses, "
                  "so this version may exist already. Start the node and let it connect; if it "
                  "cannot, see huren help disaster");
     }
-    if (lacks_documents(n)) {
+    if (lacks_documents(network)) {
         return _("this node was restored from a backup and is still fetching the newer "
                  "documents. Try again in a minute");
     }
@@ -135,11 +138,12 @@ charter_obstacle(const struct network *n)
 }
 
 static void
-charter_gate_call(struct engine *e, const struct call *call, struct call_sink *sink)
+charter_gate_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    const struct network *n = engine_network(e, json_text(call->args, "network"));
-    const bool has_charter = n != NULL && n->charter != NULL;
-    engine_answer(sink, json_pack("{s:s}", "obstacle", has_charter ? charter_obstacle(n) : ""));
+    const struct network *network = engine_network(engine, json_text(call->args, "network"));
+    const bool has_charter = network != NULL && network->charter != NULL;
+    engine_answer(sink,
+                  json_pack("{s:s}", "obstacle", has_charter ? charter_obstacle(network) : ""));
     sink->done(sink->ctx, 0);
 }
 

@@ -7,6 +7,6 @@
 
 /* Run a client's call as engine_call does.  The call may first wait some seconds for the peers'
  * answers: after a start if it writes, and after a jump of the clock even if it only reads. */
-void engine_gate_call(struct engine *e, const struct call *call, struct call_sink *sink);
+void engine_gate_call(struct engine *engine, const struct call *call, struct call_sink *sink);
 
 #endif

@@ -14,8 +14,8 @@ typedef void engine_intake_done(void *ctx, struct charter_intake *prepared, bool
 /* Start preparing a document, if this is a daemon, the document is a large quality document,
  * and the charter would accept its note.  Otherwise return false and never call `done`.  The
  * note and the rows must outlive the prepared document. */
-MUST_USE bool engine_intake(struct engine *e, struct view note, const struct view *rows,
+MUST_USE bool engine_intake(struct engine *engine, struct view note, const struct view *rows,
                             size_t row_count, engine_intake_done *done, void *ctx);
-bool engine_intake_is_running(const struct engine *e);
+bool engine_intake_is_running(const struct engine *engine);
 
 #endif

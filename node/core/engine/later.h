@@ -6,9 +6,9 @@
 #include "node/core/engine/core.h"
 
 /* Whether a postdated charter document is now due for adoption. */
-bool engine_later_is_due(struct engine *e);
+bool engine_later_is_due(struct engine *engine);
 /* Adopt up to 16 postdated documents that are due, and run the event loop until that is
  * done. */
-void engine_later_adopt(struct engine *e);
+void engine_later_adopt(struct engine *engine);
 
 #endif

@@ -16,17 +16,18 @@ struct reading_log {
 struct reading;
 struct reading_kind {
     bool oldest_first; /* Scan the logs in the order of their ids instead of their names. */
-    bool (*wants)(const struct reading *r, const struct store_log *log, const char *author);
-    /* Return the index of the next entry worth reading, at least r->at.  If this hook is NULL,
-     * every entry is read. */
-    uint64_t (*skip)(struct reading *r, const struct reading_log *log);
-    /* Process one entry.  If it cannot be decoded, `e` is NULL and `st` says why. */
-    enum status (*take)(struct reading *r, const struct reading_log *log, struct view entry,
-                        const Hr__ExchEntry *e, enum status st);
+    bool (*wants)(const struct reading *reading, const struct store_log *log,
+                  const char *author);
+    /* Return the index of the next entry worth reading, at least reading->at.  If this hook is
+     * NULL, every entry is read. */
+    uint64_t (*skip)(struct reading *reading, const struct reading_log *log);
+    /* Process one entry.  If it cannot be decoded, `exchange` is NULL and `st` says why. */
+    enum status (*take)(struct reading *reading, const struct reading_log *log,
+                        struct view entry, const Hr__ExchEntry *exchange, enum status st);
     /* Optional: return true to scan all logs once more. */
-    bool (*again)(struct reading *r);
-    /* Called at the end, with STATUS_OK if everything was read.  It must free `r`. */
-    void (*over)(struct reading *r, enum status st);
+    bool (*again)(struct reading *reading);
+    /* Called at the end, with STATUS_OK if everything was read.  It must free `reading`. */
+    void (*over)(struct reading *reading, enum status st);
 };
 
 /* The state of one scan.  Embed it as the first member of a zeroed heap struct, which the
@@ -45,8 +46,8 @@ struct reading {
 
 /* Queue a scan, which starts in the next event-loop iteration.  If the engine closes before the
  * scan ends, `over` gets STATUS_UNAVAILABLE. */
-void reading_begin(struct reading *r, const struct reading_kind *kind, struct network *n,
-                   struct call_sink *sink);
-bool reading_is_under_way(const struct network *n, const struct reading_kind *kind);
+void reading_begin(struct reading *reading, const struct reading_kind *kind,
+                   struct network *network, struct call_sink *sink);
+bool reading_is_under_way(const struct network *network, const struct reading_kind *kind);
 
 #endif

@@ -14,10 +14,10 @@ extern const struct part engine_lost_keys_part;
 
 /* Does the members document list a successor of our newest keys? */
 static bool
-newest_keys_are_retired(const struct network *n)
+newest_keys_are_retired(const struct network *network)
 {
-    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
-    const uint8_t *newest = n->generations[n->generation_count - 1].log.public_key;
+    const Hr__MemberRow *us = charter_member(network->charter, network->engine->institution);
+    const uint8_t *newest = network->generations[network->generation_count - 1].log.public_key;
     for (size_t i = 0; us != NULL && i + 1 < us->n_keys; i++) {
         if (memcmp(us->keys[i]->log.data, newest, KEY_BYTES) == 0) {
             return true;
@@ -27,40 +27,41 @@ newest_keys_are_retired(const struct network *n)
 }
 
 static enum status
-make_new_keys(struct engine *e, char error[FILE_ERROR_CHARS])
+make_new_keys(struct engine *engine, char error[FILE_ERROR_CHARS])
 {
     char path[HOME_IO_PATH_CHARS];
-    struct seeds seeds = e->seeds;
-    enum status st =
-        seeds_io_add(e->path, e->institution, config_passphrase(e->config), &seeds, error);
-    for (size_t i = 0; i < e->config->network_count; i++) {
-        THEN(st,
-             join_io_write(e->path, e->config, &e->config->networks[i], &seeds, path, error));
+    struct seeds seeds = engine->seeds;
+    enum status st = seeds_io_add(engine->path, engine->institution,
+                                  config_passphrase(engine->config), &seeds, error);
+    for (size_t i = 0; i < engine->config->network_count; i++) {
+        THEN(st, join_io_write(engine->path, engine->config, &engine->config->networks[i],
+                               &seeds, path, error));
     }
     seeds_io_wipe(&seeds);
-    engine_keys_read(e);
+    engine_keys_read(engine);
     return st;
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    int64_t *next_ms = engine_state(e, &engine_lost_keys_part);
-    if (!e->restored || now_ms < *next_ms) {
+    int64_t *next_ms = engine_state(engine, &engine_lost_keys_part);
+    if (!engine->restored || now_ms < *next_ms) {
         return;
     }
     *next_ms = now_ms + LOOK_MS;
-    for (size_t i = 0; i < e->network_count; i++) {
+    for (size_t i = 0; i < engine->network_count; i++) {
         char error[FILE_ERROR_CHARS];
-        if (!newest_keys_are_retired(&e->networks[i]) ||
-            seeds_io_is_more(e->path, e->seeds.count)) {
+        if (!newest_keys_are_retired(&engine->networks[i]) ||
+            seeds_io_is_more(engine->path, engine->seeds.count)) {
             continue;
         }
-        if (make_new_keys(e, error) == STATUS_OK) {
-            engine_warn(e, "the backup lacks the keys of the last rotation, so the node has "
-                           "made new ones; see huren todo");
+        if (make_new_keys(engine, error) == STATUS_OK) {
+            engine_warn(engine,
+                        "the backup lacks the keys of the last rotation, so the node has "
+                        "made new ones; see huren todo");
         } else {
-            engine_warn(e, "%s", error);
+            engine_warn(engine, "%s", error);
             *next_ms = now_ms + RETRY_MS;
         }
     }

@@ -19,13 +19,14 @@ struct neighbours {
 extern const struct part engine_neighbours_part;
 
 void
-neighbour_observe(struct network *n, struct neighbour *one, enum neighbour_link link,
+neighbour_observe(struct network *network, struct neighbour *one, enum neighbour_link link,
                   int64_t now_ms)
 {
-    struct neighbours *s = network_state(n, &engine_neighbours_part);
+    struct neighbours *neighbours = network_state(network, &engine_neighbours_part);
     if (link == NEIGHBOUR_CONNECTED) {
         if (one->is_logged_as_lost) {
-            engine_say(n->engine, "%s: %s is connected again", n->name, one->institution);
+            engine_say(network->engine, "%s: %s is connected again", network->name,
+                       one->institution);
         }
         one->is_logged_as_lost = false;
         one->connected_ms = now_ms;
@@ -37,74 +38,80 @@ neighbour_observe(struct network *n, struct neighbour *one, enum neighbour_link 
         return;
     }
 
-    if (timer_every(&s->hour_began_ms, now_ms, HOUR_MS)) {
-        s->losses_this_hour = 0;
+    if (timer_every(&neighbours->hour_began_ms, now_ms, HOUR_MS)) {
+        neighbours->losses_this_hour = 0;
     }
-    if (s->losses_this_hour < NAMED_MAX) {
-        engine_warn(n->engine, "%s: the connection to %s is lost", n->name, one->institution);
+    if (neighbours->losses_this_hour < NAMED_MAX) {
+        engine_warn(network->engine, "%s: the connection to %s is lost", network->name,
+                    one->institution);
         one->is_logged_as_lost = true;
-    } else if (s->losses_this_hour == NAMED_MAX) {
-        engine_warn(n->engine, "%s: more connections are lost; see huren status", n->name);
+    } else if (neighbours->losses_this_hour == NAMED_MAX) {
+        engine_warn(network->engine, "%s: more connections are lost; see huren status",
+                    network->name);
     }
-    s->losses_this_hour++;
+    neighbours->losses_this_hour++;
 }
 
 static void
-observe_all(struct network *n, struct neighbours *s, int64_t now_ms)
+observe_all(struct network *network, struct neighbours *neighbours, int64_t now_ms)
 {
     json_auto_t *connected = json_object();
-    for (size_t i = 0; i < gossip_peer_count(n->gossip); i++) {
+    for (size_t i = 0; i < gossip_peer_count(network->gossip); i++) {
         struct gossip_peer_state peer;
-        gossip_peer_get(n->gossip, i, &peer);
+        gossip_peer_get(network->gossip, i, &peer);
         json_set_flag(connected, peer.institution, true);
     }
 
-    for (size_t i = 0; i < s->count; i++) {
-        const char *institution = s->all[i].institution;
+    for (size_t i = 0; i < neighbours->count; i++) {
+        const char *institution = neighbours->all[i].institution;
         enum neighbour_link link = NEIGHBOUR_IDLE;
         if (json_flag(connected, institution)) {
             link = NEIGHBOUR_CONNECTED;
-        } else if (gossip_misses(n->gossip, institution)) {
+        } else if (gossip_misses(network->gossip, institution)) {
             link = NEIGHBOUR_UNREACHABLE;
         }
-        neighbour_observe(n, &s->all[i], link, now_ms);
+        neighbour_observe(network, &neighbours->all[i], link, now_ms);
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        struct neighbours *s = network_state(n, &engine_neighbours_part);
-        if (s->count > 0 && n->gossip != NULL && timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
-            observe_all(n, s, now_ms);
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        struct neighbours *neighbours = network_state(network, &engine_neighbours_part);
+        if (neighbours->count > 0 && network->gossip != NULL &&
+            timer_every(&neighbours->looked_ms, now_ms, LOOK_MS)) {
+            observe_all(network, neighbours, now_ms);
         }
     }
 }
 
 static void
-on_peer(struct network *n, const struct net_event *ev)
+on_peer(struct network *network, const struct net_event *ev)
 {
-    struct neighbours *s = network_state(n, &engine_neighbours_part);
-    bool is_new = n->engine->daemon && ev->type == NET_UP;
-    for (size_t i = 0; is_new && i < s->count; i++) {
-        is_new = strcmp(s->all[i].institution, ev->institution) != 0;
+    struct neighbours *neighbours = network_state(network, &engine_neighbours_part);
+    bool is_new = network->engine->daemon && ev->type == NET_UP;
+    for (size_t i = 0; is_new && i < neighbours->count; i++) {
+        is_new = strcmp(neighbours->all[i].institution, ev->institution) != 0;
     }
 
     if (is_new) {
-        list_grow(&s->all, &s->room, s->count + 1, sizeof *s->all);
-        struct neighbour *one = &s->all[s->count++];
+        list_grow(&neighbours->all, &neighbours->room, neighbours->count + 1,
+                  sizeof *neighbours->all);
+        struct neighbour *one = &neighbours->all[neighbours->count++];
         *one = (struct neighbour){.connected_ms = net_time_ms()};
         snprintf(one->institution, sizeof one->institution, "%s", ev->institution);
     }
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    for (size_t i = 0; i < e->network_count; i++) {
-        const struct neighbours *s = network_state(&e->networks[i], &engine_neighbours_part);
-        free(s->all);
+    for (size_t i = 0; i < engine->network_count; i++) {
+        const struct neighbours *neighbours =
+            network_state(&engine->networks[i], &engine_neighbours_part);
+        free(neighbours->all);
     }
 }
 

@@ -16,7 +16,7 @@ enum neighbour_link { NEIGHBOUR_CONNECTED, NEIGHBOUR_IDLE, NEIGHBOUR_UNREACHABLE
 
 /* Log a neighbour's loss or return.  A loss counts after five seconds.  The log names at most
  * 20 losses an hour; further ones share one line, and are named later if they last. */
-void neighbour_observe(struct network *n, struct neighbour *one, enum neighbour_link link,
+void neighbour_observe(struct network *network, struct neighbour *one, enum neighbour_link link,
                        int64_t now_ms);
 
 #endif

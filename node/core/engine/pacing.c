@@ -26,155 +26,156 @@ struct pacing {
 extern const struct part engine_pacing_part;
 
 static struct pacing *
-pacing_of(const struct engine *e)
+pacing_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_pacing_part);
+    return engine_state(engine, &engine_pacing_part);
 }
 
 void
-pacing_write(struct engine *e, struct job *job, uint64_t bytes,
+pacing_write(struct engine *engine, struct job *job, uint64_t bytes,
              enum status (*write)(struct store_txn *txn, void *ctx),
              void (*done)(void *ctx, enum status st), void *ctx)
 {
-    struct pacing *p = pacing_of(e);
-    struct job **queue_end = e->jobs_end;
-    engine_write(e, job, STORE_EXCHANGE, bytes, write, done, ctx);
-    if (!e->daemon || net_time_ms() < p->watched_ms) {
+    struct pacing *pacing = pacing_of(engine);
+    struct job **queue_end = engine->jobs_end;
+    engine_write(engine, job, STORE_EXCHANGE, bytes, write, done, ctx);
+    if (!engine->daemon || net_time_ms() < pacing->watched_ms) {
         return;
     }
     *queue_end = NULL;
-    e->jobs_end = queue_end;
-    if (p->deferred == NULL) {
-        p->deferred_end = &p->deferred;
-        p->write_ms = net_time_ms() + PACING_WRITE_MS;
+    engine->jobs_end = queue_end;
+    if (pacing->deferred == NULL) {
+        pacing->deferred_end = &pacing->deferred;
+        pacing->write_ms = net_time_ms() + PACING_WRITE_MS;
     }
-    *p->deferred_end = job;
-    p->deferred_end = &job->next;
+    *pacing->deferred_end = job;
+    pacing->deferred_end = &job->next;
 }
 
 struct job **
-pacing_take(struct engine *e, struct job **end)
+pacing_take(struct engine *engine, struct job **end)
 {
-    /* e->states may be NULL if the engine failed to open. */
-    if (e->states == NULL || pacing_of(e)->deferred == NULL) {
+    /* engine->states may be NULL if the engine failed to open. */
+    if (engine->states == NULL || pacing_of(engine)->deferred == NULL) {
         return end;
     }
-    struct pacing *p = pacing_of(e);
-    *end = p->deferred;
-    p->deferred = NULL;
-    return p->deferred_end;
+    struct pacing *pacing = pacing_of(engine);
+    *end = pacing->deferred;
+    pacing->deferred = NULL;
+    return pacing->deferred_end;
 }
 
 void
-pacing_postpone(struct engine *e)
+pacing_postpone(struct engine *engine)
 {
-    struct pacing *p = pacing_of(e);
-    p->receipts++;
-    p->sign_ms = p->receipts > PACING_RECEIPTS_MAX ? 0 : net_time_ms() + PACING_SIGN_MS;
+    struct pacing *pacing = pacing_of(engine);
+    pacing->receipts++;
+    pacing->sign_ms =
+        pacing->receipts > PACING_RECEIPTS_MAX ? 0 : net_time_ms() + PACING_SIGN_MS;
 }
 
 int64_t
-pacing_sign_ms(const struct engine *e, int64_t grown_ms)
+pacing_sign_ms(const struct engine *engine, int64_t grown_ms)
 {
     const int64_t latest_ms = grown_ms + PACING_SIGN_MS;
-    return pacing_of(e)->sign_ms < latest_ms ? pacing_of(e)->sign_ms : latest_ms;
+    return pacing_of(engine)->sign_ms < latest_ms ? pacing_of(engine)->sign_ms : latest_ms;
 }
 
 void
-pacing_called(struct engine *e)
+pacing_called(struct engine *engine)
 {
     const int64_t soon_ms = net_time_ms() + CALL_GRACE_MS;
-    if (pacing_of(e)->sign_ms > soon_ms) {
-        pacing_of(e)->sign_ms = soon_ms;
+    if (pacing_of(engine)->sign_ms > soon_ms) {
+        pacing_of(engine)->sign_ms = soon_ms;
     }
 }
 
 void
-pacing_looked_up(struct engine *e)
+pacing_looked_up(struct engine *engine)
 {
-    pacing_of(e)->lookups_ms = net_time_ms() + LOOKUPS_MS;
+    pacing_of(engine)->lookups_ms = net_time_ms() + LOOKUPS_MS;
 }
 
 bool
-pacing_has_lookups(const struct engine *e)
+pacing_has_lookups(const struct engine *engine)
 {
-    return e->daemon && net_time_ms() < pacing_of(e)->lookups_ms;
+    return engine->daemon && net_time_ms() < pacing_of(engine)->lookups_ms;
 }
 
 static void
-pace_call(struct engine *e, const struct call *call, struct call_sink *sink)
+pace_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
     (void)call;
-    engine_answer(sink, json_pack("{s:b}", "lookups", pacing_has_lookups(e)));
+    engine_answer(sink, json_pack("{s:b}", "lookups", pacing_has_lookups(engine)));
     sink->done(sink->ctx, 0);
 }
 
 void
-pacing_committed(struct engine *e, uint64_t bytes, int64_t took_ms)
+pacing_committed(struct engine *engine, uint64_t bytes, int64_t took_ms)
 {
-    struct pacing *p = pacing_of(e);
+    struct pacing *pacing = pacing_of(engine);
     if (bytes <= SMALL_COMMIT_BYTES) {
-        p->commit_ms[p->commits++ % PACING_SAMPLES] = took_ms;
+        pacing->commit_ms[pacing->commits++ % PACING_SAMPLES] = took_ms;
     }
 }
 
 static int
 compare_times(const void *a, const void *b)
 {
-    const int64_t *x = a, *y = b;
-    return (*x > *y) - (*x < *y);
+    const int64_t *one = a, *other = b;
+    return (*one > *other) - (*one < *other);
 }
 
 int64_t
-pacing_commit_ms(const struct engine *e)
+pacing_commit_ms(const struct engine *engine)
 {
     int64_t sorted[PACING_SAMPLES];
-    memcpy(sorted, pacing_of(e)->commit_ms, sizeof sorted);
+    memcpy(sorted, pacing_of(engine)->commit_ms, sizeof sorted);
     qsort(sorted, PACING_SAMPLES, sizeof *sorted, compare_times);
     return sorted[PACING_SAMPLES / 2];
 }
 
 static bool
-has_deferred(const struct engine *e)
+has_deferred(const struct engine *engine)
 {
-    return pacing_of(e)->deferred != NULL;
+    return pacing_of(engine)->deferred != NULL;
 }
 
 static int64_t
-deadline_ms(const struct engine *e)
+deadline_ms(const struct engine *engine)
 {
-    return has_deferred(e) ? pacing_of(e)->write_ms : INT64_MAX;
+    return has_deferred(engine) ? pacing_of(engine)->write_ms : INT64_MAX;
 }
 
 static void
-release_deferred(struct engine *e)
+release_deferred(struct engine *engine)
 {
-    e->jobs_end = pacing_take(e, e->jobs_end);
+    engine->jobs_end = pacing_take(engine, engine->jobs_end);
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    if (now_ms >= deadline_ms(e)) {
-        release_deferred(e);
+    if (now_ms >= deadline_ms(engine)) {
+        release_deferred(engine);
     }
 }
 
 /* After a status request, stop deferring writes for a moment, so that a program that polls
  * until the node is idle need not wait for a timer. */
 static void
-on_status(const struct engine *e, json_t *o)
+on_status(const struct engine *engine, json_t *status)
 {
-    (void)o;
-    pacing_of(e)->write_ms = 0;
-    pacing_of(e)->watched_ms = net_time_ms() + PACING_WRITE_MS;
+    (void)status;
+    pacing_of(engine)->write_ms = 0;
+    pacing_of(engine)->watched_ms = net_time_ms() + PACING_WRITE_MS;
 }
 
 static void
-on_signed_head(struct network *n, const struct own_log *log)
+on_signed_head(struct network *network, const struct own_log *log)
 {
-    if (log == &n->exch) {
-        pacing_of(n->engine)->receipts = 0;
+    if (log == &network->exch) {
+        pacing_of(network->engine)->receipts = 0;
     }
 }
 

@@ -22,29 +22,29 @@ enum {
 
 /* Queue a small job like engine_write with STORE_EXCHANGE, but let it wait for another commit.
  * A crash loses it, so it must be something that peers send again. */
-void pacing_write(struct engine *e, struct job *job, uint64_t bytes,
+void pacing_write(struct engine *engine, struct job *job, uint64_t bytes,
                   enum status (*write)(struct store_txn *txn, void *ctx),
                   void (*done)(void *ctx, enum status st), void *ctx);
 /* Move the deferred jobs to the end of a list, and return its new end. */
-struct job **pacing_take(struct engine *e, struct job **end);
+struct job **pacing_take(struct engine *engine, struct job **end);
 
 /* Count one more receipt that this node owes for a look-up, and postpone signing the exchange
  * logs unless too many are owed. */
-void pacing_postpone(struct engine *e);
+void pacing_postpone(struct engine *engine);
 /* The earliest time to sign an exchange log that has had new entries since `grown_ms`. */
-int64_t pacing_sign_ms(const struct engine *e, int64_t grown_ms);
+int64_t pacing_sign_ms(const struct engine *engine, int64_t grown_ms);
 /* Shorten the postponement of signing after a client's RPC, because the client may go on to
  * read the signed logs. */
-void pacing_called(struct engine *e);
+void pacing_called(struct engine *engine);
 
 /* Record that a look-up took place, here or from another member.  For five minutes, a daemon's
  * pacing_has_lookups and its RPC "pace" then tell writers to keep their batches small. */
-void pacing_looked_up(struct engine *e);
-bool pacing_has_lookups(const struct engine *e);
+void pacing_looked_up(struct engine *engine);
+bool pacing_has_lookups(const struct engine *engine);
 
 /* Record the duration of a commit of about `bytes` bytes.  Large commits are ignored. */
-void pacing_committed(struct engine *e, uint64_t bytes, int64_t took_ms);
+void pacing_committed(struct engine *engine, uint64_t bytes, int64_t took_ms);
 /* The median duration of the recent small commits. */
-int64_t pacing_commit_ms(const struct engine *e);
+int64_t pacing_commit_ms(const struct engine *engine);
 
 #endif

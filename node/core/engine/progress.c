@@ -21,8 +21,8 @@ has_result(struct store_txn *txn, const struct store_log *log)
         }
         const enum status st =
             pb_open(&box, &hr__pub_entry__descriptor, entry, ENTRY_BYTES_MAX);
-        const Hr__PubEntry *e = box.message;
-        const bool is_journal = st == STATUS_OK && e->journal.len > 0;
+        const Hr__PubEntry *published = box.message;
+        const bool is_journal = st == STATUS_OK && published->journal.len > 0;
         pb_close(&box);
         if (!is_journal) {
             return true;
@@ -32,19 +32,20 @@ has_result(struct store_txn *txn, const struct store_log *log)
 }
 
 static void
-find_results(const struct network *n, struct store_txn *txn, bool *own, bool *any)
+find_results(const struct network *network, struct store_txn *txn, bool *own, bool *any)
 {
-    for (size_t i = 0; n->gossip != NULL && i < gossip_log_count(n->gossip); i++) {
+    for (size_t i = 0; network->gossip != NULL && i < gossip_log_count(network->gossip); i++) {
         struct gossip_log_state log;
         struct store_log held = {.size = 0};
-        struct origin o;
-        gossip_log_get(n->gossip, i, &log);
-        if (origin_parse(text_view(log.origin), &o) == STATUS_OK && o.log == ORIGIN_PUB) {
+        struct origin origin;
+        gossip_log_get(network->gossip, i, &log);
+        if (origin_parse(text_view(log.origin), &origin) == STATUS_OK &&
+            origin.log == ORIGIN_PUB) {
             /* Gossip counts our own entries only once they are signed. */
             const bool is_held =
                 store_log_find(txn, text_view(log.origin), &held) == STATUS_OK &&
                 has_result(txn, &held);
-            *own |= is_held && strcmp(o.institution, n->engine->institution) == 0;
+            *own |= is_held && strcmp(origin.institution, network->engine->institution) == 0;
             /* Entries that this node does not hold may be results. */
             *any |= is_held || log.wanted_size > held.size || log.digest_to > held.size;
         }
@@ -61,30 +62,32 @@ find_results(const struct network *n, struct store_txn *txn, bool *own, bool *an
  * is_unused     No hospital has published anything, as far as this node knows.
  * is_assessed   Some hospital has a result of a quality round. */
 static enum status
-progress_call(struct rpc *r, struct store_txn *txn)
+progress_call(struct rpc *rpc, struct store_txn *txn)
 {
-    struct network *n = r->network;
-    const struct charter *c = n->charter;
+    struct network *network = rpc->network;
+    const struct charter *charter = network->charter;
     const int64_t now_s = engine_now_ms() / 1000;
     bool by_drive = false, is_assessed = false, has_published = false, is_used = false;
-    for (size_t i = 0; c != NULL && i < charter_member_count(c); i++) {
-        const Hr__MemberRow *m = charter_member_at(c, i);
-        if (charter_is_member(m, now_s)) {
-            by_drive |= engine_coverage(n, txn, m->institution).by_drive;
-            is_assessed |= charter_is_hospital(m) && !charter_lacks_quality(c, m, now_s);
+    for (size_t i = 0; charter != NULL && i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(charter, i);
+        if (charter_is_member(member, now_s)) {
+            by_drive |= engine_coverage(network, txn, member->institution).by_drive;
+            is_assessed |=
+                charter_is_hospital(member) && !charter_lacks_quality(charter, member, now_s);
         }
     }
     /* Before the first USB drive arrives, engine_coverage knows no routes.  So a node that is
      * offline and has never had a session counts as using drives. */
-    by_drive |= !network_is_online(n) && n->heard.us.session_s == 0;
-    find_results(n, txn, &has_published, &is_used);
-    const Hr__MemberRow *own = charter_member(c, n->engine->institution);
+    by_drive |= !network_is_online(network) && network->heard.us.session_s == 0;
+    find_results(network, txn, &has_published, &is_used);
+    const Hr__MemberRow *own = charter_member(charter, network->engine->institution);
     const bool is_hospital = own == NULL || charter_is_hospital(own);
-    return rpc_answer(r, json_pack("{s:b,s:b,s:b,s:b,s:b,s:b,s:b}", "by_drive", by_drive,
-                                   "has_charter", c != NULL && charter_member_count(c) > 0,
-                                   "is_authority", network_is_authority(n), "is_hospital",
-                                   is_hospital, "awaits_first", is_hospital && !has_published,
-                                   "is_unused", !is_used, "is_assessed", is_assessed));
+    return rpc_answer(
+        rpc, json_pack("{s:b,s:b,s:b,s:b,s:b,s:b,s:b}", "by_drive", by_drive, "has_charter",
+                       charter != NULL && charter_member_count(charter) > 0, "is_authority",
+                       network_is_authority(network), "is_hospital", is_hospital,
+                       "awaits_first", is_hospital && !has_published, "is_unused", !is_used,
+                       "is_assessed", is_assessed));
 }
 
 static const struct part_call calls[] = {

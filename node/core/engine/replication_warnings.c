@@ -15,10 +15,10 @@ enum {
 };
 
 bool
-engine_accepts_members(const struct engine *e)
+engine_accepts_members(const struct engine *engine)
 {
-    for (size_t i = 0; i < e->network_count; i++) {
-        if (e->networks[i].config->listen[0] != '\0') {
+    for (size_t i = 0; i < engine->network_count; i++) {
+        if (engine->networks[i].config->listen[0] != '\0') {
             return true;
         }
     }
@@ -26,31 +26,32 @@ engine_accepts_members(const struct engine *e)
 }
 
 bool
-network_is_online(const struct network *n)
+network_is_online(const struct network *network)
 {
-    return engine_accepts_members(n->engine) ||
-           (n->gossip != NULL && gossip_peer_count(n->gossip) > 0);
+    return engine_accepts_members(network->engine) ||
+           (network->gossip != NULL && gossip_peer_count(network->gossip) > 0);
 }
 
 bool
-network_is_authority(const struct network *n)
+network_is_authority(const struct network *network)
 {
-    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
+    const Hr__MemberRow *us = charter_member(network->charter, network->engine->institution);
     return us != NULL && charter_has_role(us, "authority");
 }
 
 static void
-await_member(struct awaited_members *a, const struct member_contact *c, const char *name)
+await_member(struct awaited_members *members, const struct member_contact *contact,
+             const char *name)
 {
-    if (a->count == 0 || c->cover.known_s < a->known_s) {
-        a->oldest = c->member->institution;
-        a->known_s = c->cover.known_s;
+    if (members->count == 0 || contact->cover.known_s < members->known_s) {
+        members->oldest = contact->member->institution;
+        members->known_s = contact->cover.known_s;
     }
-    if (a->count <= NAMED_MAX) {
-        page_put(&a->names, "%s%s", a->count == 0 ? "" : _(", "),
-                 a->count < NAMED_MAX ? name : "…");
+    if (members->count <= NAMED_MAX) {
+        page_put(&members->names, "%s%s", members->count == 0 ? "" : _(", "),
+                 members->count < NAMED_MAX ? name : "…");
     }
-    a->count++;
+    members->count++;
 }
 
 void
@@ -68,60 +69,61 @@ warn_of_drive(json_t *status, struct awaited_members *awaited)
 }
 
 void
-warn_of_member(json_t *status, const struct member_contact *c, bool online, int64_t now_s,
+warn_of_member(json_t *status, const struct member_contact *contact, bool online, int64_t now_s,
                struct awaited_members *awaited)
 {
-    const Hr__MemberRow *m = c->member;
-    if (!charter_is_member(m, now_s)) {
+    const Hr__MemberRow *member = contact->member;
+    if (!charter_is_member(member, now_s)) {
         return;
     }
-    const char *name = m->name[0] == '\0' ? m->institution : m->name;
-    const int64_t silent_s = now_s - c->cover.known_s;
+    const char *name = member->name[0] == '\0' ? member->institution : member->name;
+    const int64_t silent_s = now_s - contact->cover.known_s;
     const bool outage = silent_s > (online ? OUTAGE_S : DAY_S);
     char ping[WARNING_COMMAND_CHARS];
-    snprintf(ping, sizeof ping, "huren ping %s", m->institution);
+    snprintf(ping, sizeof ping, "huren ping %s", member->institution);
     /* A distant member's outage is only watched, because in a province some hospital is nearly
      * always down. */
-    struct warning w = {outage && !c->concerns_others ? WARNING_SOON : WARNING_WATCH, "silent",
-                        .about = m->institution, .since_s = c->cover.known_s, .command = ping};
+    struct warning warning = {
+        outage && !contact->concerns_others ? WARNING_SOON : WARNING_WATCH, "silent",
+        .about = member->institution, .since_s = contact->cover.known_s, .command = ping};
     /* A member without an address cannot be dialled.  If nothing has ever come from it, it
      * counts as an offline member. */
-    const bool is_away = m->n_addresses == 0 && silent_s > COVERAGE_DRIVE_S;
-    const bool is_missed = !c->connected && (c->dial_fails || is_away);
-    const bool has_no_line = is_missed && is_away && c->cover.known_s == 0;
-    if (c->cover.by_drive ? c->cover.late : has_no_line) {
-        await_member(awaited, c, name);
-    } else if (!c->cover.by_drive && is_missed) {
-        warning_raise(status, w,
+    const bool is_away = member->n_addresses == 0 && silent_s > COVERAGE_DRIVE_S;
+    const bool is_missed = !contact->connected && (contact->dial_fails || is_away);
+    const bool has_no_line = is_missed && is_away && contact->cover.known_s == 0;
+    if (contact->cover.by_drive ? contact->cover.late : has_no_line) {
+        await_member(awaited, contact, name);
+    } else if (!contact->cover.by_drive && is_missed) {
+        warning_raise(status, warning,
                       _("%s cannot be reached. Physicians here cannot see its results, and it "
                         "does not receive our corrections."),
                       name);
     }
-    if (llabs(c->skew_s) > CLOCK_S) {
+    if (llabs(contact->skew_s) > CLOCK_S) {
         warning_raise(status,
-                      (struct warning){WARNING_WATCH, "clocks", .about = m->institution,
+                      (struct warning){WARNING_WATCH, "clocks", .about = member->institution,
                                        .command = "timedatectl"},
                       _("The clocks of %s and of this machine differ by %lld seconds: one of "
                         "them is wrong."),
-                      name, llabs(c->skew_s));
+                      name, llabs(contact->skew_s));
     }
 }
 
 static void
 warn_of_unlinked(json_t *status, const char *origin)
 {
-    struct warning w = {WARNING_NOW, "unlinked", .about = origin,
-                        .command = "huren help disaster"};
+    struct warning warning = {WARNING_NOW, "unlinked", .about = origin,
+                              .command = "huren help disaster"};
     if (strstr(origin, "/pub") != NULL) {
-        warning_raise(status, w,
+        warning_raise(status, warning,
                       _("The members document does not name the log %s of this hospital, so "
                         "nobody takes its results. The node has asked the authority to accept "
                         "it; confirm this name by telephone."),
                       origin);
         return;
     }
-    w.level = WARNING_SOON;
-    warning_raise(status, w,
+    warning.level = WARNING_SOON;
+    warning_raise(status, warning,
                   _("Since the restore, this node records its look-ups in a new log, %s. "
                     "Telephone the authority and ask it to accept this log. Until it does, "
                     "audits report the log as undeclared."),
@@ -129,19 +131,19 @@ warn_of_unlinked(json_t *status, const char *origin)
 }
 
 void
-warn_of_log(json_t *status, const struct charter *c, const struct log_health *log, bool online,
-            int64_t now_s)
+warn_of_log(json_t *status, const struct charter *charter, const struct log_health *log,
+            bool online, int64_t now_s)
 {
-    const struct gossip_log_state *s = log->state;
+    const struct gossip_log_state *state = log->state;
     struct origin origin;
-    if (origin_parse(text_view(s->origin), &origin) != STATUS_OK) {
+    if (origin_parse(text_view(state->origin), &origin) != STATUS_OK) {
         return;
     }
-    const char *name = warning_member_name(c, origin.institution);
-    if (s->own && !log->linked && s->size > 0) {
-        warn_of_unlinked(status, s->origin);
+    const char *name = warning_member_name(charter, origin.institution);
+    if (state->own && !log->linked && state->size > 0) {
+        warn_of_unlinked(status, state->origin);
     }
-    if (s->misfit) {
+    if (state->misfit) {
         warning_raise(status,
                       (struct warning){WARNING_SOON, "misfit", .about = origin.institution,
                                        .command = "huren status"},
@@ -150,8 +152,8 @@ warn_of_log(json_t *status, const struct charter *c, const struct log_health *lo
                       name);
     }
     const int64_t since_s = log->unwitnessed_since_s;
-    const bool overdue = since_s > 0 && now_s - since_s > (s->own ? WITNESS_S : HOUR_S);
-    if (overdue && (online || !s->own)) {
+    const bool overdue = since_s > 0 && now_s - since_s > (state->own ? WITNESS_S : HOUR_S);
+    if (overdue && (online || !state->own)) {
         warning_raise(status,
                       (struct warning){WARNING_SOON, "witnesses", .about = origin.institution,
                                        .since_s = since_s, .command = "huren status"},
@@ -183,9 +185,10 @@ warn_of_signing(json_t *status, const char *log, enum signgate_state state, bool
     if (state == SIGNGATE_OPEN) {
         return;
     }
-    const struct warning w = {state == SIGNGATE_WAITING ? WARNING_WATCH : WARNING_NOW,
-                              "signing", .about = log,
-                              .command = signing_remedy(log, state, online)};
-    warning_raise(status, w, _("Other hospitals cannot get this hospital's new results (%s)."),
+    const struct warning warning = {state == SIGNGATE_WAITING ? WARNING_WATCH : WARNING_NOW,
+                                    "signing", .about = log,
+                                    .command = signing_remedy(log, state, online)};
+    warning_raise(status, warning,
+                  _("Other hospitals cannot get this hospital's new results (%s)."),
                   signgate_text(state));
 }

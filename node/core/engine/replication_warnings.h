@@ -27,10 +27,10 @@ struct log_health {
 };
 
 /* Does the configuration let members of any network connect to this node? */
-bool engine_accepts_members(const struct engine *e);
-bool network_is_online(const struct network *n);
+bool engine_accepts_members(const struct engine *engine);
+bool network_is_online(const struct network *network);
 /* Whether this node governs the network. */
-bool network_is_authority(const struct network *n);
+bool network_is_authority(const struct network *network);
 
 /* The members whose data by USB drive are overdue.  Start with a zeroed struct. */
 struct awaited_members {
@@ -42,11 +42,11 @@ struct awaited_members {
 
 /* Warn if a current member is unreachable or its clock differs.  A member whose USB drive is
  * overdue is added to `awaited`. */
-void warn_of_member(json_t *status, const struct member_contact *c, bool online, int64_t now_s,
-                    struct awaited_members *awaited);
+void warn_of_member(json_t *status, const struct member_contact *contact, bool online,
+                    int64_t now_s, struct awaited_members *awaited);
 /* Raise one warning for all members in `awaited`, if there are any, and free awaited->names. */
 void warn_of_drive(json_t *status, struct awaited_members *awaited);
-void warn_of_log(json_t *status, const struct charter *c, const struct log_health *log,
+void warn_of_log(json_t *status, const struct charter *charter, const struct log_health *log,
                  bool online, int64_t now_s);
 /* Warn unless the signing gate of an own log is open.  `log` is "pub" or "exch". */
 void warn_of_signing(json_t *status, const char *log, enum signgate_state state, bool online);

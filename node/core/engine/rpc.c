@@ -65,9 +65,9 @@ static void
 keep_only(struct run *run, size_t count)
 {
     while (run->count > count) {
-        const struct held *h = &run->held[--run->count];
-        free_secret(h->bytes, h->count);
-        free(h->name);
+        const struct held *held = &run->held[--run->count];
+        free_secret(held->bytes, held->count);
+        free(held->name);
     }
 }
 
@@ -76,12 +76,12 @@ send_held(const struct run *run)
 {
     struct call_sink *sink = run->caller;
     for (size_t i = 0; i < run->count; i++) {
-        const struct held *h = &run->held[i];
-        if (h->name != NULL) {
-            sink->blob(sink->ctx, h->name, (struct view){h->bytes, h->count});
+        const struct held *held = &run->held[i];
+        if (held->name != NULL) {
+            sink->blob(sink->ctx, held->name, (struct view){held->bytes, held->count});
         } else {
-            (h->is_note ? sink->note : sink->data)(sink->ctx,
-                                                   (struct view){h->bytes, h->count});
+            (held->is_note ? sink->note : sink->data)(sink->ctx,
+                                                      (struct view){held->bytes, held->count});
         }
     }
     sink->done(sink->ctx, run->rpc.exit_code);
@@ -135,12 +135,12 @@ write_job(struct store_txn *txn, void *ctx)
 }
 
 void
-rpc_run(const struct part_call *row, struct engine *e, struct network *n,
+rpc_run(const struct part_call *row, struct engine *engine, struct network *network,
         const struct call *call, struct call_sink *sink)
 {
     struct run *run = xmalloc(sizeof *run);
-    *run = (struct run){.rpc = {e, n, &run->call, call->args, acting_member(call), &run->holder,
-                                xcalloc(1, row->state_bytes + 1), row->bytes, 0},
+    *run = (struct run){.rpc = {engine, network, &run->call, call->args, acting_member(call),
+                                &run->holder, xcalloc(1, row->state_bytes + 1), row->bytes, 0},
                         .row = row,
                         .call = *call,
                         .holder = {run, on_data, on_note, on_blob, on_done},
@@ -151,7 +151,7 @@ rpc_run(const struct part_call *row, struct engine *e, struct network *n,
     enum status st = STATUS_OK;
     if (row->read != NULL) {
         struct store_txn *txn = NULL;
-        st = store_begin_read(e->store, &txn);
+        st = store_begin_read(engine->store, &txn);
         THEN(st, run_handler(run, row->read, txn));
         store_abort(txn);
     }
@@ -160,26 +160,26 @@ rpc_run(const struct part_call *row, struct engine *e, struct network *n,
         return;
     }
     run->count_of_read = run->count;
-    engine_write(e, &run->job, row->purpose, run->rpc.bytes, write_job, finish, run);
+    engine_write(engine, &run->job, row->purpose, run->rpc.bytes, write_job, finish, run);
 }
 
 enum status
-rpc_answer(struct rpc *r, json_t *object)
+rpc_answer(struct rpc *rpc, json_t *object)
 {
-    engine_answer(r->sink, object);
+    engine_answer(rpc->sink, object);
     return STATUS_OK;
 }
 
 enum status
-rpc_end(struct rpc *r, int exit_code)
+rpc_end(struct rpc *rpc, int exit_code)
 {
-    r->sink->done(r->sink->ctx, exit_code);
+    rpc->sink->done(rpc->sink->ctx, exit_code);
     return STATUS_REFUSED;
 }
 
 enum status
-rpc_refuse(struct rpc *r, int exit_code, enum call_reason reason, json_t *values)
+rpc_refuse(struct rpc *rpc, int exit_code, enum call_reason reason, json_t *values)
 {
-    engine_note(r->sink, reason, "o", values == NULL ? json_object() : values);
-    return rpc_end(r, exit_code);
+    engine_note(rpc->sink, reason, "o", values == NULL ? json_object() : values);
+    return rpc_end(rpc, exit_code);
 }

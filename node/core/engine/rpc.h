@@ -21,16 +21,16 @@ struct rpc {
     int exit_code;  /* A handler sets it to 1 if the answer is no. */
 };
 
-void rpc_run(const struct part_call *row, struct engine *e, struct network *n,
+void rpc_run(const struct part_call *row, struct engine *engine, struct network *network,
              const struct call *call, struct call_sink *sink);
 
 /* Add an object to the answer, and release it.  Returns STATUS_OK. */
-enum status rpc_answer(struct rpc *r, json_t *object);
+enum status rpc_answer(struct rpc *rpc, json_t *object);
 
 /* End the call without writing anything.  Returns STATUS_REFUSED. */
-enum status rpc_end(struct rpc *r, int exit_code);
+enum status rpc_end(struct rpc *rpc, int exit_code);
 /* End the call as rpc_end does, and send `reason` with `values`.  Takes ownership of `values`,
  * which may be NULL. */
-enum status rpc_refuse(struct rpc *r, int exit_code, enum call_reason reason, json_t *values);
+enum status rpc_refuse(struct rpc *rpc, int exit_code, enum call_reason reason, json_t *values);
 
 #endif

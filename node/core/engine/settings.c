@@ -8,37 +8,37 @@
 enum { LOOK_MS = 500, DAY_S = 86400 };
 
 void
-engine_configure_network(struct network *n, const struct config_network *c)
+engine_configure_network(struct network *network, const struct config_network *configured)
 {
-    n->config = c;
-    n->witnessed = (struct witnessed_policy){
-        .wanted = c->witnesses == 0 ? WITNESSED_MAJORITY : c->witnesses,
-        .wait_s =
-            3600 * (int64_t)(c->witness_hours == 0 ? WITNESSED_WAIT_HOURS : c->witness_hours)};
-    if (c->witnesses == CONFIG_NO_WITNESS) {
-        n->witnessed.wanted = 0;
+    network->config = configured;
+    network->witnessed = (struct witnessed_policy){
+        .wanted = configured->witnesses == 0 ? WITNESSED_MAJORITY : configured->witnesses,
+        .wait_s = 3600 * (int64_t)(configured->witness_hours == 0 ? WITNESSED_WAIT_HOURS
+                                                                  : configured->witness_hours)};
+    if (configured->witnesses == CONFIG_NO_WITNESS) {
+        network->witnessed.wanted = 0;
     }
 }
 
 struct gossip_options
-engine_gossip_options(const struct network *n)
+engine_gossip_options(const struct network *network)
 {
-    return (struct gossip_options){.tick_ms = n->config->tick_ms,
-                                   .entries_day = n->config->entries_day,
-                                   .only = n->config->peers,
-                                   .only_count = n->config->peer_count};
+    return (struct gossip_options){.tick_ms = network->config->tick_ms,
+                                   .entries_day = network->config->entries_day,
+                                   .only = network->config->peers,
+                                   .only_count = network->config->peer_count};
 }
 
 int64_t
-engine_oldest_s(const struct network *n)
+engine_oldest_s(const struct network *network)
 {
     struct charter_settings settings = {0};
-    int64_t keep_s = (int64_t)n->engine->config->keep_years * 1461 * DAY_S / 4, look_s;
+    int64_t keep_s = (int64_t)network->engine->config->keep_years * 1461 * DAY_S / 4, look_s;
     if (keep_s == 0) {
         return 0;
     }
-    if (n->charter != NULL) {
-        charter_settings(n->charter, &settings);
+    if (network->charter != NULL) {
+        charter_settings(network->charter, &settings);
     }
     /* Keep whatever look-ups can still find.  They search whole quarters, hence 92 more
      * days. */
@@ -46,64 +46,65 @@ engine_oldest_s(const struct network *n)
     return engine_now_ms() / 1000 - (keep_s > look_s ? keep_s : look_s);
 }
 
-/* Whether configuration `c` needs a restart, because it changes the institution, the networks,
- * their listening addresses or the store's size. */
+/* Whether configuration `config` needs a restart, because it changes the institution, the
+ * networks, their listening addresses or the store's size. */
 static bool
-needs_start(const struct engine *e, const struct config *c)
+needs_start(const struct engine *engine, const struct config *config)
 {
-    bool same = strcmp(c->institution, e->institution) == 0 &&
-                c->network_count == e->network_count &&
-                c->store_bytes_max == e->config->store_bytes_max;
-    for (size_t i = 0; same && i < e->network_count; i++) {
-        same = strcmp(c->networks[i].name, e->networks[i].name) == 0 &&
-               strcmp(c->networks[i].listen, e->networks[i].config->listen) == 0;
+    bool same = strcmp(config->institution, engine->institution) == 0 &&
+                config->network_count == engine->network_count &&
+                config->store_bytes_max == engine->config->store_bytes_max;
+    for (size_t i = 0; same && i < engine->network_count; i++) {
+        same = strcmp(config->networks[i].name, engine->networks[i].name) == 0 &&
+               strcmp(config->networks[i].listen, engine->networks[i].config->listen) == 0;
     }
     return !same;
 }
 
 void
-engine_look_at_config(struct engine *e, int64_t now_ms)
+engine_look_at_config(struct engine *engine, int64_t now_ms)
 {
     char error[CONFIG_ERROR_CHARS];
-    struct config *c;
-    if (!timer_every(&e->config_looked_ms, now_ms, LOOK_MS)) {
+    struct config *config;
+    if (!timer_every(&engine->config_looked_ms, now_ms, LOOK_MS)) {
         return;
     }
-    if (!config_changed(e->path, &e->config_seen)) {
+    if (!config_changed(engine->path, &engine->config_seen)) {
         return;
     }
-    if (config_load(e->path, &c, error, sizeof error) != STATUS_OK) {
-        engine_warn(e, "%s; what it said before stays in force", error);
+    if (config_load(engine->path, &config, error, sizeof error) != STATUS_OK) {
+        engine_warn(engine, "%s; what it said before stays in force", error);
         return;
     }
-    if (needs_start(e, c)) {
-        engine_warn(e, "config.yaml changes the networks, their addresses or the size of the "
-                       "store: restart huren serve to apply it. Until then the previous "
-                       "configuration stays in effect");
-        config_free(c);
+    if (needs_start(engine, config)) {
+        engine_warn(engine,
+                    "config.yaml changes the networks, their addresses or the size of the "
+                    "store: restart huren serve to apply it. Until then the previous "
+                    "configuration stays in effect");
+        config_free(config);
         return;
     }
-    for (size_t i = 0; i < e->network_count; i++) {
-        struct network *n = &e->networks[i];
-        engine_configure_network(n, &c->networks[i]);
-        const struct gossip_options o = engine_gossip_options(n);
-        gossip_configure(n->gossip, &o);
+    for (size_t i = 0; i < engine->network_count; i++) {
+        struct network *network = &engine->networks[i];
+        engine_configure_network(network, &config->networks[i]);
+        const struct gossip_options options = engine_gossip_options(network);
+        gossip_configure(network->gossip, &options);
     }
-    config_free(e->config);
-    e->config = c;
+    config_free(engine->config);
+    engine->config = config;
 }
 
 /* Handle the RPC "listening", by which the HTTP and MLLP servers report their addresses. */
 static void
-engine_listening_call(struct engine *e, const struct call *call, struct call_sink *sink)
+engine_listening_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
     const char *http = json_string_value(json_object_get(call->args, "http"));
     const char *mllp = json_string_value(json_object_get(call->args, "mllp"));
     if (http != NULL) {
-        snprintf(e->http, sizeof e->http, "%s", http);
+        snprintf(engine->http, sizeof engine->http, "%s", http);
     }
     if (mllp != NULL) {
-        snprintf(e->mllp, sizeof e->mllp, "%s", mllp);
+        snprintf(engine->mllp, sizeof engine->mllp, "%s", mllp);
     }
     sink->done(sink->ctx, 0);
 }

@@ -6,15 +6,16 @@
 #include "node/core/engine/engine.h"
 
 enum status
-engine_unseal(const struct network *n, struct view sealed, uint8_t **plain, size_t *plain_count)
+engine_unseal(const struct network *network, struct view sealed, uint8_t **plain,
+              size_t *plain_count)
 {
-    struct frame f;
+    struct frame frame;
     size_t count =
         sealed.count < crypto_box_SEALBYTES ? 0 : sealed.count - crypto_box_SEALBYTES;
     enum status st = STATUS_BAD_KEY;
     *plain = xmalloc(count + 1);
-    for (size_t i = n->generation_count; i-- > 0 && st != STATUS_OK;) {
-        const struct dh_key *box = &n->generations[i].box;
+    for (size_t i = network->generation_count; i-- > 0 && st != STATUS_OK;) {
+        const struct dh_key *box = &network->generations[i].box;
         bool opens = crypto_box_seal_open(*plain, sealed.bytes, sealed.count, box->public_key,
                                           box->secret_key) == 0;
         st = opens ? STATUS_OK : STATUS_BAD_KEY;
@@ -22,19 +23,20 @@ engine_unseal(const struct network *n, struct view sealed, uint8_t **plain, size
     *plain_count = st == STATUS_OK ? count : 0;
     struct view frames = {*plain, *plain_count};
     while (st == STATUS_OK) {
-        st = frame_next(&frames, &f);
+        st = frame_next(&frames, &frame);
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
 enum status
-engine_open_header(const struct network *n, struct view bytes, size_t *header_bytes,
+engine_open_header(const struct network *network, struct view bytes, size_t *header_bytes,
                    struct age_stream *stream)
 {
     struct dh_key keys[SEEDS_MAX];
-    size_t count = n->generation_count < SEEDS_MAX ? n->generation_count : SEEDS_MAX;
+    size_t count =
+        network->generation_count < SEEDS_MAX ? network->generation_count : SEEDS_MAX;
     for (size_t i = 0; i < count; i++) {
-        keys[i] = n->generations[i].box;
+        keys[i] = network->generations[i].box;
     }
     enum status st = age_read_header(bytes, keys, count, header_bytes, stream);
     sodium_memzero(keys, sizeof keys);

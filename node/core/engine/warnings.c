@@ -5,7 +5,7 @@
 enum { TEXT_CHARS = 1200 };
 
 void
-warning_raise(json_t *status, struct warning w, const char *format, ...)
+warning_raise(json_t *status, struct warning warning, const char *format, ...)
 {
     static const char *const levels[] = {"now", "soon", "watch"};
     char formatted[TEXT_CHARS], text[TEXT_CHARS], since[CHARTER_TIME_CHARS] = "";
@@ -15,21 +15,21 @@ warning_raise(json_t *status, struct warning w, const char *format, ...)
     va_end(args);
     /* Truncation may have cut a character in half, which JSON would reject. */
     text_show(text_view(formatted), text, sizeof text);
-    if (w.since_s > 0) {
-        charter_time_text(w.since_s, since);
+    if (warning.since_s > 0) {
+        charter_time_text(warning.since_s, since);
     }
-    const char *command = w.command == NULL ? "" : w.command;
-    json_t *item = json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s}", "level", levels[w.level], "kind",
-                             w.kind, "network", json_text(status, "network"), "about",
-                             w.about == NULL ? "" : w.about, "since", since, "text", text,
-                             "command", command);
-    if (w.advice) {
+    const char *command = warning.command == NULL ? "" : warning.command;
+    json_t *item = json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s}", "level", levels[warning.level],
+                             "kind", warning.kind, "network", json_text(status, "network"),
+                             "about", warning.about == NULL ? "" : warning.about, "since",
+                             since, "text", text, "command", command);
+    if (warning.advice) {
         json_set_flag(item, "advice", true);
     }
     json_array_append_new(json_array_in(status, "warnings"), item);
-    if (w.in_alarms) {
+    if (warning.in_alarms) {
         json_array_append_new(json_array_in(status, "alarms"),
-                              json_pack("{s:s,s:s,s:s,s:s}", "kind", w.kind, "text", text,
+                              json_pack("{s:s,s:s,s:s,s:s}", "kind", warning.kind, "text", text,
                                         "since", since, "command", command));
     }
 }
@@ -43,8 +43,8 @@ warning_unreadable(json_t *status, const char *what)
 }
 
 const char *
-warning_member_name(const struct charter *c, const char *institution)
+warning_member_name(const struct charter *charter, const char *institution)
 {
-    const Hr__MemberRow *m = charter_member(c, institution);
-    return m == NULL || m->name[0] == '\0' ? institution : m->name;
+    const Hr__MemberRow *member = charter_member(charter, institution);
+    return member == NULL || member->name[0] == '\0' ? institution : member->name;
 }

@@ -31,14 +31,14 @@ struct warning {
 
 /* Add a warning to `status`, the object that the hook was given.  The caller translates
  * `format`.  The text is sent to chat groups and by mail, so it must not identify a patient. */
-__attribute__((format(printf, 3, 4))) void warning_raise(json_t *status, struct warning w,
+__attribute__((format(printf, 3, 4))) void warning_raise(json_t *status, struct warning warning,
                                                          const char *format, ...);
 
 /* Warn that `what` could not be read, so that its missing warnings are not taken as good news.
  */
 void warning_unreadable(json_t *status, const char *what);
 
-/* The name of a member for the text of a warning, or else its code.  `c` may be NULL. */
-const char *warning_member_name(const struct charter *c, const char *institution);
+/* The name of a member for the text of a warning, or else its code.  `charter` may be NULL. */
+const char *warning_member_name(const struct charter *charter, const char *institution);
 
 #endif

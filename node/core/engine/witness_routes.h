@@ -7,13 +7,13 @@
 
 /* Return the extra time, beyond the policy's, that a result may wait for cosignatures by USB
  * drive.  It is 0 if the online witnesses suffice for every log. */
-int64_t witness_routes_delay_s(struct network *n, struct store_txn *txn);
+int64_t witness_routes_delay_s(struct network *network, struct store_txn *txn);
 
 /* Whether too few witnesses are online for a start to wait for their answers. */
-bool witness_routes_need_drive(struct network *n, struct store_txn *txn);
+bool witness_routes_need_drive(struct network *network, struct store_txn *txn);
 
 /* Whether the signing gate still waits after a clean start, although some witnesses have
  * answered and all others use USB drives. */
-bool witness_routes_only_drive_left(struct network *n);
+bool witness_routes_only_drive_left(struct network *network);
 
 #endif

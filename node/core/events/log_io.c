@@ -155,29 +155,29 @@ events_are_lost(const char *home)
 }
 
 enum status
-events_search(const char *home, struct event_search *s)
+events_search(const char *home, struct event_search *search)
 {
     char now[CHARTER_TIME_CHARS], path[FILE_PATH_CHARS_MAX], *line = NULL;
     size_t room = 0;
-    if (s->month[0] == '\0') {
+    if (search->month[0] == '\0') {
         charter_time_text(time(NULL), now);
-        snprintf(s->month, sizeof s->month, "%.7s", now);
+        snprintf(search->month, sizeof search->month, "%.7s", now);
     }
-    month_path(home, s->month, path);
-    FILE *file = list_months(home, s->months) ? fopen(path, "re") : NULL;
+    month_path(home, search->month, path);
+    FILE *file = list_months(home, search->months) ? fopen(path, "re") : NULL;
     if (file == NULL) {
         return errno == ENOENT ? STATUS_OK : STATUS_IO;
     }
     while (getline(&line, &room, file) > 0) {
-        if (line[0] == '\n' || strstr(line, s->text) == NULL) {
+        if (line[0] == '\n' || strstr(line, search->text) == NULL) {
             continue;
         }
-        if (s->copy != NULL && fputs(line, s->copy) == EOF) {
+        if (search->copy != NULL && fputs(line, search->copy) == EOF) {
             break;
         }
-        json_array_append_new(s->found, json_string_nocheck(line));
-        if (++s->count > EVENTS_FOUND_MAX) {
-            json_array_remove(s->found, 0);
+        json_array_append_new(search->found, json_string_nocheck(line));
+        if (++search->count > EVENTS_FOUND_MAX) {
+            json_array_remove(search->found, 0);
         }
     }
     const bool whole = feof(file) != 0;
@@ -216,27 +216,28 @@ events_summarize(const char *home, bool ending)
 }
 
 static char *
-text_of(const struct event *e, const char *address)
+text_of(const struct event *event, const char *address)
 {
     char user[2 * EVENT_TEXT_CHARS];
-    text_show(text_view(e->user), user, sizeof user);
-    json_auto_t *o =
+    text_show(text_view(event->user), user, sizeof user);
+    json_auto_t *object =
         json_pack("{s:s,s:o*,s:s,s:s,s:s,s:s,s:s*}", "user", user, "stated",
-                  e->stated ? json_true() : NULL, "token", e->token, "address", address, "act",
-                  e->act, "outcome", e->outcome, "reason", e->reason);
-    json_object_update_missing(o, e->details);
-    return json_dumps(o, JSON_COMPACT);
+                  event->stated ? json_true() : NULL, "token", event->token, "address", address,
+                  "act", event->act, "outcome", event->outcome, "reason", event->reason);
+    json_object_update_missing(object, event->details);
+    return json_dumps(object, JSON_COMPACT);
 }
 
 void
-events_record(const char *home, const struct event *e)
+events_record(const char *home, const struct event *happened)
 {
-    char *event = text_of(e, e->address);
+    char *event = text_of(happened, happened->address);
     events_summarize(home, false);
     pthread_mutex_lock(&lock);
-    if (e->stranger && json_object_get(counts, event) == NULL && ++strangers > STRANGERS_MAX) {
+    if (happened->stranger && json_object_get(counts, event) == NULL &&
+        ++strangers > STRANGERS_MAX) {
         free(event);
-        event = text_of(e, "*");
+        event = text_of(happened, "*");
     }
     counts = counts != NULL ? counts : json_object();
     const json_int_t count = json_integer_value(json_object_get(counts, event)) + 1;

@@ -6,7 +6,7 @@
 #include "node/core/events/event.h"
 
 /* Write an event to the file and to syslog, or count it if it is part of a flood. */
-void events_record(const char *home, const struct event *e);
+void events_record(const char *home, const struct event *happened);
 /* Write the counts of suppressed repeated events, if their minute is over or the process is
  * `ending`. */
 void events_summarize(const char *home, bool ending);

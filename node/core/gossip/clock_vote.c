@@ -8,15 +8,15 @@ bool
 clocks_differ(int64_t a_ms, int64_t b_ms)
 {
     /* A peer may state any time, so a signed difference could overflow. */
-    const uint64_t a = (uint64_t)a_ms, b = (uint64_t)b_ms;
-    return (a_ms > b_ms ? a - b : b - a) > CHARTER_SKEW_S_MAX * UINT64_C(1000);
+    const uint64_t one = (uint64_t)a_ms, other = (uint64_t)b_ms;
+    return (a_ms > b_ms ? one - other : other - one) > CHARTER_SKEW_S_MAX * UINT64_C(1000);
 }
 
 static int
 compare_clocks(const void *a, const void *b)
 {
-    const struct peer_clock *x = a, *y = b;
-    return (x->offset_ms > y->offset_ms) - (x->offset_ms < y->offset_ms);
+    const struct peer_clock *one = a, *other = b;
+    return (one->offset_ms > other->offset_ms) - (one->offset_ms < other->offset_ms);
 }
 
 struct support {
@@ -26,14 +26,14 @@ struct support {
 static struct support
 support_for(int64_t offset_ms, const struct peer_clock *peers, size_t count)
 {
-    struct support s = {0};
+    struct support support = {0};
     for (size_t i = 0; i < count; i++) {
         if (!clocks_differ(offset_ms, peers[i].offset_ms)) {
-            s.members++;
-            s.witnesses += peers[i].witness;
+            support.members++;
+            support.witnesses += peers[i].witness;
         }
     }
-    return s;
+    return support;
 }
 
 void

@@ -8,7 +8,7 @@
 /* Collect Merkle nodes from the local copy of a log which prove that two checkpoints conflict.
  * `own` matches the copy, and `other` does not.  Returns false if the copy cannot prove it. */
 static bool
-fork_nodes(struct step *s, const struct glog *log, const struct checkpoint *own,
+fork_nodes(struct step *step, const struct glog *log, const struct checkpoint *own,
            const struct checkpoint *other, const struct sync_fork *at,
            struct forkproof_nodes *out)
 {
@@ -19,8 +19,8 @@ fork_nodes(struct step *s, const struct glog *log, const struct checkpoint *own,
     }
     if (other->size < own->size) {
         bool seed = (other->size & (other->size - 1)) == 0;
-        if (store_root_at(s->e->txn, log->id, other->size, &root) != STATUS_OK ||
-            store_prove_consistency(s->e->txn, log->id, other->size, &root, own->size,
+        if (store_root_at(step->e->txn, log->id, other->size, &root) != STATUS_OK ||
+            store_prove_consistency(step->e->txn, log->id, other->size, &root, own->size,
                                     &own->root, out->old + (seed ? 1 : 0),
                                     &out->old_count) != STATUS_OK) {
             return false;
@@ -38,10 +38,10 @@ fork_nodes(struct step *s, const struct glog *log, const struct checkpoint *own,
     struct view tile;
     size_t count;
     if (at == NULL || at->index >= nodes || at->level % 8 != 0 ||
-        store_tile_get(s->e->txn, log->id, at->level / 8, at->index / TILE_HASHES,
+        store_tile_get(step->e->txn, log->id, at->level / 8, at->index / TILE_HASHES,
                        (unsigned)(at->index % TILE_HASHES) + 1, &tile) != STATUS_OK ||
-        store_prove_inclusion(s->e->txn, log->id, at->index << at->level, own->size, &own->root,
-                              path, &count) != STATUS_OK ||
+        store_prove_inclusion(step->e->txn, log->id, at->index << at->level, own->size,
+                              &own->root, path, &count) != STATUS_OK ||
         count < at->level) {
         return false;
     }
@@ -60,23 +60,25 @@ fork_nodes(struct step *s, const struct glog *log, const struct checkpoint *own,
 /* Keep two conflicting signed checkpoints and their fork proof in `log`.  Without `sure`, keep
  * them only if the proof is conclusive; `sure` means that the local copy shows the conflict. */
 static void
-fork_keep(struct step *s, struct glog *log, struct view ours, struct view theirs,
+fork_keep(struct step *step, struct glog *log, struct view ours, struct view theirs,
           const struct sync_fork *at, bool sure)
 {
-    uint8_t *bytes = gossip_update_take(s->u, FORKPROOF_BYTES_MAX);
-    struct checkpoint a, b;
+    uint8_t *bytes = gossip_update_take(step->u, FORKPROOF_BYTES_MAX);
+    struct checkpoint one, other;
     size_t count = 0;
     bool proven = false;
-    if (checkpoint_peek(ours, &a) != STATUS_OK || checkpoint_peek(theirs, &b) != STATUS_OK) {
+    if (checkpoint_peek(ours, &one) != STATUS_OK ||
+        checkpoint_peek(theirs, &other) != STATUS_OK) {
         return;
     }
     struct forkproof_nodes *nodes = xcalloc(1, sizeof *nodes);
-    struct forkproof *p = xcalloc(1, sizeof *p);
-    bool have = a.size != b.size && fork_nodes(s, log, &a, &b, at, nodes);
+    struct forkproof *proof = xcalloc(1, sizeof *proof);
+    bool have = one.size != other.size && fork_nodes(step, log, &one, &other, at, nodes);
     enum status st = forkproof_encode(ours, theirs, have ? nodes : NULL, bytes, &count);
-    if (st == STATUS_OK && (st = forkproof_read((struct view){bytes, count}, p)) == STATUS_OK) {
-        proven = p->proven;
-        forkproof_free(p);
+    if (st == STATUS_OK &&
+        (st = forkproof_read((struct view){bytes, count}, proof)) == STATUS_OK) {
+        proven = proof->proven;
+        forkproof_free(proof);
     }
     if (st == STATUS_OK && (proven || sure)) {
         bytes_set(&log->fork_ours, ours);
@@ -84,29 +86,29 @@ fork_keep(struct step *s, struct glog *log, struct view ours, struct view theirs
         bytes_set(&log->fork_proof, (struct view){bytes, count});
     }
     free(nodes);
-    free(p);
+    free(proof);
 }
 
 /* Handle a verified checkpoint, `theirs`, that contradicts the local copy of a log.  Find the
  * signed checkpoint for which the copy was fetched, and pass both to fork_keep. */
 void
-head_fork(struct step *s, struct glog *log, struct view theirs, const struct sync_fork *at)
+head_fork(struct step *step, struct glog *log, struct view theirs, const struct sync_fork *at)
 {
     struct view ours = {0};
     struct hash root;
     if (log->own) {
-        signgate_shown(&s->g->gate, log->origin, 0, true);
-        gate_tell(s, theirs);
+        signgate_shown(&step->g->gate, log->origin, 0, true);
+        gate_tell(step, theirs);
     }
     if (log->fork_theirs.count > 0 || log->frozen) {
         return;
     }
-    if (log->has_head && (log_root_at(s, log, log->head_size, &root) != STATUS_OK ||
+    if (log->has_head && (log_root_at(step, log, log->head_size, &root) != STATUS_OK ||
                           !hash_equal(&root, &log->head_root))) {
         /* Our own copy is damaged: accuse nobody (RELIABILITY F6, F12). */
-        log->pause_until_ms = s->e->now_ms + 3600 * 1000;
+        log->pause_until_ms = step->e->now_ms + 3600 * 1000;
         gossip_update_say(
-            s->u, 0,
+            step->u, 0,
             _("%s: our own copy does not match its signed head; run huren audit verify"),
             log->origin);
         return;
@@ -114,10 +116,10 @@ head_fork(struct step *s, struct glog *log, struct view theirs, const struct syn
     struct view name = text_view(log->origin);
     enum status st = STATUS_NOT_FOUND;
     if (!log->own && (!log->has_head || log->size > log->head_size)) {
-        st = store_kv_get(s->e->txn, SPACE_TARGET, text_view(s->g->network), name, &ours);
+        st = store_kv_get(step->e->txn, SPACE_TARGET, text_view(step->g->network), name, &ours);
     }
     if (st != STATUS_OK && log->in_store) {
-        st = store_note_get(s->e->txn, log->id, STORE_NOTE_HEAD, &ours);
+        st = store_note_get(step->e->txn, log->id, STORE_NOTE_HEAD, &ours);
     }
     if (st != STATUS_OK && !log->own && log->wanted.note.count > 0) {
         ours = bytes_view(&log->wanted.note);
@@ -128,13 +130,13 @@ head_fork(struct step *s, struct glog *log, struct view theirs, const struct syn
     }
     /* A fork of this node's own log needs a conclusive proof, because the local entries may
      * never have been signed. */
-    fork_keep(s, log, ours, theirs, at, !log->own);
+    fork_keep(step, log, ours, theirs, at, !log->own);
 }
 
 void
-fork_between(struct step *s, struct glog *log, struct view a, struct view b)
+fork_between(struct step *step, struct glog *log, struct view a, struct view b)
 {
     if (!log->frozen && log->fork_theirs.count == 0) {
-        fork_keep(s, log, a, b, NULL, !log->own);
+        fork_keep(step, log, a, b, NULL, !log->own);
     }
 }

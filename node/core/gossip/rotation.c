@@ -8,25 +8,26 @@
 enum { VISIT_MS_MIN = 2000, VISIT_MS_MAX = 60 * 1000 };
 
 void
-gossip_limit_sessions(struct gossip *g, size_t most)
+gossip_limit_sessions(struct gossip *gossip, size_t most)
 {
-    g->sessions_max = most;
+    gossip->sessions_max = most;
 }
 
 bool
-rotation_is_needed(const struct gossip *g)
+rotation_is_needed(const struct gossip *gossip)
 {
-    return g->auditor && g->sessions_max > 0 && g->member_count > g->sessions_max;
+    return gossip->auditor && gossip->sessions_max > 0 &&
+           gossip->member_count > gossip->sessions_max;
 }
 
 /* Whether the peer has shown entries of its exchange logs that are not stored here yet. */
 static bool
-has_more(const struct gossip *g, const struct gpeer *p)
+has_more(const struct gossip *gossip, const struct gpeer *peer)
 {
-    for (size_t i = 0; i < g->log_count; i++) {
-        const struct glog *log = g->logs[i];
+    for (size_t i = 0; i < gossip->log_count; i++) {
+        const struct glog *log = gossip->logs[i];
         if (log->wanted.size > log->size && log->parts.log == ORIGIN_EXCH &&
-            strcmp(log->parts.institution, p->institution) == 0) {
+            strcmp(log->parts.institution, peer->institution) == 0) {
             return true;
         }
     }
@@ -34,24 +35,26 @@ has_more(const struct gossip *g, const struct gpeer *p)
 }
 
 static bool
-is_visit_over(const struct step *s, const struct gpeer *p)
+is_visit_over(const struct step *step, const struct gpeer *peer)
 {
-    const int64_t age_ms = s->e->now_ms - p->opened_ms;
-    const bool is_idle = p->frontier_heard && p->outstanding == 0 && p->claim_count == 0;
-    return age_ms >= VISIT_MS_MAX || (age_ms >= VISIT_MS_MIN && is_idle && !has_more(s->g, p));
+    const int64_t age_ms = step->e->now_ms - peer->opened_ms;
+    const bool is_idle =
+        peer->frontier_heard && peer->outstanding == 0 && peer->claim_count == 0;
+    return age_ms >= VISIT_MS_MAX ||
+           (age_ms >= VISIT_MS_MIN && is_idle && !has_more(step->g, peer));
 }
 
 size_t
-rotation_make_room(struct step *s, size_t dialling)
+rotation_make_room(struct step *step, size_t dialling)
 {
-    const struct gossip *g = s->g;
+    const struct gossip *gossip = step->g;
     /* A quarter of the sessions is left to members that dial us. */
-    const size_t spare = g->sessions_max / 4, most = g->sessions_max - spare;
-    size_t open = g->peer_count + dialling;
-    for (size_t i = 0; i < g->peer_count && open + GOSSIP_DIALS_MAX > most; i++) {
-        const struct gpeer *p = &g->peers[i]; /* The oldest session comes first. */
-        if (!p->bundle && is_visit_over(s, p)) {
-            gossip_update_say(s->u, p->session, _("it is another member's turn"));
+    const size_t spare = gossip->sessions_max / 4, most = gossip->sessions_max - spare;
+    size_t open = gossip->peer_count + dialling;
+    for (size_t i = 0; i < gossip->peer_count && open + GOSSIP_DIALS_MAX > most; i++) {
+        const struct gpeer *peer = &gossip->peers[i]; /* The oldest session comes first. */
+        if (!peer->bundle && is_visit_over(step, peer)) {
+            gossip_update_say(step->u, peer->session, _("it is another member's turn"));
             open--;
         }
     }

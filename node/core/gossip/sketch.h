@@ -26,14 +26,14 @@ struct sketch {
 };
 
 /* Begin an empty sketch with cells for about `lines` lines. */
-void sketch_begin(struct sketch *s, const uint64_t random[2], size_t lines);
+void sketch_begin(struct sketch *sketch, const uint64_t random[2], size_t lines);
 /* Copy a peer's sketch.  False: it is malformed. */
-MUST_USE bool sketch_read(struct sketch *s, struct view bytes);
+MUST_USE bool sketch_read(struct sketch *sketch, struct view bytes);
 /* XOR a frontier line into the sketch.  Doing so with all local lines turns a peer's sketch
  * into the difference between the two frontiers. */
-void sketch_toggle(struct sketch *s, const struct frontier_line *line);
-bool sketch_is_empty(const struct sketch *s);
+void sketch_toggle(struct sketch *sketch, const struct frontier_line *line);
+bool sketch_is_empty(const struct sketch *sketch);
 /* Whether the cell of this line is not empty.  The sketch must have cells. */
-bool sketch_marks(const struct sketch *s, const struct frontier_line *line);
+bool sketch_marks(const struct sketch *sketch, const struct frontier_line *line);
 
 #endif

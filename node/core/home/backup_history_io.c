@@ -17,50 +17,51 @@ void
 backup_history_read(const char *home, struct backup_history *out)
 {
     char path[HOME_IO_PATH_CHARS];
-    json_t *o = home_io_path(home, HISTORY, path) == STATUS_OK
-                    ? state_file_peek(path, HISTORY_BYTES_MAX)
-                    : NULL;
-    *out = (struct backup_history){.made_s = json_number(o, "made"),
-                                   .own_disk = json_flag(o, "own_disk"),
-                                   .scheduled_s = json_number(o, "scheduled"),
-                                   .tried_s = json_number(o, "tried"),
-                                   .lost_from_s = json_number(o, "lost_from"),
-                                   .restored_s = json_number(o, "restored"),
-                                   .entries_s = json_number(o, "entries")};
-    snprintf(out->target, sizeof out->target, "%s", json_text(o, "target"));
-    snprintf(out->folder, sizeof out->folder, "%s", json_text(o, "folder"));
-    snprintf(out->name, sizeof out->name, "%s", json_text(o, "name"));
-    snprintf(out->error, sizeof out->error, "%s", json_text(o, "error"));
-    json_decref(o);
+    json_t *object = home_io_path(home, HISTORY, path) == STATUS_OK
+                         ? state_file_peek(path, HISTORY_BYTES_MAX)
+                         : NULL;
+    *out = (struct backup_history){.made_s = json_number(object, "made"),
+                                   .own_disk = json_flag(object, "own_disk"),
+                                   .scheduled_s = json_number(object, "scheduled"),
+                                   .tried_s = json_number(object, "tried"),
+                                   .lost_from_s = json_number(object, "lost_from"),
+                                   .restored_s = json_number(object, "restored"),
+                                   .entries_s = json_number(object, "entries")};
+    snprintf(out->target, sizeof out->target, "%s", json_text(object, "target"));
+    snprintf(out->folder, sizeof out->folder, "%s", json_text(object, "folder"));
+    snprintf(out->name, sizeof out->name, "%s", json_text(object, "name"));
+    snprintf(out->error, sizeof out->error, "%s", json_text(object, "error"));
+    json_decref(object);
 }
 
 void
-backup_history_write(const char *home, const struct backup_history *h)
+backup_history_write(const char *home, const struct backup_history *history)
 {
     char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS], shown[BACKUP_ERROR_CHARS];
-    text_show(text_view(h->error), shown, sizeof shown);
-    json_t *o = json_pack("{s:I,s:b,s:I,s:s,s:s,s:I,s:s,s:I,s:I}", "made",
-                          (json_int_t)h->made_s, "own_disk", h->own_disk, "scheduled",
-                          (json_int_t)h->scheduled_s, "target", h->target, "name", h->name,
-                          "tried", (json_int_t)h->tried_s, "error", shown, "lost_from",
-                          (json_int_t)h->lost_from_s, "restored", (json_int_t)h->restored_s);
-    json_set_text(o, "folder", h->folder);
-    json_set_number(o, "entries", h->entries_s);
-    char *text = json_dumps(o, JSON_INDENT(1));
+    text_show(text_view(history->error), shown, sizeof shown);
+    json_t *object = json_pack(
+        "{s:I,s:b,s:I,s:s,s:s,s:I,s:s,s:I,s:I}", "made", (json_int_t)history->made_s,
+        "own_disk", history->own_disk, "scheduled", (json_int_t)history->scheduled_s, "target",
+        history->target, "name", history->name, "tried", (json_int_t)history->tried_s, "error",
+        shown, "lost_from", (json_int_t)history->lost_from_s, "restored",
+        (json_int_t)history->restored_s);
+    json_set_text(object, "folder", history->folder);
+    json_set_number(object, "entries", history->entries_s);
+    char *text = json_dumps(object, JSON_INDENT(1));
     if (text != NULL && home_io_path(home, HISTORY, path) == STATUS_OK &&
         file_write_own(path, text_view(text), 0600, 0, error) == STATUS_OK) {
         (void)owner_io_keep(home);
     }
     free(text);
-    json_decref(o);
+    json_decref(object);
 }
 
 void
-backup_history_set_folder(struct backup_history *h, const char *folder)
+backup_history_set_folder(struct backup_history *history, const char *folder)
 {
     char path[PATH_MAX];
-    if (realpath(folder, path) != NULL && strlen(path) < sizeof h->folder) {
-        memcpy(h->folder, path, strlen(path) + 1);
+    if (realpath(folder, path) != NULL && strlen(path) < sizeof history->folder) {
+        memcpy(history->folder, path, strlen(path) + 1);
     }
 }
 
@@ -82,8 +83,9 @@ bool
 backup_shares_disk(const char *home, const char *folder)
 {
     char one[PATH_MAX], other[PATH_MAX];
-    struct stat a, b;
-    return stat(home, &a) == 0 && stat(folder, &b) == 0 &&
-           (a.st_dev == b.st_dev ||
-            (disk_of(a.st_dev, one) && disk_of(b.st_dev, other) && strcmp(one, other) == 0));
+    struct stat first, second;
+    return stat(home, &first) == 0 && stat(folder, &second) == 0 &&
+           (first.st_dev == second.st_dev ||
+            (disk_of(first.st_dev, one) && disk_of(second.st_dev, other) &&
+             strcmp(one, other) == 0));
 }

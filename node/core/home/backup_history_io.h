@@ -11,10 +11,10 @@ void backup_history_read(const char *home, struct backup_history *out);
 
 /* Save the history.  A failure is not reported; the last backup then looks older than it is,
  * and `huren todo` warns of that. */
-void backup_history_write(const char *home, const struct backup_history *h);
+void backup_history_write(const char *home, const struct backup_history *history);
 
 /* Remember where a backup is, so that the daemon can repair files from it. */
-void backup_history_set_folder(struct backup_history *h, const char *folder);
+void backup_history_set_folder(struct backup_history *history, const char *folder);
 
 /* Would the failure of one disk take both directories?  Partitions of a disk count as one;
  * logical volumes and virtual disks are not traced to their hardware. */

@@ -91,22 +91,22 @@ open_answer(int fd)
 }
 
 static _Noreturn void
-child(const struct child_work *w, int fd)
+child(const struct child_work *work, int fd)
 {
-    struct tail t = {.magic = TAIL_MAGIC, .status = STATUS_OK};
+    struct tail tail = {.magic = TAIL_MAGIC, .status = STATUS_OK};
     FILE *out = open_answer(fd);
     forget_data_directory();
-    if (w->prepare != NULL) {
-        t.status = w->prepare(w->user);
+    if (work->prepare != NULL) {
+        tail.status = work->prepare(work->user);
     }
-    if (out == NULL || !shut_in(w->cpu_s > 0 ? w->cpu_s : CPU_S)) {
+    if (out == NULL || !shut_in(work->cpu_s > 0 ? work->cpu_s : CPU_S)) {
         _exit(1);
     }
-    THEN(t.status, w->run(w->user, out));
-    if (w->report_bytes > 0) {
-        (void)fwrite(w->report, w->report_bytes, 1, out);
+    THEN(tail.status, work->run(work->user, out));
+    if (work->report_bytes > 0) {
+        (void)fwrite(work->report, work->report_bytes, 1, out);
     }
-    (void)fwrite(&t, sizeof t, 1, out);
+    (void)fwrite(&tail, sizeof tail, 1, out);
     _exit(fflush(out) == 0 ? 0 : 1);
 }
 
@@ -118,17 +118,17 @@ read_all(int fd, size_t *count)
 {
     size_t room = 0;
     uint8_t *all = NULL;
-    ssize_t n = 1;
+    ssize_t got = 1;
     *count = 0;
-    while (n != 0 && *count <= OUT_BYTES_MAX) {
+    while (got != 0 && *count <= OUT_BYTES_MAX) {
         list_grow(&all, &room, *count + 64 * 1024, 1);
-        n = read(fd, all + *count, room - *count);
-        if (n < 0 && errno != EINTR) {
+        got = read(fd, all + *count, room - *count);
+        if (got < 0 && errno != EINTR) {
             break;
         }
-        *count += n > 0 ? (size_t)n : 0;
+        *count += got > 0 ? (size_t)got : 0;
     }
-    if (n != 0) {
+    if (got != 0) {
         free(all);
         return NULL;
     }
@@ -136,11 +136,11 @@ read_all(int fd, size_t *count)
 }
 
 enum status
-child_run(const struct child_work *w, uint8_t **out, size_t *count)
+child_run(const struct child_work *work, uint8_t **out, size_t *count)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     int fd;
-    struct tail t = {0};
+    struct tail tail = {0};
     *out = NULL;
     *count = 0;
     /* Load the character sets once, for every child to inherit. */
@@ -150,7 +150,7 @@ child_run(const struct child_work *w, uint8_t **out, size_t *count)
         return STATUS_IO;
     }
     if (pid == 0) {
-        child(w, fd);
+        child(work, fd);
     }
     uint8_t *all = read_all(fd, count);
     (void)close(fd);
@@ -158,23 +158,23 @@ child_run(const struct child_work *w, uint8_t **out, size_t *count)
     if (all == NULL) {
         return *count > OUT_BYTES_MAX ? STATUS_TOO_BIG : STATUS_IO;
     }
-    if (*count >= sizeof t + w->report_bytes) {
-        *count -= sizeof t;
-        memcpy(&t, all + *count, sizeof t);
+    if (*count >= sizeof tail + work->report_bytes) {
+        *count -= sizeof tail;
+        memcpy(&tail, all + *count, sizeof tail);
     }
-    if (t.magic != TAIL_MAGIC) {
+    if (tail.magic != TAIL_MAGIC) {
         const bool lacked_memory = (WIFEXITED(ended) && WEXITSTATUS(ended) == EXIT_NO_MEMORY) ||
                                    (WIFSIGNALED(ended) && WTERMSIG(ended) == SIGKILL);
         free(all);
         return lacked_memory ? STATUS_NO_MEMORY : STATUS_CORRUPT;
     }
-    *count -= w->report_bytes;
-    if (w->report_bytes > 0) {
-        memcpy(w->report, all + *count, w->report_bytes);
+    *count -= work->report_bytes;
+    if (work->report_bytes > 0) {
+        memcpy(work->report, all + *count, work->report_bytes);
     }
-    if (t.status != STATUS_OK) {
+    if (tail.status != STATUS_OK) {
         free(all);
-        return t.status;
+        return tail.status;
     }
     all[*count] = '\0'; /* The report and the trailer have left room for this byte. */
     *out = all;

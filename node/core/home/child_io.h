@@ -18,13 +18,13 @@ struct child_work {
     unsigned cpu_s; /* The child's limit of CPU time; 0 means 60 seconds. */
 };
 
-/* Run `w` in a child process.  The caller frees *out, which ends with a zero byte that *count
- * does not include.  *out is NULL unless STATUS_OK is returned.
+/* Run `work` in a child process.  The caller frees *out, which ends with a zero byte that
+ * *count does not include.  *out is NULL unless STATUS_OK is returned.
  *
  * STATUS_CORRUPT    the child died; the report is unchanged.
  * STATUS_TOO_BIG    the child wrote more than 2 GiB.
  * STATUS_NO_MEMORY  the child ran out of memory, or got SIGKILL, as from the OOM killer.
  * Other failures are STATUS_IO, or come from `prepare` or `run`. */
-MUST_USE enum status child_run(const struct child_work *w, uint8_t **out, size_t *count);
+MUST_USE enum status child_run(const struct child_work *work, uint8_t **out, size_t *count);
 
 #endif

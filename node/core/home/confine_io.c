@@ -85,7 +85,7 @@ confine_decoder(void)
  * calls change with each update.  It forbids reaching other processes, and the changes to files
  * that Landlock permits. */
 static void
-filter_tool(const struct confine_grant *g)
+filter_tool(const struct confine_grant *grant)
 {
     /* libseccomp 2.5 cannot name fchmodat2, setxattrat, removexattrat and file_setattr. */
     static const int newer_calls[] = {452, 463, 466, 469};
@@ -101,12 +101,12 @@ filter_tool(const struct confine_grant *g)
               "fchown lchown fchownat utime utimes futimesat utimensat setxattr lsetxattr "
               "fsetxattr removexattr lremovexattr fremovexattr");
     refuse_if(filter, SCMP_SYS(prlimit64), SCMP_A0(SCMP_CMP_NE, 0, 0));
-    if (g->network) {
+    if (grant->network) {
         refuse_if(filter, SCMP_SYS(socket), SCMP_A0(SCMP_CMP_MASKED_EQ, UINT32_MAX, AF_UNIX));
     } else {
         add_calls(filter, SCMP_ACT_ERRNO(EACCES), "socket");
     }
-    if (g->writes) { /* Landlock sees no writing in these two ways to truncate a file. */
+    if (grant->writes) { /* Landlock sees no writing in these two ways to truncate a file. */
         refuse_opening(filter, O_ACCMODE | O_TRUNC, O_RDONLY | O_TRUNC);
         refuse_opening(filter, O_ACCMODE | O_TRUNC, O_ACCMODE | O_TRUNC);
     } else {
@@ -215,21 +215,21 @@ allow_software(int rules, const char *program)
 }
 
 static bool
-hide_files(const struct confine_tool *t)
+hide_files(const struct confine_tool *tool)
 {
     const struct landlock_ruleset_attr all = {.handled_access_fs = ALL_RIGHTS};
-    const uint64_t rights = t->grant.writes ? WRITE : READ;
+    const uint64_t rights = tool->grant.writes ? WRITE : READ;
     const int rules = (int)syscall(SYS_landlock_create_ruleset, &all, sizeof all, 0);
     if (rules < 0) {
         return false;
     }
-    allow_software(rules, t->program);
-    allow_file(rules, t->input, READ);
-    for (size_t i = 0; i < t->file_count; i++) {
-        allow_file(rules, t->files[i], rights);
+    allow_software(rules, tool->program);
+    allow_file(rules, tool->input, READ);
+    for (size_t i = 0; i < tool->file_count; i++) {
+        allow_file(rules, tool->files[i], rights);
     }
-    if (t->grant.folder != NULL) {
-        allow_path(rules, t->grant.folder, rights);
+    if (tool->grant.folder != NULL) {
+        allow_path(rules, tool->grant.folder, rights);
     }
     const bool hidden = prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
                         syscall(SYS_landlock_restrict_self, rules, 0) == 0;
@@ -238,13 +238,13 @@ hide_files(const struct confine_tool *t)
 }
 
 bool
-confine_tool(const struct confine_tool *t)
+confine_tool(const struct confine_tool *tool)
 {
     const bool has_landlock =
         syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION) > 0;
-    if (has_landlock && !hide_files(t)) {
+    if (has_landlock && !hide_files(tool)) {
         return false;
     }
-    filter_tool(&t->grant);
+    filter_tool(&tool->grant);
     return true;
 }

@@ -29,6 +29,6 @@ struct confine_tool {
 
 /* Confine a thread that will start the tool.  The tool can also read installed programs and
  * libraries.  If this returns false, errno says why, and the tool must not start. */
-MUST_USE bool confine_tool(const struct confine_tool *t);
+MUST_USE bool confine_tool(const struct confine_tool *tool);
 
 #endif

@@ -27,40 +27,43 @@ hex(const uint8_t *bytes, size_t count, char out[HEX_CHARS])
 
 /* Write the invitation's fields as the lines from which its checksum and keys are derived. */
 static size_t
-body_encode(const struct invitation *v, char out[BODY_BYTES_MAX])
+body_encode(const struct invitation *invitation, char out[BODY_BYTES_MAX])
 {
     char session[HEX_CHARS], root[HEX_CHARS], secret[HEX_CHARS];
-    int n = snprintf(out, BODY_BYTES_MAX,
-                     "%s\nnetwork %s\ninstitution %s\nname %s\nauthority %s\naddress %s\n"
-                     "session %s\nroot %s\nexpires %" PRId64 "\nsecret %s\n",
-                     invitation_mark, v->network, v->institution, v->name, v->authority,
-                     v->address[0] == '\0' ? "-" : v->address,
-                     hex(v->session, KEY_BYTES, session), hex(v->root.bytes, HASH_BYTES, root),
-                     v->expires_s, hex(v->secret, KEY_BYTES, secret));
+    int length = snprintf(out, BODY_BYTES_MAX,
+                          "%s\nnetwork %s\ninstitution %s\nname %s\nauthority %s\naddress %s\n"
+                          "session %s\nroot %s\nexpires %" PRId64 "\nsecret %s\n",
+                          invitation_mark, invitation->network, invitation->institution,
+                          invitation->name, invitation->authority,
+                          invitation->address[0] == '\0' ? "-" : invitation->address,
+                          hex(invitation->session, KEY_BYTES, session),
+                          hex(invitation->root.bytes, HASH_BYTES, root), invitation->expires_s,
+                          hex(invitation->secret, KEY_BYTES, secret));
     sodium_memzero(secret, sizeof secret);
-    return (size_t)n;
+    return (size_t)length;
 }
 
 /* SHA-256 of a label, the invitation, and `more`. */
 static void
-derive(const char *label, const struct invitation *v, struct view more, struct hash *out)
+derive(const char *label, const struct invitation *invitation, struct view more,
+       struct hash *out)
 {
     char body[BODY_BYTES_MAX];
-    size_t count = body_encode(v, body);
+    size_t count = body_encode(invitation, body);
     sha256_3(text_view(label), (struct view){(const uint8_t *)body, count}, more, out);
     sodium_memzero(body, sizeof body);
 }
 
 size_t
-invitation_encode(const struct invitation *v, char out[INVITATION_BYTES_MAX])
+invitation_encode(const struct invitation *invitation, char out[INVITATION_BYTES_MAX])
 {
     struct hash check;
     char digits[HEX_CHARS];
-    size_t n = body_encode(v, out);
-    derive("check\n", v, text_view(""), &check);
-    return n +
+    size_t length = body_encode(invitation, out);
+    derive("check\n", invitation, text_view(""), &check);
+    return length +
            (size_t)snprintf(
-               out + n, INVITATION_BYTES_MAX - n, "check %s\n\n%s",
+               out + length, INVITATION_BYTES_MAX - length, "check %s\n\n%s",
                hex(check.bytes, CHECK_BYTES, digits),
                _("# This is an invitation to a Huren network.  It works once, for 7 days.\n"
                  "# Install Huren on the hospital's machine, and run: huren join THIS-FILE\n"
@@ -84,12 +87,12 @@ static bool
 take_value(struct view *rest, const char *key, struct view *value)
 {
     struct view line;
-    size_t n = strlen(key);
-    if (!next_line(rest, &line) || line.count <= n + 1 || !text_begins(line, key) ||
-        line.bytes[n] != ' ') {
+    size_t length = strlen(key);
+    if (!next_line(rest, &line) || line.count <= length + 1 || !text_begins(line, key) ||
+        line.bytes[length] != ' ') {
         return false;
     }
-    *value = view_from(line, n + 1);
+    *value = view_from(line, length + 1);
     return true;
 }
 
@@ -155,10 +158,10 @@ invitation_decode(struct view file, struct invitation *out)
 }
 
 void
-invitation_key(const struct invitation *v, struct dh_key *out)
+invitation_key(const struct invitation *invitation, struct dh_key *out)
 {
     struct hash secret;
-    derive("session\n", v, text_view(""), &secret);
+    derive("session\n", invitation, text_view(""), &secret);
     keys_dh_key(secret.bytes, out);
     sodium_memzero(&secret, sizeof secret);
 }
@@ -166,36 +169,38 @@ invitation_key(const struct invitation *v, struct dh_key *out)
 void
 invitation_id(const uint8_t public_key[KEY_BYTES], char out[INVITATION_ID_CHARS + 1])
 {
-    struct hash h;
-    sha256(public_key, KEY_BYTES, &h);
-    sodium_bin2hex(out, INVITATION_ID_CHARS + 1, h.bytes, INVITATION_ID_CHARS / 2);
+    struct hash hash;
+    sha256(public_key, KEY_BYTES, &hash);
+    sodium_bin2hex(out, INVITATION_ID_CHARS + 1, hash.bytes, INVITATION_ID_CHARS / 2);
 }
 
 /* ---- requests -------------------------------------------------------------- */
 
 static void
-prove(const struct invitation *v, struct view join, uint8_t out[HASH_BYTES])
+prove(const struct invitation *invitation, struct view join, uint8_t out[HASH_BYTES])
 {
     struct hash key;
-    derive("proof\n", v, text_view(""), &key);
+    derive("proof\n", invitation, text_view(""), &key);
     crypto_auth_hmacsha256(out, join.bytes, join.count, key.bytes);
     sodium_memzero(&key, sizeof key);
 }
 
 size_t
-request_encode(const struct invitation *v, struct view join, uint8_t out[REQUEST_BYTES_MAX])
+request_encode(const struct invitation *invitation, struct view join,
+               uint8_t out[REQUEST_BYTES_MAX])
 {
     struct dh_key key;
     uint8_t proof[HASH_BYTES];
     char id[INVITATION_ID_CHARS + 1], digits[HEX_CHARS];
-    invitation_key(v, &key);
+    invitation_key(invitation, &key);
     invitation_id(key.public_key, id);
     sodium_memzero(&key, sizeof key);
-    prove(v, join, proof);
-    size_t n = (size_t)snprintf((char *)out, REQUEST_BYTES_MAX, "%s\ninvitation %s\nproof %s\n",
-                                request_mark, id, hex(proof, sizeof proof, digits));
-    memcpy(out + n, join.bytes, join.count);
-    return n + join.count;
+    prove(invitation, join, proof);
+    size_t length =
+        (size_t)snprintf((char *)out, REQUEST_BYTES_MAX, "%s\ninvitation %s\nproof %s\n",
+                         request_mark, id, hex(proof, sizeof proof, digits));
+    memcpy(out + length, join.bytes, join.count);
+    return length + join.count;
 }
 
 enum status
@@ -217,23 +222,24 @@ request_decode(struct view file, struct request *out)
 }
 
 bool
-request_is_proved(const struct request *r, const struct invitation *v)
+request_is_proved(const struct request *request, const struct invitation *invitation)
 {
     uint8_t proof[HASH_BYTES];
-    prove(v, r->join, proof);
-    return sodium_memcmp(proof, r->proof, sizeof proof) == 0;
+    prove(invitation, request->join, proof);
+    return sodium_memcmp(proof, request->proof, sizeof proof) == 0;
 }
 
 /* ---- fingerprints ---------------------------------------------------------- */
 
 void
-fingerprint_make(const struct invitation *v, struct view join, char out[FINGERPRINT_CHARS + 1])
+fingerprint_make(const struct invitation *invitation, struct view join,
+                 char out[FINGERPRINT_CHARS + 1])
 {
-    struct hash h;
+    struct hash hash;
     unsigned group[GROUPS];
-    derive("fingerprint\n", v, join, &h);
+    derive("fingerprint\n", invitation, join, &hash);
     for (size_t i = 0; i < GROUPS; i++) {
-        group[i] = get_be32(h.bytes + 4 * i) % 10000;
+        group[i] = get_be32(hash.bytes + 4 * i) % 10000;
     }
     snprintf(out, FINGERPRINT_CHARS + 1, "%04u %04u %04u %04u %04u", group[0], group[1],
              group[2], group[3], group[4]);
@@ -245,25 +251,25 @@ static size_t
 digits_of(const char *text, char out[GROUPS * GROUP_DIGITS])
 {
     uint8_t narrow[8 * FINGERPRINT_CHARS];
-    size_t n = 0,
+    size_t length = 0,
            count = strlen(text) > sizeof narrow ? 0 : text_narrow(text_view(text), narrow);
     for (size_t i = 0; i < count; i++) {
         if (narrow[i] == ' ' || narrow[i] == '-') {
             continue;
         }
-        if (narrow[i] < '0' || narrow[i] > '9' || n == (size_t)GROUPS * GROUP_DIGITS) {
+        if (narrow[i] < '0' || narrow[i] > '9' || length == (size_t)GROUPS * GROUP_DIGITS) {
             return 0;
         }
-        out[n++] = (char)narrow[i];
+        out[length++] = (char)narrow[i];
     }
-    return n;
+    return length;
 }
 
 bool
 fingerprint_matches(const char *fingerprint, const char *heard)
 {
     char ours[GROUPS * GROUP_DIGITS], theirs[GROUPS * GROUP_DIGITS];
-    size_t all = digits_of(fingerprint, ours), n = digits_of(heard, theirs);
-    return all == sizeof ours && (n == all || n == GROUP_DIGITS) &&
-           memcmp(ours + all - n, theirs, n) == 0;
+    size_t all = digits_of(fingerprint, ours), heard_count = digits_of(heard, theirs);
+    return all == sizeof ours && (heard_count == all || heard_count == GROUP_DIGITS) &&
+           memcmp(ours + all - heard_count, theirs, heard_count) == 0;
 }

@@ -29,7 +29,7 @@ struct invitation {
 
 /* Write the text of the invitation file (by convention CODE.invitation), terminated by a zero
  * byte.  Returns its length. */
-size_t invitation_encode(const struct invitation *v, char out[INVITATION_BYTES_MAX]);
+size_t invitation_encode(const struct invitation *invitation, char out[INVITATION_BYTES_MAX]);
 
 /* Read an invitation.  Comments, a byte order mark and CR LF are ignored.
  * STATUS_UNSUPPORTED, STATUS_NEWER: it is another kind of file, or of a later version.
@@ -38,7 +38,7 @@ MUST_USE enum status invitation_decode(struct view file, struct invitation *out)
 
 /* Derive the static key that the invitation's holder uses in a session with the authority.  It
  * depends on every field, so an altered invitation gives an unknown key. */
-void invitation_key(const struct invitation *v, struct dh_key *out);
+void invitation_key(const struct invitation *invitation, struct dh_key *out);
 /* The ID of the invitation that has this key. */
 void invitation_id(const uint8_t public_key[KEY_BYTES], char out[INVITATION_ID_CHARS + 1]);
 
@@ -50,16 +50,16 @@ struct request {
 };
 
 /* Write the request for a join file of at most JOINFILE_BYTES_MAX.  Returns its length. */
-size_t request_encode(const struct invitation *v, struct view join,
+size_t request_encode(const struct invitation *invitation, struct view join,
                       uint8_t out[REQUEST_BYTES_MAX]);
 /* Split a request; out->join points into it, and is not checked.
  * STATUS_UNSUPPORTED, STATUS_NEWER, STATUS_MALFORMED, STATUS_TOO_BIG. */
 MUST_USE enum status request_decode(struct view file, struct request *out);
-bool request_is_proved(const struct request *r, const struct invitation *v);
+bool request_is_proved(const struct request *request, const struct invitation *invitation);
 
 /* Compute a 20-digit fingerprint of the invitation (including its root hash) and the join
  * file. */
-void fingerprint_make(const struct invitation *v, struct view join,
+void fingerprint_make(const struct invitation *invitation, struct view join,
                       char out[FINGERPRINT_CHARS + 1]);
 /* Whether `heard` is the whole fingerprint or its last group.  Blanks and hyphens are ignored.
  */

@@ -13,9 +13,9 @@ enum { NAME_CHARS = 64 };
 static void
 name_of(uid_t user, char out[NAME_CHARS])
 {
-    const struct passwd *p = getpwuid(user);
-    if (p != NULL) {
-        snprintf(out, NAME_CHARS, "%s", p->pw_name);
+    const struct passwd *account = getpwuid(user);
+    if (account != NULL) {
+        snprintf(out, NAME_CHARS, "%s", account->pw_name);
     } else {
         snprintf(out, NAME_CHARS, "%lu", (unsigned long)user);
     }
@@ -27,14 +27,14 @@ static enum status
 forbidden(const char *home, const char *path, char *error)
 {
     char at[FILE_PATH_CHARS_MAX], us[NAME_CHARS], them[NAME_CHARS];
-    struct stat s = {.st_uid = geteuid()};
+    struct stat info = {.st_uid = geteuid()};
     memcpy(at, path, strlen(path) + 1);
-    while (lstat(at, &s) != 0 && strrchr(at, '/') > at) {
+    while (lstat(at, &info) != 0 && strrchr(at, '/') > at) {
         *strrchr(at, '/') = '\0';
     }
-    name_of(s.st_uid, them);
+    name_of(info.st_uid, them);
     name_of(geteuid(), us);
-    if (s.st_uid == geteuid()) {
+    if (info.st_uid == geteuid()) {
         snprintf(error, FILE_ERROR_CHARS,
                  _("open data directory %.100s: its user %s may not use %.200s: run chmod -R "
                    "u+rwX %.100s; "
@@ -63,8 +63,8 @@ owner_io_may_run(const char *home, char error[FILE_ERROR_CHARS])
                  {"/store/owner", R_OK | W_OK}};
     char path[FILE_PATH_CHARS_MAX];
     for (size_t i = 0; i < sizeof needs / sizeof *needs; i++) {
-        int n = snprintf(path, sizeof path, "%s%s", home, needs[i].name);
-        if (n >= (int)sizeof path) {
+        int length = snprintf(path, sizeof path, "%s%s", home, needs[i].name);
+        if (length >= (int)sizeof path) {
             return file_trouble(ENAMETOOLONG, _("open data directory"), home, error);
         }
         if (faccessat(AT_FDCWD, path, needs[i].mode, AT_EACCESS) == 0) {
@@ -88,18 +88,18 @@ owner_io_may_run(const char *home, char error[FILE_ERROR_CHARS])
 static bool
 give(int folder, const char *name, const struct stat *home, bool *is_folder)
 {
-    struct stat s;
+    struct stat info;
     int fd = openat(folder, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
     *is_folder = false;
     if (fd < 0) {
         return errno == ENOENT;
     }
-    bool ok = fstat(fd, &s) == 0;
-    *is_folder = ok && S_ISDIR(s.st_mode);
+    bool ok = fstat(fd, &info) == 0;
+    *is_folder = ok && S_ISDIR(info.st_mode);
     /* Skip symbolic and hard links, by which the directory's owner could gain one of root's
      * files. */
-    bool made_here = ok && s.st_uid == 0 && (s.st_mode & (S_IRWXG | S_IRWXO)) == 0 &&
-                     !S_ISLNK(s.st_mode) && (*is_folder || s.st_nlink == 1);
+    bool made_here = ok && info.st_uid == 0 && (info.st_mode & (S_IRWXG | S_IRWXO)) == 0 &&
+                     !S_ISLNK(info.st_mode) && (*is_folder || info.st_nlink == 1);
     ok = ok && (!made_here || fchownat(fd, "", home->st_uid, home->st_gid, AT_EMPTY_PATH) == 0);
     int code = errno;
     (void)close(fd);
@@ -136,10 +136,10 @@ give_all(int folder, const struct stat *home, int depth)
 bool
 owner_io_keep(const char *home)
 {
-    struct stat s;
-    if (geteuid() != 0 || stat(home, &s) != 0 || s.st_uid == 0) {
+    struct stat info;
+    if (geteuid() != 0 || stat(home, &info) != 0 || info.st_uid == 0) {
         return true;
     }
     int folder = open(home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    return folder >= 0 && give_all(folder, &s, 1);
+    return folder >= 0 && give_all(folder, &info, 1);
 }

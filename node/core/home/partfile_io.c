@@ -8,124 +8,126 @@
 enum { PARTS_MAX = 4096 };
 
 static void
-begin(struct partfile *p, const char *path, bool parted)
+begin(struct partfile *partfile, const char *path, bool parted)
 {
-    *p = (struct partfile){.fd = -1, .part = 1, .parts_max = parted ? PARTS_MAX : 1};
-    snprintf(p->path, sizeof p->path, "%s", path);
-    snprintf(p->at, sizeof p->at, "%s", path);
+    *partfile = (struct partfile){.fd = -1, .part = 1, .parts_max = parted ? PARTS_MAX : 1};
+    snprintf(partfile->path, sizeof partfile->path, "%s", path);
+    snprintf(partfile->at, sizeof partfile->at, "%s", path);
 }
 
 static bool
-open_present(struct partfile *p)
+open_present(struct partfile *partfile)
 {
-    struct stat s;
-    p->fd = open(p->at, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    return p->fd >= 0 && fstat(p->fd, &s) == 0 && S_ISREG(s.st_mode);
+    struct stat info;
+    partfile->fd = open(partfile->at, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    return partfile->fd >= 0 && fstat(partfile->fd, &info) == 0 && S_ISREG(info.st_mode);
 }
 
 static bool
-make_present(struct partfile *p)
+make_present(struct partfile *partfile)
 {
-    p->fd = open(p->at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-    return p->fd >= 0;
+    partfile->fd =
+        open(partfile->at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
+    return partfile->fd >= 0;
 }
 
 static void
-name_next(struct partfile *p)
+name_next(struct partfile *partfile)
 {
-    p->part++;
-    snprintf(p->at, sizeof p->at, "%s.%u", p->path, p->part);
+    partfile->part++;
+    snprintf(partfile->at, sizeof partfile->at, "%s.%u", partfile->path, partfile->part);
 }
 
 bool
-partfile_open(struct partfile *p, const char *path, bool parted)
+partfile_open(struct partfile *partfile, const char *path, bool parted)
 {
-    begin(p, path, parted);
-    return open_present(p);
+    begin(partfile, path, parted);
+    return open_present(partfile);
 }
 
 bool
-partfile_make(struct partfile *p, const char *path, bool parted)
+partfile_make(struct partfile *partfile, const char *path, bool parted)
 {
-    begin(p, path, parted);
-    return make_present(p);
+    begin(partfile, path, parted);
+    return make_present(partfile);
 }
 
 /* Open the next part for reading.  Returns false if there is none or it cannot be opened. */
 static bool
-go_on(struct partfile *p)
+go_on(struct partfile *partfile)
 {
-    struct stat s;
-    if (p->part == p->parts_max) {
+    struct stat info;
+    if (partfile->part == partfile->parts_max) {
         return false;
     }
-    name_next(p);
-    if (lstat(p->at, &s) != 0 && errno == ENOENT) {
-        p->parts_max = p->part; /* There are no more parts, so do not look again. */
+    name_next(partfile);
+    if (lstat(partfile->at, &info) != 0 && errno == ENOENT) {
+        partfile->parts_max =
+            partfile->part; /* There are no more parts, so do not look again. */
         errno = 0;
         return false;
     }
-    (void)close(p->fd);
-    return open_present(p);
+    (void)close(partfile->fd);
+    return open_present(partfile);
 }
 
 ssize_t
-partfile_read(struct partfile *p, uint8_t *bytes, size_t count)
+partfile_read(struct partfile *partfile, uint8_t *bytes, size_t count)
 {
     size_t got = 0;
     while (got < count) {
-        ssize_t n = read(p->fd, bytes + got, count - got);
-        if (n < 0 && errno == EINTR) {
+        ssize_t length = read(partfile->fd, bytes + got, count - got);
+        if (length < 0 && errno == EINTR) {
             continue;
         }
-        errno = n == 0 ? 0 : errno;
-        if (n < 0 || (n == 0 && !go_on(p))) {
-            return n < 0 || errno != 0 ? -1 : (ssize_t)got;
+        errno = length == 0 ? 0 : errno;
+        if (length < 0 || (length == 0 && !go_on(partfile))) {
+            return length < 0 || errno != 0 ? -1 : (ssize_t)got;
         }
-        got += (size_t)n;
+        got += (size_t)length;
     }
     return (ssize_t)got;
 }
 
 bool
-partfile_write(struct partfile *p, const uint8_t *bytes, size_t count)
+partfile_write(struct partfile *partfile, const uint8_t *bytes, size_t count)
 {
     while (count > 0) {
-        ssize_t n = write(p->fd, bytes, count);
-        if (n < 0 && errno == EINTR) {
+        ssize_t written = write(partfile->fd, bytes, count);
+        if (written < 0 && errno == EINTR) {
             continue;
         }
-        if (n < 0 && errno == EFBIG && p->part < p->parts_max) {
-            if (!partfile_sync(p) || !partfile_close(p)) {
+        if (written < 0 && errno == EFBIG && partfile->part < partfile->parts_max) {
+            if (!partfile_sync(partfile) || !partfile_close(partfile)) {
                 return false;
             }
-            name_next(p);
-            if (!make_present(p)) {
+            name_next(partfile);
+            if (!make_present(partfile)) {
                 return false;
             }
             continue;
         }
-        if (n <= 0) {
+        if (written <= 0) {
             return false;
         }
-        bytes += n;
-        count -= (size_t)n;
+        bytes += written;
+        count -= (size_t)written;
     }
     return true;
 }
 
 bool
-partfile_sync(struct partfile *p)
+partfile_sync(struct partfile *partfile)
 {
-    const bool synced = fsync(p->fd) == 0;
-    (void)posix_fadvise(p->fd, 0, 0, POSIX_FADV_DONTNEED);
+    const bool synced = fsync(partfile->fd) == 0;
+    (void)posix_fadvise(partfile->fd, 0, 0, POSIX_FADV_DONTNEED);
     return synced;
 }
 
 bool
-partfile_close(struct partfile *p)
+partfile_close(struct partfile *partfile)
 {
-    const int fd = p->fd;
-    p->fd = -1;
+    const int fd = partfile->fd;
+    partfile->fd = -1;
     return fd < 0 || close(fd) == 0;
 }

@@ -20,17 +20,17 @@ struct partfile {
 
 /* Open a regular file to read, or make a new, private one; false: see errno.  With `parted` it
  * may have more than one part. */
-bool partfile_open(struct partfile *p, const char *path, bool parted);
-bool partfile_make(struct partfile *p, const char *path, bool parted);
+bool partfile_open(struct partfile *partfile, const char *path, bool parted);
+bool partfile_make(struct partfile *partfile, const char *path, bool parted);
 
 /* Read until `count` bytes or the end of the last part; -1: see errno. */
-ssize_t partfile_read(struct partfile *p, uint8_t *bytes, size_t count);
+ssize_t partfile_read(struct partfile *partfile, uint8_t *bytes, size_t count);
 /* Write all bytes; false: see errno. */
-bool partfile_write(struct partfile *p, const uint8_t *bytes, size_t count);
+bool partfile_write(struct partfile *partfile, const uint8_t *bytes, size_t count);
 /* Sync what was written, and drop it from the kernel's cache, so that it is read back from the
  * disk. */
-bool partfile_sync(struct partfile *p);
+bool partfile_sync(struct partfile *partfile);
 /* Closing twice does nothing.  False: see errno. */
-bool partfile_close(struct partfile *p);
+bool partfile_close(struct partfile *partfile);
 
 #endif

@@ -48,10 +48,11 @@ pending_read(const char *home, struct invitation *out, char error[FILE_ERROR_CHA
 }
 
 enum status
-pending_write(const char *home, const struct invitation *v, char error[FILE_ERROR_CHARS])
+pending_write(const char *home, const struct invitation *invitation,
+              char error[FILE_ERROR_CHARS])
 {
     char path[HOME_IO_PATH_CHARS], text[INVITATION_BYTES_MAX];
-    invitation_encode(v, text);
+    invitation_encode(invitation, text);
     enum status st = pending_path(home, pending, path, error);
     THEN(st, file_write(path, text_view(text), 0600, true, error));
     (void)owner_io_keep(home);
@@ -59,14 +60,14 @@ pending_write(const char *home, const struct invitation *v, char error[FILE_ERRO
 }
 
 void
-pending_end(const char *home, const struct invitation *v)
+pending_end(const char *home, const struct invitation *invitation)
 {
     char path[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
     struct invitation kept;
     if (pending_path(home, ended, to, error) == STATUS_OK &&
         pending_path(home, pending, path, error) == STATUS_OK &&
         invitation_read(path, &kept, error) == STATUS_OK &&
-        memcmp(kept.secret, v->secret, sizeof kept.secret) == 0) {
+        memcmp(kept.secret, invitation->secret, sizeof kept.secret) == 0) {
         (void)rename(path, to);
     }
 }

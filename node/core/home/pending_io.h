@@ -13,11 +13,11 @@ MUST_USE enum status invitation_read(const char *path, struct invitation *out,
 /* STATUS_NOT_FOUND: the data directory waits for no admission. */
 MUST_USE enum status pending_read(const char *home, struct invitation *out,
                                   char error[FILE_ERROR_CHARS]);
-MUST_USE enum status pending_write(const char *home, const struct invitation *v,
+MUST_USE enum status pending_write(const char *home, const struct invitation *invitation,
                                    char error[FILE_ERROR_CHARS]);
 /* The authority has decided: rename the file to HOME/invitation.ended, unless a newer
  * invitation has taken its place.  pending_read_last reads that file if none is pending. */
-void pending_end(const char *home, const struct invitation *v);
+void pending_end(const char *home, const struct invitation *invitation);
 MUST_USE enum status pending_read_last(const char *home, struct invitation *out,
                                        char error[FILE_ERROR_CHARS]);
 

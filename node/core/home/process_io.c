@@ -43,23 +43,24 @@ become_expendable(void)
 }
 
 static bool
-prepare_child(const struct process *p, pid_t parent)
+prepare_child(const struct process *process, pid_t parent)
 {
-    const int nothing = file_open_nothing(), streams[] = {p->in, p->out, p->err};
+    const int nothing = file_open_nothing(),
+              streams[] = {process->in, process->out, process->err};
     sigset_t none;
     for (int i = 0; i <= STDERR_FILENO; i++) {
         if (dup2(streams[i] > 0 ? streams[i] : nothing, i) < 0) {
             return false;
         }
     }
-    if (p->expendable) {
+    if (process->expendable) {
         become_expendable();
     }
     closefrom(STDERR_FILENO + 1);
     if (sigemptyset(&none) != 0 || sigprocmask(SIG_SETMASK, &none, NULL) != 0) {
         return false;
     }
-    if (p->detached) {
+    if (process->detached) {
         return setsid() >= 0;
     }
     return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
@@ -95,62 +96,65 @@ struct tool_start {
 static void *
 spawn_confined(void *user)
 {
-    struct tool_start *s = user;
-    const struct process *p = s->process;
-    const struct confine_tool limits = {p->argv[0], p->in > 0 ? p->in : -1, p->tool.files,
-                                        p->tool.file_count, p->tool.grant};
+    struct tool_start *start = user;
+    const struct process *process = start->process;
+    const struct confine_tool limits = {process->argv[0], process->in > 0 ? process->in : -1,
+                                        process->tool.files, process->tool.file_count,
+                                        process->tool.grant};
     if (!confine_tool(&limits)) {
-        s->error = errno;
+        start->error = errno;
         return NULL;
     }
-    s->error =
-        posix_spawnp(&s->pid, p->argv[0], &s->actions, NULL, (char *const *)(uintptr_t)p->argv,
-                     (char *const *)(uintptr_t)p->tool.environment);
+    start->error = posix_spawnp(&start->pid, process->argv[0], &start->actions, NULL,
+                                (char *const *)(uintptr_t)process->argv,
+                                (char *const *)(uintptr_t)process->tool.environment);
     return NULL;
 }
 
 static pid_t
-start_tool(const struct process *p)
+start_tool(const struct process *process)
 {
-    int from[PROCESS_FIRST_FILE + PROCESS_FILES_MAX] = {p->in, p->out, p->err};
+    int from[PROCESS_FIRST_FILE + PROCESS_FILES_MAX] = {process->in, process->out,
+                                                        process->err};
     const int nothing = file_open_nothing();
-    struct tool_start s = {.process = p};
+    struct tool_start start = {.process = process};
     pthread_t thread;
-    assert(p->tool.file_count <= PROCESS_FILES_MAX);
+    assert(process->tool.file_count <= PROCESS_FILES_MAX);
     if (nothing < 0) {
         return -1;
     }
     for (size_t i = 0; i < PROCESS_FIRST_FILE; i++) {
         from[i] = from[i] > 0 ? from[i] : nothing;
     }
-    for (size_t i = 0; i < p->tool.file_count; i++) {
-        from[PROCESS_FIRST_FILE + i] = p->tool.files[i];
+    for (size_t i = 0; i < process->tool.file_count; i++) {
+        from[PROCESS_FIRST_FILE + i] = process->tool.files[i];
     }
-    posix_spawn_file_actions_init(&s.actions);
-    s.error = arrange_files(&s.actions, from, PROCESS_FIRST_FILE + (int)p->tool.file_count);
-    if (s.error == 0 && pthread_create(&thread, NULL, spawn_confined, &s) == 0) {
+    posix_spawn_file_actions_init(&start.actions);
+    start.error =
+        arrange_files(&start.actions, from, PROCESS_FIRST_FILE + (int)process->tool.file_count);
+    if (start.error == 0 && pthread_create(&thread, NULL, spawn_confined, &start) == 0) {
         (void)pthread_join(thread, NULL);
-    } else if (s.error == 0) {
-        s.error = ENOMEM; /* Report a failure of pthread_create as a lack of memory. */
+    } else if (start.error == 0) {
+        start.error = ENOMEM; /* Report a failure of pthread_create as a lack of memory. */
     }
-    posix_spawn_file_actions_destroy(&s.actions);
+    posix_spawn_file_actions_destroy(&start.actions);
     (void)close(nothing);
-    errno = s.error;
-    return s.error == 0 ? s.pid : -1;
+    errno = start.error;
+    return start.error == 0 ? start.pid : -1;
 }
 
 pid_t
-process_start(const struct process *p)
+process_start(const struct process *process)
 {
-    if (p->tool.environment != NULL) {
-        return start_tool(p);
+    if (process->tool.environment != NULL) {
+        return start_tool(process);
     }
-    const char *program = p->is_huren ? own_program() : p->argv[0];
+    const char *program = process->is_huren ? own_program() : process->argv[0];
     const pid_t parent = getpid(), pid = fork();
     if (pid != 0) {
         return pid;
     }
-    if (!p->is_huren) {
+    if (!process->is_huren) {
         /* These settings are for our service and its bundled libraries
          * (scripts/package/launch.c). */
         (void)unsetenv("GCONV_PATH");
@@ -158,10 +162,10 @@ process_start(const struct process *p)
         (void)unsetenv("HUREN_PROGRAM");
         (void)unsetenv("NOTIFY_SOCKET");
     }
-    if (prepare_child(p, parent)) {
-        (void)execvp(program, (char *const *)(uintptr_t)p->argv);
+    if (prepare_child(process, parent)) {
+        (void)execvp(program, (char *const *)(uintptr_t)process->argv);
     }
-    _exit(p->is_huren ? 2 : 127);
+    _exit(process->is_huren ? 2 : 127);
 }
 
 pid_t

@@ -34,7 +34,7 @@ struct process {
 
 /* Return the child's id, or -1 with errno set.  If the program cannot be run, the child exits
  * with 127, or with 2 if it is huren; for a tool the result is -1. */
-pid_t process_start(const struct process *p);
+pid_t process_start(const struct process *process);
 
 /* Like fork(2), with a pipe: *fd is its writing end in the child, and its reading end in the
  * parent.  After a failure *fd is -1. */

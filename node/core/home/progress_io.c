@@ -23,17 +23,17 @@ static pthread_t thread;
 static int64_t
 now_s(void)
 {
-    struct timespec t;
-    (void)clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec;
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec;
 }
 
 static void
-put(const char *line, int n)
+put(const char *line, int length)
 {
-    if (n > 0) {
+    if (length > 0) {
         /* Avoid stdio, whose locks a forked child could inherit while they are held. */
-        (void)!write(STDERR_FILENO, line, (size_t)n);
+        (void)!write(STDERR_FILENO, line, (size_t)length);
     }
 }
 

@@ -23,16 +23,16 @@ size_t
 label_seal(const uint8_t ledger_key[KEY_BYTES], const struct hash *sealed, uint16_t day,
            const char *number, bool opaque, uint8_t out[LABEL_BYTES_MAX])
 {
-    size_t n = strnlen(number, LABEL_NUMBER_BYTES);
+    size_t length = strnlen(number, LABEL_NUMBER_BYTES);
     /* Do not cut inside a UTF-8 character. */
-    while (n > 0 && ((uint8_t)number[n] & 0xc0) == 0x80) {
-        n--;
+    while (length > 0 && ((uint8_t)number[length] & 0xc0) == 0x80) {
+        length--;
     }
     const size_t step = opaque ? LABEL_BYTES_MAX : LABEL_STEP_BYTES;
-    const size_t count = (2 + n + step - 1) / step * step;
+    const size_t count = (2 + length + step - 1) / step * step;
     memset(out, 0, count);
     put_be16(out, day);
-    memcpy(out + 2, number, n);
+    memcpy(out + 2, number, length);
     apply_stream(ledger_key, sealed, out, count);
     return count;
 }
@@ -49,7 +49,7 @@ label_open(const uint8_t ledger_key[KEY_BYTES], const struct hash *sealed, struc
     apply_stream(ledger_key, sealed, plain, bytes.count);
     out->day = get_be16(plain);
     memcpy(out->number, plain + 2, sizeof out->number);
-    const size_t n = strlen(out->number);
-    return sodium_is_zero(plain + 2 + n, bytes.count - 2 - n) == 1 &&
+    const size_t length = strlen(out->number);
+    return sodium_is_zero(plain + 2 + length, bytes.count - 2 - length) == 1 &&
            text_is_utf8(text_view(out->number), &(size_t){0});
 }

@@ -85,19 +85,19 @@ struct replacer {
 static bool
 look_at(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct replacer *r = ctx;
+    struct replacer *replacer = ctx;
     struct ledger_entry entry;
-    if (log == r->log && leaf >= r->from && leaf > r->leaf) {
-        r->status = ledger_entry(r->txn, log, leaf, &entry);
-        r->found = r->status == STATUS_OK && entry.replaces == r->leaf;
+    if (log == replacer->log && leaf >= replacer->from && leaf > replacer->leaf) {
+        replacer->status = ledger_entry(replacer->txn, log, leaf, &entry);
+        replacer->found = replacer->status == STATUS_OK && entry.replaces == replacer->leaf;
     }
-    return r->status == STATUS_OK && !r->found;
+    return replacer->status == STATUS_OK && !replacer->found;
 }
 
 enum status
 returned_is_live(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *live)
 {
-    struct replacer r = {.txn = txn, .log = log, .leaf = leaf, .status = STATUS_OK};
+    struct replacer replacer = {.txn = txn, .log = log, .leaf = leaf, .status = STATUS_OK};
     struct store_log row;
     struct origin origin;
     struct ledger_entry entry;
@@ -105,14 +105,14 @@ returned_is_live(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *live)
     if (st == STATUS_OK && origin_parse(row.origin, &origin) != STATUS_OK) {
         st = STATUS_CORRUPT;
     }
-    st = st == STATUS_OK ? returned_from(txn, origin.network, row.origin, &r.from) : st;
-    if (st != STATUS_OK || r.from == NO_LEAF) {
+    st = st == STATUS_OK ? returned_from(txn, origin.network, row.origin, &replacer.from) : st;
+    if (st != STATUS_OK || replacer.from == NO_LEAF) {
         return st;
     }
     st = ledger_entry(txn, log, leaf, &entry);
-    st = st == STATUS_OK ? store_index_find(txn, entry.token, look_at, &r) : st;
-    *live = *live && !r.found;
-    return st == STATUS_OK ? r.status : st;
+    st = st == STATUS_OK ? store_index_find(txn, entry.token, look_at, &replacer) : st;
+    *live = *live && !replacer.found;
+    return st == STATUS_OK ? replacer.status : st;
 }
 
 enum status

@@ -36,10 +36,10 @@ opt_out_covers(struct store_txn *txn, const char *network, uint32_t log, uint64_
 enum status
 erased_unpack(struct view value, struct pb_arena *arena, Hr__ErasedPerson **out)
 {
-    ProtobufCMessage *m = NULL;
-    enum status st =
-        pb_unpack(&hr__erased_person__descriptor, value, STORE_KV_VALUE_BYTES_MAX, arena, &m);
-    *out = (Hr__ErasedPerson *)m;
+    ProtobufCMessage *message = NULL;
+    enum status st = pb_unpack(&hr__erased_person__descriptor, value, STORE_KV_VALUE_BYTES_MAX,
+                               arena, &message);
+    *out = (Hr__ErasedPerson *)message;
     return st == STATUS_MALFORMED || st == STATUS_TOO_BIG ? STATUS_CORRUPT : st;
 }
 
@@ -98,35 +98,37 @@ struct pending_search {
 static bool
 take_pending(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct pending_search *s = ctx;
+    struct pending_search *search = ctx;
     struct ledger_row row;
     struct pb_box box;
     Hr__ErasedPerson *said = NULL;
     bool takes = false;
-    enum status st = log == s->log ? ledger_get(s->txn, log, leaf, &row) : STATUS_NOT_FOUND;
-    THEN(st, row.group == s->row.group && ledger_is_live(&row) ? STATUS_OK : STATUS_NOT_FOUND);
+    enum status st =
+        log == search->log ? ledger_get(search->txn, log, leaf, &row) : STATUS_NOT_FOUND;
+    THEN(st,
+         row.group == search->row.group && ledger_is_live(&row) ? STATUS_OK : STATUS_NOT_FOUND);
     pb_box_init(&box);
-    THEN(st, erased_get(s->txn, s->network, row.person, &box.arena, &said));
+    THEN(st, erased_get(search->txn, search->network, row.person, &box.arena, &said));
     if (st == STATUS_OK && said->open && !erased_is_lifted(said)) {
-        st = erased_takes(s->txn, log, leaf, said->at, said->size, &takes);
-        s->at_s = takes ? said->at : 0;
+        st = erased_takes(search->txn, log, leaf, said->at, said->size, &takes);
+        search->at_s = takes ? said->at : 0;
     }
     pb_close(&box);
-    s->status = none_is_fine(st);
-    return s->status == STATUS_OK && !takes;
+    search->status = none_is_fine(st);
+    return search->status == STATUS_OK && !takes;
 }
 
 enum status
 erased_pending_since(struct store_txn *txn, const char *network, uint32_t log, uint64_t leaf,
                      int64_t *at_s)
 {
-    struct pending_search s = {.txn = txn, .network = network, .log = log};
+    struct pending_search search = {.txn = txn, .network = network, .log = log};
     enum status st = store_kv_any(txn, SPACE_ERASED, network);
-    THEN(st, ledger_get(txn, log, leaf, &s.row));
-    if (st == STATUS_OK && ledger_is_live(&s.row) && take_pending(&s, log, leaf)) {
-        st = store_index_find(txn, s.row.handle, take_pending, &s);
+    THEN(st, ledger_get(txn, log, leaf, &search.row));
+    if (st == STATUS_OK && ledger_is_live(&search.row) && take_pending(&search, log, leaf)) {
+        st = store_index_find(txn, search.row.handle, take_pending, &search);
     }
-    THEN(st, s.status);
-    *at_s = s.at_s;
+    THEN(st, search.status);
+    *at_s = search.at_s;
     return none_is_fine(st);
 }

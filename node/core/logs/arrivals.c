@@ -23,21 +23,21 @@ struct marks {
 };
 
 static struct view
-name_of(struct marks *m, uint64_t size)
+name_of(struct marks *marks, uint64_t size)
 {
-    put_be32(m->name, m->log);
-    put_be64(m->name + LOG_BYTES, size);
-    return (struct view){m->name, NAME_BYTES};
+    put_be32(marks->name, marks->log);
+    put_be64(marks->name + LOG_BYTES, size);
+    return (struct view){marks->name, NAME_BYTES};
 }
 
 static enum status
-mark_after(struct marks *m, uint64_t size, struct mark *out)
+mark_after(struct marks *marks, uint64_t size, struct mark *out)
 {
     struct view name, value;
-    enum status st =
-        store_kv_next(m->txn, SPACE_RECEIVED, m->network, name_of(m, size), &name, &value);
+    enum status st = store_kv_next(marks->txn, SPACE_RECEIVED, marks->network,
+                                   name_of(marks, size), &name, &value);
     *out = (struct mark){0};
-    if (st == STATUS_OK && name.count == NAME_BYTES && get_be32(name.bytes) == m->log &&
+    if (st == STATUS_OK && name.count == NAME_BYTES && get_be32(name.bytes) == marks->log &&
         value.count == sizeof(uint64_t)) {
         *out = (struct mark){get_be64(name.bytes + LOG_BYTES), (int64_t)get_be64(value.bytes)};
     }
@@ -45,15 +45,16 @@ mark_after(struct marks *m, uint64_t size, struct mark *out)
 }
 
 static enum status
-put(struct marks *m, uint64_t size, uint64_t value)
+put(struct marks *marks, uint64_t size, uint64_t value)
 {
-    return store_kv_put_u64(m->txn, SPACE_RECEIVED, m->network, name_of(m, size), value);
+    return store_kv_put_u64(marks->txn, SPACE_RECEIVED, marks->network, name_of(marks, size),
+                            value);
 }
 
 static enum status
-drop(struct marks *m, uint64_t size)
+drop(struct marks *marks, uint64_t size)
 {
-    return store_kv_drop(m->txn, SPACE_RECEIVED, m->network, name_of(m, size));
+    return store_kv_drop(marks->txn, SPACE_RECEIVED, marks->network, name_of(marks, size));
 }
 
 static bool
@@ -65,46 +66,46 @@ follows_on_same_day(int64_t earlier_s, int64_t later_s)
 
 /* Look at the next old mark, and drop it unless it is the last of its day. */
 static enum status
-thin_out(struct marks *m, int64_t now_s)
+thin_out(struct marks *marks, int64_t now_s)
 {
     struct mark mark, next;
     uint64_t done;
-    TRY(store_kv_get_u64(m->txn, SPACE_RECEIVED, m->network, name_of(m, 0), &done));
-    TRY(mark_after(m, done, &mark));
+    TRY(store_kv_get_u64(marks->txn, SPACE_RECEIVED, marks->network, name_of(marks, 0), &done));
+    TRY(mark_after(marks, done, &mark));
     if (mark.size == 0 || llabs(now_s - mark.at_s) < EXACT_S) {
         return STATUS_OK;
     }
-    TRY(mark_after(m, mark.size, &next));
+    TRY(mark_after(marks, mark.size, &next));
     bool needless = next.size != 0 && follows_on_same_day(mark.at_s, next.at_s);
-    return needless ? drop(m, mark.size) : put(m, 0, mark.size);
+    return needless ? drop(marks, mark.size) : put(marks, 0, mark.size);
 }
 
 enum status
 arrivals_note(struct store_txn *txn, const char *network, uint32_t log, uint64_t old_size,
               uint64_t size, int64_t now_s)
 {
-    struct marks m = {.txn = txn, .network = text_view(network), .log = log};
+    struct marks marks = {.txn = txn, .network = text_view(network), .log = log};
     struct mark last;
     assert(size > old_size);
-    TRY(mark_after(&m, old_size, &last));
+    TRY(mark_after(&marks, old_size, &last));
     /* Drop any marks beyond `old_size`, which are left from before the copy was truncated. */
     while (last.size != 0) {
-        TRY(drop(&m, last.size));
-        TRY(mark_after(&m, old_size, &last));
+        TRY(drop(&marks, last.size));
+        TRY(mark_after(&marks, old_size, &last));
     }
     if (old_size > 0) {
-        TRY(mark_after(&m, old_size - 1, &last));
+        TRY(mark_after(&marks, old_size - 1, &last));
     }
-    TRY(put(&m, size, (uint64_t)now_s));
+    TRY(put(&marks, size, (uint64_t)now_s));
     /* The earlier entries have no mark, so record their arrival time as unknown. */
     if (last.size != old_size) {
-        return put(&m, old_size, 0);
+        return put(&marks, old_size, 0);
     }
     if (old_size > 0 && last.at_s == now_s) {
-        return drop(&m, old_size);
+        return drop(&marks, old_size);
     }
-    TRY(thin_out(&m, now_s)); /* Two steps for each new mark catch up with any backlog. */
-    return thin_out(&m, now_s);
+    TRY(thin_out(&marks, now_s)); /* Two steps for each new mark catch up with any backlog. */
+    return thin_out(&marks, now_s);
 }
 
 enum status

@@ -53,7 +53,8 @@ struct coverage {
     bool late; /* The member's USB drive is overdue, or its connection is down. */
 };
 
-struct coverage coverage_of(const struct coverage_node *us, const struct coverage_member *m);
+struct coverage coverage_of(const struct coverage_node *us,
+                            const struct coverage_member *member);
 
 static inline int64_t
 coverage_later(int64_t a_s, int64_t b_s)

@@ -44,13 +44,13 @@ proven_write(struct store_txn *txn, uint32_t log, uint64_t leaf, bool plain, str
     for (size_t i = 0; i < path_count; i++) {
         hashes[i] = (ProtobufCBinaryData){HASH_BYTES, path[i].bytes};
     }
-    Hr__Proven m = HR__PROVEN__INIT;
-    m.leaf = leaf;
-    m.entry = pb_bytes(entry);
-    m.note = view_equal(*note, before) ? m.note : pb_bytes(*note);
-    m.path = hashes;
-    m.n_path = path_count;
-    return pb_pack(&m.base, out, max, count);
+    Hr__Proven proven = HR__PROVEN__INIT;
+    proven.leaf = leaf;
+    proven.entry = pb_bytes(entry);
+    proven.note = view_equal(*note, before) ? proven.note : pb_bytes(*note);
+    proven.path = hashes;
+    proven.n_path = path_count;
+    return pb_pack(&proven.base, out, max, count);
 }
 
 enum status
@@ -60,20 +60,20 @@ proven_read(struct view bytes, struct view before, struct pb_arena *memory, stru
     struct hash leaf;
     memset(out, 0, sizeof *out);
     TRY(pb_unpack(&hr__proven__descriptor, bytes, PROVEN_BYTES_MAX, memory, &unpacked));
-    const Hr__Proven *m = (const Hr__Proven *)unpacked;
-    if (m->n_path > TREE_PROOF_HASHES_MAX || m->entry.len == 0 ||
-        m->entry.len > ENTRY_BYTES_MAX) {
+    const Hr__Proven *proven = (const Hr__Proven *)unpacked;
+    if (proven->n_path > TREE_PROOF_HASHES_MAX || proven->entry.len == 0 ||
+        proven->entry.len > ENTRY_BYTES_MAX) {
         return STATUS_MALFORMED;
     }
-    for (size_t i = 0; i < m->n_path; i++) {
-        if (m->path[i].len != HASH_BYTES) {
+    for (size_t i = 0; i < proven->n_path; i++) {
+        if (proven->path[i].len != HASH_BYTES) {
             return STATUS_MALFORMED;
         }
-        memcpy(out->path[out->path_count++].bytes, m->path[i].data, HASH_BYTES);
+        memcpy(out->path[out->path_count++].bytes, proven->path[i].data, HASH_BYTES);
     }
-    out->leaf = m->leaf;
-    out->entry = pb_view(m->entry);
-    out->note = m->note.len == 0 ? before : pb_view(m->note);
+    out->leaf = proven->leaf;
+    out->entry = pb_view(proven->entry);
+    out->note = proven->note.len == 0 ? before : pb_view(proven->note);
     if (checkpoint_peek(out->note, &out->head) != STATUS_OK) {
         return STATUS_MALFORMED;
     }

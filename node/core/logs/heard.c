@@ -77,31 +77,34 @@ add_kept_state(struct store_txn *txn, const char *network, const char *instituti
 }
 
 enum status
-heard_read(struct store_txn *txn, const struct charter *c, const char *self, int64_t now_s,
-           struct coverage_node *us, struct coverage_member *members)
+heard_read(struct store_txn *txn, const struct charter *charter, const char *self,
+           int64_t now_s, struct coverage_node *us, struct coverage_member *members)
 {
-    const char *network = charter_network(c);
-    const Hr__MemberRow *own = charter_member(c, self);
+    const char *network = charter_network(charter);
+    const Hr__MemberRow *own = charter_member(charter, self);
     *us =
         (struct coverage_node){.now_s = now_s, .listens = own != NULL && own->n_addresses > 0};
-    for (size_t i = 0; i < charter_member_count(c); i++) {
-        const Hr__MemberRow *row = charter_member_at(c, i);
-        struct coverage_member *m = &members[i];
-        *m = (struct coverage_member){.listens = row->n_addresses > 0};
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *row = charter_member_at(charter, i);
+        struct coverage_member *member = &members[i];
+        *member = (struct coverage_member){.listens = row->n_addresses > 0};
         if (row->n_keys == 0) {
             continue;
         }
-        TRY(heard_get(txn, network, row->institution, HEARD_COMPLETE, now_s, &m->complete_s));
-        TRY(heard_get(txn, network, row->institution, HEARD_STATE, now_s, &m->state_s));
-        TRY(heard_get(txn, network, row->institution, HEARD_ARRIVED, now_s, &m->arrived_s));
-        TRY(add_kept_state(txn, network, row->institution, &m->state_s));
-        m->joined_s = (int64_t)row->keys[0]->from;
-        m->heard_s = m->complete_s;
-        m->session_s = m->complete_s > m->state_s ? m->complete_s : 0;
-        us->session_s = coverage_later(us->session_s, m->session_s);
+        TRY(heard_get(txn, network, row->institution, HEARD_COMPLETE, now_s,
+                      &member->complete_s));
+        TRY(heard_get(txn, network, row->institution, HEARD_STATE, now_s, &member->state_s));
+        TRY(heard_get(txn, network, row->institution, HEARD_ARRIVED, now_s,
+                      &member->arrived_s));
+        TRY(add_kept_state(txn, network, row->institution, &member->state_s));
+        member->joined_s = (int64_t)row->keys[0]->from;
+        member->heard_s = member->complete_s;
+        member->session_s = member->complete_s > member->state_s ? member->complete_s : 0;
+        us->session_s = coverage_later(us->session_s, member->session_s);
         int64_t passed_s;
         TRY(heard_get(txn, network, row->institution, HEARD_PASSED_ON, now_s, &passed_s));
-        us->state_s = coverage_later(us->state_s, passed_s < m->state_s ? m->state_s : 0);
+        us->state_s =
+            coverage_later(us->state_s, passed_s < member->state_s ? member->state_s : 0);
     }
     return STATUS_OK;
 }

@@ -28,7 +28,7 @@ MUST_USE enum status heard_note(struct store_txn *txn, const char *network,
 
 /* Fill *us for the node `self`, and members[i] for the charter's i-th member, from the stored
  * signs of life. */
-MUST_USE enum status heard_read(struct store_txn *txn, const struct charter *c,
+MUST_USE enum status heard_read(struct store_txn *txn, const struct charter *charter,
                                 const char *self, int64_t now_s, struct coverage_node *us,
                                 struct coverage_member *members);
 

@@ -23,10 +23,10 @@ struct kept_batch {
 
 /* Like kept_put, but the texts may be stored only by kept_batch_flush.  Call that before they
  * are read, and before the transaction ends. */
-MUST_USE enum status kept_batch_add(struct kept_batch *b, uint64_t entry,
+MUST_USE enum status kept_batch_add(struct kept_batch *batch, uint64_t entry,
                                     const uint8_t salt[STORE_SALT_BYTES],
                                     const Hr__Kept *texts);
-MUST_USE enum status kept_batch_flush(struct kept_batch *b);
+MUST_USE enum status kept_batch_flush(struct kept_batch *batch);
 
 /* Remove the texts of one entry, shared or not, as is necessary before kept_put replaces them.
  */

@@ -13,16 +13,17 @@ lookup_totals_entry(Hr__CharterAdopted *carrier, Hr__LookupTotals *totals, const
     carrier->kind = kind;
     carrier->totals = totals;
 
-    Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
-    e.what_case = HR__EXCH_ENTRY__WHAT_CHARTER_ADOPTED;
-    e.charter_adopted = carrier;
-    parties_mark(&e, member, NULL);
-    return e;
+    Hr__ExchEntry entry = HR__EXCH_ENTRY__INIT;
+    entry.what_case = HR__EXCH_ENTRY__WHAT_CHARTER_ADOPTED;
+    entry.charter_adopted = carrier;
+    parties_mark(&entry, member, NULL);
+    return entry;
 }
 
 const Hr__LookupTotals *
-lookup_totals_of(const Hr__ExchEntry *e)
+lookup_totals_of(const Hr__ExchEntry *entry)
 {
-    return e->what_case == HR__EXCH_ENTRY__WHAT_CHARTER_ADOPTED ? e->charter_adopted->totals
-                                                                : NULL;
+    return entry->what_case == HR__EXCH_ENTRY__WHAT_CHARTER_ADOPTED
+               ? entry->charter_adopted->totals
+               : NULL;
 }

@@ -11,6 +11,6 @@ Hr__ExchEntry lookup_totals_entry(Hr__CharterAdopted *carrier, Hr__LookupTotals 
                                   const char *member, int64_t at_ms);
 
 /* Return the totals that an entry states, or NULL if it is of another kind. */
-const Hr__LookupTotals *lookup_totals_of(const Hr__ExchEntry *e);
+const Hr__LookupTotals *lookup_totals_of(const Hr__ExchEntry *entry);
 
 #endif

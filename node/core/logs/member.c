@@ -29,8 +29,8 @@ member_of_exchange(struct store_txn *txn, uint32_t log, uint64_t entry,
     pb_box_init(&box);
     const enum status st = exch_open(&box, bytes);
     if (st == STATUS_OK) {
-        const Hr__ExchEntry *e = box.message;
-        snprintf(out, INSTITUTION_CHARS_MAX + 1, "%s", e->member);
+        const Hr__ExchEntry *exchange = box.message;
+        snprintf(out, INSTITUTION_CHARS_MAX + 1, "%s", exchange->member);
     }
     pb_close(&box);
     return st;

@@ -6,15 +6,15 @@
 #include "store/log.h"
 
 void
-parties_mark(Hr__ExchEntry *e, const char *member, const char *peer_member)
+parties_mark(Hr__ExchEntry *entry, const char *member, const char *peer_member)
 {
     if (member != NULL && member[0] != '\0') {
-        e->member = (char *)(uintptr_t)member;
-        e->needs = CHARTER_FORMAT_5;
+        entry->member = (char *)(uintptr_t)member;
+        entry->needs = CHARTER_FORMAT_5;
     }
     if (peer_member != NULL && peer_member[0] != '\0') {
-        e->peer_member = (char *)(uintptr_t)peer_member;
-        e->needs = CHARTER_FORMAT_5;
+        entry->peer_member = (char *)(uintptr_t)peer_member;
+        entry->needs = CHARTER_FORMAT_5;
     }
 }
 
@@ -48,9 +48,9 @@ parties_read(struct store_txn *txn, uint32_t log, uint64_t entry, struct parties
     }
     const bool readable = exch_open(&box, bytes) == STATUS_OK;
     if (readable) {
-        const Hr__ExchEntry *e = box.message;
-        snprintf(out->member, sizeof out->member, "%s", e->member);
-        snprintf(out->peer_member, sizeof out->peer_member, "%s", e->peer_member);
+        const Hr__ExchEntry *exchange = box.message;
+        snprintf(out->member, sizeof out->member, "%s", exchange->member);
+        snprintf(out->peer_member, sizeof out->peer_member, "%s", exchange->peer_member);
     }
     pb_close(&box);
     return readable;

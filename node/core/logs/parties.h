@@ -26,7 +26,7 @@ party_member(const char *node, const char *institution)
 }
 
 /* Name both sides in an entry, which borrows the texts.  NULL means "". */
-void parties_mark(Hr__ExchEntry *e, const char *member, const char *peer_member);
+void parties_mark(Hr__ExchEntry *entry, const char *member, const char *peer_member);
 
 /* Read PubEntry.member from our copy of a log.  False: the entry is missing or unreadable. */
 bool parties_publisher(struct store_txn *txn, const char *origin, uint64_t leaf,

@@ -3,17 +3,17 @@
 enum status
 reader_entry(void *context, uint64_t index, struct view *entry)
 {
-    struct reader *r = context;
-    if (index < r->from || index - r->from >= r->count) {
-        r->from = index;
-        enum status st =
-            store_entries_get(r->txn, r->log, index, TILE_HASHES, r->entries, &r->count);
-        if (st != STATUS_OK || r->count == 0) {
+    struct reader *reader = context;
+    if (index < reader->from || index - reader->from >= reader->count) {
+        reader->from = index;
+        enum status st = store_entries_get(reader->txn, reader->log, index, TILE_HASHES,
+                                           reader->entries, &reader->count);
+        if (st != STATUS_OK || reader->count == 0) {
             /* The batch may have failed because of another entry, so read this one alone. */
-            r->count = 0;
-            return store_entry_get(r->txn, r->log, index, entry);
+            reader->count = 0;
+            return store_entry_get(reader->txn, reader->log, index, entry);
         }
     }
-    *entry = r->entries[index - r->from];
+    *entry = reader->entries[index - reader->from];
     return STATUS_OK;
 }

@@ -19,13 +19,13 @@ addresses_of(const char *url, char out[ADDRESSES_MAX][ADDRESS_CHARS_MAX + 1])
         snprintf(host, sizeof host, "%.*s", (int)(colon - name), name);
     }
     if (host[0] != '\0' && getaddrinfo(host, NULL, &hints, &list) == 0) {
-        for (const struct addrinfo *a = list; a != NULL && count < ADDRESSES_MAX;
-             a = a->ai_next) {
-            if (getnameinfo(a->ai_addr, a->ai_addrlen, number, sizeof number, NULL, 0,
-                            NI_NUMERICHOST) == 0) {
+        for (const struct addrinfo *address = list; address != NULL && count < ADDRESSES_MAX;
+             address = address->ai_next) {
+            if (getnameinfo(address->ai_addr, address->ai_addrlen, number, sizeof number, NULL,
+                            0, NI_NUMERICHOST) == 0) {
                 snprintf(out[count++], ADDRESS_CHARS_MAX + 1, "%s%s%s%s%s", scheme,
-                         a->ai_family == AF_INET6 ? "[" : "", number,
-                         a->ai_family == AF_INET6 ? "]" : "", colon);
+                         address->ai_family == AF_INET6 ? "[" : "", number,
+                         address->ai_family == AF_INET6 ? "]" : "", colon);
             }
         }
         freeaddrinfo(list);

@@ -44,12 +44,12 @@ static struct {
 } kept = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 static void
-hang_up(struct line *l)
+hang_up(struct line *line)
 {
-    if (l->fd >= 0) {
-        (void)close(l->fd);
+    if (line->fd >= 0) {
+        (void)close(line->fd);
     }
-    l->fd = -1;
+    line->fd = -1;
 }
 
 /* Take a connection to `path` that is still open from the pool, or return -1. */
@@ -72,15 +72,15 @@ take_kept(const char *path)
 }
 
 static void
-keep(const char *path, struct line *l)
+keep(const char *path, struct line *line)
 {
     pthread_mutex_lock(&kept.lock);
     if (kept.count == 0) {
         snprintf(kept.path, sizeof kept.path, "%s", path);
     }
     if (kept.count < KEPT_MAX && strcmp(kept.path, path) == 0) {
-        kept.fds[kept.count++] = l->fd;
-        l->fd = -1;
+        kept.fds[kept.count++] = line->fd;
+        line->fd = -1;
     }
     pthread_mutex_unlock(&kept.lock);
 }
@@ -124,35 +124,35 @@ control_answers(const char *path)
 /* Turn the result of send or recv into a status, and count timeouts.  STATUS_UNAVAILABLE means
  * a timeout or an interruption, after which the caller should try again. */
 static enum status
-line_moved(struct line *l, ssize_t count)
+line_moved(struct line *line, ssize_t count)
 {
     if (count >= 0 || (errno != EAGAIN && errno != EINTR)) {
-        l->quiet = 0;
+        line->quiet = 0;
         return count > 0 ? STATUS_OK : STATUS_IO;
     }
-    l->quiet += errno == EAGAIN;
-    if (l->quiet >= 2 && l->hurried) {
+    line->quiet += errno == EAGAIN;
+    if (line->quiet >= 2 && line->hurried) {
         return STATUS_BUSY;
     }
-    if (l->quiet >= 2 && !l->told) {
+    if (line->quiet >= 2 && !line->told) {
         char note[64];
         snprintf(note, sizeof note, "{\"reason\":\"%s\",\"seconds\":%d}",
                  call_reason_name(CALL_HANGS), 2 * QUIET_MS / 1000);
-        l->told = true;
-        l->sink->note(l->sink->ctx, text_view(note));
+        line->told = true;
+        line->sink->note(line->sink->ctx, text_view(note));
     }
     return STATUS_UNAVAILABLE;
 }
 
 static enum status
-flush(struct line *l)
+flush(struct line *line)
 {
-    for (struct view v = frame_queue_view(&l->queue); v.count > 0;
-         v = frame_queue_view(&l->queue)) {
-        ssize_t n = send(l->fd, v.bytes, v.count, MSG_NOSIGNAL);
-        enum status st = line_moved(l, n);
+    for (struct view pending = frame_queue_view(&line->queue); pending.count > 0;
+         pending = frame_queue_view(&line->queue)) {
+        ssize_t written = send(line->fd, pending.bytes, pending.count, MSG_NOSIGNAL);
+        enum status st = line_moved(line, written);
         if (st == STATUS_OK) {
-            frame_queue_drop(&l->queue, (size_t)n);
+            frame_queue_drop(&line->queue, (size_t)written);
         } else if (st != STATUS_UNAVAILABLE) {
             return st;
         }
@@ -162,58 +162,60 @@ flush(struct line *l)
 
 /* Write raw bytes in as many frames as they take; flush sends the last of them. */
 static enum status
-put(struct line *l, enum control_kind kind, struct view raw)
+put(struct line *line, enum control_kind kind, struct view raw)
 {
     enum status st;
     do {
-        struct frame f = {.kind = (uint8_t)kind, .raw = raw};
+        struct frame frame = {.kind = (uint8_t)kind, .raw = raw};
         if (raw.count > CONTROL_PART_BYTES_MAX) {
-            f.raw.count = CONTROL_PART_BYTES_MAX;
+            frame.raw.count = CONTROL_PART_BYTES_MAX;
         }
-        f.last = f.raw.count == raw.count;
-        l->queue.bytes_max = SEND_BYTES + FRAME_BYTES_MAX;
-        st = frame_queue_add(&l->queue, &f);
-        if (st == STATUS_OK && frame_queue_view(&l->queue).count >= SEND_BYTES) {
-            st = flush(l);
+        frame.last = frame.raw.count == raw.count;
+        line->queue.bytes_max = SEND_BYTES + FRAME_BYTES_MAX;
+        st = frame_queue_add(&line->queue, &frame);
+        if (st == STATUS_OK && frame_queue_view(&line->queue).count >= SEND_BYTES) {
+            st = flush(line);
         }
-        raw.bytes = raw.bytes == NULL ? NULL : raw.bytes + f.raw.count;
-        raw.count -= f.raw.count;
+        raw.bytes = raw.bytes == NULL ? NULL : raw.bytes + frame.raw.count;
+        raw.count -= frame.raw.count;
     } while (st == STATUS_OK && raw.count > 0);
     return st;
 }
 
 static enum status
-put_call(struct line *l, const struct call *call, struct view args)
+put_call(struct line *line, const struct call *call, struct view args)
 {
-    TRY(put(l, CONTROL_COMMAND, text_view(call->command)));
-    TRY(put(l, CONTROL_ARGS, args));
+    TRY(put(line, CONTROL_COMMAND, text_view(call->command)));
+    TRY(put(line, CONTROL_ARGS, args));
     for (size_t i = 0; i < call->blob_count; i++) {
-        TRY(put(l, CONTROL_BLOB, call->blobs[i]));
+        TRY(put(line, CONTROL_BLOB, call->blobs[i]));
     }
-    TRY(put(l, CONTROL_RUN, (struct view){NULL, 0}));
-    return flush(l);
+    TRY(put(line, CONTROL_RUN, (struct view){NULL, 0}));
+    return flush(line);
 }
 
 /* Wait for the first frame of an answer.  `text` gets the beginning of its raw bytes. */
 static enum status
-read_first(struct line *l, uint8_t *kind, char text[VERSION_CHARS_MAX + 1])
+read_first(struct line *line, uint8_t *kind, char text[VERSION_CHARS_MAX + 1])
 {
     struct frame_reader reader = {0};
     uint8_t in[4096];
     bool got = false;
     enum status st = STATUS_OK;
     while (st == STATUS_OK && !got) {
-        struct frame f;
-        ssize_t n = recv(l->fd, in, sizeof in, 0);
-        st = line_moved(l, n);
-        struct view input = {in, st == STATUS_OK ? (size_t)n : 0};
+        struct frame frame;
+        ssize_t received = recv(line->fd, in, sizeof in, 0);
+        st = line_moved(line, received);
+        struct view input = {in, st == STATUS_OK ? (size_t)received : 0};
         st = st == STATUS_UNAVAILABLE ? STATUS_OK : st;
         if (st == STATUS_OK && input.count > 0 &&
-            (st = frame_reader_next(&reader, &input, &f, &got)) == STATUS_OK && got) {
-            size_t count = f.raw.count < VERSION_CHARS_MAX ? f.raw.count : VERSION_CHARS_MAX;
-            *kind = f.kind;
+            (st = frame_reader_next(&reader, &input, &frame, &got)) == STATUS_OK && got) {
+            size_t count =
+                frame.raw.count < VERSION_CHARS_MAX ? frame.raw.count : VERSION_CHARS_MAX;
+            *kind = frame.kind;
             memset(text, 0, VERSION_CHARS_MAX + 1);
-            memcpy(text, f.raw.bytes == NULL ? (const uint8_t *)"" : f.raw.bytes, count);
+            memcpy(text, frame.raw.bytes == NULL ? (const uint8_t *)"" : frame.raw.bytes,
+                   count);
         }
     }
     frame_reader_free(&reader);
@@ -224,16 +226,16 @@ read_first(struct line *l, uint8_t *kind, char text[VERSION_CHARS_MAX + 1])
  * hangs up on a version frame; its answer to an unknown command then shows whether it is
  * compatible. */
 static enum status
-line_open(struct line *l, const char *path)
+line_open(struct line *line, const char *path)
 {
     static const struct call none = {.command = "version"};
     char text[VERSION_CHARS_MAX + 1];
     uint8_t kind = 0;
-    TRY(control_dial(path, &l->fd));
+    TRY(control_dial(path, &line->fd));
     snprintf(text, sizeof text, "%d", FORMAT_CONTROL);
-    TRY(put(l, CONTROL_VERSION, text_view(text)));
-    (void)flush(l); /* read_first detects a failure. */
-    enum status st = read_first(l, &kind, text);
+    TRY(put(line, CONTROL_VERSION, text_view(text)));
+    (void)flush(line); /* read_first detects a failure. */
+    enum status st = read_first(line, &kind, text);
     if (st != STATUS_IO) {
         TRY(st);
         const int version = kind == CONTROL_VERSION ? atoi(text) : 0;
@@ -242,14 +244,14 @@ line_open(struct line *l, const char *path)
         }
         return version == FORMAT_CONTROL ? STATUS_OK : STATUS_UNSUPPORTED;
     }
-    hang_up(l);
-    frame_queue_free(&l->queue);
-    TRY(control_dial(path, &l->fd));
-    (void)put_call(l, &none, text_view("{\"lang\":\"en\"}"));
-    st = read_first(l, &kind, text);
-    hang_up(l);
+    hang_up(line);
+    frame_queue_free(&line->queue);
+    TRY(control_dial(path, &line->fd));
+    (void)put_call(line, &none, text_view("{\"lang\":\"en\"}"));
+    st = read_first(line, &kind, text);
+    hang_up(line);
     TRY(st);
-    return kind == CONTROL_NOTE && text[0] == '{' ? control_dial(path, &l->fd)
+    return kind == CONTROL_NOTE && text[0] == '{' ? control_dial(path, &line->fd)
                                                   : STATUS_UNSUPPORTED;
 }
 
@@ -261,60 +263,61 @@ struct reply {
 };
 
 static enum status
-take_blob(struct reply *a, const struct frame *f)
+take_blob(struct reply *reply, const struct frame *frame)
 {
     char name[CONTROL_NAME_CHARS_MAX + 1] = {0};
-    if (!control_name_ok(f->message)) {
+    if (!control_name_ok(frame->message)) {
         return STATUS_MALFORMED;
     }
-    enum status st = control_bytes_add(&a->part, f->raw, IMPORT_FILE_BYTES_MAX);
-    if (st == STATUS_OK && f->last) {
-        memcpy(name, f->message.bytes, f->message.count);
-        a->sink->blob(a->sink->ctx, name, (struct view){a->part.bytes, a->part.count});
-        control_bytes_free(&a->part);
+    enum status st = control_bytes_add(&reply->part, frame->raw, IMPORT_FILE_BYTES_MAX);
+    if (st == STATUS_OK && frame->last) {
+        memcpy(name, frame->message.bytes, frame->message.count);
+        reply->sink->blob(reply->sink->ctx, name,
+                          (struct view){reply->part.bytes, reply->part.count});
+        control_bytes_free(&reply->part);
     }
     return st;
 }
 
 static enum status
-take_object(struct reply *a, const struct frame *f)
+take_object(struct reply *reply, const struct frame *frame)
 {
-    enum status st = control_bytes_add(&a->part, f->raw, IMPORT_FILE_BYTES_MAX);
-    if (st == STATUS_OK && f->last) {
-        struct call_sink *s = a->sink;
-        (f->kind == CONTROL_DATA ? s->data : s->note)(
-            s->ctx, (struct view){a->part.bytes, a->part.count});
-        control_bytes_free(&a->part);
+    enum status st = control_bytes_add(&reply->part, frame->raw, IMPORT_FILE_BYTES_MAX);
+    if (st == STATUS_OK && frame->last) {
+        struct call_sink *sink = reply->sink;
+        (frame->kind == CONTROL_DATA ? sink->data : sink->note)(
+            sink->ctx, (struct view){reply->part.bytes, reply->part.count});
+        control_bytes_free(&reply->part);
     }
     return st;
 }
 
 static enum status
-take_answer(struct reply *a, const struct frame *f)
+take_answer(struct reply *reply, const struct frame *frame)
 {
-    if (a->done || f->request != 0) {
+    if (reply->done || frame->request != 0) {
         return STATUS_MALFORMED;
     }
-    if (f->kind == CONTROL_ALIVE) {
+    if (frame->kind == CONTROL_ALIVE) {
         return STATUS_OK;
     }
     /* Discard any unfinished part, which an answer that grew too large leaves behind. */
-    if (f->kind != a->kind) {
-        control_bytes_free(&a->part);
-        a->kind = f->kind;
+    if (frame->kind != reply->kind) {
+        control_bytes_free(&reply->part);
+        reply->kind = frame->kind;
     }
-    switch (f->kind) {
+    switch (frame->kind) {
     case CONTROL_DATA:
     case CONTROL_NOTE:
-        return take_object(a, f);
+        return take_object(reply, frame);
     case CONTROL_BLOB:
-        return take_blob(a, f);
+        return take_blob(reply, frame);
     case CONTROL_DONE:
-        if (f->raw.count != 1) {
+        if (frame->raw.count != 1) {
             return STATUS_MALFORMED;
         }
-        a->done = true;
-        a->sink->done(a->sink->ctx, f->raw.bytes[0]);
+        reply->done = true;
+        reply->sink->done(reply->sink->ctx, frame->raw.bytes[0]);
         return STATUS_OK;
     default:
         return STATUS_MALFORMED;
@@ -322,39 +325,39 @@ take_answer(struct reply *a, const struct frame *f)
 }
 
 static enum status
-read_answer(struct line *l)
+read_answer(struct line *line)
 {
-    struct reply a = {.sink = l->sink};
+    struct reply reply = {.sink = line->sink};
     struct frame_reader reader = {0};
     uint8_t *in = xmalloc(IN_BYTES);
     enum status st = STATUS_OK;
-    while (st == STATUS_OK && !a.done) {
-        ssize_t n = recv(l->fd, in, IN_BYTES, 0);
-        st = line_moved(l, n);
+    while (st == STATUS_OK && !reply.done) {
+        ssize_t received = recv(line->fd, in, IN_BYTES, 0);
+        st = line_moved(line, received);
         /* After the first timeout, ask whether the daemon is still alive. */
         if (st == STATUS_UNAVAILABLE) {
-            unsigned quiet = l->quiet;
-            st = quiet == 1 ? put(l, CONTROL_ALIVE, (struct view){NULL, 0}) : STATUS_OK;
-            THEN(st, flush(l));
+            unsigned quiet = line->quiet;
+            st = quiet == 1 ? put(line, CONTROL_ALIVE, (struct view){NULL, 0}) : STATUS_OK;
+            THEN(st, flush(line));
             /* A successful send is no sign of life, because the kernel buffers it even for a
              * stopped daemon. */
-            l->quiet = quiet;
+            line->quiet = quiet;
             continue;
         }
-        struct view input = {in, st == STATUS_OK ? (size_t)n : 0};
+        struct view input = {in, st == STATUS_OK ? (size_t)received : 0};
         bool got = st == STATUS_OK;
         while (st == STATUS_OK && got) {
-            struct frame f;
-            st = frame_reader_next(&reader, &input, &f, &got);
+            struct frame frame;
+            st = frame_reader_next(&reader, &input, &frame, &got);
             if (st == STATUS_OK && got) {
-                st = take_answer(&a, &f);
+                st = take_answer(&reply, &frame);
             }
         }
     }
-    control_bytes_free(&a.part);
+    control_bytes_free(&reply.part);
     frame_reader_free(&reader);
     free(in);
-    return a.done ? STATUS_OK : st;
+    return reply.done ? STATUS_OK : st;
 }
 
 /* Return whether arguments and blobs are within their limits. */
@@ -374,25 +377,25 @@ call_fits(const struct call *call, struct view args)
 enum status
 control_call(const char *path, const struct call *call, struct call_sink *sink)
 {
-    struct line l = {.fd = take_kept(path), .sink = sink, .hurried = call->hurried};
+    struct line line = {.fd = take_kept(path), .sink = sink, .hurried = call->hurried};
     assert(control_name_ok(text_view(call->command)) && json_is_object(call->args));
     size_t count;
     char *args = json_write_sorted(call->args, &count);
     struct view text = text_view(args);
     enum status st = call_fits(call, text) ? STATUS_OK : STATUS_TOO_BIG;
-    if (st == STATUS_OK && l.fd < 0) {
-        st = line_open(&l, path);
+    if (st == STATUS_OK && line.fd < 0) {
+        st = line_open(&line, path);
     }
     if (st == STATUS_OK) {
         /* If the daemon refuses the call while it is being sent, its answer is still read. */
-        enum status sent = put_call(&l, call, text);
-        st = read_answer(&l);
-        if (st == STATUS_OK && sent == STATUS_OK && l.quiet == 0 && !l.told) {
-            keep(path, &l);
+        enum status sent = put_call(&line, call, text);
+        st = read_answer(&line);
+        if (st == STATUS_OK && sent == STATUS_OK && line.quiet == 0 && !line.told) {
+            keep(path, &line);
         }
     }
-    hang_up(&l);
-    frame_queue_free(&l.queue);
+    hang_up(&line);
+    frame_queue_free(&line.queue);
     free(args);
     return st;
 }

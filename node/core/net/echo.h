@@ -8,15 +8,15 @@
 #include "node/core/net/net.h"
 
 /* Return the id of the node's session with itself in this network, creating it on first use.
- * `network` and `institution` must outlive `n`. */
-uint32_t net_echo_session(struct net *n, const char *network, const char *institution);
+ * `network` and `institution` must outlive `net`. */
+uint32_t net_echo_session(struct net *net, const char *network, const char *institution);
 
 /* ---- for net_io.c ---- */
 
 /* Queue a copy of a frame.  STATUS_NOT_FOUND: `session` is not an echo session. */
-MUST_USE enum status echo_send(struct net *n, uint32_t session, const struct frame *f);
+MUST_USE enum status echo_send(struct net *net, uint32_t session, const struct frame *frame);
 /* Deliver the frames that wait now. */
-void echo_deliver(struct net *n);
-void echo_close(struct net *n);
+void echo_deliver(struct net *net);
+void echo_close(struct net *net);
 
 #endif

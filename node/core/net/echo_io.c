@@ -21,17 +21,18 @@ struct echo {
 };
 
 uint32_t
-net_echo_session(struct net *n, const char *network, const char *institution)
+net_echo_session(struct net *net, const char *network, const char *institution)
 {
-    for (const struct echo *e = n->echoes; e != NULL; e = e->next) {
-        if (strcmp(e->network, network) == 0) {
-            return e->session;
+    for (const struct echo *echo = net->echoes; echo != NULL; echo = echo->next) {
+        if (strcmp(echo->network, network) == 0) {
+            return echo->session;
         }
     }
-    struct echo *e = xmalloc(sizeof *e);
-    *e = (struct echo){n->echoes, ++n->last_id, network, institution, NULL, &e->first};
-    n->echoes = e;
-    return e->session;
+    struct echo *echo = xmalloc(sizeof *echo);
+    *echo =
+        (struct echo){net->echoes, ++net->last_id, network, institution, NULL, &echo->first};
+    net->echoes = echo;
+    return echo->session;
 }
 
 static struct view
@@ -44,21 +45,21 @@ copy_to(uint8_t *to, struct view from)
 }
 
 enum status
-echo_send(struct net *n, uint32_t session, const struct frame *f)
+echo_send(struct net *net, uint32_t session, const struct frame *frame)
 {
-    struct echo *e = n->echoes;
-    while (e != NULL && e->session != session) {
-        e = e->next;
+    struct echo *echo = net->echoes;
+    while (echo != NULL && echo->session != session) {
+        echo = echo->next;
     }
-    if (e == NULL) {
+    if (echo == NULL) {
         return STATUS_NOT_FOUND;
     }
-    struct echoed *copy = xmalloc(sizeof *copy + f->message.count + f->raw.count);
-    *copy = (struct echoed){.frame = *f};
-    copy->frame.message = copy_to(copy->bytes, f->message);
-    copy->frame.raw = copy_to(copy->bytes + f->message.count, f->raw);
-    *e->end = copy;
-    e->end = &copy->next;
+    struct echoed *copy = xmalloc(sizeof *copy + frame->message.count + frame->raw.count);
+    *copy = (struct echoed){.frame = *frame};
+    copy->frame.message = copy_to(copy->bytes, frame->message);
+    copy->frame.raw = copy_to(copy->bytes + frame->message.count, frame->raw);
+    *echo->end = copy;
+    echo->end = &copy->next;
     return STATUS_OK;
 }
 
@@ -73,33 +74,33 @@ discard(struct echoed *one)
 }
 
 void
-echo_deliver(struct net *n)
+echo_deliver(struct net *net)
 {
-    for (struct echo *e = n->echoes; e != NULL; e = e->next) {
-        struct echoed *one = e->first;
-        e->first = NULL;
-        e->end = &e->first;
+    for (struct echo *echo = net->echoes; echo != NULL; echo = echo->next) {
+        struct echoed *one = echo->first;
+        echo->first = NULL;
+        echo->end = &echo->first;
         for (; one != NULL; one = discard(one)) {
             const struct net_event event = {.type = NET_FRAME,
-                                            .session = e->session,
-                                            .network = e->network,
-                                            .institution = e->institution,
+                                            .session = echo->session,
+                                            .network = echo->network,
+                                            .institution = echo->institution,
                                             .frame = one->frame};
-            n->delivered = true;
-            n->options.event(n->options.ctx, &event);
+            net->delivered = true;
+            net->options.event(net->options.ctx, &event);
         }
     }
 }
 
 void
-echo_close(struct net *n)
+echo_close(struct net *net)
 {
-    while (n->echoes != NULL) {
-        struct echo *e = n->echoes;
-        n->echoes = e->next;
-        while (e->first != NULL) {
-            e->first = discard(e->first);
+    while (net->echoes != NULL) {
+        struct echo *echo = net->echoes;
+        net->echoes = echo->next;
+        while (echo->first != NULL) {
+            echo->first = discard(echo->first);
         }
-        free(e);
+        free(echo);
     }
 }

@@ -9,9 +9,9 @@ _Thread_local struct stall stall_of_loop;
 static int64_t
 clock_us(clockid_t clock)
 {
-    struct timespec t = {0};
-    (void)clock_gettime(clock, &t);
-    return (int64_t)t.tv_sec * SECOND_US + t.tv_nsec / 1000;
+    struct timespec now = {0};
+    (void)clock_gettime(clock, &now);
+    return (int64_t)now.tv_sec * SECOND_US + now.tv_nsec / 1000;
 }
 
 static struct stall_time
@@ -24,41 +24,42 @@ longer(struct stall_time a, struct stall_time b)
 
 /* Read the clocks, and forget what lies before the last minute. */
 static struct stall_time
-advance(struct stall *s)
+advance(struct stall *stall)
 {
     const struct stall_time now = {clock_us(CLOCK_MONOTONIC),
                                    clock_us(CLOCK_THREAD_CPUTIME_ID)};
     const int64_t minute = now.wall_us / MINUTE_US;
-    if (minute != s->minute) {
-        s->last_minute = minute == s->minute + 1 ? s->this_minute : (struct stall_time){0};
-        s->this_minute = (struct stall_time){0};
-        s->minute = minute;
+    if (minute != stall->minute) {
+        stall->last_minute =
+            minute == stall->minute + 1 ? stall->this_minute : (struct stall_time){0};
+        stall->this_minute = (struct stall_time){0};
+        stall->minute = minute;
     }
     return now;
 }
 
 void
-stall_begin(struct stall *s)
+stall_begin(struct stall *stall)
 {
-    s->began = advance(s);
+    stall->began = advance(stall);
 }
 
 void
-stall_end(struct stall *s)
+stall_end(struct stall *stall)
 {
-    const struct stall_time now = advance(s);
-    const struct stall_time took = {now.wall_us - s->began.wall_us,
-                                    now.cpu_us - s->began.cpu_us};
-    if (s->began.wall_us != 0) {
-        s->this_minute = longer(s->this_minute, took);
+    const struct stall_time now = advance(stall);
+    const struct stall_time took = {now.wall_us - stall->began.wall_us,
+                                    now.cpu_us - stall->began.cpu_us};
+    if (stall->began.wall_us != 0) {
+        stall->this_minute = longer(stall->this_minute, took);
     }
 }
 
 json_t *
-stall_json(struct stall *s)
+stall_json(struct stall *stall)
 {
-    (void)advance(s);
-    const struct stall_time most = longer(s->this_minute, s->last_minute);
+    (void)advance(stall);
+    const struct stall_time most = longer(stall->this_minute, stall->last_minute);
     return json_pack("{s:f,s:f}", "wall", (double)most.wall_us / SECOND_US, "cpu",
                      (double)most.cpu_us / SECOND_US);
 }

@@ -13,10 +13,10 @@ struct stall {
     int64_t minute;
 };
 
-void stall_begin(struct stall *s);
-void stall_end(struct stall *s);
+void stall_begin(struct stall *stall);
+void stall_end(struct stall *stall);
 /* The longest times of this minute and the last one, in seconds: {wall, cpu}. */
-json_t *stall_json(struct stall *s);
+json_t *stall_json(struct stall *stall);
 
 /* Times the iterations of this thread's event loop. */
 extern _Thread_local struct stall stall_of_loop;

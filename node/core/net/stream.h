@@ -10,8 +10,8 @@ enum live_piece { PIECE_MORE, PIECE_LAST, PIECE_FAILED };
 /* Both functions are called without the site's lock. */
 struct live_stream {
     /* Replace the content of the answer's file.  A failure cuts the connection. */
-    enum live_piece (*next)(struct live_stream *s);
-    void (*close)(struct live_stream *s);
+    enum live_piece (*next)(struct live_stream *stream);
+    void (*close)(struct live_stream *stream);
 };
 
 #endif

@@ -65,39 +65,39 @@ struct book_text {
     bool struck;
 };
 
-void book_fail(struct book *b, enum status st, const char *why);
-void book_damaged(struct book *b);
+void book_fail(struct book *book, enum status st, const char *why);
+void book_damaged(struct book *book);
 /* Call list_grow, unless the book has failed; return false in that case. */
-bool book_grow(struct book *b, void *list, size_t *room, size_t count, size_t each);
+bool book_grow(struct book *book, void *list, size_t *room, size_t count, size_t each);
 
 /* Begin a sheet. */
-void book_sheet(struct book *b, struct view name, bool hidden);
+void book_sheet(struct book *book, struct view name, bool hidden);
 /* Mark the current sheet as unreadable because of one cell.  Only the first fault is kept. */
-void book_fault(struct book *b, uint32_t row, uint32_t column, const char *why);
+void book_fault(struct book *book, uint32_t row, uint32_t column, const char *why);
 
 /* book_piece appends to the current text, and book_end finishes that text.  Superscript digits
  * after a digit become a power: 10^3. */
-void book_piece(struct book *b, struct view text, struct book_font font);
-struct book_text book_end(struct book *b);
+void book_piece(struct book *book, struct view text, struct book_font font);
+struct book_text book_end(struct book *book);
 
 /* book_put puts a finished text into a cell of the current sheet. book_number appends a
  * formatted number to the current text. */
-void book_put(struct book *b, uint32_t row, uint32_t column, enum book_kind kind,
+void book_put(struct book *book, uint32_t row, uint32_t column, enum book_kind kind,
               struct book_text text);
-void book_number(struct book *b, double n, const char *format, bool days_from_1904);
-void book_hide(struct book *b, uint32_t row);
-void book_merge(struct book *b, struct book_area area);
+void book_number(struct book *book, double number, const char *format, bool days_from_1904);
+void book_hide(struct book *book, uint32_t row);
+void book_merge(struct book *book, struct book_area area);
 
 /* Repeat merged cells in each of their rows, and sort the cells by row, kind and column. */
-void book_settle(struct book *b, struct book_sheet *s);
-void book_free(struct book *b);
+void book_settle(struct book *book, struct book_sheet *sheet);
+void book_free(struct book *book);
 
 /* The decoders of .xlsx and .xls files. */
-void xlsx_read(struct view file, struct book *b);
-void xls_read(struct view file, struct book *b);
+void xlsx_read(struct view file, struct book *book);
+void xls_read(struct view file, struct book *book);
 /* The decoders of HTML and of Excel 2003 XML, which take UTF-8. */
-void page_read(struct view text, struct book *b);
-void xml2003_read(struct view text, struct book *b);
+void page_read(struct view text, struct book *book);
+void xml2003_read(struct view text, struct book *book);
 
 /* Load the code pages that xls_read may need, for the rest of this process. */
 void xls_load_code_pages(void);

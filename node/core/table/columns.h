@@ -21,7 +21,7 @@ enum {
     /* a column that the command discarded as uninformative */
     COLUMNS_DROPPED = COLUMNS_MAX + 2
 };
-#define COLUMNS_BIT(k) (UINT64_C(1) << (k))
+#define COLUMNS_BIT(column) (UINT64_C(1) << (column))
 
 /* The columns that a command looks for in a table. */
 struct columns_wanted {
@@ -66,18 +66,18 @@ struct columns {
 
 /* Normalize a heading with `fold`, and strip the punctuation that people add, as in *结果 or
  * 姓名：. */
-void columns_fold(struct view heading, struct folded *f);
+void columns_fold(struct view heading, struct folded *folded);
 
 /* columns_of returns the wanted column that a heading names, or COLUMNS_IGNORED or
- * COLUMNS_UNKNOWN. columns_is tests for column `k`, and columns_is_any for any known
+ * COLUMNS_UNKNOWN. columns_is tests for column `column`, and columns_is_any for any known
  * heading. */
-size_t columns_of(const struct columns_wanted *w, struct view heading);
-bool columns_is(const struct columns_wanted *w, size_t k, struct view heading);
-bool columns_is_any(const struct columns_wanted *w, struct view heading);
+size_t columns_of(const struct columns_wanted *wanted, struct view heading);
+bool columns_is(const struct columns_wanted *wanted, size_t column, struct view heading);
+bool columns_is_any(const struct columns_wanted *wanted, struct view heading);
 
 /* Return the column name of which `heading` may be a misspelling (医院等极, levle), or an empty
  * view. */
-struct view columns_meant(const struct columns_wanted *w, struct view heading);
+struct view columns_meant(const struct columns_wanted *wanted, struct view heading);
 
 /* Return the text in a heading's brackets, such as 小时 for 时限（小时）, or an empty view. */
 struct view columns_remark(struct view heading);
@@ -89,18 +89,19 @@ bool columns_is_plain(struct view remark);
 
 /* ---- reading row by row ---- */
 
-/* Read the cells of a row as headings into *c, which is zeroed before the first one.  Headings
- * in two rows are read by two calls.  The cells must outlive *c.  Returns how many are known.
+/* Read the cells of a row as headings into *columns, which is zeroed before the first one.
+ * Headings in two rows are read by two calls.  The cells must outlive *columns.  Returns how
+ * many are known.
  */
-size_t columns_read(const struct columns_wanted *w, const struct view *cells, size_t count,
-                    struct columns *c);
+size_t columns_read(const struct columns_wanted *wanted, const struct view *cells, size_t count,
+                    struct columns *columns);
 
-/* Whether `cells` is a second row of the headings in `c`, as 结果 is below 检验结果. */
-bool columns_go_on(const struct columns_wanted *w, const struct columns *c,
+/* Whether `cells` is a second row of the headings in `columns`, as 结果 is below 检验结果. */
+bool columns_go_on(const struct columns_wanted *wanted, const struct columns *columns,
                    const struct view *cells, size_t count);
 
 /* Whether required columns are absent; `missing` then names them. */
-bool columns_lack(const struct columns_wanted *w, const struct columns *c,
+bool columns_lack(const struct columns_wanted *wanted, const struct columns *columns,
                   char missing[COLUMNS_SAID_CHARS]);
 
 /* Is this row a sum, a signature, a remark or the name of a group: 合计, 制表人, 注, 一、公立？
@@ -111,38 +112,41 @@ bool columns_is_note(const struct view *cells, size_t count);
 bool columns_is_sum(struct view first);
 
 /* Does the row repeat the headings, as on each page of a print? */
-bool columns_are_again(const struct columns *c, const struct view *cells, size_t count);
+bool columns_are_again(const struct columns *columns, const struct view *cells, size_t count);
 
 /* ---- a whole sheet ---- */
 
 /* Find the headings among the first 30 rows.  Returns false if no row qualifies; `missing` then
  * names required columns. */
-MUST_USE bool columns_find(const struct sheet *s, const struct columns_wanted *w,
+MUST_USE bool columns_find(const struct sheet *sheet, const struct columns_wanted *wanted,
                            struct columns *out, char missing[COLUMNS_SAID_CHARS]);
 
 /* Whether two tables seem to be side by side, because wanted headings appear twice.  `error`
  * then says what to do. columns_twice returns the first sheet column that repeats such a
  * heading, or SIZE_MAX if there is only one table. */
-bool columns_beside(const struct sheet *s, const struct columns *c, char *error,
+bool columns_beside(const struct sheet *sheet, const struct columns *columns, char *error,
                     size_t error_bytes);
-size_t columns_twice(const struct columns *c);
+size_t columns_twice(const struct columns *columns);
 
 /* Return the next data row from `row` on, or SIZE_MAX if there is none. */
-size_t columns_next(const struct sheet *s, struct columns *c, size_t row);
+size_t columns_next(const struct sheet *sheet, struct columns *columns, size_t row);
 
 /* Record that the row at this line was skipped, for the summary of columns_say. */
-void columns_leave(struct columns *c, uint32_t line);
+void columns_leave(struct columns *columns, uint32_t line);
 
-/* Return a row's cell in the wanted column `k`.  If it is empty, fall back on a second column
- * with the same meaning, and then on "". */
-const char *columns_cell(const struct sheet *s, const struct columns *c, size_t row, size_t k);
+/* Return a row's cell in the wanted column `column`.  If it is empty, fall back on a second
+ * column with the same meaning, and then on "". */
+const char *columns_cell(const struct sheet *sheet, const struct columns *columns, size_t row,
+                         size_t column);
 
 /* Summarize what was skipped, as in "table from line 3, 6 columns, 112 rows; 2 rows not read:
  * 17, 45; columns not read: 分管领导".  `out` is "" if the whole sheet was read. */
-void columns_say(const struct sheet *s, const struct columns *c, char out[COLUMNS_SAID_CHARS]);
+void columns_say(const struct sheet *sheet, const struct columns *columns,
+                 char out[COLUMNS_SAID_CHARS]);
 
 /* Append one sheet's summary `said`, with the sheet's name, to the file's summary `all`. */
-void columns_add_said(const struct sheet *s, const char *said, char all[COLUMNS_SAID_CHARS]);
+void columns_add_said(const struct sheet *sheet, const char *said,
+                      char all[COLUMNS_SAID_CHARS]);
 
 void columns_tell(uint32_t line, size_t width, size_t rows, const uint32_t *left,
                   size_t left_count, char out[COLUMNS_SAID_CHARS]);

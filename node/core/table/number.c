@@ -43,83 +43,84 @@ struct section {
 };
 
 static void
-put(struct section *s, char c, bool literal)
+put(struct section *section, char character, bool literal)
 {
-    if (s->count < SECTION_CHARS - 1) {
-        s->text[s->count] = c;
-        const char lower = c >= 'A' && c <= 'Z' ? (char)(c + 32) : c;
-        s->signs[s->count++] = literal || (c & 0x80) != 0 ? ' ' : lower;
+    if (section->count < SECTION_CHARS - 1) {
+        section->text[section->count] = character;
+        const char lower =
+            character >= 'A' && character <= 'Z' ? (char)(character + 32) : character;
+        section->signs[section->count++] = literal || (character & 0x80) != 0 ? ' ' : lower;
     }
 }
 
 /* Read a section; returns where the next one begins, or NULL. */
 static const char *
-read_section(const char *f, struct section *s)
+read_section(const char *format, struct section *section)
 {
-    *s = (struct section){.count = 0};
-    for (bool quoted = false; *f != '\0' && (quoted || *f != ';'); f++) {
-        const struct view rest = {(const uint8_t *)f, strnlen(f, 16)};
+    *section = (struct section){.count = 0};
+    for (bool quoted = false; *format != '\0' && (quoted || *format != ';'); format++) {
+        const struct view rest = {(const uint8_t *)format, strnlen(format, 16)};
         const size_t general = text_begins_any(rest, "General|GENERAL|general|G/通用格式|@");
         const size_t currency = text_begins_any(rest, "¥|￥|$|€|£");
         uint32_t point;
-        if (*f == '"') {
+        if (*format == '"') {
             quoted = !quoted;
         } else if (currency > 0) {
-            f += currency - 1;
+            format += currency - 1;
         } else if (quoted) {
-            put(s, *f, true);
+            put(section, *format, true);
         } else if (general > 0) {
-            put(s, '@', false);
-            f += general - 1;
-        } else if (*f == '_' || *f == '*') {
+            put(section, '@', false);
+            format += general - 1;
+        } else if (*format == '_' || *format == '*') {
             /* These codes pad with the next character, so skip that too. */
-            f += rest.count > 1 ? text_next(rest, 1, &point) : 0;
-        } else if (*f == '\\' || *f == '!') {
-            if (f[1] != '\0' && f[1] != '$' && (f[1] & 0x80) == 0) {
-                put(s, *++f, true);
+            format += rest.count > 1 ? text_next(rest, 1, &point) : 0;
+        } else if (*format == '\\' || *format == '!') {
+            if (format[1] != '\0' && format[1] != '$' && (format[1] & 0x80) == 0) {
+                put(section, *++format, true);
             }
-        } else if (*f == '[') {
+        } else if (*format == '[') {
             /* Keep conditions and elapsed times; ignore colours and locales such as [Red] and
              * [$-804]. */
-            const size_t n = strspn(f + 1, "<>="), end = strcspn(f, "]");
-            if (n == 1 || n == 2) {
-                memcpy(s->compare, f + 1, n);
-                s->bound = strtod(f + 1 + n, NULL);
-            } else if (end > 1 && strspn(f + 1, "hHmMsS") == end - 1) {
-                put(s, '[', false);
+            const size_t length = strspn(format + 1, "<>="), end = strcspn(format, "]");
+            if (length == 1 || length == 2) {
+                memcpy(section->compare, format + 1, length);
+                section->bound = strtod(format + 1 + length, NULL);
+            } else if (end > 1 && strspn(format + 1, "hHmMsS") == end - 1) {
+                put(section, '[', false);
             }
-            f += end - (f[end] == '\0');
+            format += end - (format[end] == '\0');
         } else {
-            put(s, *f, false);
+            put(section, *format, false);
         }
     }
-    return *f == ';' ? f + 1 : NULL;
+    return *format == ';' ? format + 1 : NULL;
 }
 
 static bool
-holds(const struct section *s, double n)
+holds(const struct section *section, double number)
 {
-    return (n < s->bound && strchr(s->compare, '<') != NULL) ||
-           (n > s->bound && strchr(s->compare, '>') != NULL) ||
-           (n == s->bound && strchr(s->compare, '=') != NULL);
+    return (number < section->bound && strchr(section->compare, '<') != NULL) ||
+           (number > section->bound && strchr(section->compare, '>') != NULL) ||
+           (number == section->bound && strchr(section->compare, '=') != NULL);
 }
 
-/* Select the section of `format` that applies to `n`.  Without conditions, the sections are for
- * positive numbers, negative numbers and zero, in that order. */
+/* Select the section of `format` that applies to `number`.  Without conditions, the sections
+ * are for positive numbers, negative numbers and zero, in that order. */
 static void
-choose(const char *format, double n, struct section *s)
+choose(const char *format, double number, struct section *section)
 {
-    const char *next = read_section(format, s);
-    if (s->compare[0] != '\0') {
-        while (s->compare[0] != '\0' && !holds(s, n)) {
-            next = read_section(next == NULL ? "" : next, s);
+    const char *next = read_section(format, section);
+    if (section->compare[0] != '\0') {
+        while (section->compare[0] != '\0' && !holds(section, number)) {
+            next = read_section(next == NULL ? "" : next, section);
         }
         return;
     }
     struct section other;
-    if (next == NULL || n > 0) {
+    if (next == NULL || number > 0) {
         next = NULL;
-    } else if (!(n < 0)) {
+    } else if (!(number < 0)) {
         next = read_section(next, &other);
     }
     if (next != NULL) {
@@ -127,38 +128,40 @@ choose(const char *format, double n, struct section *s)
         /* Ignore a section that only adds accounting style (brackets, red digits, a dash), so
          * that the number keeps its sign. */
         if (strspn(other.text, "0#?.,()- %@") < other.count) {
-            *s = other;
+            *section = other;
         }
     }
 }
 
 static bool
-is_date(const struct section *s)
+is_date(const struct section *section)
 {
-    const char *zero = strpbrk(s->signs, "0#?@"), *letter = strpbrk(s->signs, "ymdhs[");
+    const char *zero = strpbrk(section->signs, "0#?@"),
+               *letter = strpbrk(section->signs, "ymdhs[");
     return letter != NULL && (zero == NULL || (letter < zero && zero[-1] == '.'));
 }
 
 bool
 number_is_date(const char *format)
 {
-    struct section s;
-    (void)read_section(format, &s);
-    return is_date(&s);
+    struct section section;
+    (void)read_section(format, &section);
+    return is_date(&section);
 }
 
 /* ---- numbers ---- */
 
 static size_t
-write_general(double n, char out[DIGITS_CHARS])
+write_general(double number, char out[DIGITS_CHARS])
 {
-    if (!(fabs(n) < 1e15)) { /* Excel keeps only 15 digits, so show that some were lost. */
-        return (size_t)snprintf(out, DIGITS_CHARS, "%.5E", n);
+    if (!(fabs(number) < 1e15)) { /* Excel keeps only 15 digits, so show that some were lost. */
+        return (size_t)snprintf(out, DIGITS_CHARS, "%.5E", number);
     }
     /* Excel shows ten digits.  Larger numbers may be codes, or days with their time. */
-    int length = snprintf(out, DIGITS_CHARS, "%.*g", fabs(n) < 1e4 ? 10 : 15, n);
-    if (strchr(out, 'e') != NULL && fabs(n) >= 1e-11 && fabs(n) < 1) {
-        length = snprintf(out, DIGITS_CHARS, "%.*f", 9 - (int)floor(log10(fabs(n))), n);
+    int length = snprintf(out, DIGITS_CHARS, "%.*g", fabs(number) < 1e4 ? 10 : 15, number);
+    if (strchr(out, 'e') != NULL && fabs(number) >= 1e-11 && fabs(number) < 1) {
+        length =
+            snprintf(out, DIGITS_CHARS, "%.*f", 9 - (int)floor(log10(fabs(number))), number);
         while (out[length - 1] == '0') {
             out[--length] = '\0';
         }
@@ -169,16 +172,16 @@ write_general(double n, char out[DIGITS_CHARS])
 static size_t
 count_of(const char *from, const char *to, const char *signs)
 {
-    size_t n = 0;
+    size_t count = 0;
     for (; from < to; from++) {
-        n += strchr(signs, *from) != NULL;
+        count += strchr(signs, *from) != NULL;
     }
-    return n;
+    return count;
 }
 
 /* The digits of a number that is not negative, rounded half up as Excel does: 2.675 is 2.68. */
 static void
-write_digits(double n, const char *first, const char *end, char out[DIGITS_CHARS])
+write_digits(double number, const char *first, const char *end, char out[DIGITS_CHARS])
 {
     const char *point = memchr(first, '.', (size_t)(end - first));
     point = point == NULL ? end : point;
@@ -187,12 +190,12 @@ write_digits(double n, const char *first, const char *end, char out[DIGITS_CHARS
     most = most > DECIMALS_MAX ? DECIMALS_MAX : most;
     whole = whole > DECIMALS_MAX ? DECIMALS_MAX : whole;
     const double scale = pow(10, (double)most);
-    if (n * scale < 1e14) {
-        snprintf(out, DIGITS_CHARS, "%.15g", n * scale);
-        n = round(strtod(out, NULL)) / scale;
+    if (number * scale < 1e14) {
+        snprintf(out, DIGITS_CHARS, "%.15g", number * scale);
+        number = round(strtod(out, NULL)) / scale;
     }
-    int length =
-        snprintf(out, DIGITS_CHARS, "%0*.*f", (int)(whole + most + (most > 0)), (int)most, n);
+    int length = snprintf(out, DIGITS_CHARS, "%0*.*f", (int)(whole + most + (most > 0)),
+                          (int)most, number);
     for (; most > least && out[length - 1] == '0'; most--) {
         length -= most == 1 ? 2 : 1;
     }
@@ -202,68 +205,72 @@ write_digits(double n, const char *first, const char *end, char out[DIGITS_CHARS
 /* Fill the digit placeholders [first, end) of a section with `digits`, aligned right, keeping
  * the literals between them, as in 000-0000. */
 static size_t
-fill_places(const struct section *s, size_t first, size_t end, const char *digits, char *out)
+fill_places(const struct section *section, size_t first, size_t end, const char *digits,
+            char *out)
 {
-    size_t n = 0, left = strlen(digits);
-    size_t places = count_of(s->signs + first, s->signs + end, "0#?");
+    size_t length = 0, left = strlen(digits);
+    size_t places = count_of(section->signs + first, section->signs + end, "0#?");
     for (size_t i = first; i < end; i++) {
-        if (strchr("0#?", s->signs[i]) != NULL) {
+        if (strchr("0#?", section->signs[i]) != NULL) {
             for (places--; left > places; left--) {
-                out[n++] = *digits++;
+                out[length++] = *digits++;
             }
-        } else if (s->signs[i] != ',') {
-            out[n++] = s->text[i];
+        } else if (section->signs[i] != ',') {
+            out[length++] = section->text[i];
         }
     }
-    return n;
+    return length;
 }
 
 static size_t
-write_number(double n, const struct section *s, char out[NUMBER_CHARS])
+write_number(double number, const struct section *section, char out[NUMBER_CHARS])
 {
     char digits[DIGITS_CHARS];
-    const char *first = strpbrk(s->signs, "0#?@."), *end = s->signs + s->count;
-    if (first == NULL && s->count > 0) { /* The section is only a text, as in [=1]"阳性". */
-        return (size_t)snprintf(out, NUMBER_CHARS, "%s", s->text);
+    const char *first = strpbrk(section->signs, "0#?@."),
+               *end = section->signs + section->count;
+    if (first == NULL &&
+        section->count > 0) { /* The section is only a text, as in [=1]"阳性". */
+        return (size_t)snprintf(out, NUMBER_CHARS, "%s", section->text);
     }
     if (first == NULL) {
-        return write_general(n, out);
+        return write_general(number, out);
     }
     while (strchr("0#?@.", end[-1]) == NULL) {
         end--;
     }
-    const size_t from = (size_t)(first - s->signs), to = (size_t)(end - s->signs);
+    const size_t from = (size_t)(first - section->signs), to = (size_t)(end - section->signs);
     /* Each comma after the digit placeholders divides by a thousand. */
     const size_t commas = strspn(end, ",");
-    const bool negative = n < 0 && memchr(s->text, '-', from) == NULL;
-    n = fabs(n) * (strchr(s->signs, '%') != NULL ? 100 : 1) / pow(1000, (double)commas);
+    const bool negative = number < 0 && memchr(section->text, '-', from) == NULL;
+    number = fabs(number) * (strchr(section->signs, '%') != NULL ? 100 : 1) /
+             pow(1000, (double)commas);
     /* Scientific and fraction formats fall back on the General format. */
-    const bool general = count_of(first, end, "@e/") > 0 || !(n < 1e15);
+    const bool general = count_of(first, end, "@e/") > 0 || !(number < 1e15);
     if (general) {
-        (void)write_general(n, digits);
+        (void)write_general(number, digits);
     } else {
-        write_digits(n, first, end, digits);
+        write_digits(number, first, end, digits);
     }
     const bool zero = digits[strspn(digits, "0.")] == '\0';
-    size_t length = (size_t)snprintf(out, NUMBER_CHARS, "%.*s%s", (int)from, s->text,
+    size_t length = (size_t)snprintf(out, NUMBER_CHARS, "%.*s%s", (int)from, section->text,
                                      negative && !zero ? "-" : "");
     length += general || count_of(first, end, ".") > 0
                   ? (size_t)snprintf(out + length, DIGITS_CHARS, "%s", digits)
-                  : fill_places(s, from, to, digits, out + length);
-    return length +
-           (size_t)snprintf(out + length, NUMBER_CHARS - length, "%s", s->text + to + commas);
+                  : fill_places(section, from, to, digits, out + length);
+    return length + (size_t)snprintf(out + length, NUMBER_CHARS - length, "%s",
+                                     section->text + to + commas);
 }
 
 static size_t
-write_date(double n, const char *f, bool days_from_1904, char out[NUMBER_CHARS])
+write_date(double number, const char *format, bool days_from_1904, char out[NUMBER_CHARS])
 {
-    const int64_t seconds = (int64_t)llround(n * 86400);
+    const int64_t seconds = (int64_t)llround(number * 86400);
     int64_t days = seconds / 86400;
     const int clock = (int)(seconds % 86400);
     const int hour = clock / 3600, minute = clock / 60 % 60, second = clock % 60;
-    const bool year = strchr(f, 'y') != NULL, day = strchr(f, 'd') != NULL;
-    const bool time = strpbrk(f, "hs") != NULL;
-    if (strchr(f, '[') != NULL) {
+    const bool year = strchr(format, 'y') != NULL, day = strchr(format, 'd') != NULL;
+    const bool time = strpbrk(format, "hs") != NULL;
+    if (strchr(format, '[') != NULL) {
         return (size_t)snprintf(out, NUMBER_CHARS, "%lld:%02d:%02d",
                                 (long long)(seconds / 3600), minute, second);
     }
@@ -271,9 +278,9 @@ write_date(double n, const char *f, bool days_from_1904, char out[NUMBER_CHARS])
      * 1:40. */
     if (days == 0 && !year && !day) {
         return (size_t)snprintf(out, NUMBER_CHARS,
-                                second == 0 && strchr(f, 's') == NULL ? "%0*d:%02d"
-                                                                      : "%0*d:%02d:%02d",
-                                strstr(f, "hh") != NULL ? 2 : 1, hour, minute, second);
+                                second == 0 && strchr(format, 's') == NULL ? "%0*d:%02d"
+                                                                           : "%0*d:%02d:%02d",
+                                strstr(format, "hh") != NULL ? 2 : 1, hour, minute, second);
     }
     /* Convert to days since 30 December 1899.  Excel wrongly counts a 29 February 1900 as day
      * 60. */
@@ -282,16 +289,17 @@ write_date(double n, const char *f, bool days_from_1904, char out[NUMBER_CHARS])
     } else if (days < 60) {
         days++;
     }
-    const struct civil c = civil_from_days((int32_t)days - 25569);
-    if (year && !day && !time && c.day == 1 && clock == 0) {
-        return (size_t)snprintf(out, NUMBER_CHARS, "%04d-%02d", (int)c.year, (int)c.month);
+    const struct civil civil = civil_from_days((int32_t)days - 25569);
+    if (year && !day && !time && civil.day == 1 && clock == 0) {
+        return (size_t)snprintf(out, NUMBER_CHARS, "%04d-%02d", (int)civil.year,
+                                (int)civil.month);
     }
     if (day && !year && clock == 0) {
-        return (size_t)snprintf(out, NUMBER_CHARS, "%d月%d日(%04d)", (int)c.month, (int)c.day,
-                                (int)c.year);
+        return (size_t)snprintf(out, NUMBER_CHARS, "%d月%d日(%04d)", (int)civil.month,
+                                (int)civil.day, (int)civil.year);
     }
-    int length =
-        snprintf(out, NUMBER_CHARS, "%04d-%02d-%02d", (int)c.year, (int)c.month, (int)c.day);
+    int length = snprintf(out, NUMBER_CHARS, "%04d-%02d-%02d", (int)civil.year,
+                          (int)civil.month, (int)civil.day);
     if (clock != 0) {
         length +=
             snprintf(out + length, NUMBER_CHARS - (size_t)length,
@@ -301,14 +309,14 @@ write_date(double n, const char *f, bool days_from_1904, char out[NUMBER_CHARS])
 }
 
 size_t
-number_write(double n, const char *format, bool days_from_1904, char out[NUMBER_CHARS])
+number_write(double number, const char *format, bool days_from_1904, char out[NUMBER_CHARS])
 {
-    struct section s;
-    choose(format, n, &s);
-    if (!is_date(&s)) {
-        return write_number(n, &s, out);
+    struct section section;
+    choose(format, number, &section);
+    if (!is_date(&section)) {
+        return write_number(number, &section, out);
     }
-    return n >= 0 && n < 2958466 /* the end of the year 9999 */
-               ? write_date(n, s.signs, days_from_1904, out)
-               : write_general(n, out);
+    return number >= 0 && number < 2958466 /* the end of the year 9999 */
+               ? write_date(number, section.signs, days_from_1904, out)
+               : write_general(number, out);
 }

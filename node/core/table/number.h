@@ -17,9 +17,10 @@ const char *number_format_built_in(uint32_t id);
 /* Whether the first section of a format code shows a date or a time. */
 bool number_is_date(const char *format);
 
-/* number_write formats `n` by an Excel format code, and returns the length.  `days_from_1904`
- * means that the workbook uses the 1904 date system. */
+/* number_write formats `number` by an Excel format code, and returns the length.
+ * `days_from_1904` means that the workbook uses the 1904 date system. */
 enum { NUMBER_CHARS = 256 };
-size_t number_write(double n, const char *format, bool days_from_1904, char out[NUMBER_CHARS]);
+size_t number_write(double number, const char *format, bool days_from_1904,
+                    char out[NUMBER_CHARS]);
 
 #endif

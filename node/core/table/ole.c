@@ -22,18 +22,18 @@ struct ole {
 
 /* The bytes of a sector; NULL: the file has none of this number. */
 static const uint8_t *
-sector_at(const struct ole *o, uint32_t number)
+sector_at(const struct ole *ole, uint32_t number)
 {
-    uint64_t at = ((uint64_t)number + 1) * o->sector;
-    return number >= LAST || at + o->sector > o->file.count ? NULL : o->file.bytes + at;
+    uint64_t at = ((uint64_t)number + 1) * ole->sector;
+    return number >= LAST || at + ole->sector > ole->file.count ? NULL : ole->file.bytes + at;
 }
 
 /* Return the sector that follows `number` in its chain, or at least LAST if there is none. */
 static uint32_t
-next_of(const struct ole *o, uint32_t number)
+next_of(const struct ole *ole, uint32_t number)
 {
-    size_t of_table = o->sector / 4, table = number / of_table;
-    const uint8_t *header = o->file.bytes;
+    size_t of_table = ole->sector / 4, table = number / of_table;
+    const uint8_t *header = ole->file.bytes;
     uint32_t at = 0;
     if (table < HEADER_TABLES) {
         at = get_little(header + 76 + 4 * table, 4);
@@ -41,33 +41,33 @@ next_of(const struct ole *o, uint32_t number)
         table -= HEADER_TABLES;
         uint32_t list = get_little(header + 68, 4);
         for (; table >= of_table - 1; table -= of_table - 1) {
-            const uint8_t *more = sector_at(o, list);
+            const uint8_t *more = sector_at(ole, list);
             if (more == NULL) {
                 return LAST;
             }
-            list = get_little(more + o->sector - 4, 4);
+            list = get_little(more + ole->sector - 4, 4);
         }
-        const uint8_t *names = sector_at(o, list);
+        const uint8_t *names = sector_at(ole, list);
         at = names == NULL ? LAST : get_little(names + 4 * table, 4);
     }
-    const uint8_t *entries = sector_at(o, at);
+    const uint8_t *entries = sector_at(ole, at);
     return entries == NULL ? LAST : get_little(entries + 4 * (number % of_table), 4);
 }
 
 /* Copy `size` bytes of the sector chain that starts at `first`; SIZE_MAX means the whole
  * chain. */
 static enum status
-read_chain(const struct ole *o, uint32_t first, size_t size, struct view *out)
+read_chain(const struct ole *ole, uint32_t first, size_t size, struct view *out)
 {
-    size_t count = 0, most = size < o->file.count ? size : o->file.count;
-    uint8_t *bytes = xmalloc(most + o->sector);
-    for (uint32_t at = first; count < most; at = next_of(o, at)) {
-        const uint8_t *sector = sector_at(o, at);
+    size_t count = 0, most = size < ole->file.count ? size : ole->file.count;
+    uint8_t *bytes = xmalloc(most + ole->sector);
+    for (uint32_t at = first; count < most; at = next_of(ole, at)) {
+        const uint8_t *sector = sector_at(ole, at);
         if (sector == NULL) {
             break;
         }
-        memcpy(bytes + count, sector, o->sector);
-        count += o->sector;
+        memcpy(bytes + count, sector, ole->sector);
+        count += ole->sector;
     }
     if (size != SIZE_MAX && count < size) {
         free(bytes);
@@ -78,14 +78,14 @@ read_chain(const struct ole *o, uint32_t first, size_t size, struct view *out)
 }
 
 static enum status
-read_mini(const struct ole *o, uint32_t first, size_t size, struct view *out)
+read_mini(const struct ole *ole, uint32_t first, size_t size, struct view *out)
 {
     uint8_t *bytes = xmalloc(CUTOFF + MINI_BYTES);
     size_t count = 0;
     for (uint32_t at = first;
-         count < size && at < o->root.count / MINI_BYTES && at < o->mini_table.count / 4;
-         at = get_little(o->mini_table.bytes + 4 * (size_t)at, 4)) {
-        memcpy(bytes + count, o->root.bytes + (size_t)at * MINI_BYTES, MINI_BYTES);
+         count < size && at < ole->root.count / MINI_BYTES && at < ole->mini_table.count / 4;
+         at = get_little(ole->mini_table.bytes + 4 * (size_t)at, 4)) {
+        memcpy(bytes + count, ole->root.bytes + (size_t)at * MINI_BYTES, MINI_BYTES);
         count += MINI_BYTES;
     }
     *out = (struct view){bytes, size};
@@ -109,13 +109,13 @@ is_named(const uint8_t *entry, const char *name)
 enum status
 ole_stream(struct view file, const char *name, struct view *out)
 {
-    struct ole o = {.file = file};
+    struct ole ole = {.file = file};
     struct view directory = {NULL, 0};
     if (file.count < HEADER_BYTES || (file.bytes[30] != 9 && file.bytes[30] != 12)) {
         return STATUS_MALFORMED;
     }
-    o.sector = (size_t)1 << file.bytes[30];
-    enum status st = read_chain(&o, get_little(file.bytes + 48, 4), SIZE_MAX, &directory);
+    ole.sector = (size_t)1 << file.bytes[30];
+    enum status st = read_chain(&ole, get_little(file.bytes + 48, 4), SIZE_MAX, &directory);
     const uint8_t *found = NULL, *root = NULL;
     for (size_t at = 0; st == STATUS_OK && at + ENTRY_BYTES <= directory.count;
          at += ENTRY_BYTES) {
@@ -129,14 +129,14 @@ ole_stream(struct view file, const char *name, struct view *out)
     uint32_t first = found == NULL ? 0 : get_little(found + 116, 4);
     size_t size = found == NULL ? 0 : get_little(found + 120, 4);
     if (st == STATUS_OK && size >= CUTOFF) {
-        st = read_chain(&o, first, size, out);
+        st = read_chain(&ole, first, size, out);
     } else if (st == STATUS_OK && root != NULL) {
-        st = read_chain(&o, get_little(root + 116, 4), get_little(root + 120, 4), &o.root);
-        THEN(st, read_chain(&o, get_little(file.bytes + 60, 4), SIZE_MAX, &o.mini_table));
-        THEN(st, read_mini(&o, first, size, out));
+        st = read_chain(&ole, get_little(root + 116, 4), get_little(root + 120, 4), &ole.root);
+        THEN(st, read_chain(&ole, get_little(file.bytes + 60, 4), SIZE_MAX, &ole.mini_table));
+        THEN(st, read_mini(&ole, first, size, out));
     }
-    free((void *)(uintptr_t)o.root.bytes);
-    free((void *)(uintptr_t)o.mini_table.bytes);
+    free((void *)(uintptr_t)ole.root.bytes);
+    free((void *)(uintptr_t)ole.mini_table.bytes);
     free((void *)(uintptr_t)directory.bytes);
     return st;
 }

@@ -78,8 +78,8 @@ table_decode(const char *name, bool (*known)(struct view heading), uint8_t **byt
 static bool
 ends_with(const char *path, const char *ends)
 {
-    const size_t n = text_ends_any(text_view(path), ends);
-    return n > 0 && n < strlen(path);
+    const size_t length = text_ends_any(text_view(path), ends);
+    return length > 0 && length < strlen(path);
 }
 
 bool

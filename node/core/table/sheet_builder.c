@@ -4,17 +4,19 @@
 #include "proto/list.h"
 
 void
-sheet_builder_row(struct sheet_builder *b, const char *const *cells)
+sheet_builder_row(struct sheet_builder *builder, const char *const *cells)
 {
-    struct sheet *s = &b->sheet;
-    list_grow(&s->rows, &s->row_room, s->row_count + 1, sizeof *s->rows);
-    s->charset = "UTF-8";
-    s->name = "";
-    s->rows[s->row_count] = (struct sheet_row){
-        .line = (uint32_t)s->row_count + 1, .first = s->cell_count, .name = "", .remark = ""};
-    s->row_count++;
+    struct sheet *sheet = &builder->sheet;
+    list_grow(&sheet->rows, &sheet->row_room, sheet->row_count + 1, sizeof *sheet->rows);
+    sheet->charset = "UTF-8";
+    sheet->name = "";
+    sheet->rows[sheet->row_count] = (struct sheet_row){.line = (uint32_t)sheet->row_count + 1,
+                                                       .first = sheet->cell_count,
+                                                       .name = "",
+                                                       .remark = ""};
+    sheet->row_count++;
     for (; *cells != NULL; cells++) {
-        sheet_builder_cell(b, *cells);
+        sheet_builder_cell(builder, *cells);
     }
 }
 
@@ -34,19 +36,19 @@ copy_as_utf8(struct view text)
 }
 
 void
-sheet_builder_cell(struct sheet_builder *b, const char *text)
+sheet_builder_cell(struct sheet_builder *builder, const char *text)
 {
-    struct sheet *s = &b->sheet;
+    struct sheet *sheet = &builder->sheet;
     char *copy = copy_as_utf8(text_trim(text_view(text)));
-    list_grow(&s->cells, &s->cell_room, s->cell_count + 1, sizeof *s->cells);
-    s->cells[s->cell_count++] = copy;
-    s->rows[s->row_count - 1].count++;
+    list_grow(&sheet->cells, &sheet->cell_room, sheet->cell_count + 1, sizeof *sheet->cells);
+    sheet->cells[sheet->cell_count++] = copy;
+    sheet->rows[sheet->row_count - 1].count++;
 }
 
 void
-sheet_builder_element(struct sheet_builder *b, const char *text)
+sheet_builder_element(struct sheet_builder *builder, const char *text)
 {
-    const char **last = &b->sheet.cells[b->sheet.cell_count - 1];
+    const char **last = &builder->sheet.cells[builder->sheet.cell_count - 1];
     const size_t used = strlen(*last), more = strlen(text) + sizeof ";";
     char *longer = xrealloc((char *)(uintptr_t)*last, used + more);
     snprintf(longer + used, more, "%s%s", used == 0 ? "" : ";", text);
@@ -54,10 +56,10 @@ sheet_builder_element(struct sheet_builder *b, const char *text)
 }
 
 void
-sheet_builder_free(struct sheet_builder *b)
+sheet_builder_free(struct sheet_builder *builder)
 {
-    for (size_t i = 0; i < b->sheet.cell_count; i++) {
-        free((char *)(uintptr_t)b->sheet.cells[i]);
+    for (size_t i = 0; i < builder->sheet.cell_count; i++) {
+        free((char *)(uintptr_t)builder->sheet.cells[i]);
     }
-    sheet_free(&b->sheet);
+    sheet_free(&builder->sheet);
 }

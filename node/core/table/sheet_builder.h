@@ -11,12 +11,13 @@ struct sheet_builder {
 };
 
 /* Begin a row with these cells. */
-#define SHEET_ROW(b, ...) sheet_builder_row(b, (const char *const[]){__VA_ARGS__, NULL})
-void sheet_builder_row(struct sheet_builder *b, const char *const *cells);
+#define SHEET_ROW(builder, ...)                                                                \
+    sheet_builder_row(builder, (const char *const[]){__VA_ARGS__, NULL})
+void sheet_builder_row(struct sheet_builder *builder, const char *const *cells);
 /* Add a UTF-8 copy of `text`, without the blanks at its ends, to the last row. */
-void sheet_builder_cell(struct sheet_builder *b, const char *text);
+void sheet_builder_cell(struct sheet_builder *builder, const char *text);
 /* Add an element to the last cell, which is a list separated by semicolons. */
-void sheet_builder_element(struct sheet_builder *b, const char *text);
-void sheet_builder_free(struct sheet_builder *b);
+void sheet_builder_element(struct sheet_builder *builder, const char *text);
+void sheet_builder_free(struct sheet_builder *builder);
 
 #endif

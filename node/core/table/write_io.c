@@ -34,14 +34,14 @@ struct writer {
 
 /* Return a text's display width, in which a CJK character counts as two. */
 static double
-width_of(struct view v)
+width_of(struct view text)
 {
     double width = 0;
-    for (size_t at = 0; at < v.count;) {
-        uint32_t p = 0;
-        size_t n = text_next(v, at, &p);
-        width += p >= 0x2E80 ? 2 : 1;
-        at += n == 0 ? 1 : n;
+    for (size_t at = 0; at < text.count;) {
+        uint32_t point = 0;
+        size_t size = text_next(text, at, &point);
+        width += point >= 0x2E80 ? 2 : 1;
+        at += size == 0 ? 1 : size;
     }
     return width;
 }
@@ -49,189 +49,193 @@ width_of(struct view v)
 /* Whether the text is a number that a spreadsheet would show unchanged.  It would show twelve
  * digits in scientific notation. */
 static bool
-is_number(struct view v)
+is_number(struct view text)
 {
-    const bool zero = text_begins_any(v, "0|-0|.|-.|+") > 0 &&
-                      text_begins_any(v, "0.|-0.") == 0 && !text_is(v, "0");
-    return text_is_decimal(v) && v.count <= 11 && !zero && v.bytes[v.count - 1] != '.';
+    const bool zero = text_begins_any(text, "0|-0|.|-.|+") > 0 &&
+                      text_begins_any(text, "0.|-0.") == 0 && !text_is(text, "0");
+    return text_is_decimal(text) && text.count <= 11 && !zero &&
+           text.bytes[text.count - 1] != '.';
 }
 
 static enum status
-measure_row(void *user, const struct csv_row *r)
+measure_row(void *user, const struct csv_row *row)
 {
-    struct writer *w = user;
-    const bool head = w->columns == 0;
-    w->columns = head ? r->count : w->columns;
-    for (size_t i = 0; i < r->count; i++) {
-        const struct view v = spreadsheet_text(r->cells[i]);
-        double width = width_of(v) + 2;
+    struct writer *writer = user;
+    const bool head = writer->columns == 0;
+    writer->columns = head ? row->count : writer->columns;
+    for (size_t i = 0; i < row->count; i++) {
+        const struct view text = spreadsheet_text(row->cells[i]);
+        double width = width_of(text) + 2;
         width = width > WIDTH_MOST ? WIDTH_MOST : width;
         /* Long headings take several lines. */
-        const double most = r->count > 12 ? 8 : 14;
+        const double most = row->count > 12 ? 8 : 14;
         width = head && width > most ? most : width;
-        w->widths[i] = width > w->widths[i] ? width : w->widths[i];
-        w->used[i] = w->used[i] || (!head && v.count > 0);
-        w->codes[i] = w->codes[i] || (head && text_has_any(v, "code|代码|编码"));
+        writer->widths[i] = width > writer->widths[i] ? width : writer->widths[i];
+        writer->used[i] = writer->used[i] || (!head && text.count > 0);
+        writer->codes[i] = writer->codes[i] || (head && text_has_any(text, "code|代码|编码"));
     }
     return STATUS_OK;
 }
 
 /* Write a numeric cell with a format that keeps the trailing zeros of `text`. */
 static lxw_error
-write_number(struct writer *w, uint16_t column, const char *text)
+write_number(struct writer *writer, uint16_t column, const char *text)
 {
     const char *point = strchr(text, '.');
     const size_t decimals = point == NULL ? 0 : strlen(point + 1);
-    return worksheet_write_number(w->sheet, w->row, column, strtod(text, NULL),
-                                  w->numbers[decimals]);
+    return worksheet_write_number(writer->sheet, writer->row, column, strtod(text, NULL),
+                                  writer->numbers[decimals]);
 }
 
 static enum status
-write_row(void *user, const struct csv_row *r)
+write_row(void *user, const struct csv_row *row)
 {
-    struct writer *w = user;
-    const bool head = !w->headed;
+    struct writer *writer = user;
+    const bool head = !writer->headed;
     size_t lines = 1;
-    w->headed = true;
-    for (size_t i = 0; i < r->count && !w->failed; i++) {
+    writer->headed = true;
+    for (size_t i = 0; i < row->count && !writer->failed; i++) {
         /* Remove the escape before a leading =, which only CSV needs. */
-        const struct view v = spreadsheet_text(r->cells[i]);
-        char *text = xstrndup(v.count == 0 ? "" : (const char *)v.bytes, v.count);
+        const struct view view = spreadsheet_text(row->cells[i]);
+        char *text = xstrndup(view.count == 0 ? "" : (const char *)view.bytes, view.count);
         size_t needs = 0;
-        struct view rest = v, line;
+        struct view rest = view, line;
         while (text_next_line(&rest, &line)) {
-            needs += 1 + (size_t)(width_of(line) / (w->widths[i] - 1.5));
+            needs += 1 + (size_t)(width_of(line) / (writer->widths[i] - 1.5));
         }
         lines = needs > lines ? needs : lines;
-        w->failed = (!head && !w->codes[i] && is_number(v)
-                         ? write_number(w, (uint16_t)i, text)
-                         : worksheet_write_string(w->sheet, w->row, (uint16_t)i, text,
-                                                  head ? w->head : w->text)) != LXW_NO_ERROR;
+        writer->failed =
+            (!head && !writer->codes[i] && is_number(view)
+                 ? write_number(writer, (uint16_t)i, text)
+                 : worksheet_write_string(writer->sheet, writer->row, (uint16_t)i, text,
+                                          head ? writer->head : writer->text)) != LXW_NO_ERROR;
         free(text);
     }
     lines = lines > 30 ? 30 : lines; /* Stay within Excel's maximum row height. */
-    (void)worksheet_set_row(w->sheet, w->row++, (double)(lines * LINE_POINTS + 4), NULL);
-    return w->failed ? STATUS_TOO_BIG : STATUS_OK;
+    (void)worksheet_set_row(writer->sheet, writer->row++, (double)(lines * LINE_POINTS + 4),
+                            NULL);
+    return writer->failed ? STATUS_TOO_BIG : STATUS_OK;
 }
 
 /* Write a text over the whole width of the table. */
 static void
-write_line(struct writer *w, uint32_t row, const char *text, lxw_format *format)
+write_line(struct writer *writer, uint32_t row, const char *text, lxw_format *format)
 {
-    if (w->columns > 1) {
-        (void)worksheet_merge_range(w->sheet, row, 0, row, (uint16_t)(w->columns - 1), text,
-                                    format);
+    if (writer->columns > 1) {
+        (void)worksheet_merge_range(writer->sheet, row, 0, row, (uint16_t)(writer->columns - 1),
+                                    text, format);
     } else {
-        (void)worksheet_write_string(w->sheet, row, 0, text, format);
+        (void)worksheet_write_string(writer->sheet, row, 0, text, format);
     }
 }
 
 /* Set the column widths and the print layout: A4, headings on each page, and enough pages
  * across to keep the text legible, each repeating the first two columns. */
 static void
-lay_out(struct writer *w, uint32_t first)
+lay_out(struct writer *writer, uint32_t first)
 {
     double all = 0;
     /* A table without data is a template to fill in. */
-    const bool is_blank = memchr(w->used, true, sizeof w->used) == NULL;
+    const bool is_blank = memchr(writer->used, true, sizeof writer->used) == NULL;
     for (size_t i = 0; i < CSV_COLUMNS_MAX; i++) {
-        const double least = w->used[i] || w->columns > 12 ? WIDTH_LEAST : WIDTH_EMPTY;
-        w->widths[i] = w->widths[i] < least ? least : w->widths[i];
-        if (i < w->columns) {
-            all += w->widths[i];
-            (void)worksheet_set_column(w->sheet, (uint16_t)i, (uint16_t)i, w->widths[i],
-                                       is_blank ? w->text : NULL);
+        const double least =
+            writer->used[i] || writer->columns > 12 ? WIDTH_LEAST : WIDTH_EMPTY;
+        writer->widths[i] = writer->widths[i] < least ? least : writer->widths[i];
+        if (i < writer->columns) {
+            all += writer->widths[i];
+            (void)worksheet_set_column(writer->sheet, (uint16_t)i, (uint16_t)i,
+                                       writer->widths[i], is_blank ? writer->text : NULL);
         }
     }
-    const double repeated = w->widths[0] + w->widths[1];
+    const double repeated = writer->widths[0] + writer->widths[1];
     const uint16_t pages =
         all <= PAGE_WIDTH ? 1 : (uint16_t)ceil((all - repeated) / (PAGE_WIDTH - repeated));
     if (pages > 1) {
         /* A centred title could straddle two pages. */
-        format_set_align(w->title, LXW_ALIGN_LEFT);
-        (void)worksheet_repeat_columns(w->sheet, 0, 1);
+        format_set_align(writer->title, LXW_ALIGN_LEFT);
+        (void)worksheet_repeat_columns(writer->sheet, 0, 1);
     }
-    worksheet_set_paper(w->sheet, 9); /* A4 */
+    worksheet_set_paper(writer->sheet, 9); /* A4 */
     if (all > SIDEWAYS_FROM) {
-        worksheet_set_landscape(w->sheet);
+        worksheet_set_landscape(writer->sheet);
     }
-    worksheet_fit_to_pages(w->sheet, pages, 0);
-    worksheet_set_margins(w->sheet, 0.5, 0.5, 0.6, 0.6);
-    (void)worksheet_repeat_rows(w->sheet, 0, first);
-    worksheet_freeze_panes(w->sheet, first + 1, 0);
-    (void)worksheet_set_footer(w->sheet, "&C&P / &N");
+    worksheet_fit_to_pages(writer->sheet, pages, 0);
+    worksheet_set_margins(writer->sheet, 0.5, 0.5, 0.6, 0.6);
+    (void)worksheet_repeat_rows(writer->sheet, 0, first);
+    worksheet_freeze_panes(writer->sheet, first + 1, 0);
+    (void)worksheet_set_footer(writer->sheet, "&C&P / &N");
 }
 
 static lxw_format *
 format_of(lxw_workbook *book, bool bordered)
 {
-    lxw_format *f = workbook_add_format(book);
-    if (f != NULL) {
-        format_set_font_name(f, "SimSun");
-        format_set_font_size(f, 10);
-        format_set_align(f, LXW_ALIGN_VERTICAL_CENTER);
+    lxw_format *format = workbook_add_format(book);
+    if (format != NULL) {
+        format_set_font_name(format, "SimSun");
+        format_set_font_size(format, 10);
+        format_set_align(format, LXW_ALIGN_VERTICAL_CENTER);
         if (bordered) {
-            format_set_border(f, LXW_BORDER_THIN);
-            format_set_text_wrap(f);
+            format_set_border(format, LXW_BORDER_THIN);
+            format_set_text_wrap(format);
         }
     }
-    return f;
+    return format;
 }
 
 static enum status
-fill(lxw_workbook *book, const struct workbook_sheet *s)
+fill(lxw_workbook *book, const struct workbook_sheet *sheet)
 {
     struct csv_error error;
-    const char *title = s->title;
-    struct view csv = s->csv;
-    struct writer *w = xcalloc(1, sizeof *w);
-    w->sheet = workbook_add_worksheet(book, s->name);
-    w->title = format_of(book, false);
-    w->head = format_of(book, true);
-    w->text = format_of(book, true);
+    const char *title = sheet->title;
+    struct view csv = sheet->csv;
+    struct writer *writer = xcalloc(1, sizeof *writer);
+    writer->sheet = workbook_add_worksheet(book, sheet->name);
+    writer->title = format_of(book, false);
+    writer->head = format_of(book, true);
+    writer->text = format_of(book, true);
     for (int i = 0; i < DECIMALS; i++) {
         char code[DECIMALS + 2];
         snprintf(code, sizeof code, "%.*f", i, 0.0);
-        w->numbers[i] = format_of(book, true);
-        w->failed = w->failed || w->numbers[i] == NULL;
-        if (!w->failed) {
-            format_set_num_format(w->numbers[i], i == 0 ? "General" : code);
+        writer->numbers[i] = format_of(book, true);
+        writer->failed = writer->failed || writer->numbers[i] == NULL;
+        if (!writer->failed) {
+            format_set_num_format(writer->numbers[i], i == 0 ? "General" : code);
         }
     }
-    w->plain = format_of(book, false);
-    enum status st = w->sheet == NULL || w->title == NULL || w->head == NULL ||
-                             w->text == NULL || w->failed || w->plain == NULL
+    writer->plain = format_of(book, false);
+    enum status st = writer->sheet == NULL || writer->title == NULL || writer->head == NULL ||
+                             writer->text == NULL || writer->failed || writer->plain == NULL
                          ? STATUS_NO_MEMORY
                          : STATUS_OK;
     if (st == STATUS_OK) {
-        format_set_bold(w->title);
-        format_set_font_size(w->title, 14);
-        format_set_align(w->title, LXW_ALIGN_CENTER);
-        format_set_bold(w->head);
-        format_set_align(w->head, LXW_ALIGN_CENTER);
+        format_set_bold(writer->title);
+        format_set_font_size(writer->title, 14);
+        format_set_align(writer->title, LXW_ALIGN_CENTER);
+        format_set_bold(writer->head);
+        format_set_align(writer->head, LXW_ALIGN_CENTER);
         /* The text format keeps Excel from altering digits that are typed in. */
-        format_set_num_format(w->text, "@");
+        format_set_num_format(writer->text, "@");
         uint32_t first = title[0] != '\0';
-        w->row = first;
+        writer->row = first;
         csv = text_begins(csv, "\xEF\xBB\xBF") ? view_from(csv, 3) : csv;
-        st = csv_read(csv, ',', measure_row, w, &error);
-        lay_out(w, first);
-        THEN(st, csv_read(csv, ',', write_row, w, &error));
+        st = csv_read(csv, ',', measure_row, writer, &error);
+        lay_out(writer, first);
+        THEN(st, csv_read(csv, ',', write_row, writer, &error));
         if (first > 0) {
-            (void)worksheet_set_row(w->sheet, 0, 2 * LINE_POINTS, NULL);
-            write_line(w, 0, title, w->title);
+            (void)worksheet_set_row(writer->sheet, 0, 2 * LINE_POINTS, NULL);
+            write_line(writer, 0, title, writer->title);
         }
         /* When the file is read back, columns_is_note recognizes this row by its first
          * words. */
-        if (s->signs) {
-            write_line(w, w->row + 1,
+        if (sheet->signs) {
+            write_line(writer, writer->row + 1,
                        _("Compiled by:                    Checked by:                    Date: "
                          "         "
                          "          (seal)"),
-                       w->plain);
+                       writer->plain);
         }
     }
-    free(w);
+    free(writer);
     return st;
 }
 

@@ -31,8 +31,8 @@ xml_text(const char **attributes, const char *name)
 uint32_t
 xml_number(const char **attributes, const char *name, uint32_t otherwise)
 {
-    uint32_t n;
-    return text_to_u32(text_view(xml_text(attributes, name)), &n) ? n : otherwise;
+    uint32_t number;
+    return text_to_u32(text_view(xml_text(attributes, name)), &number) ? number : otherwise;
 }
 
 bool
@@ -44,22 +44,22 @@ xml_is_set(const char **attributes, const char *name)
 static void XMLCALL
 begin(void *user, const XML_Char *name, const XML_Char **attributes)
 {
-    const struct parsing *p = user;
-    p->handler->begin(p->user, local(name), attributes);
+    const struct parsing *parsing = user;
+    parsing->handler->begin(parsing->user, local(name), attributes);
 }
 
 static void XMLCALL
 end(void *user, const XML_Char *name)
 {
-    const struct parsing *p = user;
-    p->handler->end(p->user, local(name));
+    const struct parsing *parsing = user;
+    parsing->handler->end(parsing->user, local(name));
 }
 
 static void XMLCALL
 text(void *user, const XML_Char *bytes, int count)
 {
-    const struct parsing *p = user;
-    p->handler->text(p->user, (struct view){(const uint8_t *)bytes, (size_t)count});
+    const struct parsing *parsing = user;
+    parsing->handler->text(parsing->user, (struct view){(const uint8_t *)bytes, (size_t)count});
 }
 
 /* Stop parsing at a DOCTYPE.  Workbooks have none, and its entities could expand without
@@ -68,31 +68,31 @@ static void XMLCALL
 refuse_doctype(void *user, const XML_Char *name, const XML_Char *system, const XML_Char *public,
                int internal)
 {
-    const struct parsing *p = user;
+    const struct parsing *parsing = user;
     (void)name, (void)system, (void)public, (void)internal;
-    (void)XML_StopParser(p->parser, XML_FALSE);
+    (void)XML_StopParser(parsing->parser, XML_FALSE);
 }
 
 void
-xml_parse(struct book *b, const char *charset, struct view (*next)(void *user),
-          const struct xml_handler *h, void *user)
+xml_parse(struct book *book, const char *charset, struct view (*next)(void *user),
+          const struct xml_handler *handler, void *user)
 {
-    struct parsing p = {h, user, XML_ParserCreate(charset)};
-    if (p.parser == NULL) {
-        book_fail(b, STATUS_NO_MEMORY, NULL);
+    struct parsing parsing = {handler, user, XML_ParserCreate(charset)};
+    if (parsing.parser == NULL) {
+        book_fail(book, STATUS_NO_MEMORY, NULL);
         return;
     }
-    XML_SetUserData(p.parser, &p);
-    XML_SetElementHandler(p.parser, begin, h->end == NULL ? NULL : end);
-    XML_SetCharacterDataHandler(p.parser, h->text == NULL ? NULL : text);
-    XML_SetStartDoctypeDeclHandler(p.parser, refuse_doctype);
-    for (bool last = false; !last && b->status == STATUS_OK;) {
+    XML_SetUserData(parsing.parser, &parsing);
+    XML_SetElementHandler(parsing.parser, begin, handler->end == NULL ? NULL : end);
+    XML_SetCharacterDataHandler(parsing.parser, handler->text == NULL ? NULL : text);
+    XML_SetStartDoctypeDeclHandler(parsing.parser, refuse_doctype);
+    for (bool last = false; !last && book->status == STATUS_OK;) {
         const struct view piece = next(user);
         last = piece.count == 0;
-        if (XML_Parse(p.parser, (const char *)piece.bytes, (int)piece.count, last) ==
+        if (XML_Parse(parsing.parser, (const char *)piece.bytes, (int)piece.count, last) ==
             XML_STATUS_ERROR) {
-            book_damaged(b);
+            book_damaged(book);
         }
     }
-    XML_ParserFree(p.parser);
+    XML_ParserFree(parsing.parser);
 }

@@ -15,8 +15,8 @@ struct xml_handler {
 /* Parse a document that `next` gives piece by piece, until a piece is empty.  A document that
  * is not well-formed or has a DOCTYPE fails the book.  `charset` overrides its declaration, or
  * is NULL. */
-void xml_parse(struct book *b, const char *charset, struct view (*next)(void *user),
-               const struct xml_handler *h, void *user);
+void xml_parse(struct book *book, const char *charset, struct view (*next)(void *user),
+               const struct xml_handler *handler, void *user);
 
 /* Read an attribute as text ("" if it is missing), as a number, or as a boolean. */
 const char *xml_text(const char **attributes, const char *name);

@@ -19,9 +19,9 @@ struct zip_stream {
 };
 
 /* Add a file to the directory, and return the local header to write before its content. */
-struct view zip_stream_add(struct zip_stream *z, const char *name, uint64_t bytes, uint32_t crc,
-                           uint8_t header[ZIP_HEADER_BYTES]);
+struct view zip_stream_add(struct zip_stream *stream, const char *name, uint64_t bytes,
+                           uint32_t crc, uint8_t header[ZIP_HEADER_BYTES]);
 /* Return the central directory and the end records, to be written after the last file. */
-struct view zip_stream_end(struct zip_stream *z);
+struct view zip_stream_end(struct zip_stream *stream);
 
 #endif

@@ -9,10 +9,11 @@ account_by_name(const json_t *rows, const struct live_tokens *tokens, const char
                 const char *name)
 {
     for (size_t i = 0; i < tokens->count; i++) {
-        const struct live_token *t = &tokens->at[i];
-        const bool is_hers = strcmp(t->name, name) == 0 && strcmp(t->member, member) == 0;
-        if (is_hers && t->revoked_s == 0 && json_object_get(rows, t->id) != NULL) {
-            return t;
+        const struct live_token *token = &tokens->at[i];
+        const bool is_hers =
+            strcmp(token->name, name) == 0 && strcmp(token->member, member) == 0;
+        if (is_hers && token->revoked_s == 0 && json_object_get(rows, token->id) != NULL) {
+            return token;
         }
     }
     return NULL;

@@ -118,10 +118,10 @@ void
 account_invite(json_t *rows, const char *id, int64_t now_s,
                char invitation[ACCOUNT_INVITATION_CHARS])
 {
-    uint16_t r[5];
-    randombytes_buf(r, sizeof r);
-    snprintf(invitation, ACCOUNT_INVITATION_CHARS, "%04x-%04x-%04x-%04x-%04x", r[0], r[1], r[2],
-             r[3], r[4]);
+    uint16_t chance[5];
+    randombytes_buf(chance, sizeof chance);
+    snprintf(invitation, ACCOUNT_INVITATION_CHARS, "%04x-%04x-%04x-%04x-%04x", chance[0],
+             chance[1], chance[2], chance[3], chance[4]);
     set_invitation(rows, id, now_s, invitation);
 }
 
@@ -132,10 +132,11 @@ account_invite_half(json_t *rows, const char *id, const char *inviter, int64_t n
     const json_t *row = json_object_get(rows, id);
     const bool is_second = row != NULL && strcmp(account_state(row, now_s), "half") == 0 &&
                            strcasecmp(json_text(row, "half_by"), inviter) != 0;
-    uint16_t r[3];
-    randombytes_buf(r, sizeof r);
+    uint16_t chance[3];
+    randombytes_buf(chance, sizeof chance);
     snprintf(half, ACCOUNT_INVITATION_CHARS,
-             is_second ? "...%04x-%04x-%04x" : "%04x-%04x-%04x...", r[0], r[1], r[2]);
+             is_second ? "...%04x-%04x-%04x" : "%04x-%04x-%04x...", chance[0], chance[1],
+             chance[2]);
     if (!is_second) {
         account_replace(rows, id,
                         json_pack("{s:s,s:s,s:I}", "half", half, "half_by", inviter, "since",

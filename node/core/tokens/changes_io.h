@@ -9,9 +9,9 @@
 #include "node/core/tokens/token.h"
 #include "proto/base.h"
 
-/* Add a change of *t to the array `changes`.  `what` is "created", "invited", "changed" or
+/* Add a change of *token to the array `changes`.  `what` is "created", "invited", "changed" or
  * "revoked".  The caller sets "by" and "by_token". */
-void token_changes_note(json_t *changes, const char *what, const struct live_token *t);
+void token_changes_note(json_t *changes, const char *what, const struct live_token *token);
 /* Append the changes, and sync the file.  The caller holds the lock of the
  * tokens.  False: see errno. */
 MUST_USE bool token_changes_append(const char *home, const json_t *changes);

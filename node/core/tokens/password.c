@@ -30,13 +30,13 @@ meets_rule(const char *password, const char *staff_number)
     bool lower = false, upper = false, digit = false, other = false;
     size_t length = 0, distinct = 0;
     for (const char *at = password; *at != '\0'; at++) {
-        const uint8_t c = (uint8_t)*at;
-        length += (c & 0xC0) != 0x80;
-        distinct += strchr(password, c) == at;
-        lower |= islower(c) != 0;
-        upper |= isupper(c) != 0;
-        digit |= isdigit(c) != 0;
-        other |= isalnum(c) == 0;
+        const uint8_t byte = (uint8_t)*at;
+        length += (byte & 0xC0) != 0x80;
+        distinct += strchr(password, byte) == at;
+        lower |= islower(byte) != 0;
+        upper |= isupper(byte) != 0;
+        digit |= isdigit(byte) != 0;
+        other |= isalnum(byte) == 0;
     }
     const bool is_mixed = lower + upper + digit + other >= 3;
     return length >= (is_mixed ? LENGTH_MIN : PHRASE_MIN) && length <= LENGTH_MAX &&

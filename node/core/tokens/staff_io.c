@@ -8,9 +8,9 @@ static bool
 is_staff_number(struct view text)
 {
     for (size_t i = 0; i < text.count; i++) {
-        const uint8_t c = text.bytes[i];
-        const bool joins = i > 0 && c != '\0' && strchr("-_./@", c) != NULL;
-        if (c < 0x80 && !isalnum(c) && !joins) {
+        const uint8_t byte = text.bytes[i];
+        const bool joins = i > 0 && byte != '\0' && strchr("-_./@", byte) != NULL;
+        if (byte < 0x80 && !isalnum(byte) && !joins) {
             return false;
         }
     }

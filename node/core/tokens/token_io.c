@@ -59,13 +59,13 @@ revoke_locked(const char *home, const char *id, int64_t now_s)
     static struct live_tokens tokens;
     char error[FILE_ERROR_CHARS];
     json_auto_t *changes = json_array();
-    struct live_token *t =
+    struct live_token *token =
         tokens_load(home, &tokens, error) ? live_token_by_id(&tokens, id) : NULL;
-    if (t == NULL) {
+    if (token == NULL) {
         return STATUS_NOT_FOUND;
     }
-    t->revoked_s = now_s;
-    token_changes_note(changes, "revoked", t);
+    token->revoked_s = now_s;
+    token_changes_note(changes, "revoked", token);
     json_set_text(json_array_get(changes, 0), "by", "restore");
     TRY(tokens_save(home, &tokens, error));
     return token_changes_append(home, changes) ? STATUS_OK : STATUS_IO;
@@ -85,13 +85,13 @@ tokens_revoke_again(const char *home, const char *id, int64_t now_s)
 }
 
 static void
-merge_file(const char *path, struct usage *u, bool departments)
+merge_file(const char *path, struct usage *usage, bool departments)
 {
     char error[FILE_ERROR_CHARS];
     uint8_t *bytes;
     size_t count;
     if (file_read_own(path, USAGE_BYTES_MAX, &bytes, &count, error) == STATUS_OK) {
-        usage_merge(u, (struct view){bytes, count}, departments);
+        usage_merge(usage, (struct view){bytes, count}, departments);
         free(bytes);
     }
 }
@@ -111,14 +111,14 @@ enum status
 usage_save(const char *home, const char *written, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
-    struct page p = {0};
-    struct usage u = {0};
+    struct page page = {0};
+    struct usage usage = {0};
     snprintf(path, sizeof path, "%s/http-usage", home);
-    usage_merge(&u, text_view(written), true);
-    merge_file(path, &u, false);
-    usage_write(&u, &p);
-    usage_clear(&u);
-    char *text = page_take(&p);
+    usage_merge(&usage, text_view(written), true);
+    merge_file(path, &usage, false);
+    usage_write(&usage, &page);
+    usage_clear(&usage);
+    char *text = page_take(&page);
     const enum status st = file_write_own(path, text_view(text), 0600, 0, error);
     free(text);
     return st;

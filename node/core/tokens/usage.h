@@ -33,18 +33,19 @@ struct usage {
 };
 
 /* The row of a token; zeros if it has none. */
-struct token_use usage_of(const struct usage *u, const char *id);
-/* Return the index of a token in u->tokens, adding it if necessary.  Returns SIZE_MAX if `id`
- * is not a valid JSON key. */
-size_t usage_row(struct usage *u, const char *id);
-void usage_clear(struct usage *u);
-/* Add `code` to `list`, which is a member of *u, unless it is listed or the list is full. */
-void usage_add_code(struct usage *u, struct usage_codes *list, const char *code);
-void usage_remove_code(struct usage *u, struct usage_codes *list, size_t at);
+struct token_use usage_of(const struct usage *usage, const char *id);
+/* Return the index of a token in usage->tokens, adding it if necessary.  Returns SIZE_MAX if
+ * `id` is not a valid JSON key. */
+size_t usage_row(struct usage *usage, const char *id);
+void usage_clear(struct usage *usage);
+/* Add `code` to `list`, which is a member of *usage, unless it is listed or the list is full.
+ */
+void usage_add_code(struct usage *usage, struct usage_codes *list, const char *code);
+void usage_remove_code(struct usage *usage, struct usage_codes *list, size_t at);
 
-/* Merge the text of a usage file into *u, keeping each token's later times.  With `codes`,
+/* Merge the text of a usage file into *usage, keeping each token's later times.  With `codes`,
  * merge its department codes and order names too. */
-void usage_merge(struct usage *u, struct view file, bool codes);
-void usage_write(const struct usage *u, struct page *out);
+void usage_merge(struct usage *usage, struct view file, bool codes);
+void usage_write(const struct usage *usage, struct page *out);
 
 #endif

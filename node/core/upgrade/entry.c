@@ -10,9 +10,9 @@
 #include "proto/log_old.pb-c.h"
 
 bool
-exch_is_old(const Hr__Decided *d)
+exch_is_old(const Hr__Decided *decided)
 {
-    return d->contract == 0 && d->later_contract == 0;
+    return decided->contract == 0 && decided->later_contract == 0;
 }
 
 /* ---- format 1 ------------------------------------------------------------------------------
@@ -39,35 +39,35 @@ read_verdict(const char *name, uint32_t *out)
 
 /* Convert a decision of format 1 to today's message, in the same arena. */
 static enum status
-convert(const Hr__Old__Decided *old, struct pb_arena *memory, Hr__Decided *d)
+convert(const Hr__Old__Decided *old, struct pb_arena *memory, Hr__Decided *decided)
 {
-    d->at_ms = old->at_ms;
-    d->asked = old->asked;
-    d->pack_hash = old->pack_hash;
-    d->as_of = old->as_of;
-    d->logs = old->logs;
-    d->cosigned_by = old->cosigned_by;
-    d->cosigned_of = old->cosigned_of;
-    d->question = old->question;
-    d->item = old->item;
-    d->n_silent = old->n_silent;
-    d->silent = old->silent;
-    d->silent_more = old->silent_more;
-    d->cosigned_wanted = old->cosigned_wanted;
+    decided->at_ms = old->at_ms;
+    decided->asked = old->asked;
+    decided->pack_hash = old->pack_hash;
+    decided->as_of = old->as_of;
+    decided->logs = old->logs;
+    decided->cosigned_by = old->cosigned_by;
+    decided->cosigned_of = old->cosigned_of;
+    decided->question = old->question;
+    decided->item = old->item;
+    decided->n_silent = old->n_silent;
+    decided->silent = old->silent;
+    decided->silent_more = old->silent_more;
+    decided->cosigned_wanted = old->cosigned_wanted;
     if (old->leaf != NULL) {
-        d->leaf = pb_new(memory, &hr__leaf__descriptor);
-        if (d->leaf == NULL) {
+        decided->leaf = pb_new(memory, &hr__leaf__descriptor);
+        if (decided->leaf == NULL) {
             return memory->trouble;
         }
-        d->leaf->origin = old->leaf->origin;
-        d->leaf->index = old->leaf->index;
+        decided->leaf->origin = old->leaf->origin;
+        decided->leaf->index = old->leaf->index;
     }
     if (old->input.len == 0) { /* Without an input, there is no verdict to convert. */
         return STATUS_OK;
     }
-    TRY(read_verdict(old->verdict, &d->verdict));
-    TRY(read_verdict(old->at_best, &d->at_best));
-    return input_open((struct view){old->input.data, old->input.len}, memory, &d->input);
+    TRY(read_verdict(old->verdict, &decided->verdict));
+    TRY(read_verdict(old->at_best, &decided->at_best));
+    return input_open((struct view){old->input.data, old->input.len}, memory, &decided->input);
 }
 
 /* Decode an entry that today's schema rejects as one of format 1.  Only decisions changed
@@ -81,15 +81,15 @@ open_old(struct pb_box *box, struct view entry)
     if (st != STATUS_OK || old->what_case != HR__OLD__EXCH_ENTRY__WHAT_DECIDED) {
         return st == STATUS_OK ? STATUS_MALFORMED : st;
     }
-    Hr__ExchEntry *e = pb_new(&box->arena, &hr__exch_entry__descriptor);
-    Hr__Decided *d = pb_new(&box->arena, &hr__decided__descriptor);
-    if (e == NULL || d == NULL) {
+    Hr__ExchEntry *exchange = pb_new(&box->arena, &hr__exch_entry__descriptor);
+    Hr__Decided *decided = pb_new(&box->arena, &hr__decided__descriptor);
+    if (exchange == NULL || decided == NULL) {
         return box->arena.trouble;
     }
-    e->what_case = HR__EXCH_ENTRY__WHAT_DECIDED;
-    e->decided = d;
-    st = convert(old->decided, &box->arena, d);
-    box->message = st == STATUS_OK ? e : NULL;
+    exchange->what_case = HR__EXCH_ENTRY__WHAT_DECIDED;
+    exchange->decided = decided;
+    st = convert(old->decided, &box->arena, decided);
+    box->message = st == STATUS_OK ? exchange : NULL;
     return st;
 }
 
@@ -104,30 +104,30 @@ is_member_code(const char *member)
 enum status
 exch_open(struct pb_box *box, struct view entry)
 {
-    struct glance g;
+    struct glance glance;
     enum status st = pb_open(box, &hr__exch_entry__descriptor, entry, ENTRY_BYTES_MAX);
-    Hr__ExchEntry *e = box->message;
-    if (st == STATUS_MALFORMED && glance_read(entry, &g) == STATUS_OK) {
+    Hr__ExchEntry *exchange = box->message;
+    if (st == STATUS_MALFORMED && glance_read(entry, &glance) == STATUS_OK) {
         pb_close(box);
         pb_box_init(box);
-        st = g.newer ? STATUS_NEWER : open_old(box, entry);
-        e = box->message;
-    } else if (st == STATUS_OK &&
-               (e->needs > FORMAT_ENTRY || e->what_case == HR__EXCH_ENTRY__WHAT__NOT_SET)) {
+        st = glance.newer ? STATUS_NEWER : open_old(box, entry);
+        exchange = box->message;
+    } else if (st == STATUS_OK && (exchange->needs > FORMAT_ENTRY ||
+                                   exchange->what_case == HR__EXCH_ENTRY__WHAT__NOT_SET)) {
         box->message = NULL;
         st = STATUS_NEWER;
     } else if (st == STATUS_OK &&
-               !(is_member_code(e->member) && is_member_code(e->peer_member))) {
+               !(is_member_code(exchange->member) && is_member_code(exchange->peer_member))) {
         box->message = NULL;
         st = STATUS_MALFORMED;
     }
-    if (st == STATUS_OK && e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
-        shorten(&e->decided->question);
-        shorten(&e->decided->as_of);
-    } else if (st == STATUS_OK && e->what_case == HR__EXCH_ENTRY__WHAT_ASKED) {
-        shorten(&e->asked->question);
-    } else if (st == STATUS_OK && e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME) {
-        shorten(&e->outcome->note);
+    if (st == STATUS_OK && exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
+        shorten(&exchange->decided->question);
+        shorten(&exchange->decided->as_of);
+    } else if (st == STATUS_OK && exchange->what_case == HR__EXCH_ENTRY__WHAT_ASKED) {
+        shorten(&exchange->asked->question);
+    } else if (st == STATUS_OK && exchange->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME) {
+        shorten(&exchange->outcome->note);
     }
     return st;
 }
@@ -137,12 +137,12 @@ pub_open(struct pb_box *box, struct view entry)
 {
     enum { NEEDS = 4 }; /* the field number of PubEntry.needs */
     enum status st = pb_open(box, &hr__pub_entry__descriptor, entry, ENTRY_BYTES_MAX);
-    const Hr__PubEntry *e = box->message;
-    bool newer = st == STATUS_OK
-                     ? e->needs > FORMAT_ENTRY || (e->base.n_unknown_fields > 0 &&
-                                                   e->what_case == HR__PUB_ENTRY__WHAT__NOT_SET)
-                     : st == STATUS_MALFORMED && glance_needs_newer(entry, NEEDS);
-    if (st == STATUS_OK && !newer && !is_member_code(e->member)) {
+    const Hr__PubEntry *published = box->message;
+    bool newer = st == STATUS_OK ? published->needs > FORMAT_ENTRY ||
+                                       (published->base.n_unknown_fields > 0 &&
+                                        published->what_case == HR__PUB_ENTRY__WHAT__NOT_SET)
+                                 : st == STATUS_MALFORMED && glance_needs_newer(entry, NEEDS);
+    if (st == STATUS_OK && !newer && !is_member_code(published->member)) {
         box->message = NULL;
         return STATUS_MALFORMED;
     }
@@ -151,11 +151,11 @@ pub_open(struct pb_box *box, struct view entry)
 }
 
 bool
-pub_erases(const Hr__PubEntry *e)
+pub_erases(const Hr__PubEntry *entry)
 {
     enum { FOR_PATIENT = 5, TOO_OLD = 6 }; /* Withdraw.reason of log.proto */
-    return e->what_case == HR__PUB_ENTRY__WHAT_WITHDRAW &&
-           (e->withdraw->reason == FOR_PATIENT || e->withdraw->reason == TOO_OLD);
+    return entry->what_case == HR__PUB_ENTRY__WHAT_WITHDRAW &&
+           (entry->withdraw->reason == FOR_PATIENT || entry->withdraw->reason == TOO_OLD);
 }
 
 bool

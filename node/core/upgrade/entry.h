@@ -2,7 +2,7 @@
  *
  *     struct pb_box box;
  *     st = exch_open(&box, bytes);
- *     const Hr__ExchEntry *e = box.message;
+ *     const Hr__ExchEntry *entry = box.message;
  *     ...
  *     pb_close(&box);
  *
@@ -26,13 +26,13 @@ MUST_USE enum status pub_open(struct pb_box *box, struct view entry);
 
 /* Whether the entry withdraws a result because it was erased, which implies no doubt about its
  * value. */
-bool pub_erases(const Hr__PubEntry *e);
+bool pub_erases(const Hr__PubEntry *entry);
 
 /* Whether this entry of a publication log needs a later release to be interpreted. */
 bool pub_is_newer(struct view entry);
 
 /* Whether a decision was recorded in format 1.  That format's contract used the same terms with
  * other meanings, so today's rules and facts cannot refute such a decision. */
-bool exch_is_old(const Hr__Decided *d);
+bool exch_is_old(const Hr__Decided *decided);
 
 #endif

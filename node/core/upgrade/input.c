@@ -16,17 +16,19 @@ input_is_old(struct view bytes)
  */
 
 static void
-keep_latest(const Hr__Decision__Round **kept, const Hr__Decision__Round *r, int64_t by)
+keep_latest(const Hr__Decision__Round **kept, const Hr__Decision__Round *round, int64_t by)
 {
-    *kept = r->date <= by && (*kept == NULL || r->date >= (*kept)->date) ? r : *kept;
+    *kept =
+        round->date <= by && (*kept == NULL || round->date >= (*kept)->date) ? round : *kept;
 }
 
 /* The civil day in UTC+8; INT32_MIN: the moment is not known. */
 static int32_t
-day_of(const Hr__Decision__Moment *m)
+day_of(const Hr__Decision__Moment *moment)
 {
     int64_t second;
-    return policy_moment_read(m, &second) ? (int32_t)((second + 8 * 3600) / 86400) : INT32_MIN;
+    return policy_moment_read(moment, &second) ? (int32_t)((second + 8 * 3600) / 86400)
+                                               : INT32_MIN;
 }
 
 /* Format 1 recorded all rounds.  Keep those that a rule can depend on, as
@@ -41,16 +43,16 @@ keep_rounds(Hr__Decision__Input *in)
     const int32_t examined = in->result == NULL ? INT32_MIN : day_of(in->result->examined_at);
     int32_t year = examined;
     if (examined != INT32_MIN) {
-        struct civil c = civil_from_days(examined);
-        year = civil_days(c.year, 1, 1) - 1;
+        struct civil civil = civil_from_days(examined);
+        year = civil_days(civil.year, 1, 1) - 1;
     }
     size_t count = 0;
     for (size_t i = 0; all != NULL && i < all->n_all; i++) {
-        const Hr__Decision__Round *r = all->all[i];
-        size_t organiser = r->has_organiser ? (size_t)r->organiser % ORGANISERS : 0;
-        keep_latest(&keep[organiser], r, decided);
-        keep_latest(&keep[ORGANISERS + organiser], r, examined);
-        keep_latest(&keep[LAST_YEAR], r, year);
+        const Hr__Decision__Round *round = all->all[i];
+        size_t organiser = round->has_organiser ? (size_t)round->organiser % ORGANISERS : 0;
+        keep_latest(&keep[organiser], round, decided);
+        keep_latest(&keep[ORGANISERS + organiser], round, examined);
+        keep_latest(&keep[LAST_YEAR], round, year);
     }
     for (size_t i = 0; all != NULL && i < all->n_all; i++) {
         bool is = false;
@@ -70,24 +72,24 @@ keep_rounds(Hr__Decision__Input *in)
 
 /* Deep-copy a message into `memory`, so that it no longer points into the parsed JSON. */
 static enum status
-copy(const ProtobufCMessage *m, struct pb_arena *memory, ProtobufCMessage **out)
+copy(const ProtobufCMessage *message, struct pb_arena *memory, ProtobufCMessage **out)
 {
-    size_t count = protobuf_c_message_get_packed_size(m);
+    size_t count = protobuf_c_message_get_packed_size(message);
     uint8_t *bytes = pb_take(memory, count + 1);
-    enum status st = bytes == NULL ? memory->trouble : pb_pack(m, bytes, count, &count);
+    enum status st = bytes == NULL ? memory->trouble : pb_pack(message, bytes, count, &count);
     TRY(st);
-    return pb_unpack(m->descriptor, (struct view){bytes, count}, count, memory, out);
+    return pb_unpack(message->descriptor, (struct view){bytes, count}, count, memory, out);
 }
 
 enum status
 input_open(struct view bytes, struct pb_arena *memory, Hr__Decision__Input **out)
 {
-    const ProtobufCMessageDescriptor *d = &hr__decision__input__descriptor;
-    ProtobufCMessage *m = NULL;
+    const ProtobufCMessageDescriptor *descriptor = &hr__decision__input__descriptor;
+    ProtobufCMessage *message = NULL;
     *out = NULL;
     if (!input_is_old(bytes)) {
-        enum status st = pb_unpack(d, bytes, ENTRY_BYTES_MAX, memory, &m);
-        *out = (Hr__Decision__Input *)m;
+        enum status st = pb_unpack(descriptor, bytes, ENTRY_BYTES_MAX, memory, &message);
+        *out = (Hr__Decision__Input *)message;
         return st;
     }
     if (bytes.count > ENTRY_BYTES_MAX) {
@@ -98,13 +100,13 @@ input_open(struct view bytes, struct pb_arena *memory, Hr__Decision__Input **out
     json_t *json =
         json_loadb((const char *)bytes.bytes, bytes.count, JSON_REJECT_DUPLICATES, NULL);
     pb_arena_init(&reading, room, sizeof room, POLICY_INPUT_HEAP_BYTES_MAX);
-    enum status st = policy_message_from_json(json, d, &reading, NULL, &m);
+    enum status st = policy_message_from_json(json, descriptor, &reading, NULL, &message);
     if (st == STATUS_OK) { /* Drop the rule pack, because the log entry names it by its hash. */
-        ((Hr__Decision__Input *)m)->pack = NULL;
-        keep_rounds((Hr__Decision__Input *)m);
-        st = copy(m, memory, &m);
+        ((Hr__Decision__Input *)message)->pack = NULL;
+        keep_rounds((Hr__Decision__Input *)message);
+        st = copy(message, memory, &message);
     }
-    *out = st == STATUS_OK ? (Hr__Decision__Input *)m : NULL;
+    *out = st == STATUS_OK ? (Hr__Decision__Input *)message : NULL;
     pb_free(&reading);
     json_decref(json);
     return st;

@@ -65,10 +65,11 @@ static bool
 begins(struct view text, const char *words)
 {
     uint32_t next = 0;
-    const size_t n = text_begins_any(text, words);
-    return n > 0 && (n == text.count || text_next(text, n, &next) == 0 ||
-                     (next < 0x80 && !(next >= 'a' && next <= 'z')) || next == 0x3000 ||
-                     (next >= 0xFF00 && next < 0xFF10) || next == 0x3002 || next == 0x3001);
+    const size_t length = text_begins_any(text, words);
+    return length > 0 &&
+           (length == text.count || text_next(text, length, &next) == 0 ||
+            (next < 0x80 && !(next >= 'a' && next <= 'z')) || next == 0x3000 ||
+            (next >= 0xFF00 && next < 0xFF10) || next == 0x3002 || next == 0x3001);
 }
 
 char
@@ -93,12 +94,12 @@ says_only(struct view text, const char *words)
         "汇总|表|副本|年|月|日|"
         "（|）|【|】|：|—|　|.csv|.tsv|.txt|.xlsx|.xls|.et|.html|.htm|.xml";
     while (text.count > 0) {
-        size_t n = text_begins_any(text, words);
-        n = n > 0 ? n : text_begins_any(text, fillers);
-        if (n == 0 && strchr("0123456789 -_.:/()[]*=#", text.bytes[0]) == NULL) {
+        size_t length = text_begins_any(text, words);
+        length = length > 0 ? length : text_begins_any(text, fillers);
+        if (length == 0 && strchr("0123456789 -_.:/()[]*=#", text.bytes[0]) == NULL) {
             return false;
         }
-        text = view_from(text, n > 0 ? n : 1);
+        text = view_from(text, length > 0 ? length : 1);
     }
     return true;
 }

@@ -114,45 +114,48 @@ basis_read(const json_t *args, int64_t now_s, struct basis *out, struct basis_fa
 /* ---- what the logs record ---- */
 
 struct basis_logged
-basis_log(const struct basis *b, const uint8_t reason_hash[SHORT_HASH_BYTES], bool named)
+basis_log(const struct basis *basis, const uint8_t reason_hash[SHORT_HASH_BYTES], bool named)
 {
-    Hr__Basis m = HR__BASIS__INIT;
+    Hr__Basis message = HR__BASIS__INIT;
     uint16_t day = 0;
-    m.kind = b->kind;
-    m.how = b->how;
-    m.named = named;
-    if (b->kind == BASIS_CONSENT && token_day_of_ms(b->consent_s * 1000, &day) == STATUS_OK) {
-        m.day = day;
+    message.kind = basis->kind;
+    message.how = basis->how;
+    message.named = named;
+    if (basis->kind == BASIS_CONSENT &&
+        token_day_of_ms(basis->consent_s * 1000, &day) == STATUS_OK) {
+        message.day = day;
     }
-    if (b->kind == BASIS_EMERGENCY) {
-        m.reason = (ProtobufCBinaryData){SHORT_HASH_BYTES, (uint8_t *)(uintptr_t)reason_hash};
+    if (basis->kind == BASIS_EMERGENCY) {
+        message.reason =
+            (ProtobufCBinaryData){SHORT_HASH_BYTES, (uint8_t *)(uintptr_t)reason_hash};
     }
-    return basis_copy(&m);
+    return basis_copy(&message);
 }
 
 struct basis_logged
 basis_copy(const Hr__Basis *stated)
 {
-    struct basis_logged b = {.message = HR__BASIS__INIT};
+    struct basis_logged logged = {.message = HR__BASIS__INIT};
     if (stated == NULL) {
-        return b;
+        return logged;
     }
-    b.message.kind = stated->kind;
-    b.message.how = stated->how;
-    b.message.day = stated->day;
-    b.message.named = stated->named;
+    logged.message.kind = stated->kind;
+    logged.message.how = stated->how;
+    logged.message.day = stated->day;
+    logged.message.named = stated->named;
     if (stated->reason.len == SHORT_HASH_BYTES) {
-        b.message.reason.len = SHORT_HASH_BYTES;
-        memcpy(b.reason, stated->reason.data, SHORT_HASH_BYTES);
+        logged.message.reason.len = SHORT_HASH_BYTES;
+        memcpy(logged.reason, stated->reason.data, SHORT_HASH_BYTES);
     }
-    return b;
+    return logged;
 }
 
 Hr__Basis *
-basis_field(struct basis_logged *b)
+basis_field(struct basis_logged *logged)
 {
-    b->message.reason.data = b->reason;
-    return b->message.kind == BASIS_NONE && !b->message.named ? NULL : &b->message;
+    logged->message.reason.data = logged->reason;
+    return logged->message.kind == BASIS_NONE && !logged->message.named ? NULL
+                                                                        : &logged->message;
 }
 
 /* ---- what the policy demands ---- */

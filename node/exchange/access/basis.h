@@ -68,13 +68,13 @@ struct basis_logged {
 
 /* Convert a stated basis to its logged form.  `reason_hash` is used only for an emergency, and
  * `named` says that the user's identity is recorded. */
-struct basis_logged basis_log(const struct basis *b,
+struct basis_logged basis_log(const struct basis *basis,
                               const uint8_t reason_hash[SHORT_HASH_BYTES], bool named);
 /* Copy only the known fields, so that a peer cannot write its text into our log. */
 struct basis_logged basis_copy(const Hr__Basis *stated);
 /* Return the Basis for a log entry or a request, or NULL if nothing is stated.  It points into
- * `b`. */
-Hr__Basis *basis_field(struct basis_logged *b);
+ * `logged`. */
+Hr__Basis *basis_field(struct basis_logged *logged);
 
 bool basis_is_accepted(const struct charter_settings *policy, uint32_t kind);
 /* Return BASIS_ALLOWED, or why the policy denies a request with this basis.  `stated` may be

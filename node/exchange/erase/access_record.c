@@ -18,12 +18,12 @@ static bool
 is_expired(const struct access_log *log, uint64_t entry)
 {
     struct view bytes;
-    struct glance g;
+    struct glance glance;
     if (store_entry_get(log->txn, log->id, entry, &bytes) != STATUS_OK) {
         return false;
     }
-    return glance_read(bytes, &g) != STATUS_OK ||
-           g.at_ms + (uint64_t)ACCESS_RECORD_DAYS * DAY_MS < log->now_ms;
+    return glance_read(bytes, &glance) != STATUS_OK ||
+           glance.at_ms + (uint64_t)ACCESS_RECORD_DAYS * DAY_MS < log->now_ms;
 }
 
 enum status

@@ -43,8 +43,8 @@ uint32_t
 patients_tag_of_result(const char *origin, uint64_t leaf)
 {
     uint32_t hash = 2166136261u; /* FNV-1a */
-    for (const char *c = origin; *c != '\0'; c++) {
-        hash = (hash ^ (uint8_t)*c) * 16777619u;
+    for (const char *at = origin; *at != '\0'; at++) {
+        hash = (hash ^ (uint8_t)*at) * 16777619u;
     }
     return hash + (uint32_t)leaf;
 }
@@ -97,56 +97,57 @@ struct indexing {
 };
 
 static uint8_t *
-run_at(struct indexing *x, size_t i)
+run_at(struct indexing *indexing, size_t index)
 {
-    return x->row + NONCE_BYTES + i * RUN_BYTES;
+    return indexing->row + NONCE_BYTES + index * RUN_BYTES;
 }
 
 static void
-add_run(struct indexing *x, uint32_t tag)
+add_run(struct indexing *indexing, uint32_t tag)
 {
-    uint8_t *run = run_at(x, x->run_count++);
+    uint8_t *run = run_at(indexing, indexing->run_count++);
     put_be32(run, tag);
-    put_be16(run + 4, x->at);
+    put_be16(run + 4, indexing->at);
     put_be16(run + 6, 1);
 }
 
 /* Tag the current entry with each of these results.  If that would not leave room for four more
  * runs per entry of the segment, use TAG_ANYBODY instead. */
 static void
-add_results(struct indexing *x, Hr__Leaf *const *leaves, size_t count)
+add_results(struct indexing *indexing, Hr__Leaf *const *leaves, size_t count)
 {
-    if (count > 0 && x->run_count + count > RUNS_MAX - 4 * PATIENTS_SEGMENT) {
-        add_run(x, TAG_ANYBODY);
+    if (count > 0 && indexing->run_count + count > RUNS_MAX - 4 * PATIENTS_SEGMENT) {
+        add_run(indexing, TAG_ANYBODY);
         return;
     }
     for (size_t i = 0; i < count && leaves[i] != NULL; i++) {
-        add_run(x, patients_tag_of_result(leaves[i]->origin, leaves[i]->index));
+        add_run(indexing, patients_tag_of_result(leaves[i]->origin, leaves[i]->index));
     }
 }
 
 /* Tag an entry by what the log itself says. */
 static void
-add_by_content(struct indexing *x)
+add_by_content(struct indexing *indexing)
 {
     struct pb_box box;
-    const Hr__ExchEntry *e =
-        exch_open(&box, x->entries[x->at]) == STATUS_OK ? box.message : NULL;
-    const int kind = e == NULL ? 0 : (int)e->what_case;
+    const Hr__ExchEntry *entry =
+        exch_open(&box, indexing->entries[indexing->at]) == STATUS_OK ? box.message : NULL;
+    const int kind = entry == NULL ? 0 : (int)entry->what_case;
     if (kind == HR__EXCH_ENTRY__WHAT_ANSWERED) {
-        add_results(x, e->answered->leaves, e->answered->n_leaves);
-        add_results(x, e->answered->missing, e->answered->n_missing);
-        add_results(x, e->answered->listed, e->answered->n_listed);
+        add_results(indexing, entry->answered->leaves, entry->answered->n_leaves);
+        add_results(indexing, entry->answered->missing, entry->answered->n_missing);
+        add_results(indexing, entry->answered->listed, entry->answered->n_listed);
     } else if (kind == HR__EXCH_ENTRY__WHAT_REFUSED) {
-        add_results(x, e->refused->leaves, e->refused->n_leaves);
+        add_results(indexing, entry->refused->leaves, entry->refused->n_leaves);
     } else if (kind == HR__EXCH_ENTRY__WHAT_RELIED) {
-        add_results(x, &e->relied->leaf, 1);
-    } else if (kind == HR__EXCH_ENTRY__WHAT_OPENED && e->opened->why != WHY_SAMPLE) {
-        add_results(x, &e->opened->leaf, 1);
-    } else if (kind == HR__EXCH_ENTRY__WHAT_OUTCOME && e->outcome->decided.len == HASH_BYTES) {
-        add_run(x, get_be32(e->outcome->decided.data));
+        add_results(indexing, &entry->relied->leaf, 1);
+    } else if (kind == HR__EXCH_ENTRY__WHAT_OPENED && entry->opened->why != WHY_SAMPLE) {
+        add_results(indexing, &entry->opened->leaf, 1);
+    } else if (kind == HR__EXCH_ENTRY__WHAT_OUTCOME &&
+               entry->outcome->decided.len == HASH_BYTES) {
+        add_run(indexing, get_be32(entry->outcome->decided.data));
     } else {
-        add_run(x, TAG_ANYBODY);
+        add_run(indexing, TAG_ANYBODY);
     }
     pb_close(&box);
 }
@@ -155,73 +156,77 @@ add_by_content(struct indexing *x)
  * anybody, unless they are erased or belong to an outcome.  For example, the patient of a
  * look-up of the first release can be found only by hashing a candidate identifier. */
 static void
-add_by_texts(struct indexing *x, const struct glance *g)
+add_by_texts(struct indexing *indexing, const struct glance *glance)
 {
     uint8_t salt[STORE_SALT_BYTES], person[HANDLE_BYTES];
     struct pb_box box;
     Hr__Kept *kept = NULL;
 
     pb_box_init(&box);
-    enum status st =
-        kept_get(x->txn, x->key, x->log, x->first + x->at, &box.arena, salt, &kept);
+    enum status st = kept_get(indexing->txn, indexing->key, indexing->log,
+                              indexing->first + indexing->at, &box.arena, salt, &kept);
     char member[INSTITUTION_CHARS_MAX + 1];
-    THEN(st, member_of_exchange(x->txn, x->log, x->first + x->at, member));
+    THEN(st, member_of_exchange(indexing->txn, indexing->log, indexing->first + indexing->at,
+                                member));
 
     if (st == STATUS_OK && kept->value[0] != '\0') {
         uint8_t key[KEY_BYTES];
         const Hr__Identifier id = {.type = kept->type, .value = kept->value};
-        identity_person(member_key(x->key, member, key), &id, person);
-        add_run(x, patients_tag_of_person(person));
-        x->question = g->question;
+        identity_person(member_key(indexing->key, member, key), &id, person);
+        add_run(indexing, patients_tag_of_person(person));
+        indexing->question = glance->question;
     } else if (st == STATUS_OK && kept->access != NULL) {
-        const Hr__AccessRecord *a = kept->access;
-        const bool one = a->n_patients == 1 && a->patients[0].len == HANDLE_BYTES;
-        add_run(x, one ? patients_tag_of_person(a->patients[0].data) : TAG_ANYBODY);
-    } else if (st == STATUS_OK ? kept->erased == 0 && g->kind != HR__EXCH_ENTRY__WHAT_OUTCOME
-                               : st != STATUS_NOT_FOUND) {
-        add_run(x, TAG_ANYBODY);
+        const Hr__AccessRecord *record = kept->access;
+        const bool one = record->n_patients == 1 && record->patients[0].len == HANDLE_BYTES;
+        add_run(indexing, one ? patients_tag_of_person(record->patients[0].data) : TAG_ANYBODY);
+    } else if (st == STATUS_OK
+                   ? kept->erased == 0 && glance->kind != HR__EXCH_ENTRY__WHAT_OUTCOME
+                   : st != STATUS_NOT_FOUND) {
+        add_run(indexing, TAG_ANYBODY);
     }
     pb_close(&box);
 }
 
 static void
-add_entry(struct indexing *x)
+add_entry(struct indexing *indexing)
 {
-    const struct view question = x->question;
-    struct glance g;
-    x->question = (struct view){NULL, 0};
-    if (glance_read(x->entries[x->at], &g) != STATUS_OK || g.newer) {
-        add_run(x, TAG_ANYBODY);
+    const struct view question = indexing->question;
+    struct glance glance;
+    indexing->question = (struct view){NULL, 0};
+    if (glance_read(indexing->entries[indexing->at], &glance) != STATUS_OK || glance.newer) {
+        add_run(indexing, TAG_ANYBODY);
         return;
     }
     /* The same question hash implies the same patient, so extend the last run without
      * decrypting the texts. */
-    if (question.count > 0 && view_equal(question, g.question)) {
-        uint8_t *count = run_at(x, x->run_count - 1) + 6;
+    if (question.count > 0 && view_equal(question, glance.question)) {
+        uint8_t *count = run_at(indexing, indexing->run_count - 1) + 6;
         put_be16(count, (uint16_t)(get_be16(count) + 1));
-        x->question = question;
+        indexing->question = question;
         return;
     }
-    add_by_texts(x, &g);
-    if (g.kind == HR__EXCH_ENTRY__WHAT_ANSWERED || g.kind == HR__EXCH_ENTRY__WHAT_REFUSED ||
-        g.kind == HR__EXCH_ENTRY__WHAT_RELIED || g.kind == HR__EXCH_ENTRY__WHAT_OPENED ||
-        g.kind == HR__EXCH_ENTRY__WHAT_OUTCOME) {
-        add_by_content(x);
+    add_by_texts(indexing, &glance);
+    if (glance.kind == HR__EXCH_ENTRY__WHAT_ANSWERED ||
+        glance.kind == HR__EXCH_ENTRY__WHAT_REFUSED ||
+        glance.kind == HR__EXCH_ENTRY__WHAT_RELIED ||
+        glance.kind == HR__EXCH_ENTRY__WHAT_OPENED ||
+        glance.kind == HR__EXCH_ENTRY__WHAT_OUTCOME) {
+        add_by_content(indexing);
     }
 }
 
 static enum status
-put_row(struct indexing *x, struct view name)
+put_row(struct indexing *indexing, struct view name)
 {
-    uint8_t secret[KEY_BYTES], *const runs = run_at(x, 0);
-    const struct view parts[] = {name, {runs, x->run_count * RUN_BYTES}};
-    row_key(x->key, secret);
-    blake2b_parts(secret, parts, 2, x->row, NONCE_BYTES);
+    uint8_t secret[KEY_BYTES], *const runs = run_at(indexing, 0);
+    const struct view parts[] = {name, {runs, indexing->run_count * RUN_BYTES}};
+    row_key(indexing->key, secret);
+    blake2b_parts(secret, parts, 2, indexing->row, NONCE_BYTES);
     (void)crypto_aead_xchacha20poly1305_ietf_encrypt(
-        runs, NULL, runs, parts[1].count, name.bytes, name.count, NULL, x->row, secret);
+        runs, NULL, runs, parts[1].count, name.bytes, name.count, NULL, indexing->row, secret);
     sodium_memzero(secret, sizeof secret);
-    return store_kv_put(x->txn, SPACE_PATIENTS, NO_NETWORK, name,
-                        (struct view){x->row, SEAL_BYTES + parts[1].count});
+    return store_kv_put(indexing->txn, SPACE_PATIENTS, NO_NETWORK, name,
+                        (struct view){indexing->row, SEAL_BYTES + parts[1].count});
 }
 
 /* Build and store the index row of one segment.  A segment with a damaged entry gets no row, so
@@ -232,19 +237,20 @@ index_segment(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
 {
     uint8_t name[NAME_BYTES];
     size_t got = 0;
-    struct indexing *x = xmalloc(sizeof *x);
-    x->txn = txn;
-    x->key = key;
-    x->log = log;
-    x->first = segment * PATIENTS_SEGMENT;
-    x->question = (struct view){NULL, 0};
-    x->run_count = 0;
-    enum status st = store_entries_get(txn, log, x->first, PATIENTS_SEGMENT, x->entries, &got);
-    for (x->at = 0; x->at < got; x->at++) {
-        add_entry(x);
+    struct indexing *indexing = xmalloc(sizeof *indexing);
+    indexing->txn = txn;
+    indexing->key = key;
+    indexing->log = log;
+    indexing->first = segment * PATIENTS_SEGMENT;
+    indexing->question = (struct view){NULL, 0};
+    indexing->run_count = 0;
+    enum status st =
+        store_entries_get(txn, log, indexing->first, PATIENTS_SEGMENT, indexing->entries, &got);
+    for (indexing->at = 0; indexing->at < got; indexing->at++) {
+        add_entry(indexing);
     }
-    st = got == PATIENTS_SEGMENT ? put_row(x, row_name(log, segment, name)) : st;
-    free(x);
+    st = got == PATIENTS_SEGMENT ? put_row(indexing, row_name(log, segment, name)) : st;
+    free(indexing);
     if (st == STATUS_CORRUPT &&
         got == 0) { /* Leave the segment without an index row; a search then reads all of it. */
         store_accept_damage(txn);
@@ -296,72 +302,72 @@ patients_forget(struct store_txn *txn, uint32_t log, uint64_t entry)
 
 /* The place of the first wanted tag that is not less than `tag`. */
 static size_t
-tag_place(const struct patients_search *s, uint32_t tag)
+tag_place(const struct patients_search *search, uint32_t tag)
 {
     size_t at;
-    LIST_PLACE(at, s->tag_count, s->tags[at] < tag);
+    LIST_PLACE(at, search->tag_count, search->tags[at] < tag);
     return at;
 }
 
 void
-patients_want(struct patients_search *s, uint32_t tag)
+patients_want(struct patients_search *search, uint32_t tag)
 {
-    const size_t at = tag_place(s, tag);
-    if (at < s->tag_count && s->tags[at] == tag) {
+    const size_t at = tag_place(search, tag);
+    if (at < search->tag_count && search->tags[at] == tag) {
         return;
     }
-    list_insert(&s->tags, &s->tag_count, &s->tag_room, at, sizeof *s->tags);
-    s->tags[at] = tag;
+    list_insert(&search->tags, &search->tag_count, &search->tag_room, at, sizeof *search->tags);
+    search->tags[at] = tag;
 }
 
 static bool
-is_wanted(const struct patients_search *s, uint32_t tag)
+is_wanted(const struct patients_search *search, uint32_t tag)
 {
-    const size_t at = tag_place(s, tag);
-    return tag == TAG_ANYBODY || (at < s->tag_count && s->tags[at] == tag);
+    const size_t at = tag_place(search, tag);
+    return tag == TAG_ANYBODY || (at < search->tag_count && search->tags[at] == tag);
 }
 
 static void
-read_row(struct patients_search *s, struct store_txn *txn, const uint8_t key[KEY_BYTES])
+read_row(struct patients_search *search, struct store_txn *txn, const uint8_t key[KEY_BYTES])
 {
     uint8_t bytes[NAME_BYTES], secret[KEY_BYTES];
-    const struct view name = row_name(s->log, s->segment, bytes);
+    const struct view name = row_name(search->log, search->segment, bytes);
     struct view row;
-    free(s->runs);
-    s->runs = NULL;
+    free(search->runs);
+    search->runs = NULL;
     if (store_kv_get(txn, SPACE_PATIENTS, NO_NETWORK, name, &row) != STATUS_OK ||
         row.count < SEAL_BYTES) {
         return;
     }
-    s->runs = xmalloc(row.count);
-    s->run_count = (row.count - SEAL_BYTES) / RUN_BYTES;
+    search->runs = xmalloc(row.count);
+    search->run_count = (row.count - SEAL_BYTES) / RUN_BYTES;
     row_key(key, secret);
-    if (crypto_aead_xchacha20poly1305_ietf_decrypt(s->runs, NULL, NULL, row.bytes + NONCE_BYTES,
-                                                   row.count - NONCE_BYTES, name.bytes,
-                                                   name.count, row.bytes, secret) != 0) {
-        free(s->runs);
-        s->runs = NULL;
+    if (crypto_aead_xchacha20poly1305_ietf_decrypt(
+            search->runs, NULL, NULL, row.bytes + NONCE_BYTES, row.count - NONCE_BYTES,
+            name.bytes, name.count, row.bytes, secret) != 0) {
+        free(search->runs);
+        search->runs = NULL;
     }
     sodium_memzero(secret, sizeof secret);
 }
 
 uint64_t
-patients_skip(struct patients_search *s, struct store_txn *txn, const uint8_t key[KEY_BYTES],
-              uint32_t log, uint64_t entry)
+patients_skip(struct patients_search *search, struct store_txn *txn,
+              const uint8_t key[KEY_BYTES], uint32_t log, uint64_t entry)
 {
     const uint64_t segment = entry / PATIENTS_SEGMENT, base = segment * PATIENTS_SEGMENT;
-    if (s->log != log || s->segment != segment) {
-        s->log = log;
-        s->segment = segment;
-        read_row(s, txn, key);
+    if (search->log != log || search->segment != segment) {
+        search->log = log;
+        search->segment = segment;
+        read_row(search, txn, key);
     }
-    if (s->runs == NULL) {
+    if (search->runs == NULL) {
         return entry;
     }
-    for (size_t i = 0; i < s->run_count; i++) {
-        const uint8_t *run = s->runs + i * RUN_BYTES;
+    for (size_t i = 0; i < search->run_count; i++) {
+        const uint8_t *run = search->runs + i * RUN_BYTES;
         const uint64_t first = base + get_be16(run + 4);
-        if (first + get_be16(run + 6) > entry && is_wanted(s, get_be32(run))) {
+        if (first + get_be16(run + 6) > entry && is_wanted(search, get_be32(run))) {
             return first > entry ? first : entry;
         }
     }
@@ -369,9 +375,9 @@ patients_skip(struct patients_search *s, struct store_txn *txn, const uint8_t ke
 }
 
 void
-patients_search_free(struct patients_search *s)
+patients_search_free(struct patients_search *search)
 {
-    free(s->tags);
-    free(s->runs);
-    *s = (struct patients_search){.tags = NULL};
+    free(search->tags);
+    free(search->runs);
+    *search = (struct patients_search){.tags = NULL};
 }

@@ -44,11 +44,11 @@ struct patients_search {
     size_t run_count;
 };
 /* Add a tag to search for.  This is allowed in the middle of a search. */
-void patients_want(struct patients_search *s, uint32_t tag);
+void patients_want(struct patients_search *search, uint32_t tag);
 /* Return the first entry at or after `entry` that may have a wanted tag, or else the start of
  * the next segment.  So the caller must examine `entry` if and only if it is returned. */
-uint64_t patients_skip(struct patients_search *s, struct store_txn *txn,
+uint64_t patients_skip(struct patients_search *search, struct store_txn *txn,
                        const uint8_t key[KEY_BYTES], uint32_t log, uint64_t entry);
-void patients_search_free(struct patients_search *s);
+void patients_search_free(struct patients_search *search);
 
 #endif

@@ -11,45 +11,46 @@
 struct making *
 making_open(const struct charter *charter)
 {
-    struct making *m = xcalloc(1, sizeof *m);
-    m->charter = charter;
-    hr__evidence__init(&m->e);
-    m->e.charter = m->notes;
-    m->e.rows = m->rows;
-    return m;
+    struct making *making = xcalloc(1, sizeof *making);
+    making->charter = charter;
+    hr__evidence__init(&making->e);
+    making->e.charter = making->notes;
+    making->e.rows = making->rows;
+    return making;
 }
 
 void
-making_close(struct making *m)
+making_close(struct making *making)
 {
-    for (size_t i = 0; i < m->block_count; i++) {
-        free(m->blocks[i]);
+    for (size_t i = 0; i < making->block_count; i++) {
+        free(making->blocks[i]);
     }
-    free(m->blocks);
-    free_secret(m, sizeof *m);
+    free(making->blocks);
+    free_secret(making, sizeof *making);
 }
 
 void *
-making_take(struct making *m, size_t bytes)
+making_take(struct making *making, size_t bytes)
 {
-    list_grow(&m->blocks, &m->block_room, m->block_count + 1, sizeof *m->blocks);
-    return m->blocks[m->block_count++] = xcalloc(1, bytes + 1);
+    list_grow(&making->blocks, &making->block_room, making->block_count + 1,
+              sizeof *making->blocks);
+    return making->blocks[making->block_count++] = xcalloc(1, bytes + 1);
 }
 
 ProtobufCBinaryData
-making_copy(struct making *m, const void *bytes, size_t count)
+making_copy(struct making *making, const void *bytes, size_t count)
 {
-    uint8_t *p = making_take(m, count);
+    uint8_t *copy = making_take(making, count);
     if (count > 0) {
-        memcpy(p, bytes, count);
+        memcpy(copy, bytes, count);
     }
-    return (ProtobufCBinaryData){count, p};
+    return (ProtobufCBinaryData){count, copy};
 }
 
 ProtobufCBinaryData *
-making_hashes(struct making *m, const struct hash *list, size_t count)
+making_hashes(struct making *making, const struct hash *list, size_t count)
 {
-    ProtobufCBinaryData *out = making_take(m, count * (sizeof *out + HASH_BYTES));
+    ProtobufCBinaryData *out = making_take(making, count * (sizeof *out + HASH_BYTES));
     for (size_t i = 0; i < count; i++) {
         out[i] = (ProtobufCBinaryData){HASH_BYTES, (uint8_t *)(out + count) + i * HASH_BYTES};
         memcpy(out[i].data, list[i].bytes, HASH_BYTES);
@@ -58,91 +59,94 @@ making_hashes(struct making *m, const struct hash *list, size_t count)
 }
 
 uint8_t *
-making_pack(const Hr__Evidence *e, size_t *count)
+making_pack(const Hr__Evidence *evidence, size_t *count)
 {
-    uint8_t *file = xmalloc(EVIDENCE_HEAD_BYTES + hr__evidence__get_packed_size(e));
+    uint8_t *file = xmalloc(EVIDENCE_HEAD_BYTES + hr__evidence__get_packed_size(evidence));
     memcpy(file, EVIDENCE_HEAD, EVIDENCE_HEAD_BYTES);
-    *count = EVIDENCE_HEAD_BYTES + hr__evidence__pack(e, file + EVIDENCE_HEAD_BYTES);
+    *count = EVIDENCE_HEAD_BYTES + hr__evidence__pack(evidence, file + EVIDENCE_HEAD_BYTES);
     return file;
 }
 
 uint8_t *
-making_signed_text(const Hr__Evidence *e, size_t *count)
+making_signed_text(const Hr__Evidence *evidence, size_t *count)
 {
-    Hr__Evidence rest = *e;
+    Hr__Evidence rest = *evidence;
     rest.record = rest.k = rest.signature = (ProtobufCBinaryData){0, NULL};
     return making_pack(&rest, count);
 }
 
 void
-making_add_note(struct making *m, const struct charter_document *d)
+making_add_note(struct making *making, const struct charter_document *document)
 {
-    THEN(m->status, m->e.n_charter == MAKING_NOTES_MAX ? STATUS_TOO_BIG : STATUS_OK);
-    if (m->status == STATUS_OK) {
-        m->notes[m->e.n_charter++] = making_copy(m, d->note.bytes, d->note.count);
+    THEN(making->status, making->e.n_charter == MAKING_NOTES_MAX ? STATUS_TOO_BIG : STATUS_OK);
+    if (making->status == STATUS_OK) {
+        making->notes[making->e.n_charter++] =
+            making_copy(making, document->note.bytes, document->note.count);
     }
 }
 
 void
-making_add_row(struct making *m, const struct charter_document *d, uint32_t index)
+making_add_row(struct making *making, const struct charter_document *document, uint32_t index)
 {
     struct hash proof[TREE_PROOF_HASHES_MAX];
     size_t count = 0;
-    for (size_t i = 0; i < m->e.n_rows; i++) {
-        if (m->rows[i]->version == d->header.version && m->rows[i]->index == index &&
-            strcmp(m->rows[i]->kind, charter_kind_text(d->header.kind)) == 0) {
+    for (size_t i = 0; i < making->e.n_rows; i++) {
+        if (making->rows[i]->version == document->header.version &&
+            making->rows[i]->index == index &&
+            strcmp(making->rows[i]->kind, charter_kind_text(document->header.kind)) == 0) {
             return;
         }
     }
-    THEN(m->status, m->e.n_rows == MAKING_ROWS_MAX ? STATUS_TOO_BIG : STATUS_OK);
-    THEN(m->status, charter_document_prove(d, index, proof, &count));
-    if (m->status != STATUS_OK) {
+    THEN(making->status, making->e.n_rows == MAKING_ROWS_MAX ? STATUS_TOO_BIG : STATUS_OK);
+    THEN(making->status, charter_document_prove(document, index, proof, &count));
+    if (making->status != STATUS_OK) {
         return;
     }
-    Hr__ProvenRow *row = making_take(m, sizeof *row);
+    Hr__ProvenRow *row = making_take(making, sizeof *row);
     hr__proven_row__init(row);
-    row->kind = (char *)(uintptr_t)charter_kind_text(d->header.kind);
-    row->version = d->header.version;
+    row->kind = (char *)(uintptr_t)charter_kind_text(document->header.kind);
+    row->version = document->header.version;
     row->index = index;
-    row->row = making_copy(m, d->rows[index].bytes, d->rows[index].count);
-    row->proof = making_hashes(m, proof, count);
+    row->row = making_copy(making, document->rows[index].bytes, document->rows[index].count);
+    row->proof = making_hashes(making, proof, count);
     row->n_proof = count;
-    m->rows[m->e.n_rows++] = row;
+    making->rows[making->e.n_rows++] = row;
 }
 
 void
-making_add_roots(struct making *m)
+making_add_roots(struct making *making)
 {
-    const struct charter_document *d;
-    for (uint64_t v = charter_first_root(m->charter);
-         (d = charter_root_version(m->charter, v)) != NULL; v++) {
-        making_add_note(m, d);
-        for (uint32_t i = 0; i < d->row_count; i++) {
-            making_add_row(m, d, i);
+    const struct charter_document *document;
+    for (uint64_t v = charter_first_root(making->charter);
+         (document = charter_root_version(making->charter, v)) != NULL; v++) {
+        making_add_note(making, document);
+        for (uint32_t i = 0; i < document->row_count; i++) {
+            making_add_row(making, document, i);
         }
     }
 }
 
 void
-making_add_row_of(struct making *m, enum charter_kind kind, const char *institution,
+making_add_row_of(struct making *making, enum charter_kind kind, const char *institution,
                   const char *item)
 {
     uint8_t key[CHARTER_KEY_BYTES_MAX + 1];
-    size_t n = strlen(institution);
-    if (n + (item == NULL ? 0 : 1 + strlen(item)) > CHARTER_KEY_BYTES_MAX) {
+    size_t length = strlen(institution);
+    if (length + (item == NULL ? 0 : 1 + strlen(item)) > CHARTER_KEY_BYTES_MAX) {
         return; /* Names come from a log and may be too long to be any row's key. */
     }
-    memcpy(key, institution, n);
+    memcpy(key, institution, length);
     if (item != NULL) {
-        key[n++] = '\0';
-        memcpy(key + n, item, strlen(item));
-        n += strlen(item);
+        key[length++] = '\0';
+        memcpy(key + length, item, strlen(item));
+        length += strlen(item);
     }
     uint32_t index;
-    const struct charter_document *d = charter_document(m->charter, kind);
-    if (d != NULL && d->whole &&
-        charter_row_index(m->charter, kind, (struct view){key, n}, &index) == STATUS_OK) {
-        making_add_row(m, d, index);
+    const struct charter_document *document = charter_document(making->charter, kind);
+    if (document != NULL && document->whole &&
+        charter_row_index(making->charter, kind, (struct view){key, length}, &index) ==
+            STATUS_OK) {
+        making_add_row(making, document, index);
     }
 }
 
@@ -150,37 +154,39 @@ making_add_row_of(struct making *m, enum charter_kind kind, const char *institut
  * witnesses must have seen its checkpoint in time, and only the full list shows how many there
  * are. */
 static void
-add_witnesses_of_revoked(struct making *m, const char *institution)
+add_witnesses_of_revoked(struct making *making, const char *institution)
 {
-    const struct charter_document *d = charter_document(m->charter, CHARTER_MEMBERS);
-    const Hr__MemberRow *row = charter_member(m->charter, institution);
+    const struct charter_document *document =
+        charter_document(making->charter, CHARTER_MEMBERS);
+    const Hr__MemberRow *row = charter_member(making->charter, institution);
     bool revoked = false;
     for (size_t i = 0; row != NULL && i < row->n_keys; i++) {
         revoked = revoked || row->keys[i]->revoked;
     }
-    for (uint32_t i = 0; revoked && d != NULL && d->whole && i < d->row_count; i++) {
-        making_add_row(m, d, i);
+    for (uint32_t i = 0;
+         revoked && document != NULL && document->whole && i < document->row_count; i++) {
+        making_add_row(making, document, i);
     }
 }
 
 void
-making_add_signers(struct making *m, const char *node, int64_t now_s)
+making_add_signers(struct making *making, const char *node, int64_t now_s)
 {
     struct charter_witness witnesses[WITNESSES_MAX];
-    const size_t count = charter_witnesses(m->charter, node, now_s, witnesses);
-    making_add_row_of(m, CHARTER_MEMBERS, node, NULL);
+    const size_t count = charter_witnesses(making->charter, node, now_s, witnesses);
+    making_add_row_of(making, CHARTER_MEMBERS, node, NULL);
     for (size_t i = 0; i < count; i++) {
-        making_add_row_of(m, CHARTER_MEMBERS, witnesses[i].member->institution, NULL);
+        making_add_row_of(making, CHARTER_MEMBERS, witnesses[i].member->institution, NULL);
     }
-    add_witnesses_of_revoked(m, node);
+    add_witnesses_of_revoked(making, node);
 }
 
 void
-making_add_quality(struct making *m, const char *issuer, const char *item)
+making_add_quality(struct making *making, const char *issuer, const char *item)
 {
     char modality[IMAGING_MODALITY_CHARS];
     imaging_modality(item, modality);
-    making_add_row_of(m, CHARTER_QUALITY, issuer, "");
-    making_add_row_of(m, CHARTER_QUALITY, issuer, item);
-    making_add_row_of(m, CHARTER_QUALITY, issuer, modality);
+    making_add_row_of(making, CHARTER_QUALITY, issuer, "");
+    making_add_row_of(making, CHARTER_QUALITY, issuer, item);
+    making_add_row_of(making, CHARTER_QUALITY, issuer, modality);
 }

@@ -6,30 +6,31 @@
  * root outside it that lacks rows, or whose version is within or next to the chain.  Return
  * STATUS_GAP for a more distant one, which cannot be judged. */
 static enum status
-check_chain(const struct charter *c, const struct charter_document *const *list, size_t count,
-            char reason[CLAIM_REASON_CHARS])
+check_chain(const struct charter *charter, const struct charter_document *const *list,
+            size_t count, char reason[CLAIM_REASON_CHARS])
 {
-    const uint64_t below = charter_first_root(c) - 1;
-    const uint64_t above = charter_document(c, CHARTER_ROOT)->header.version + 1;
+    const uint64_t below = charter_first_root(charter) - 1;
+    const uint64_t above = charter_document(charter, CHARTER_ROOT)->header.version + 1;
     enum status st = STATUS_OK;
 
     for (size_t i = 0; i < count; i++) {
-        const struct charter_header *h = &list[i]->header;
-        const struct charter_document *linked = charter_root_version(c, h->version);
-        if (h->kind != CHARTER_ROOT ||
-            (linked != NULL && hash_equal(&linked->header.hash, &h->hash))) {
+        const struct charter_header *header = &list[i]->header;
+        const struct charter_document *linked = charter_root_version(charter, header->version);
+        if (header->kind != CHARTER_ROOT ||
+            (linked != NULL && hash_equal(&linked->header.hash, &header->hash))) {
             continue;
         }
-        if (!list[i]->whole || (h->version >= below && h->version <= above)) {
+        if (!list[i]->whole || (header->version >= below && header->version <= above)) {
             snprintf(reason, CLAIM_REASON_CHARS,
                      _("root version %llu does not follow from the trusted root"),
-                     (unsigned long long)h->version);
+                     (unsigned long long)header->version);
             return STATUS_FORK;
         }
         snprintf(reason, CLAIM_REASON_CHARS,
                  _("root version %llu of %s is missing. Use a node that has it, or get it from "
                    "the authority and name it with --root"),
-                 (unsigned long long)(h->version < below ? below : above), h->network);
+                 (unsigned long long)(header->version < below ? below : above),
+                 header->network);
         st = STATUS_GAP;
     }
     return st;

@@ -35,9 +35,9 @@ agreement_find(const char *name)
 bool
 agreement_is_chinese(const char *name)
 {
-    struct view v = text_view(name);
+    struct view text = text_view(name);
     uint32_t point;
-    for (size_t at = 0, n; at < v.count && (n = text_next(v, at, &point)) > 0; at += n) {
+    for (size_t at = 0, n; at < text.count && (n = text_next(text, at, &point)) > 0; at += n) {
         if (point >= 0x3400 && point <= 0x9FFF) {
             return true;
         }
@@ -48,17 +48,17 @@ agreement_is_chinese(const char *name)
 /* Read the three component groups of Patient's Name.  DICOM JSON has them as members of an
  * object, whereas a DICOM file separates them by "=". */
 static void
-read_forms(const json_t *o, char out[FORMS][DICOM_TEXT_CHARS])
+read_forms(const json_t *data_set, char out[FORMS][DICOM_TEXT_CHARS])
 {
     static const char *const forms[FORMS] = {"Alphabetic", "Ideographic", "Phonetic"};
-    const json_t *name = json_array_get(dicom_values(o, TAG_NAME), 0);
-    const char *whole = dicom_text(o, TAG_NAME);
+    const json_t *name = json_array_get(dicom_values(data_set, TAG_NAME), 0);
+    const char *whole = dicom_text(data_set, TAG_NAME);
     for (size_t i = 0; i < FORMS; i++) {
         char part[DICOM_TEXT_CHARS];
-        size_t n = strcspn(whole, "=");
-        snprintf(part, sizeof part, "%.*s", (int)n, whole);
-        whole += n + (whole[n] == '=');
-        dicom_repair(n > 0 ? part : json_text(name, forms[i]), out[i], DICOM_TEXT_CHARS);
+        size_t length = strcspn(whole, "=");
+        snprintf(part, sizeof part, "%.*s", (int)length, whole);
+        whole += length + (whole[length] == '=');
+        dicom_repair(length > 0 ? part : json_text(name, forms[i]), out[i], DICOM_TEXT_CHARS);
     }
 }
 
@@ -75,12 +75,12 @@ struct typed_facts {
 };
 
 static struct view
-without_separators(struct view v)
+without_separators(struct view text)
 {
-    for (size_t n; (n = text_ends_any(v, " |^|,|/|_|-|，")) > 0;) {
-        v.count -= n;
+    for (size_t n; (n = text_ends_any(text, " |^|,|/|_|-|，")) > 0;) {
+        text.count -= n;
     }
-    return v;
+    return text;
 }
 
 /* Remove a typed sex and age from the end of `name`, and return them.  An M or F without an age
@@ -129,11 +129,11 @@ compare_form(const char *a, const char *b)
     return name_same(a, b) ? LIKE_SAME : LIKE_OTHER;
 }
 
-/* Compare the name in the data set `o` with the patient's.  Chinese characters take precedence
- * over pinyin, since many names sound alike. *typed gets any sex and age typed after the
- * name. */
+/* Compare the name in the data set `data_set` with the patient's.  Chinese characters take
+ * precedence over pinyin, since many names sound alike. *typed gets any sex and age typed after
+ * the name. */
 static enum likeness
-compare_names(const json_t *o, const json_t *patient, struct typed_facts *typed)
+compare_names(const json_t *data_set, const json_t *patient, struct typed_facts *typed)
 {
     char forms[FORMS][DICOM_TEXT_CHARS];
     char name[DICOM_TEXT_CHARS];
@@ -142,7 +142,7 @@ compare_names(const json_t *o, const json_t *patient, struct typed_facts *typed)
      * typed sex and age. */
     (void)cut_typed_facts(name);
     enum likeness latin = LIKE_UNKNOWN;
-    read_forms(o, forms);
+    read_forms(data_set, forms);
     for (size_t i = 0; i < FORMS; i++) {
         const struct typed_facts facts = cut_typed_facts(forms[i]);
         if (facts.years >= 0) {
@@ -158,12 +158,12 @@ compare_names(const json_t *o, const json_t *patient, struct typed_facts *typed)
 }
 
 static void
-read_date(const json_t *o, enum dicom_tag tag, char out[DATE_CHARS])
+read_date(const json_t *data_set, enum dicom_tag tag, char out[DATE_CHARS])
 {
-    const char *d = dicom_text(o, tag);
+    const char *text = dicom_text(data_set, tag);
     out[0] = '\0';
-    if (strspn(d, "0123456789") == 8 && d[0] != '0') {
-        snprintf(out, DATE_CHARS, "%.4s-%.2s-%.2s", d, d + 4, d + 6);
+    if (strspn(text, "0123456789") == 8 && text[0] != '0') {
+        snprintf(out, DATE_CHARS, "%.4s-%.2s-%.2s", text, text + 4, text + 6);
     }
 }
 
@@ -188,14 +188,14 @@ compare_age(long years, const char *day, const char *birth)
 /* Return the age in years that a data set states, or -1.  A birth date with the month and day
  * of the study counts as an age, because scanners derive such dates from a typed age. */
 static long
-stated_age(const json_t *o, const char *day)
+stated_age(const json_t *data_set, const char *day)
 {
     char birth[DATE_CHARS], *unit;
-    read_date(o, TAG_BIRTH, birth);
+    read_date(data_set, TAG_BIRTH, birth);
     if (birth[0] != '\0' && day[0] != '\0' && strcmp(birth + 4, day + 4) == 0) {
         return strtol(day, NULL, 10) - strtol(birth, NULL, 10);
     }
-    const long count = strtol(dicom_text(o, TAG_AGE), &unit, 10);
+    const long count = strtol(dicom_text(data_set, TAG_AGE), &unit, 10);
     if (count <= 0 || count > 999) {
         return -1;
     }
@@ -211,19 +211,19 @@ stated_age(const json_t *o, const char *day)
     }
 }
 
-/* Compare the birth date in `o` with `wanted`; *exact says whether the full dates are equal.
- * Registration desks turn an age into 1 January, so such a date may be off by a year. */
+/* Compare the birth date in `data_set` with `wanted`; *exact says whether the full dates are
+ * equal. Registration desks turn an age into 1 January, so such a date may be off by a year. */
 static enum likeness
-compare_births(const json_t *o, const char *day, const char *wanted, bool *exact)
+compare_births(const json_t *data_set, const char *day, const char *wanted, bool *exact)
 {
     char date[DATE_CHARS];
-    read_date(o, TAG_BIRTH, date);
-    size_t n = strnlen(wanted, DATE_CHARS - 1);
-    *exact = n == DATE_CHARS - 1 && strncmp(date, wanted, n) == 0;
-    if (date[0] == '\0' || n < 4 || (!*exact && strcmp(date, "1900-01-01") == 0)) {
+    read_date(data_set, TAG_BIRTH, date);
+    size_t length = strnlen(wanted, DATE_CHARS - 1);
+    *exact = length == DATE_CHARS - 1 && strncmp(date, wanted, length) == 0;
+    if (date[0] == '\0' || length < 4 || (!*exact && strcmp(date, "1900-01-01") == 0)) {
         return LIKE_UNKNOWN;
     }
-    if (strncmp(date, wanted, n) == 0) {
+    if (strncmp(date, wanted, length) == 0) {
         return LIKE_SAME;
     }
     const bool new_year = strcmp(date + 4, "-01-01") == 0;
@@ -240,30 +240,30 @@ compare_births(const json_t *o, const char *day, const char *wanted, bool *exact
 }
 
 static bool
-has_number(const json_t *o, const char *number)
+has_number(const json_t *data_set, const char *number)
 {
-    bool has = strcasecmp(dicom_text(o, TAG_PATIENT), number) == 0;
-    JSON_EACH (value, dicom_values(o, TAG_OTHER_IDS)) {
+    bool has = strcasecmp(dicom_text(data_set, TAG_PATIENT), number) == 0;
+    JSON_EACH (value, dicom_values(data_set, TAG_OTHER_IDS)) {
         const char *id = json_string_value(value);
         has = has || (id != NULL && strcasecmp(id, number) == 0);
     }
-    JSON_EACH (item, dicom_values(o, TAG_OTHER_PATIENTS)) {
+    JSON_EACH (item, dicom_values(data_set, TAG_OTHER_PATIENTS)) {
         has = has || strcasecmp(dicom_text(item, TAG_PATIENT), number) == 0;
     }
     return has && number[0] != '\0';
 }
 
 enum agreement
-agreement_compare(const json_t *o, const json_t *patient)
+agreement_compare(const json_t *data_set, const json_t *patient)
 {
     const char *born = json_text(patient, "birth_date"), wanted = json_text(patient, "sex")[0];
-    char day[DATE_CHARS], sex = dicom_text(o, TAG_SEX)[0];
+    char day[DATE_CHARS], sex = dicom_text(data_set, TAG_SEX)[0];
     struct typed_facts typed = {.years = -1};
     bool exact, number = false;
-    read_date(o, TAG_STUDY_DATE, day);
-    const enum likeness name = compare_names(o, patient, &typed);
-    const enum likeness birth = compare_births(o, day, born, &exact);
-    const long years = typed.years >= 0 ? typed.years : stated_age(o, day);
+    read_date(data_set, TAG_STUDY_DATE, day);
+    const enum likeness name = compare_names(data_set, patient, &typed);
+    const enum likeness birth = compare_births(data_set, day, born, &exact);
+    const long years = typed.years >= 0 ? typed.years : stated_age(data_set, day);
     const enum likeness age =
         birth == LIKE_UNKNOWN ? compare_age(years, day, born) : LIKE_UNKNOWN;
     if (sex != 'M' && sex != 'F') {
@@ -271,7 +271,7 @@ agreement_compare(const json_t *o, const json_t *patient)
     }
     JSON_EACH (value, json_object_get(patient, "numbers")) {
         const char *one = json_string_value(value);
-        number = number || (one != NULL && has_number(o, one));
+        number = number || (one != NULL && has_number(data_set, one));
     }
     if (name == LIKE_OTHER || birth == LIKE_OTHER || age == LIKE_OTHER ||
         (sex == 'M' && wanted == 'F') || (sex == 'F' && wanted == 'M')) {
@@ -291,23 +291,23 @@ agreement_compare(const json_t *o, const json_t *patient)
 }
 
 json_t *
-agreement_patient_of(const json_t *o)
+agreement_patient_of(const json_t *data_set)
 {
     char forms[FORMS][DICOM_TEXT_CHARS], name[DICOM_TEXT_CHARS], number[DICOM_TEXT_CHARS],
         birth[DATE_CHARS], day[DATE_CHARS];
-    const char *sex = dicom_text(o, TAG_SEX);
+    const char *sex = dicom_text(data_set, TAG_SEX);
     size_t count = 0;
-    read_forms(o, forms);
+    read_forms(data_set, forms);
     const char *best = forms[agreement_is_chinese(forms[1]) || forms[0][0] == '\0'];
-    for (const char *c = best; *c != '\0'; c++) {
-        if (*c != '^' || (!agreement_is_chinese(best) && c[strspn(c, "^")] != '\0')) {
-            name[count++] = (char)(*c == '^' ? ' ' : *c);
+    for (const char *at = best; *at != '\0'; at++) {
+        if (*at != '^' || (!agreement_is_chinese(best) && at[strspn(at, "^")] != '\0')) {
+            name[count++] = (char)(*at == '^' ? ' ' : *at);
         }
     }
     name[count] = '\0';
-    read_date(o, TAG_BIRTH, birth);
-    read_date(o, TAG_STUDY_DATE, day);
-    dicom_repair(dicom_text(o, TAG_PATIENT), number, sizeof number);
+    read_date(data_set, TAG_BIRTH, birth);
+    read_date(data_set, TAG_STUDY_DATE, day);
+    dicom_repair(dicom_text(data_set, TAG_PATIENT), number, sizeof number);
     const char known_sex[] = {sex[0] == 'M' || sex[0] == 'F' ? sex[0] : '\0', '\0'};
     return json_pack("{s:s,s:s,s:s,s:s,s:s}", "name", name, "sex", known_sex, "birth_date",
                      birth, "number", number, "study_date", day);

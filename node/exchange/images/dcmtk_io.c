@@ -30,10 +30,10 @@ report_shortage(void)
 
 /* Start the program, and set *from to a pipe with its output.  Returns false on failure. */
 static bool
-start(const struct dcmtk_command *c, const int fds[], size_t fd_count, bool log, int *from,
-      pid_t *pid)
+start(const struct dcmtk_command *command, const int fds[], size_t fd_count, bool log,
+      int *from, pid_t *pid)
 {
-    const int dictionary = c->short_dictionary ? dictionary_short() : -1;
+    const int dictionary = command->short_dictionary ? dictionary_short() : -1;
     const char *const environment[] = {"PATH=/usr/bin:/bin", "TCP_NODELAY=1",
                                        dictionary > 0 ? "DCMDICTPATH=/proc/self/fd/0" : NULL,
                                        NULL};
@@ -41,9 +41,9 @@ start(const struct dcmtk_command *c, const int fds[], size_t fd_count, bool log,
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return false;
     }
-    *pid = process_start(&(struct process){(const char *const *)c->argv, .in = dictionary,
-                                           .out = ends[1], .err = log ? ends[1] : -1,
-                                           .tool = {environment, fds, fd_count, c->grant}});
+    *pid = process_start(&(struct process){
+        (const char *const *)command->argv, .in = dictionary, .out = ends[1],
+        .err = log ? ends[1] : -1, .tool = {environment, fds, fd_count, command->grant}});
     if (*pid < 0 && errno == ENOMEM) {
         report_shortage();
     }
@@ -53,7 +53,7 @@ start(const struct dcmtk_command *c, const int fds[], size_t fd_count, bool log,
 }
 
 void
-dcmtk_add(struct dcmtk_command *c, const char *format, ...)
+dcmtk_add(struct dcmtk_command *command, const char *format, ...)
 {
     char *word = NULL;
     va_list args;
@@ -62,32 +62,33 @@ dcmtk_add(struct dcmtk_command *c, const char *format, ...)
         memory_exhausted();
     }
     va_end(args);
-    list_grow(&c->argv, &c->room, c->count + 2, sizeof *c->argv);
-    c->argv[c->count++] = word;
-    c->argv[c->count] = NULL;
+    list_grow(&command->argv, &command->room, command->count + 2, sizeof *command->argv);
+    command->argv[command->count++] = word;
+    command->argv[command->count] = NULL;
 }
 
 void
-dcmtk_add_words(struct dcmtk_command *c, const char *literal)
+dcmtk_add_words(struct dcmtk_command *command, const char *literal)
 {
     for (size_t n; *literal != '\0'; literal += n + (literal[n] == ' ')) {
         n = strcspn(literal, " ");
-        dcmtk_add(c, "%.*s", (int)n, literal);
+        dcmtk_add(command, "%.*s", (int)n, literal);
     }
 }
 
 void
-dcmtk_free(struct dcmtk_command *c)
+dcmtk_free(struct dcmtk_command *command)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        free(c->argv[i]);
+    for (size_t i = 0; i < command->count; i++) {
+        free(command->argv[i]);
     }
-    free(c->argv);
-    *c = (struct dcmtk_command){0};
+    free(command->argv);
+    *command = (struct dcmtk_command){0};
 }
 
 int
-dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmtk_output *out)
+dcmtk_run(struct dcmtk_command *command, const int fds[], size_t fd_count,
+          struct dcmtk_output *out)
 {
     struct dcmtk_output none = {0};
     int from = -1, status = -1;
@@ -96,10 +97,10 @@ dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmt
     pid_t pid;
     out = out == NULL ? &none : out;
     for (size_t i = 0; i < fd_count; i++) {
-        dcmtk_add(c, "/proc/self/fd/%zu", PROCESS_FIRST_FILE + i);
+        dcmtk_add(command, "/proc/self/fd/%zu", PROCESS_FIRST_FILE + i);
     }
     list_grow(&out->bytes, &room, 1, 1);
-    bool began = !c->failed && start(c, fds, fd_count, out->log, &from, &pid);
+    bool began = !command->failed && start(command, fds, fd_count, out->log, &from, &pid);
     for (ssize_t n; began && (n = read(from, block, sizeof block)) > 0;) {
         size_t wanted = out->most - out->count < (size_t)n ? out->most - out->count : (size_t)n;
         list_grow(&out->bytes, &room, out->count + wanted + 1, 1);
@@ -111,7 +112,7 @@ dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmt
     }
     out->bytes[out->count] = 0;
     free(none.bytes);
-    dcmtk_free(c);
+    dcmtk_free(command);
     const bool waited = began && waitpid(pid, &status, 0) == pid;
     if (waited && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
         report_shortage(); /* The kernel's out-of-memory killer sends SIGKILL. */
@@ -125,18 +126,19 @@ dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count, struct dcmt
 json_t *
 dcmtk_read(const char *folder, const int fds[], size_t fd_count)
 {
-    struct dcmtk_command c = {.short_dictionary = true, .grant.folder = folder};
+    struct dcmtk_command command = {.short_dictionary = true, .grant.folder = folder};
     struct dcmtk_output out = {.most = (size_t)512 << 20};
-    dcmtk_add_words(&c, "dcmdump -q -M +F +L +Qn +uc -Un +sb 7fe0,0010");
+    dcmtk_add_words(&command, "dcmdump -q -M +F +L +Qn +uc -Un +sb 7fe0,0010");
     if (folder != NULL) {
-        dcmtk_add_words(&c, "+sd");
-        dcmtk_add(&c, "%s", folder);
+        dcmtk_add_words(&command, "+sd");
+        dcmtk_add(&command, "%s", folder);
     }
     /* Ignore a failing exit code: one damaged file causes it, yet the other files' data sets
      * are complete. */
-    json_t *all = dcmtk_run(&c, fds, fd_count, &out) == DCMTK_ABSENT || out.count == out.most
-                      ? NULL
-                      : dicom_from_dump((struct view){out.bytes, out.count});
+    json_t *all =
+        dcmtk_run(&command, fds, fd_count, &out) == DCMTK_ABSENT || out.count == out.most
+            ? NULL
+            : dicom_from_dump((struct view){out.bytes, out.count});
     free(out.bytes);
     return all;
 }

@@ -19,11 +19,11 @@ struct dcmtk_command {
 };
 
 /* Add one argument. */
-__attribute__((format(printf, 2, 3))) void dcmtk_add(struct dcmtk_command *c,
+__attribute__((format(printf, 2, 3))) void dcmtk_add(struct dcmtk_command *command,
                                                      const char *format, ...);
 /* Split `literal` at its spaces, and add each word as an argument. */
-void dcmtk_add_words(struct dcmtk_command *c, const char *literal);
-void dcmtk_free(struct dcmtk_command *c);
+void dcmtk_add_words(struct dcmtk_command *command, const char *literal);
+void dcmtk_free(struct dcmtk_command *command);
 
 struct dcmtk_output {
     size_t most;    /* the most bytes of output to keep; the rest is discarded */
@@ -35,7 +35,7 @@ struct dcmtk_output {
 /* Run the command and free it.  Paths for the descriptors `fds`, which may be unlinked files,
  * become its last arguments.  `out` may be NULL.  Returns the exit code, 1 if a signal ended
  * the program, or DCMTK_ABSENT if it did not start. */
-int dcmtk_run(struct dcmtk_command *c, const int fds[], size_t fd_count,
+int dcmtk_run(struct dcmtk_command *command, const int fds[], size_t fd_count,
               struct dcmtk_output *out);
 
 /* Choose what dcmtk_run does in this thread when a program cannot start for lack of memory, or

@@ -23,54 +23,54 @@ dicom_tag_of(const char *digits)
     if (strncmp(digits, "60", 2) == 0 && strcmp(digits + 4, "0010") == 0) {
         return TAG_OVERLAY;
     }
-    enum dicom_tag t = 0;
-    while (t < TAG_COUNT && strcmp(digits, dicom_tag(t)) != 0) {
-        t++;
+    enum dicom_tag tag = 0;
+    while (tag < TAG_COUNT && strcmp(digits, dicom_tag(tag)) != 0) {
+        tag++;
     }
-    return t;
+    return tag;
 }
 
 json_t *
-dicom_values(const json_t *o, enum dicom_tag tag)
+dicom_values(const json_t *data_set, enum dicom_tag tag)
 {
-    return json_object_get(json_object_get(o, dicom_tag(tag)), "Value");
+    return json_object_get(json_object_get(data_set, dicom_tag(tag)), "Value");
 }
 
 const char *
-dicom_text(const json_t *o, enum dicom_tag tag)
+dicom_text(const json_t *data_set, enum dicom_tag tag)
 {
-    const char *text = json_string_value(json_array_get(dicom_values(o, tag), 0));
+    const char *text = json_string_value(json_array_get(dicom_values(data_set, tag), 0));
     return text == NULL ? "" : text;
 }
 
 const char *
-dicom_bytes(const json_t *o, enum dicom_tag tag)
+dicom_bytes(const json_t *data_set, enum dicom_tag tag)
 {
-    return json_text(json_object_get(o, dicom_tag(tag)), "Bytes");
+    return json_text(json_object_get(data_set, dicom_tag(tag)), "Bytes");
 }
 
 bool
-dicom_decimals(const json_t *o, enum dicom_tag tag, double *out, size_t count)
+dicom_decimals(const json_t *data_set, enum dicom_tag tag, double *out, size_t count)
 {
     /* A PACS may send a number as a JSON number or as a string. */
     for (size_t i = 0; i < count; i++) {
-        const json_t *v = json_array_get(dicom_values(o, tag), i);
-        const char *text = json_string_value(v);
+        const json_t *value = json_array_get(dicom_values(data_set, tag), i);
+        const char *text = json_string_value(value);
         char *end = NULL;
-        double d = text != NULL ? strtod(text, &end) : json_number_value(v);
-        if ((text != NULL ? end == text : !json_is_number(v)) || !(fabs(d) < 1e12)) {
+        double number = text != NULL ? strtod(text, &end) : json_number_value(value);
+        if ((text != NULL ? end == text : !json_is_number(value)) || !(fabs(number) < 1e12)) {
             return false;
         }
-        out[i] = d;
+        out[i] = number;
     }
     return true;
 }
 
 int64_t
-dicom_number(const json_t *o, enum dicom_tag tag)
+dicom_number(const json_t *data_set, enum dicom_tag tag)
 {
-    double d;
-    return dicom_decimals(o, tag, &d, 1) ? (int64_t)d : 0;
+    double number;
+    return dicom_decimals(data_set, tag, &number, 1) ? (int64_t)number : 0;
 }
 
 json_t *
@@ -90,9 +90,9 @@ dicom_split(char *text)
 bool
 dicom_uid_is_good(const char *uid)
 {
-    size_t n = strspn(uid, "0123456789.");
-    return n > 0 && n <= UID_CHARS_MAX && uid[n] == '\0' && strstr(uid, "..") == NULL &&
-           uid[0] != '.';
+    size_t length = strspn(uid, "0123456789.");
+    return length > 0 && length <= UID_CHARS_MAX && uid[length] == '\0' &&
+           strstr(uid, "..") == NULL && uid[0] != '.';
 }
 
 /* ---- character sets ---------------------------------------------------------------------- */
@@ -123,18 +123,18 @@ decode_chinese(struct view raw, uint8_t *out, size_t *count)
 void
 dicom_repair(const char *text, char *out, size_t cap)
 {
-    const struct view v = text_view(text);
+    const struct view view = text_view(text);
     uint8_t bytes[VALUE_BYTES], decoded[3 * VALUE_BYTES];
     size_t at = 0, count = 0, size;
     uint32_t point;
-    while (at < v.count && count < VALUE_BYTES && (size = text_next(v, at, &point)) > 0 &&
+    while (at < view.count && count < VALUE_BYTES && (size = text_next(view, at, &point)) > 0 &&
            point <= 0xFF) {
         bytes[count++] = (uint8_t)point;
         at += size;
     }
     bool restored =
-        at == v.count && decode_chinese((struct view){bytes, count}, decoded, &size);
-    text_show(restored ? (struct view){decoded, size} : v, out, cap);
+        at == view.count && decode_chinese((struct view){bytes, count}, decoded, &size);
+    text_show(restored ? (struct view){decoded, size} : view, out, cap);
 }
 
 /* Convert a value from a DICOM file to UTF-8.  ISO 2022 escape sequences are assumed to switch
@@ -146,12 +146,12 @@ decode(char *bytes, const char *charset, char *out)
     uint8_t *plain = (uint8_t *)bytes;
     struct view raw = {plain, 0};
     size_t count = 0;
-    for (const char *c = bytes; *c != '\0'; c++) {
-        if (*c == '\033') {
-            c += strspn(c + 1, "$()-");
-            c += c[1] != '\0';
+    for (const char *at = bytes; *at != '\0'; at++) {
+        if (*at == '\033') {
+            at += strspn(at + 1, "$()-");
+            at += at[1] != '\0';
         } else {
-            plain[raw.count++] = (uint8_t)*c;
+            plain[raw.count++] = (uint8_t)*at;
         }
     }
     bool stated = strstr(charset, "192") != NULL
@@ -175,19 +175,19 @@ unquote(const char *from, const char *to, char *out, size_t room)
         {"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"}};
     size_t count = 0;
     while (from < to && count + 1 < room) {
-        char *end = NULL, c = *from;
+        char *end = NULL, character = *from;
         size_t length = 1;
         if (strncmp(from, "&#", 2) == 0) {
-            c = (char)strtol(from + 2, &end, 10);
+            character = (char)strtol(from + 2, &end, 10);
             length = (size_t)(end - from) + 1;
         }
         for (size_t i = 0; *from == '&' && i < sizeof marks / sizeof *marks; i++) {
             if (strncmp(from, marks[i][0], strlen(marks[i][0])) == 0) {
-                c = marks[i][1][0];
+                character = marks[i][1][0];
                 length = strlen(marks[i][0]);
             }
         }
-        out[count++] = c;
+        out[count++] = character;
         from += length;
     }
     out[count] = '\0';
@@ -205,26 +205,26 @@ dicom_dumped_text(const char *from, const char *to, const char *charset)
 
 /* Read the values as texts, and keep the undecoded bytes beside them. */
 static json_t *
-read_attribute(const struct dump_attribute *a)
+read_attribute(const struct dump_attribute *attribute)
 {
     char bytes[VALUE_BYTES] = "", text[3 * VALUE_BYTES + 1];
-    if (a->to != NULL && !a->in_parentheses) {
-        unquote(a->from, a->to, bytes, sizeof bytes);
+    if (attribute->to != NULL && !attribute->in_parentheses) {
+        unquote(attribute->from, attribute->to, bytes, sizeof bytes);
     }
     json_t *raw = json_string_nocheck(bytes);
-    decode(bytes, dicom_text(a->file, TAG_CHARSET), text);
+    decode(bytes, dicom_text(attribute->file, TAG_CHARSET), text);
     return json_pack("{s:o,s:o}", "Value", dicom_split(text), "Bytes", raw);
 }
 
 static json_t *
-add_known_attribute(json_t *data_set, const struct dump_attribute *a)
+add_known_attribute(json_t *data_set, const struct dump_attribute *attribute)
 {
-    const enum dicom_tag t = dicom_tag_of(a->tag);
-    if (t == TAG_COUNT) {
+    const enum dicom_tag tag = dicom_tag_of(attribute->tag);
+    if (tag == TAG_COUNT) {
         return NULL;
     }
-    json_object_set_new(data_set, dicom_tag(t), read_attribute(a));
-    return text_is(a->vr, "SQ") ? dicom_values(data_set, t) : NULL;
+    json_object_set_new(data_set, dicom_tag(tag), read_attribute(attribute));
+    return text_is(attribute->vr, "SQ") ? dicom_values(data_set, tag) : NULL;
 }
 
 json_t *

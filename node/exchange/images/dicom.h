@@ -52,17 +52,17 @@ const char *dicom_tag(enum dicom_tag tag);
 enum dicom_tag dicom_tag_of(const char *digits);
 
 /* Return the array of an attribute's values or sequence items, or NULL if there is none. */
-json_t *dicom_values(const json_t *o, enum dicom_tag tag);
+json_t *dicom_values(const json_t *data_set, enum dicom_tag tag);
 /* Return an attribute's first value if that is a string, or else "". */
-const char *dicom_text(const json_t *o, enum dicom_tag tag);
+const char *dicom_text(const json_t *data_set, enum dicom_tag tag);
 /* Return an attribute's unsplit value in the file's own character set, truncated if long, or
- * "".  `o` must come from dicom_from_dump. */
-const char *dicom_bytes(const json_t *o, enum dicom_tag tag);
+ * "".  `data_set` must come from dicom_from_dump. */
+const char *dicom_bytes(const json_t *data_set, enum dicom_tag tag);
 /* Return an attribute's first value as an integer, or 0 if it is missing or not a number. */
-int64_t dicom_number(const json_t *o, enum dicom_tag tag);
+int64_t dicom_number(const json_t *data_set, enum dicom_tag tag);
 /* Read an attribute's first `count` values into `out`.  Returns false if there are fewer, or if
  * one is not a number of magnitude below 1e12. */
-bool dicom_decimals(const json_t *o, enum dicom_tag tag, double *out, size_t count);
+bool dicom_decimals(const json_t *data_set, enum dicom_tag tag, double *out, size_t count);
 
 /* Split a text at its backslashes, in place, and return the values as a new array. */
 json_t *dicom_split(char *text);

@@ -20,24 +20,24 @@ struct dimse_peer {
 /* Read dicom://[OWN_AE[:OWN_PORT]@]HOST:PORT/PACS_AE.  The own AE title defaults to HUREN. */
 bool dimse_parse(const char *url, struct dimse_peer *out);
 
-enum images_reason dimse_echo(const struct dimse_peer *p, struct http *h);
+enum images_reason dimse_echo(const struct dimse_peer *peer, struct http *http);
 
 /* Run a C-FIND query.  `keys` holds the -k options for findscu, and is freed.  The query is
  * cancelled after `most` matches, unless `most` is 0. */
-enum images_reason dimse_find(const struct dimse_peer *p, struct http *h,
+enum images_reason dimse_find(const struct dimse_peer *peer, struct http *http,
                               struct dcmtk_command *keys, size_t most, json_t **found);
 
 /* Retrieve a series, or one instance of it if `instance` is not NULL.  The members of `wanted`
  * are SOP Instance UIDs, each with the value null.  Each wanted file that arrives is appended
  * to `cache`, and its value becomes its data set, with "offset" and "bytes". */
-enum images_reason dimse_retrieve(const struct dimse_peer *p, struct http *h, const char *study,
-                                  const char *series, const char *instance, json_t *wanted,
-                                  int cache);
+enum images_reason dimse_retrieve(const struct dimse_peer *peer, struct http *http,
+                                  const char *study, const char *series, const char *instance,
+                                  json_t *wanted, int cache);
 
 /* Send files to the PACS by C-STORE; concurrent calls take turns.  Only a later query proves
  * that the files were stored. */
-enum images_reason dimse_store(const struct dimse_peer *p, struct http *h, const int files[],
-                               size_t count);
+enum images_reason dimse_store(const struct dimse_peer *peer, struct http *http,
+                               const int files[], size_t count);
 
 /* Append `bytes` bytes of a file, from `offset` on, to another. */
 bool dimse_copy(int from, uint64_t offset, uint64_t bytes, int to);

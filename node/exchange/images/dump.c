@@ -10,8 +10,8 @@ void
 dump_tag(const char *text, char out[DUMP_TAG_CHARS])
 {
     snprintf(out, DUMP_TAG_CHARS, "%.4s%.4s", text + 1, text + 6);
-    for (char *c = out; *c != '\0'; c++) {
-        *c = (char)toupper((unsigned char)*c);
+    for (char *at = out; *at != '\0'; at++) {
+        *at = (char)toupper((unsigned char)*at);
     }
 }
 
@@ -26,19 +26,20 @@ read_line(const struct dump_reader *reader, char *line, json_t *open[DUMP_DEPTH_
     if (depth >= reader->depth_max || line[0] != '(' || strlen(line) < head + 4) {
         return;
     }
-    struct dump_attribute a = {.vr = {(const uint8_t *)line + head, 2}, .file = open[0]};
-    dump_tag(line, a.tag);
+    struct dump_attribute attribute = {.vr = {(const uint8_t *)line + head, 2},
+                                       .file = open[0]};
+    dump_tag(line, attribute.tag);
     memset(open + depth + 1, 0, (DUMP_DEPTH_MAX - depth) * sizeof(json_t *));
-    if (json_is_array(open[depth]) && strcmp(a.tag, "FFFEE000") == 0) {
+    if (json_is_array(open[depth]) && strcmp(attribute.tag, "FFFEE000") == 0) {
         open[depth + 1] = json_object();
         json_array_append_new(open[depth], open[depth + 1]);
     } else if (json_is_object(open[depth])) {
         char *value = line + head + strlen("LO ");
         const bool is_text = *value == '[';
-        a.in_parentheses = *value == '(';
-        a.from = value + is_text;
-        a.to = is_text ? strrchr(value, ']') : strchr(value, ' ');
-        open[depth + 1] = reader->add(open[depth], &a);
+        attribute.in_parentheses = *value == '(';
+        attribute.from = value + is_text;
+        attribute.to = is_text ? strrchr(value, ']') : strchr(value, ' ');
+        open[depth + 1] = reader->add(open[depth], &attribute);
     }
 }
 

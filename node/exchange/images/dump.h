@@ -26,7 +26,7 @@ struct dump_reader {
     size_t line_bytes_max; /* Lines are truncated to this length. */
     /* Add an attribute to the data set, or ignore it.  Return the array that takes the items of
      * a sequence, or NULL to skip them. */
-    json_t *(*add)(json_t *data_set, const struct dump_attribute *a);
+    json_t *(*add)(json_t *data_set, const struct dump_attribute *attribute);
 };
 
 /* Return an array with a data set for each file, whose member "file" is its path. */

@@ -19,11 +19,11 @@ struct frames {
 
 /* Extract the pixel data of the DICOM file `fd` into a temporary folder.  Returns false on
  * failure, as for a damaged file.  Call frames_close in either case. */
-bool frames_open(struct frames *f, int fd);
-void frames_close(const struct frames *f);
+bool frames_open(struct frames *frames, int fd);
+void frames_close(const struct frames *frames);
 
 /* Append a frame, counted from 1, to `out`.  Returns false if there is no such frame, or on an
  * I/O error. */
-bool frames_write(const struct frames *f, uint64_t frame, int out);
+bool frames_write(const struct frames *frames, uint64_t frame, int out);
 
 #endif

@@ -12,10 +12,10 @@ enum { BATCH_BYTES = 64 << 20, BATCH_S = 5, DUMP_BYTES_MAX = 512 << 20 };
 static enum images_reason
 dump_headers(const int fds[], size_t count, json_t **out)
 {
-    struct dcmtk_command c = {0};
+    struct dcmtk_command command = {0};
     struct dcmtk_output dump = {.most = DUMP_BYTES_MAX};
-    dcmtk_add_words(&c, METADATA_COMMAND);
-    const bool ran = dcmtk_run(&c, fds, count, &dump) != DCMTK_ABSENT;
+    dcmtk_add_words(&command, METADATA_COMMAND);
+    const bool ran = dcmtk_run(&command, fds, count, &dump) != DCMTK_ABSENT;
     if (ran && dump.count < dump.most) {
         *out = metadata_from_dump((struct view){dump.bytes, dump.count});
     }

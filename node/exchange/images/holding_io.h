@@ -27,16 +27,16 @@ struct holding {
     pthread_mutex_t loading[HOLDING_LANES];
 };
 
-void holding_init(struct holding *o, const struct pacs *pacs);
-void holding_free(struct holding *o);
+void holding_init(struct holding *holding, const struct pacs *pacs);
+void holding_free(struct holding *holding);
 
-/* Query the PACS for the series of each study in o->listed. */
-enum images_reason holding_list(struct holding *o, struct http *h);
-/* Build o->study from the result of holding_list.  Long CT, MR and PET series may stay
+/* Query the PACS for the series of each study in holding->listed. */
+enum images_reason holding_list(struct holding *holding, struct http *http);
+/* Build holding->study from the result of holding_list.  Long CT, MR and PET series may stay
  * unloaded. */
-enum images_reason holding_open(struct holding *o, struct http *h);
+enum images_reason holding_open(struct holding *holding, struct http *http);
 /* Load every series that is still unloaded. */
-enum images_reason holding_load_all(struct holding *o, struct http *h);
+enum images_reason holding_load_all(struct holding *holding, struct http *http);
 
 /* One instance, as a copy that stays valid while other series are loaded. */
 struct holding_place {
@@ -47,13 +47,13 @@ struct holding_place {
 
 /* Find a slice within a series, or an instance across all series, loading series as needed.
  * Indexes start at 0.  Both functions return IMAGES_NO_STUDY for an index out of range. */
-enum images_reason holding_slice(struct holding *o, struct http *h, size_t series, size_t slice,
-                                 struct holding_place *out);
-enum images_reason holding_instance(struct holding *o, struct http *h, size_t place,
+enum images_reason holding_slice(struct holding *holding, struct http *http, size_t series,
+                                 size_t slice, struct holding_place *out);
+enum images_reason holding_instance(struct holding *holding, struct http *http, size_t place,
                                     struct holding_place *out);
 
 /* Write the instance to the empty file `fd`. */
-enum images_reason holding_fetch(struct holding *o, struct http *h,
+enum images_reason holding_fetch(struct holding *holding, struct http *http,
                                  const struct holding_place *place, int fd);
 
 #endif

@@ -27,12 +27,12 @@ images_reason_find(const char *name)
 json_t *
 images_series(const char *modality, const char *text, size_t slices, bool frames)
 {
-    json_t *o = json_pack("{s:s,s:s,s:I}", "modality", modality, "text", text, "slices",
-                          (json_int_t)slices);
+    json_t *series = json_pack("{s:s,s:s,s:I}", "modality", modality, "text", text, "slices",
+                               (json_int_t)slices);
     if (frames) {
-        json_object_set_new(o, "frames", json_true());
+        json_object_set_new(series, "frames", json_true());
     }
-    return o;
+    return series;
 }
 
 json_t *
@@ -43,9 +43,9 @@ images_list(const json_t *manifest)
         size_t slices = 0;
         bool several = false;
         JSON_EACH (frames, json_object_get(one, "frames")) {
-            json_int_t n = json_integer_value(frames);
-            slices += n > 0 && n < INT32_MAX ? (size_t)n : 0;
-            several = several || n > 1;
+            json_int_t frame_count = json_integer_value(frames);
+            slices += frame_count > 0 && frame_count < INT32_MAX ? (size_t)frame_count : 0;
+            several = several || frame_count > 1;
         }
         if (slices > 0) {
             json_array_append_new(all, images_series(json_text(one, "modality"),
@@ -86,8 +86,8 @@ bool
 images_number_is_good(const char *number)
 {
     enum { CHARS_MAX = 64 };
-    size_t n =
+    size_t length =
         strspn(number, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-._/ ");
-    return n > 0 && n <= CHARS_MAX && number[n] == '\0' && number[0] != ' ' &&
-           number[n - 1] != ' ';
+    return length > 0 && length <= CHARS_MAX && number[length] == '\0' && number[0] != ' ' &&
+           number[length - 1] != ' ';
 }

@@ -38,36 +38,36 @@ type_matches(struct view pattern, const char *type)
 }
 
 static bool
-range_accepts(struct view range, struct media m)
+range_accepts(struct view range, struct media media)
 {
     struct view type = take_field(&range, ';');
     if (text_is_made_of(parameter_of(range, "q", "1"), "0|.")) {
         return false;
     }
-    if (m.multipart && !type_matches(type, "multipart/related")) {
+    if (media.multipart && !type_matches(type, "multipart/related")) {
         return false;
     }
-    if (m.multipart) {
+    if (media.multipart) {
         type = parameter_of(range, "type", "*/*");
     }
     const bool raw_pixels = text_is_nocase(type, "application/octet-stream");
-    const bool is_frame = text_begins(text_view(m.type), "image/");
+    const bool is_frame = text_begins(text_view(media.type), "image/");
     const struct view syntax =
         parameter_of(range, "transfer-syntax", raw_pixels ? SYNTAX_UNCOMPRESSED : "*");
     /* Compressed frames have had several media type names, so a matching transfer syntax
      * suffices. */
-    const bool type_fits =
-        type_matches(type, m.type) || (is_frame && (raw_pixels || text_is(syntax, m.syntax)));
-    return type_fits && (text_is(syntax, "*") || text_is(syntax, m.syntax));
+    const bool type_fits = type_matches(type, media.type) ||
+                           (is_frame && (raw_pixels || text_is(syntax, media.syntax)));
+    return type_fits && (text_is(syntax, "*") || text_is(syntax, media.syntax));
 }
 
 bool
-media_is_accepted(const char *accept, struct media m)
+media_is_accepted(const char *accept, struct media media)
 {
     struct view rest = text_trim(text_view(accept));
     bool accepted = rest.count == 0;
     while (!accepted && rest.count > 0) {
-        accepted = range_accepts(take_field(&rest, ','), m);
+        accepted = range_accepts(take_field(&rest, ','), media);
     }
     return accepted;
 }

@@ -13,9 +13,9 @@ struct media {
     bool multipart;
 };
 
-/* Return whether the Accept header allows `m`.  An empty header accepts everything.  A range
- * without a transfer syntax accepts every syntax of its type, except that
+/* Return whether the Accept header allows `media`.  An empty header accepts everything.  A
+ * range without a transfer syntax accepts every syntax of its type, except that
  * application/octet-stream then means uncompressed pixels. */
-bool media_is_accepted(const char *accept, struct media m);
+bool media_is_accepted(const char *accept, struct media media);
 
 #endif

@@ -66,24 +66,26 @@ inline_binary(char *text, bool words)
 }
 
 static json_t *
-read_attribute(const struct dump_attribute *a)
+read_attribute(const struct dump_attribute *dump_attribute)
 {
-    const struct view vr = a->vr;
+    const struct view vr = dump_attribute->vr;
     json_t *attribute = json_pack("{s:s%}", "vr", (const char *)vr.bytes, vr.count);
     if (text_is(vr, "SQ")) {
         json_object_set_new(attribute, "Value", json_array());
         return attribute;
     }
-    const bool absent = a->in_parentheses && text_begins(text_view(a->from), "(no");
-    if (absent || a->to == NULL) {
+    const bool absent =
+        dump_attribute->in_parentheses && text_begins(text_view(dump_attribute->from), "(no");
+    if (absent || dump_attribute->to == NULL) {
         return attribute;
     }
     if (text_is_any(vr, "OB|OW|UN")) {
         json_object_set_new(attribute, "InlineBinary",
-                            inline_binary(a->from, text_is(vr, "OW")));
+                            inline_binary(dump_attribute->from, text_is(vr, "OW")));
         return attribute;
     }
-    char *text = dicom_dumped_text(a->from, a->to, dicom_text(a->file, TAG_CHARSET));
+    char *text = dicom_dumped_text(dump_attribute->from, dump_attribute->to,
+                                   dicom_text(dump_attribute->file, TAG_CHARSET));
     json_t *values = json_array();
     for (char *one = text, *next; one != NULL; one = next) {
         next = text_is_any(vr, "LT|ST|UT|UR") ? NULL : strchr(one, '\\');
@@ -99,16 +101,17 @@ read_attribute(const struct dump_attribute *a)
 }
 
 static json_t *
-add_public_attribute(json_t *data_set, const struct dump_attribute *a)
+add_public_attribute(json_t *data_set, const struct dump_attribute *attribute)
 {
     static const char available_syntax[] = "00083002";
-    const char *tag = strcmp(a->tag, dicom_tag(TAG_SYNTAX)) == 0 ? available_syntax : a->tag;
+    const char *tag =
+        strcmp(attribute->tag, dicom_tag(TAG_SYNTAX)) == 0 ? available_syntax : attribute->tag;
     const unsigned long group = strtoul(tag, NULL, 16) >> 16;
     const bool is_public = group % 2 == 0, is_header_or_pixels = group <= 2 || group >= 0x7FE0;
-    if (!is_public || is_header_or_pixels || !isupper(a->vr.bytes[0])) {
+    if (!is_public || is_header_or_pixels || !isupper(attribute->vr.bytes[0])) {
         return NULL;
     }
-    json_object_set_new(data_set, tag, read_attribute(a));
+    json_object_set_new(data_set, tag, read_attribute(attribute));
     return json_object_get(json_object_get(data_set, tag), "Value");
 }
 

@@ -24,13 +24,13 @@ struct name {
 /* Return whether `letters` are the pinyin of `left` characters of the name, starting at index
  * `at` and wrapping around at the name's end. */
 static bool
-spells(const struct name *n, size_t at, size_t left, const char *letters)
+spells(const struct name *name, size_t at, size_t left, const char *letters)
 {
     for (size_t i = 0; left > 0 && i < SYLLABLES; i++) {
         size_t length = strlen(syllables[i][0]);
         if (strncmp(letters, syllables[i][0], length) == 0 &&
-            strstr(syllables[i][1], n->characters[at % n->count]) != NULL &&
-            spells(n, at + 1, left - 1, letters + length)) {
+            strstr(syllables[i][1], name->characters[at % name->count]) != NULL &&
+            spells(name, at + 1, left - 1, letters + length)) {
             return true;
         }
     }
@@ -56,31 +56,31 @@ is_pinyin(const char *letters)
 /* Collect a name's Chinese characters, up to any remark in parentheses.  Returns false if there
  * are none or too many, or if one has no known reading. */
 static bool
-read_characters(const char *chinese, struct name *n)
+read_characters(const char *chinese, struct name *name)
 {
-    const struct view v = text_view(chinese);
+    const struct view text = text_view(chinese);
     uint32_t point = 0;
-    for (size_t at = 0, size; at < v.count && (size = text_next(v, at, &point)) > 0 &&
+    for (size_t at = 0, size; at < text.count && (size = text_next(text, at, &point)) > 0 &&
                               point != '(' && point != 0xFF08;
          at += size) {
         bool known = false;
         if (point < 0x3400) {
             continue;
         }
-        if (n->count == CHARACTERS_MAX) {
+        if (name->count == CHARACTERS_MAX) {
             return false;
         }
-        snprintf(n->characters[n->count], sizeof *n->characters, "%.*s", (int)size,
+        snprintf(name->characters[name->count], sizeof *name->characters, "%.*s", (int)size,
                  chinese + at);
         for (size_t i = 0; !known && i < SYLLABLES; i++) {
-            known = strstr(syllables[i][1], n->characters[n->count]) != NULL;
+            known = strstr(syllables[i][1], name->characters[name->count]) != NULL;
         }
         if (!known) {
             return false;
         }
-        n->count++;
+        name->count++;
     }
-    return n->count > 0;
+    return name->count > 0;
 }
 
 /* Copy only the letters of `latin`, in lower case.  Each spelling of ü (lü, lv, lyu) becomes
@@ -89,10 +89,10 @@ static void
 read_letters(const char *latin, char out[LETTERS_MAX + 1])
 {
     size_t count = 0;
-    for (const char *c = latin; *c != '\0' && count < LETTERS_MAX; c++) {
-        char letter = (char)(*c > 0 && *c < 0x7F && isalpha(*c) ? tolower(*c) : 0);
-        bool lyu = letter == 'y' && count > 0 && out[count - 1] == 'l' && (c[1] | 0x20) == 'u';
-        if (letter == 'v' || strncmp(c, "ü", 2) == 0 || strncmp(c, "Ü", 2) == 0) {
+    for (const char *at = latin; *at != '\0' && count < LETTERS_MAX; at++) {
+        char letter = (char)(*at > 0 && *at < 0x7F && isalpha(*at) ? tolower(*at) : 0);
+        bool lyu = letter == 'y' && count > 0 && out[count - 1] == 'l' && (at[1] | 0x20) == 'u';
+        if (letter == 'v' || strncmp(at, "ü", 2) == 0 || strncmp(at, "Ü", 2) == 0) {
             out[count++] = 'u';
         } else if (letter != 0 && !lyu) {
             out[count++] = letter;
@@ -104,17 +104,17 @@ read_letters(const char *latin, char out[LETTERS_MAX + 1])
 enum likeness
 pinyin_compare(const char *chinese, const char *latin)
 {
-    struct name n = {.count = 0};
+    struct name name = {.count = 0};
     char letters[LETTERS_MAX + 1];
     read_letters(latin, letters);
-    if (!read_characters(chinese, &n)) {
+    if (!read_characters(chinese, &name)) {
         return LIKE_UNKNOWN;
     }
     /* Try the family name first, then last.  It is taken to have one character, or two in a
      * name of four. */
-    if (spells(&n, 0, n.count, letters) ||
-        spells(&n, n.count == HAN_CHARACTERS_MAX ? 2 : 1, n.count, letters)) {
+    if (spells(&name, 0, name.count, letters) ||
+        spells(&name, name.count == HAN_CHARACTERS_MAX ? 2 : 1, name.count, letters)) {
         return LIKE_SAME;
     }
-    return n.count <= HAN_CHARACTERS_MAX && is_pinyin(letters) ? LIKE_OTHER : LIKE_UNKNOWN;
+    return name.count <= HAN_CHARACTERS_MAX && is_pinyin(letters) ? LIKE_OTHER : LIKE_UNKNOWN;
 }

@@ -15,14 +15,14 @@ enum { FACTS_BYTES = 400, JPEG_BYTES_MAX = IMAGES_PICTURE_BYTES_MAX - FACTS_BYTE
 /* Return the command that decompresses a JPEG-LS or JPEG 2000 file, or NULL for other transfer
  * syntaxes, which are left to dcmj2pnm.  Source: PS3.5, A.4. */
 static const char *
-decoder_of(const json_t *o)
+decoder_of(const json_t *data_set)
 {
     static const char *const decoders[][2] = {{"1.2.840.10008.1.2.4.80", "dcmdjpls"},
                                               {"1.2.840.10008.1.2.4.81", "dcmdjpls"},
                                               {"1.2.840.10008.1.2.4.90", "gdcmconv --raw"},
                                               {"1.2.840.10008.1.2.4.91", "gdcmconv --raw"}};
     for (size_t i = 0; i < sizeof decoders / sizeof *decoders; i++) {
-        if (strcmp(dicom_text(o, TAG_SYNTAX), decoders[i][0]) == 0) {
+        if (strcmp(dicom_text(data_set, TAG_SYNTAX), decoders[i][0]) == 0) {
             return decoders[i][1];
         }
     }
@@ -34,14 +34,15 @@ decoder_of(const json_t *o)
 static bool
 convert(const char *command, bool only_to_draw, FILE **file)
 {
-    struct dcmtk_command c = {.short_dictionary = only_to_draw, .grant.writes = true};
+    struct dcmtk_command dcmtk_command = {.short_dictionary = only_to_draw,
+                                          .grant.writes = true};
     FILE *plain = scratch_file();
     if (plain == NULL) {
         return false;
     }
-    dcmtk_add_words(&c, command);
+    dcmtk_add_words(&dcmtk_command, command);
     const bool converted =
-        dcmtk_run(&c, (const int[]){fileno(*file), fileno(plain)}, 2, NULL) == 0;
+        dcmtk_run(&dcmtk_command, (const int[]){fileno(*file), fileno(plain)}, 2, NULL) == 0;
     (void)fclose(converted ? *file : plain);
     *file = converted ? plain : *file;
     return converted;
@@ -57,83 +58,87 @@ render_uncompress(FILE **file, const json_t *data_set)
 }
 
 void
-render_open(struct render_source *s, FILE *file)
+render_open(struct render_source *source, FILE *file)
 {
-    if (s->file != NULL) {
-        (void)fclose(s->file);
+    if (source->file != NULL) {
+        (void)fclose(source->file);
     }
-    json_decref(s->data_set);
-    *s = (struct render_source){.file = file,
-                                .data_set = file == NULL ? NULL : dcmtk_read_one(fileno(file))};
-    const char *decoder = decoder_of(s->data_set);
+    json_decref(source->data_set);
+    *source = (struct render_source){
+        .file = file, .data_set = file == NULL ? NULL : dcmtk_read_one(fileno(file))};
+    const char *decoder = decoder_of(source->data_set);
     if (decoder != NULL && file != NULL) {
-        (void)convert(decoder, true, &s->file);
+        (void)convert(decoder, true, &source->file);
     }
 }
 
 static json_t *
 read_in_place(FILE *file)
 {
-    struct stat s;
-    if (file == NULL || fstat(fileno(file), &s) != 0) {
+    struct stat info;
+    if (file == NULL || fstat(fileno(file), &info) != 0) {
         return NULL;
     }
-    void *bytes = mmap(NULL, (size_t)s.st_size, PROT_READ, MAP_PRIVATE, fileno(file), 0);
+    void *bytes = mmap(NULL, (size_t)info.st_size, PROT_READ, MAP_PRIVATE, fileno(file), 0);
     if (bytes == MAP_FAILED) {
         return NULL;
     }
 
-    json_t *data_set = slice_header_read((struct view){bytes, (size_t)s.st_size});
-    (void)munmap(bytes, (size_t)s.st_size);
+    json_t *data_set = slice_header_read((struct view){bytes, (size_t)info.st_size});
+    (void)munmap(bytes, (size_t)info.st_size);
     return data_set;
 }
 
 void
-render_open_own(struct render_source *s, FILE *file)
+render_open_own(struct render_source *source, FILE *file)
 {
     json_t *data_set = read_in_place(file);
     if (data_set == NULL) {
-        render_open(s, file);
+        render_open(source, file);
         return;
     }
 
-    render_open(s, NULL);
-    *s = (struct render_source){.file = file, .data_set = data_set};
+    render_open(source, NULL);
+    *source = (struct render_source){.file = file, .data_set = data_set};
 }
 
 /* Convert a window from rescaled values to stored pixel values.  A window of width 1 or less is
  * treated as LINEAR_EXACT. */
 static struct images_window
-stored_window(const struct geometry_grey *g, struct images_window w)
+stored_window(const struct geometry_grey *grey, struct images_window window)
 {
-    const double step = g->is_exact || w.width <= 1 ? 0 : 1;
-    return (struct images_window){(w.centre - step / 2 - g->intercept) / g->slope + 0.5,
-                                  (w.width - step) / g->slope + 1};
+    const double step = grey->is_exact || window.width <= 1 ? 0 : 1;
+    return (struct images_window){(window.centre - step / 2 - grey->intercept) / grey->slope +
+                                      0.5,
+                                  (window.width - step) / grey->slope + 1};
 }
 
 /* Add the dcmj2pnm options that map pixel values to grey.  Returns the window in use, whose
  * width is not positive for colour images, lookup tables and min-max scaling. */
 static struct images_window
-add_window(struct dcmtk_command *c, const json_t *o, uint32_t frame, struct images_window asked)
+add_window(struct dcmtk_command *command, const json_t *data_set, uint32_t frame,
+           struct images_window asked)
 {
-    const struct geometry_grey g = geometry_grey(o, frame);
-    const struct images_window w = asked.width > 0 ? asked : g.window;
-    if (dicom_number(o, TAG_SAMPLES) > 1) {
+    const struct geometry_grey grey = geometry_grey(data_set, frame);
+    const struct images_window window = asked.width > 0 ? asked : grey.window;
+    if (dicom_number(data_set, TAG_SAMPLES) > 1) {
         return (struct images_window){0, 0};
     }
-    if (w.width <= 0 && json_array_size(dicom_values(o, TAG_VOI_LUT)) > 0) {
-        dcmtk_add_words(c, "+Wl 1");
-    } else if (w.width <= 0) {
-        dcmtk_add_words(c, g.needs_stored ? "-M +Wm" : "+Wm");
-    } else if (asked.width <= 0 && !g.window_in_groups && !g.needs_stored && w.width >= 1) {
-        dcmtk_add_words(c, "+Wi 1");
+    if (window.width <= 0 && json_array_size(dicom_values(data_set, TAG_VOI_LUT)) > 0) {
+        dcmtk_add_words(command, "+Wl 1");
+    } else if (window.width <= 0) {
+        dcmtk_add_words(command, grey.needs_stored ? "-M +Wm" : "+Wm");
+    } else if (asked.width <= 0 && !grey.window_in_groups && !grey.needs_stored &&
+               window.width >= 1) {
+        dcmtk_add_words(command, "+Wi 1");
     } else {
-        const struct images_window set = g.needs_stored ? stored_window(&g, w) : w;
-        dcmtk_add_words(c, g.needs_stored ? "-M +Ww" : "+Ww");
-        dcmtk_add(c, "%.12g", set.centre);
-        dcmtk_add(c, "%.12g", set.width < 1 ? 1 : set.width);
+        const struct images_window set =
+            grey.needs_stored ? stored_window(&grey, window) : window;
+        dcmtk_add_words(command, grey.needs_stored ? "-M +Ww" : "+Ww");
+        dcmtk_add(command, "%.12g", set.centre);
+        dcmtk_add(command, "%.12g", set.width < 1 ? 1 : set.width);
     }
-    return w;
+    return window;
 }
 
 /* Insert `facts` as a JPEG comment segment after the JFIF header, so that they always stay with
@@ -143,49 +148,50 @@ add_facts(struct dcmtk_output *jpeg, const json_t *facts)
 {
     enum { HEAD = 4 };
     uint8_t segment[FACTS_BYTES] = {0xFF, 0xFE};
-    size_t n = json_dumpb(facts, (char *)segment + HEAD, sizeof segment - HEAD,
-                          JSON_COMPACT | JSON_REAL_PRECISION(6));
+    size_t length = json_dumpb(facts, (char *)segment + HEAD, sizeof segment - HEAD,
+                               JSON_COMPACT | JSON_REAL_PRECISION(6));
     size_t at = jpeg->count < 6 ? SIZE_MAX : HEAD + 256U * jpeg->bytes[4] + jpeg->bytes[5];
-    if (at > jpeg->count || n > sizeof segment - HEAD) {
+    if (at > jpeg->count || length > sizeof segment - HEAD) {
         return false;
     }
-    uint8_t *bytes = xrealloc(jpeg->bytes, jpeg->count + HEAD + n);
-    segment[2] = (uint8_t)((n + 2) >> 8);
-    segment[3] = (uint8_t)(n + 2);
-    memmove(bytes + at + HEAD + n, bytes + at, jpeg->count - at);
-    memcpy(bytes + at, segment, HEAD + n);
+    uint8_t *bytes = xrealloc(jpeg->bytes, jpeg->count + HEAD + length);
+    segment[2] = (uint8_t)((length + 2) >> 8);
+    segment[3] = (uint8_t)(length + 2);
+    memmove(bytes + at + HEAD + length, bytes + at, jpeg->count - at);
+    memcpy(bytes + at, segment, HEAD + length);
     jpeg->bytes = bytes;
-    jpeg->count += HEAD + n;
+    jpeg->count += HEAD + length;
     return true;
 }
 
 enum images_reason
-render_slice(const struct render_source *s, uint32_t place, struct images_window window,
+render_slice(const struct render_source *source, uint32_t place, struct images_window window,
              uint8_t **picture, size_t *count)
 {
-    const uint32_t frame = geometry_frame(s->data_set, place);
-    bool drawn = s->data_set != NULL;
+    const uint32_t frame = geometry_frame(source->data_set, place);
+    bool drawn = source->data_set != NULL;
     /* Draw the image at its own size first, and scale it down while the JPEG has too many
      * bytes. */
     for (unsigned side = 2 * IMAGES_SIDE_MAX; drawn && side >= IMAGES_SIDE_MAX / 4; side /= 2) {
-        struct dcmtk_command c = {.short_dictionary = true};
+        struct dcmtk_command command = {.short_dictionary = true};
         struct dcmtk_output out = {.most = JPEG_BYTES_MAX};
-        dcmtk_add_words(&c, "dcmj2pnm +oj +Jq");
-        dcmtk_add(&c, "%d", SLICE_JPEG_QUALITY);
-        dcmtk_add_words(&c, "+F");
-        dcmtk_add(&c, "%u", (unsigned)frame);
-        struct images_window used = add_window(&c, s->data_set, frame, window);
+        dcmtk_add_words(&command, "dcmj2pnm +oj +Jq");
+        dcmtk_add(&command, "%d", SLICE_JPEG_QUALITY);
+        dcmtk_add_words(&command, "+F");
+        dcmtk_add(&command, "%u", (unsigned)frame);
+        struct images_window used = add_window(&command, source->data_set, frame, window);
         if (side <= IMAGES_SIDE_MAX) {
-            dcmtk_add_words(&c, "+Sxv");
-            dcmtk_add(&c, "%u", side);
+            dcmtk_add_words(&command, "+Sxv");
+            dcmtk_add(&command, "%u", side);
         }
-        const int fd = fileno(s->file);
-        drawn = (side > IMAGES_SIDE_MAX && plain_slice_draw(fd, s->data_set, used, &out)) ||
-                dcmtk_run(&c, &fd, 1, &out) == 0;
-        dcmtk_free(&c);
-        json_auto_t *facts = geometry_facts(s->data_set, frame);
-        if (s->slices > 0) {
-            json_set_number(facts, "slices", (json_int_t)s->slices);
+        const int fd = fileno(source->file);
+        drawn =
+            (side > IMAGES_SIDE_MAX && plain_slice_draw(fd, source->data_set, used, &out)) ||
+            dcmtk_run(&command, &fd, 1, &out) == 0;
+        dcmtk_free(&command);
+        json_auto_t *facts = geometry_facts(source->data_set, frame);
+        if (source->slices > 0) {
+            json_set_number(facts, "slices", (json_int_t)source->slices);
         }
         if (used.width > 0) {
             json_object_set_new(facts, "window", json_pack("[f,f]", used.centre, used.width));

@@ -15,12 +15,12 @@ struct render_source {
     size_t slices; /* the series' number of slices if that exceeds its number of files, or 0 */
 };
 
-/* Close the instance in `s`, and prepare `file` for drawing, taking ownership of it.  A NULL
- * `file` leaves `s` empty. */
-void render_open(struct render_source *s, FILE *file);
+/* Close the instance in `source`, and prepare `file` for drawing, taking ownership of it.  A
+ * NULL `file` leaves `source` empty. */
+void render_open(struct render_source *source, FILE *file);
 /* Like render_open, but the header may be parsed in this process, outside the sandbox.  Use it
  * only for files from the hospital's own PACS. */
-void render_open_own(struct render_source *s, FILE *file);
+void render_open_own(struct render_source *source, FILE *file);
 
 /* Replace *file by its conversion to Explicit VR Little Endian.  On failure, return false and
  * keep *file. */
@@ -29,7 +29,7 @@ bool render_uncompress(FILE **file, const json_t *data_set);
 /* Render the frame at display position `place`, counted from 1, as JPEG.  The caller frees
  * *picture.  Returns IMAGES_SHOWN, or IMAGES_BROKEN if drawing fails or dcmtk is needed but
  * missing. */
-enum images_reason render_slice(const struct render_source *s, uint32_t place,
+enum images_reason render_slice(const struct render_source *source, uint32_t place,
                                 struct images_window window, uint8_t **picture, size_t *count);
 
 #endif

@@ -20,11 +20,11 @@ remove_orphans(void)
     if (dir == NULL) {
         return;
     }
-    for (const struct dirent *e; (e = readdir(dir)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
         char path[SCRATCH_PATH_CHARS];
-        const pid_t maker = (pid_t)strtol(e->d_name, NULL, 10);
+        const pid_t maker = (pid_t)strtol(entry->d_name, NULL, 10);
         if (maker > 0 && kill(maker, 0) != 0 && errno == ESRCH) {
-            snprintf(path, sizeof path, "%s/%.30s", root, e->d_name);
+            snprintf(path, sizeof path, "%s/%.30s", root, entry->d_name);
             scratch_remove(path);
         }
     }
@@ -80,8 +80,8 @@ scratch_remove(const char *folder)
 {
     DIR *dir = opendir(folder);
     if (dir != NULL) {
-        for (const struct dirent *e; (e = readdir(dir)) != NULL;) {
-            (void)unlinkat(dirfd(dir), e->d_name, 0);
+        for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
+            (void)unlinkat(dirfd(dir), entry->d_name, 0);
         }
         (void)closedir(dir);
     }

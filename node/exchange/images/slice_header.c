@@ -49,66 +49,67 @@ struct element {
 /* ---- structure ---- */
 
 static bool
-take(struct reader *r, size_t count, struct view *out)
+take(struct reader *reader, size_t count, struct view *out)
 {
-    if (count > r->rest.count) {
+    if (count > reader->rest.count) {
         return false;
     }
-    *out = (struct view){r->rest.bytes, count};
-    r->rest = view_from(r->rest, count);
+    *out = (struct view){reader->rest.bytes, count};
+    reader->rest = view_from(reader->rest, count);
     return true;
 }
 
 /* Read an element's tag, VR and length.  Returns false if they are malformed. */
 static bool
-take_head(struct reader *r, struct element *e)
+take_head(struct reader *reader, struct element *element)
 {
     struct view head;
-    if (!take(r, 8, &head)) {
+    if (!take(reader, 8, &head)) {
         return false;
     }
-    *e =
+    *element =
         (struct element){.tag = get_little(head.bytes, 2) << 16 | get_little(head.bytes + 2, 2),
                          .length = get_little(head.bytes + 4, 4),
                          .vr = {head.bytes + 4, 0}};
 
-    if (!r->is_implicit && e->tag < ITEM) {
-        e->vr.count = 2;
-        if (text_is_any(e->vr, SHORT_VRS)) {
-            e->length >>= 16;
-        } else if (text_is_any(e->vr, LONG_VRS) && take(r, 4, &head)) {
-            e->length = get_little(head.bytes, 4);
+    if (!reader->is_implicit && element->tag < ITEM) {
+        element->vr.count = 2;
+        if (text_is_any(element->vr, SHORT_VRS)) {
+            element->length >>= 16;
+        } else if (text_is_any(element->vr, LONG_VRS) && take(reader, 4, &head)) {
+            element->length = get_little(head.bytes, 4);
         } else {
             return false;
         }
     }
-    return e->length % 2 == 0 || e->length == UNDEFINED_LENGTH;
+    return element->length % 2 == 0 || element->length == UNDEFINED_LENGTH;
 }
 
-/* Consume the value of `e`.  A value of undefined length must be a sequence; it is skipped, and
- * *value is empty. */
+/* Consume the value of `element`.  A value of undefined length must be a sequence; it is
+ * skipped, and *value is empty. */
 static bool
-take_value(struct reader *r, struct element e, struct view *value)
+take_value(struct reader *reader, struct element element, struct view *value)
 {
-    if (e.length != UNDEFINED_LENGTH) {
-        return take(r, e.length, value);
+    if (element.length != UNDEFINED_LENGTH) {
+        return take(reader, element.length, value);
     }
 
     /* Sequences and their items alternate, so an odd depth lies between two items. */
     unsigned depth = 0;
     do {
         const bool is_between_items = depth % 2 == 1;
-        const bool fits_here = is_between_items ? e.tag == ITEM : e.tag < ITEM;
-        const bool may_nest = e.vr.count == 0 || text_is(e.vr, "SQ");
-        if (e.tag == (is_between_items ? SEQUENCE_END : ITEM_END) && e.length == 0) {
+        const bool fits_here = is_between_items ? element.tag == ITEM : element.tag < ITEM;
+        const bool may_nest = element.vr.count == 0 || text_is(element.vr, "SQ");
+        if (element.tag == (is_between_items ? SEQUENCE_END : ITEM_END) &&
+            element.length == 0) {
             depth--;
-        } else if (fits_here && may_nest && e.length == UNDEFINED_LENGTH) {
+        } else if (fits_here && may_nest && element.length == UNDEFINED_LENGTH) {
             depth++;
-        } else if (!fits_here || !take(r, e.length, value)) {
+        } else if (!fits_here || !take(reader, element.length, value)) {
             return false;
         }
-    } while (depth > 0 && depth <= DEPTH_MAX && take_head(r, &e));
-    return depth == 0 && take(r, 0, value);
+    } while (depth > 0 && depth <= DEPTH_MAX && take_head(reader, &element));
+    return depth == 0 && take(reader, 0, value);
 }
 
 /* ---- values ---- */
@@ -137,10 +138,10 @@ write_value(const char *vr, struct view value, char out[DICOM_TEXT_CHARS])
 }
 
 static bool
-add_attribute(json_t *data_set, const struct element *e, struct view value)
+add_attribute(json_t *data_set, const struct element *element, struct view value)
 {
     char digits[9], text[DICOM_TEXT_CHARS];
-    snprintf(digits, sizeof digits, "%08" PRIX32, e->tag);
+    snprintf(digits, sizeof digits, "%08" PRIX32, element->tag);
     const enum dicom_tag tag = dicom_tag_of(digits);
     if (tag == TAG_COUNT) {
         return true;
@@ -150,8 +151,8 @@ add_attribute(json_t *data_set, const struct element *e, struct view value)
         return text_begins_any(text_view(digits), IGNORED_TAGS) > 0;
     }
 
-    const bool has_its_vr = e->vr.count == 0 || text_is(e->vr, vr);
-    if (!has_its_vr || e->length == UNDEFINED_LENGTH || !write_value(vr, value, text)) {
+    const bool has_its_vr = element->vr.count == 0 || text_is(element->vr, vr);
+    if (!has_its_vr || element->length == UNDEFINED_LENGTH || !write_value(vr, value, text)) {
         return false;
     }
     json_object_set_new(data_set, digits, json_pack("{s:o}", "Value", dicom_split(text)));
@@ -161,17 +162,17 @@ add_attribute(json_t *data_set, const struct element *e, struct view value)
 /* Read elements up to the end of the input or the Pixel Data.  Each tag must be greater than
  * *last, which is then set to it. */
 static bool
-read_elements(struct reader *r, json_t *data_set, uint32_t *last)
+read_elements(struct reader *reader, json_t *data_set, uint32_t *last)
 {
-    while (r->rest.count > 0 && *last != PIXEL_DATA) {
-        struct element e;
+    while (reader->rest.count > 0 && *last != PIXEL_DATA) {
+        struct element element;
         struct view value;
-        if (!take_head(r, &e) || e.tag <= *last || e.tag > PIXEL_DATA) {
+        if (!take_head(reader, &element) || element.tag <= *last || element.tag > PIXEL_DATA) {
             return false;
         }
-        *last = e.tag;
-        if (e.tag != PIXEL_DATA &&
-            !(take_value(r, e, &value) && add_attribute(data_set, &e, value))) {
+        *last = element.tag;
+        if (element.tag != PIXEL_DATA && !(take_value(reader, element, &value) &&
+                                           add_attribute(data_set, &element, value))) {
             return false;
         }
     }
@@ -181,14 +182,15 @@ read_elements(struct reader *r, json_t *data_set, uint32_t *last)
 json_t *
 slice_header_read(struct view file)
 {
-    struct reader r = {.rest = file}, meta = {0};
+    struct reader reader = {.rest = file}, meta = {0};
     struct view part;
-    struct element e;
-    const bool is_dicom =
-        take(&r, PREAMBLE_BYTES, &part) && take(&r, 4, &part) && text_is(part, "DICM");
-    const bool has_meta = is_dicom && take_head(&r, &e) && e.tag == META_LENGTH &&
-                          e.length == 4 && take(&r, 4, &part) &&
-                          take(&r, get_little(part.bytes, 4), &meta.rest);
+    struct element element;
+    const bool is_dicom = take(&reader, PREAMBLE_BYTES, &part) && take(&reader, 4, &part) &&
+                          text_is(part, "DICM");
+    const bool has_meta = is_dicom && take_head(&reader, &element) &&
+                          element.tag == META_LENGTH && element.length == 4 &&
+                          take(&reader, 4, &part) &&
+                          take(&reader, get_little(part.bytes, 4), &meta.rest);
 
     json_auto_t *data_set = json_object();
     const uint32_t meta_end = META_LENGTH + UINT16_MAX;
@@ -198,10 +200,10 @@ slice_header_read(struct view file)
     }
 
     const struct view syntax = text_view(dicom_text(data_set, TAG_SYNTAX));
-    r.is_implicit = text_is(syntax, IMPLICIT_SYNTAX);
+    reader.is_implicit = text_is(syntax, IMPLICIT_SYNTAX);
     last = meta_end;
-    const bool is_known = r.is_implicit || text_is_any(syntax, EXPLICIT_SYNTAXES);
-    if (!is_known || !read_elements(&r, data_set, &last) || last != PIXEL_DATA) {
+    const bool is_known = reader.is_implicit || text_is_any(syntax, EXPLICIT_SYNTAXES);
+    if (!is_known || !read_elements(&reader, data_set, &last) || last != PIXEL_DATA) {
         return NULL;
     }
     return json_incref(data_set);

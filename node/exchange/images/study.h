@@ -62,37 +62,39 @@ struct study {
     size_t missing;   /* instances that the PACS counts, but did not list or deliver */
 };
 
-/* Add a series or an instance from its data set `o`.  Both functions return NULL if it has no
- * valid UID, or a limit is reached. */
-struct study_series *study_add_series(struct study *s, const char *study_uid, const json_t *o);
-struct study_instance *study_add_instance(struct study *s, struct study_series *series,
-                                          const json_t *o);
+/* Add a series or an instance from its data set `data_set`.  Both functions return NULL if it
+ * has no valid UID, or a limit is reached. */
+struct study_series *study_add_series(struct study *study, const char *study_uid,
+                                      const json_t *data_set);
+struct study_instance *study_add_instance(struct study *study, struct study_series *series,
+                                          const json_t *data_set);
 /* Apply study_finish_series to each series not marked `stack`, and sort the series, those with
  * images first. */
-void study_finish(struct study *s);
+void study_finish(struct study *study);
 /* Count a series' slices and sort its instances.  `rows_known` means that the PACS states Rows,
  * so an instance without them is no image.  The image with the UID `first`, unless that is
  * NULL, comes before all others. */
-void study_finish_series(struct study_series *s, bool rows_known, const char *first);
+void study_finish_series(struct study_series *series, bool rows_known, const char *first);
 /* Replace an unloaded series, taking the instances of `loaded`, and correct the counts. */
-void study_replace_series(struct study *s, size_t n, const struct study_series *loaded);
-void study_free(struct study *s);
+void study_replace_series(struct study *study, size_t series_index,
+                          const struct study_series *loaded);
+void study_free(struct study *study);
 
 /* Return the instance that holds a slice, or NULL.  `series` and `slice` count from 0. *frame
  * gets the slice's frame in that instance, from 1. */
-const struct study_instance *study_slice(const struct study *s, size_t series, size_t slice,
+const struct study_instance *study_slice(const struct study *study, size_t series, size_t slice,
                                          uint32_t *frame);
 /* Return the instance with the index `place`, counted from 0 across all series, or NULL.
  * *series gets the index of its series. */
-const struct study_instance *study_instance(const struct study *s, size_t place,
+const struct study_instance *study_instance(const struct study *study, size_t place,
                                             size_t *series);
 
 /* Return the manifest: an array with {study, uid, modality, text, frames: [...], instances:
  * [UID...]} for each series. */
-json_t *study_manifest(const struct study *s);
+json_t *study_manifest(const struct study *study);
 /* Return the index of the first series with images that does not look like a localizer or a
  * dose report, or 0 if there is none. */
-size_t study_first_series(const struct study *s);
+size_t study_first_series(const struct study *study);
 
 /* The position of a plane along its normal, from Image Position and Orientation (Patient). */
 double study_depth(const double position[3], const double orientation[6], double normal[3]);

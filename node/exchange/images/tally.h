@@ -30,12 +30,12 @@ struct tally {
 /* Build the tally from `film`, the daemon's answer to opening a study.  `manifest`
  * (study_manifest) is needed if `film` has the member "study".  Returns false if there are no
  * items, or too many. */
-bool tally_make(struct tally *p, const json_t *film, json_t *manifest);
-void tally_free(struct tally *p);
+bool tally_make(struct tally *tally, const json_t *film, json_t *manifest);
+void tally_free(struct tally *tally);
 
 /* Build the arguments of the RPC "images" for fetching the manifest, or one item. */
 json_t *tally_ask_manifest(const json_t *film);
-json_t *tally_ask(const struct tally *p, size_t item, const json_t *film);
+json_t *tally_ask(const struct tally *tally, size_t item, const json_t *film);
 
 /* Record the UIDs of the file that arrived for an item.  Returns false if its SOP Instance UID
  * is invalid or is not the expected one. */
@@ -43,11 +43,11 @@ bool tally_came(struct tally_item *item, const json_t *data_set);
 
 /* Mark as confirmed just those items whose UID is a key of `held`.  Each UID confirms at most
  * one item. */
-void tally_confirm(struct tally *p, const json_t *held);
-size_t tally_confirmed(const struct tally *p);
-size_t tally_total(const struct tally *p);
+void tally_confirm(struct tally *tally, const json_t *held);
+size_t tally_confirmed(const struct tally *tally);
+size_t tally_total(const struct tally *tally);
 /* Return the number of missing items by series: [{series, modality, text, count}].  An entry
  * with `series` -1 counts the instances that the source cannot deliver. */
-json_t *tally_missing(const struct tally *p);
+json_t *tally_missing(const struct tally *tally);
 
 #endif

@@ -25,11 +25,11 @@ put(char out[WORDING_CHARS], const char *format, ...)
     va_end(args);
 }
 
-/* Return the member `name` of `o` as printable text, or "-" if it is empty. */
+/* Return the member `name` of `object` as printable text, or "-" if it is empty. */
 static const char *
-field(const json_t *o, const char *name, char out[FIELD_CHARS])
+field(const json_t *object, const char *name, char out[FIELD_CHARS])
 {
-    text_show(text_view(json_text(o, name)), out, FIELD_CHARS);
+    text_show(text_view(json_text(object, name)), out, FIELD_CHARS);
     return out[0] == '\0' ? "-" : out;
 }
 
@@ -43,16 +43,16 @@ sex_words(char sex)
 }
 
 static void
-put_patient(char out[WORDING_CHARS], const json_t *o)
+put_patient(char out[WORDING_CHARS], const json_t *object)
 {
     char name[FIELD_CHARS], birth[FIELD_CHARS], number[FIELD_CHARS];
-    put(out, _("%s, %s, born %s, number %s. "), field(o, "name", name),
-        sex_words(json_text(o, "sex")[0]), field(o, "birth_date", birth),
-        field(o, "number", number));
+    put(out, _("%s, %s, born %s, number %s. "), field(object, "name", name),
+        sex_words(json_text(object, "sex")[0]), field(object, "birth_date", birth),
+        field(object, "number", number));
 }
 
 static void
-put_evidence(char out[WORDING_CHARS], const json_t *o)
+put_evidence(char out[WORDING_CHARS], const json_t *object)
 {
     static const char *const sentences[AGREEMENT_COUNT] = {
         [AGREEMENT_OTHER] = N_("This is another patient."),
@@ -63,7 +63,7 @@ put_evidence(char out[WORDING_CHARS], const json_t *o)
         [AGREEMENT_NAME_YEAR] = N_("Name and year of birth agree; the day is not known."),
         [AGREEMENT_NAME_BIRTH] = N_("Name and date of birth agree."),
         [AGREEMENT_NUMBER] = N_("The patient's number agrees.")};
-    put(out, "%s", _(sentences[agreement_find(json_text(o, "evidence"))]));
+    put(out, "%s", _(sentences[agreement_find(json_text(object, "evidence"))]));
 }
 
 const char *
@@ -182,13 +182,13 @@ put_missing(char out[WORDING_CHARS], const json_t *missing)
 {
     char modality[FIELD_CHARS], text[FIELD_CHARS];
     for (size_t i = 0; i < json_array_size(missing) && i < SERIES_NAMED; i++) {
-        const json_t *s = json_array_get(missing, i);
-        if (json_number(s, "series") < 0) {
+        const json_t *series = json_array_get(missing, i);
+        if (json_number(series, "series") < 0) {
             put(out, _("Missing: %lld that the other PACS did not deliver. "),
-                json_number(s, "count"));
+                json_number(series, "count"));
         } else {
-            put(out, _("Missing: %lld of series %s %s. "), json_number(s, "count"),
-                field(s, "modality", modality), field(s, "text", text));
+            put(out, _("Missing: %lld of series %s %s. "), json_number(series, "count"),
+                field(series, "modality", modality), field(series, "text", text));
         }
     }
     if (json_array_size(missing) > SERIES_NAMED) {

@@ -3,23 +3,24 @@
 #include "node/results/clinical/limits.h"
 
 int64_t
-age_in_days(const struct lookup *l, const struct lookup_result *r)
+age_in_days(const struct lookup *lookup, const struct lookup_result *result)
 {
     int64_t zone_ms = INT64_C(8) * 3600 * 1000;
-    int64_t decided = (l->question.at_s * 1000 + zone_ms) / 86400000;
-    int64_t examined = r->examined_ms + zone_ms;
+    int64_t decided = (lookup->question.at_s * 1000 + zone_ms) / 86400000;
+    int64_t examined = result->examined_ms + zone_ms;
     examined = (examined - (examined % 86400000 + 86400000) % 86400000) / 86400000;
     return examined > decided ? 0 : decided - examined;
 }
 
 static bool
-rules_limit_age(const struct lookup_result *r)
+rules_limit_age(const struct lookup_result *result)
 {
-    for (size_t i = 0; i < r->decision_count; i++) {
-        const struct hr_decision *d = &r->decisions[i].decision;
-        bool within = d->checks[HR_WINDOW] == HR_TRUE, over = d->checks[HR_WINDOW] == HR_FALSE;
-        if (lookup_strongest(r) >= HR_SHOULD ? within && d->shown >= HR_SHOULD
-                                             : within || over) {
+    for (size_t i = 0; i < result->decision_count; i++) {
+        const struct hr_decision *decision = &result->decisions[i].decision;
+        bool within = decision->checks[HR_WINDOW] == HR_TRUE,
+             over = decision->checks[HR_WINDOW] == HR_FALSE;
+        if (lookup_strongest(result) >= HR_SHOULD ? within && decision->shown >= HR_SHOULD
+                                                  : within || over) {
             return true;
         }
     }
@@ -28,11 +29,11 @@ rules_limit_age(const struct lookup_result *r)
 
 /* Return whether the age check (HR_WINDOW) of any applicable regulation gave `answer`. */
 static bool
-any_window_is(const struct lookup_result *r, enum hr_value answer)
+any_window_is(const struct lookup_result *result, enum hr_value answer)
 {
-    for (size_t i = 0; i < r->decision_count; i++) {
-        const struct hr_decision *d = &r->decisions[i].decision;
-        if (d->verdict != HR_NO_RULE && d->checks[HR_WINDOW] == answer) {
+    for (size_t i = 0; i < result->decision_count; i++) {
+        const struct hr_decision *decision = &result->decisions[i].decision;
+        if (decision->verdict != HR_NO_RULE && decision->checks[HR_WINDOW] == answer) {
             return true;
         }
     }
@@ -40,21 +41,25 @@ any_window_is(const struct lookup_result *r, enum hr_value answer)
 }
 
 struct age
-age_judge(const struct lookup *l, const struct lookup_result *r,
+age_judge(const struct lookup *lookup, const struct lookup_result *result,
           const struct preselect_days *configured)
 {
     static const struct preselect_days unconfigured;
-    if (l->question.all && r->decision_count == 0) {
+    if (lookup->question.all && result->decision_count == 0) {
         return (struct age){0};
     }
-    const uint32_t of_item = preselect_limit(configured == NULL ? &unconfigured : configured,
-                                             policy_set_item(l->place.policy, r->code),
-                                             r->assessed.days, rules_limit_age(r));
-    const uint32_t limit = clinical_days_at_age(of_item, l->leaves[r->leaf].report, r->item);
-    const int64_t days = age_in_days(l, r);
-    const bool may_be_within = any_window_is(r, HR_TRUE) || any_window_is(r, HR_UNKNOWN);
+    const uint32_t of_item =
+        preselect_limit(configured == NULL ? &unconfigured : configured,
+                        policy_set_item(lookup->place.policy, result->code),
+                        result->assessed.days, rules_limit_age(result));
+    const uint32_t limit =
+        clinical_days_at_age(of_item, lookup->leaves[result->leaf].report, result->item);
+    const int64_t days = age_in_days(lookup, result);
+    const bool may_be_within =
+        any_window_is(result, HR_TRUE) || any_window_is(result, HR_UNKNOWN);
     struct age age = {.limit_days = limit, .past_limit = limit > 0 && days > limit};
     age.grey = days > AGE_GREY_DAYS && days > limit && !may_be_within;
-    age.lapsed = age.grey || (!may_be_within && (age.past_limit || any_window_is(r, HR_FALSE)));
+    age.lapsed =
+        age.grey || (!may_be_within && (age.past_limit || any_window_is(result, HR_FALSE)));
     return age;
 }

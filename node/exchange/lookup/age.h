@@ -20,10 +20,10 @@ struct age {
 };
 
 /* Return the civil days in UTC+8 between examination and decision, which are never negative. */
-int64_t age_in_days(const struct lookup *l, const struct lookup_result *r);
+int64_t age_in_days(const struct lookup *lookup, const struct lookup_result *result);
 
 /* Judge an opened row.  If `configured` is NULL, only the network's limits apply. */
-struct age age_judge(const struct lookup *l, const struct lookup_result *r,
+struct age age_judge(const struct lookup *lookup, const struct lookup_result *result,
                      const struct preselect_days *configured);
 
 #endif

@@ -11,10 +11,10 @@ item_is_consultation(const struct hr_item *item)
 }
 
 static bool
-is_duplicate_order(const struct lookup *l, size_t asked)
+is_duplicate_order(const struct lookup *lookup, size_t asked)
 {
     for (size_t i = 0; i < asked; i++) {
-        if (l->asked[i] == l->asked[asked]) {
+        if (lookup->asked[i] == lookup->asked[asked]) {
             return true;
         }
     }
@@ -24,55 +24,56 @@ is_duplicate_order(const struct lookup *l, size_t asked)
 const char *
 item_assays(struct view code)
 {
-    for (const struct word_row *g = test_rows("assays"); strcmp(g->role, "assays") == 0; g++) {
-        if (text_is_any(code, g->words)) {
-            return g->words;
+    for (const struct word_row *row = test_rows("assays"); strcmp(row->role, "assays") == 0;
+         row++) {
+        if (text_is_any(code, row->words)) {
+            return row->words;
         }
     }
     return NULL;
 }
 
 static const char *
-find_other_assay(const struct lookup_question *q, const struct hr_item *held)
+find_other_assay(const struct lookup_question *question, const struct hr_item *held)
 {
     const char *assays = item_assays(rule_view(held->code));
-    for (size_t i = 0; assays != NULL && i < q->item_count; i++) {
-        if (text_is_any(text_view(q->items[i]), assays)) {
-            return q->items[i];
+    for (size_t i = 0; assays != NULL && i < question->item_count; i++) {
+        if (text_is_any(text_view(question->items[i]), assays)) {
+            return question->items[i];
         }
     }
     return NULL;
 }
 
 static const struct answered *
-find_answered(struct lookup *l, const struct hr_item *held)
+find_answered(struct lookup *lookup, const struct hr_item *held)
 {
-    const struct hr_catalog *catalog = policy_set_catalog(l->place.policy);
+    const struct hr_catalog *catalog = policy_set_catalog(lookup->place.policy);
     struct answered_item at[LOOKUP_ITEMS_MAX];
     size_t count = 0;
     const bool is_group =
         text_is((struct view){(const uint8_t *)held->category.bytes, held->category.size},
                 "blood_group");
 
-    for (size_t i = 0; i < l->question.item_count; i++) {
-        enum hr_answer answer = hr_catalog_answer(catalog, l->asked[i], held);
-        if (item_is_consultation(l->asked[i]) && item_is_pathology(held)) {
+    for (size_t i = 0; i < lookup->question.item_count; i++) {
+        enum hr_answer answer = hr_catalog_answer(catalog, lookup->asked[i], held);
+        if (item_is_consultation(lookup->asked[i]) && item_is_pathology(held)) {
             answer = HR_ANSWERS_SAME;
         }
         /* A combined blood group is compared with the separate groups that it contains. */
         if (answer == HR_ANSWERS_NOT && is_group &&
-            hr_catalog_answer(catalog, held, l->asked[i]) != HR_ANSWERS_NOT) {
+            hr_catalog_answer(catalog, held, lookup->asked[i]) != HR_ANSWERS_NOT) {
             answer = HR_ANSWERS_PART;
         }
-        if (answer != HR_ANSWERS_NOT && !is_duplicate_order(l, i)) {
+        if (answer != HR_ANSWERS_NOT && !is_duplicate_order(lookup, i)) {
             at[count++] = (struct answered_item){i, answer};
         }
     }
 
-    struct answered *list = pb_take(&l->memory, sizeof *list + count * sizeof *at);
+    struct answered *list = pb_take(&lookup->memory, sizeof *list + count * sizeof *at);
     if (list != NULL) {
-        const bool may_be_other = count == 0 && lookup_is_for_page(&l->question);
-        list->other_assay_of = may_be_other ? find_other_assay(&l->question, held) : NULL;
+        const bool may_be_other = count == 0 && lookup_is_for_page(&lookup->question);
+        list->other_assay_of = may_be_other ? find_other_assay(&lookup->question, held) : NULL;
         list->count = count;
         memcpy(list->at, at, count * sizeof *at);
     }
@@ -80,19 +81,20 @@ find_answered(struct lookup *l, const struct hr_item *held)
 }
 
 const struct answered *
-choose_answered(struct lookup *l, const struct hr_item *held)
+choose_answered(struct lookup *lookup, const struct hr_item *held)
 {
     static const struct answered none = {0};
-    const struct hr_catalog *catalog = policy_set_catalog(l->place.policy);
-    if (held != NULL && l->answered == NULL) {
-        l->answered = pb_take(&l->memory, hr_catalog_count(catalog) * sizeof *l->answered);
+    const struct hr_catalog *catalog = policy_set_catalog(lookup->place.policy);
+    if (held != NULL && lookup->answered == NULL) {
+        lookup->answered =
+            pb_take(&lookup->memory, hr_catalog_count(catalog) * sizeof *lookup->answered);
     }
-    if (held == NULL || l->answered == NULL) {
+    if (held == NULL || lookup->answered == NULL) {
         return &none;
     }
-    const struct answered **known = &l->answered[held - hr_catalog_at(catalog, 0)];
+    const struct answered **known = &lookup->answered[held - hr_catalog_at(catalog, 0)];
     if (*known == NULL) {
-        *known = find_answered(l, held);
+        *known = find_answered(lookup, held);
     }
     return *known != NULL ? *known : &none;
 }
@@ -100,16 +102,16 @@ choose_answered(struct lookup *l, const struct hr_item *held)
 bool
 items_are_related(const char *code, const char *other)
 {
-    struct clinical_item a, b;
-    if (!clinical_find(NULL, code, &a) || !clinical_find(NULL, other, &b)) {
+    struct clinical_item first, second;
+    if (!clinical_find(NULL, code, &first) || !clinical_find(NULL, other, &second)) {
         return false;
     }
-    for (const struct word_row *g = test_rows("related"); strcmp(g->role, "related") == 0;
-         g++) {
-        if (text_is_any(a.analyte, g->words) && text_is_any(b.analyte, g->words)) {
+    for (const struct word_row *row = test_rows("related"); strcmp(row->role, "related") == 0;
+         row++) {
+        if (text_is_any(first.analyte, row->words) && text_is_any(second.analyte, row->words)) {
             return true;
         }
     }
-    return view_equal(a.analyte, b.analyte) ||
-           (a.family.count > 0 && view_equal(a.family, b.family));
+    return view_equal(first.analyte, second.analyte) ||
+           (first.family.count > 0 && view_equal(first.family, second.family));
 }

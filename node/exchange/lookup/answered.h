@@ -38,7 +38,7 @@ struct answered {
 
 /* Return the ordered items that a result of the catalog item `held` answers.  The list lives as
  * long as the look-up.  It is empty if `held` is NULL, or if the arena is exhausted, which sets
- * l->memory.trouble. */
-const struct answered *choose_answered(struct lookup *l, const struct hr_item *held);
+ * lookup->memory.trouble. */
+const struct answered *choose_answered(struct lookup *lookup, const struct hr_item *held);
 
 #endif

@@ -10,20 +10,20 @@
 /* Set the verdict on `leaf` from that entry and its later versions, which may have restricted
  * the report or withdrawn it as another patient's. */
 static enum status
-judge_versions(const struct disclosure_request *r, uint64_t leaf, struct disclosure *out)
+judge_versions(const struct disclosure_request *request, uint64_t leaf, struct disclosure *out)
 {
     struct ledger_row row;
     struct ledger_entry next = {.what = PUBLISH_CORRECT};
     bool restricted = false, current = true;
     for (uint64_t at = leaf; next.what != PUBLISH_WITHDRAW; at = row.replaced_by) {
-        TRY(ledger_get(r->txn, r->log, at, &row));
+        TRY(ledger_get(request->txn, request->log, at, &row));
         restricted = restricted || row.held;
         if (row.replaced_by == NO_LEAF) {
-            TRY(returned_is_live(r->txn, r->log, at, &current));
+            TRY(returned_is_live(request->txn, request->log, at, &current));
             out->live = current && at == leaf;
             break;
         }
-        TRY(ledger_entry(r->txn, r->log, row.replaced_by, &next));
+        TRY(ledger_entry(request->txn, request->log, row.replaced_by, &next));
     }
     /* The report's present state is unknown if later versions were recovered from peers after a
      * restore, or moved to another pseudonym. */
@@ -37,18 +37,19 @@ judge_versions(const struct disclosure_request *r, uint64_t leaf, struct disclos
 }
 
 static enum status
-judge_entry(const struct disclosure_request *r, uint64_t leaf, struct disclosure *out)
+judge_entry(const struct disclosure_request *request, uint64_t leaf, struct disclosure *out)
 {
     bool withheld = false;
-    TRY(ledger_entry(r->txn, r->log, leaf, &out->entry));
-    if (out->entry.what == PUBLISH_WITHDRAW || strcmp(out->entry.member, r->member) != 0) {
+    TRY(ledger_entry(request->txn, request->log, leaf, &out->entry));
+    if (out->entry.what == PUBLISH_WITHDRAW ||
+        strcmp(out->entry.member, request->member) != 0) {
         return STATUS_NOT_FOUND;
     }
-    TRY(judge_versions(r, leaf, out));
+    TRY(judge_versions(request, leaf, out));
     if (out->verdict == DISCLOSE_NOTHING || out->verdict == DISCLOSE_MISFILED) {
         return STATUS_OK;
     }
-    TRY(r->opted_out(r->ctx, r->txn, leaf, &withheld));
+    TRY(request->opted_out(request->ctx, request->txn, leaf, &withheld));
     if (withheld) {
         out->verdict = DISCLOSE_OPTED_OUT;
         return STATUS_OK;
@@ -57,10 +58,10 @@ judge_entry(const struct disclosure_request *r, uint64_t leaf, struct disclosure
      * restricted one is still reported, because the requester finds its grant for the
      * correction through it. */
     const bool has_content = out->live || out->verdict == DISCLOSE_OPEN;
-    if (r->only_corrections && out->entry.follows == NO_LEAF && has_content) {
+    if (request->only_corrections && out->entry.follows == NO_LEAF && has_content) {
         return STATUS_NOT_FOUND;
     }
-    return store_record_has(r->txn, r->log, leaf);
+    return store_record_has(request->txn, request->log, leaf);
 }
 
 enum status

@@ -3,11 +3,13 @@
 #include "node/results/import/codes/examination_words.h"
 
 static bool
-is_fetal(const struct study *s)
+is_fetal(const struct study *study)
 {
-    bool is = s->item.at->is_fetal;
-    for (const struct examination *e = s->named.at; e < s->named.at + s->named.count; e++) {
-        is |= e->is_fetal && (e->modalities & s->item.at->modalities) != 0;
+    bool is = study->item.at->is_fetal;
+    for (const struct examination *examination = study->named.at;
+         examination < study->named.at + study->named.count; examination++) {
+        is |= examination->is_fetal &&
+              (examination->modalities & study->item.at->modalities) != 0;
     }
     return is;
 }
@@ -15,9 +17,10 @@ is_fetal(const struct study *s)
 /* Return the study's own parsed name, or the catalog's if the own one is a code or was not
  * understood. */
 static const struct examinations *
-best_reading(const struct study *s)
+best_reading(const struct study *study)
 {
-    return examinations_part(&s->named, &s->item).region != REGION_NONE ? &s->named : &s->item;
+    return examinations_part(&study->named, &study->item).region != REGION_NONE ? &study->named
+                                                                                : &study->item;
 }
 
 /* Return whether the examinations `done` show `region`.  A section of the trunk shows all that
@@ -30,12 +33,14 @@ shows_region(const struct examinations *done, uint16_t region)
     for (size_t i = 0; i < done->extent.included_count; i++) {
         is_shown |= done->extent.included[i] == region;
     }
-    for (const struct examination *e = done->at; e < done->at + done->count; e++) {
-        const enum word_role role = region_role(e->region);
+    for (const struct examination *examination = done->at; examination < done->at + done->count;
+         examination++) {
+        const enum word_role role = region_role(examination->region);
         const bool is_whole =
             role == ROLE_BLOCK || (role == ROLE_AREA && region_role(region) != ROLE_BLOCK);
-        is_shown |= e->region == region || (is_whole && region_is_within(region, e->region) &&
-                                            !region_is_within(region, REGION_LIMBS));
+        is_shown |= examination->region == region ||
+                    (is_whole && region_is_within(region, examination->region) &&
+                     !region_is_within(region, REGION_LIMBS));
     }
     return is_shown;
 }
@@ -50,10 +55,11 @@ lacks_included_region(const struct study *order, const struct study *report)
                  !shows_region(&report->named, region) && !shows_region(&report->item, region);
     }
     const struct examinations *wanted = &order->named;
-    for (const struct examination *e = wanted->at; e < wanted->at + wanted->count; e++) {
-        lacks |= examination_comes_along(e, order->item.at) &&
-                 !shows_region(&report->named, e->region) &&
-                 !shows_region(&report->item, e->region);
+    for (const struct examination *examination = wanted->at;
+         examination < wanted->at + wanted->count; examination++) {
+        lacks |= examination_comes_along(examination, order->item.at) &&
+                 !shows_region(&report->named, examination->region) &&
+                 !shows_region(&report->item, examination->region);
     }
     return lacks;
 }
@@ -63,13 +69,15 @@ has_limb(const struct examinations *done, const struct examination *wanted)
 {
     const uint64_t views = words_traits(ROLE_VIEW);
     bool has = false;
-    for (const struct examination *e = done->at; e < done->at + done->count; e++) {
-        const bool has_side = e->sides == 0 || (wanted->sides & ~e->sides) == 0;
-        const bool has_views =
-            (e->traits & views) == 0 || (wanted->traits & views & ~e->traits) == 0;
-        const bool is_vague =
-            region_role(e->region) == ROLE_AREA && region_is_within(wanted->region, e->region);
-        has |= (e->region == wanted->region || is_vague) && has_side && has_views;
+    for (const struct examination *examination = done->at; examination < done->at + done->count;
+         examination++) {
+        const bool has_side =
+            examination->sides == 0 || (wanted->sides & ~examination->sides) == 0;
+        const bool has_views = (examination->traits & views) == 0 ||
+                               (wanted->traits & views & ~examination->traits) == 0;
+        const bool is_vague = region_role(examination->region) == ROLE_AREA &&
+                              region_is_within(wanted->region, examination->region);
+        has |= (examination->region == wanted->region || is_vague) && has_side && has_views;
     }
     return has;
 }
@@ -81,9 +89,11 @@ lacks_limb(const struct study *order, const struct study *report)
 {
     const struct examinations *wanted = best_reading(order);
     bool lacks = false;
-    for (const struct examination *e = wanted->at; e < wanted->at + wanted->count; e++) {
-        lacks |= !region_is_open(e->region) && examination_belongs(e, &order->item) &&
-                 !has_limb(best_reading(report), e);
+    for (const struct examination *examination = wanted->at;
+         examination < wanted->at + wanted->count; examination++) {
+        lacks |= !region_is_open(examination->region) &&
+                 examination_belongs(examination, &order->item) &&
+                 !has_limb(best_reading(report), examination);
     }
     return lacks &&
            (region_is_open(order->item.at->region) || region_is_open(report->item.at->region));
@@ -91,43 +101,46 @@ lacks_limb(const struct study *order, const struct study *report)
 
 /* An ambulatory recording lasts a day unless its name says otherwise. */
 static uint32_t
-hours_of(const struct study *s)
+hours_of(const struct study *study)
 {
-    const bool is_ambulatory = (s->item.at->traits & TRAIT_AMBULATORY) != 0;
-    if (s->named.extent.hours != 0 && (is_ambulatory || s->named.count == 1)) {
-        return s->named.extent.hours;
+    const bool is_ambulatory = (study->item.at->traits & TRAIT_AMBULATORY) != 0;
+    if (study->named.extent.hours != 0 && (is_ambulatory || study->named.count == 1)) {
+        return study->named.extent.hours;
     }
-    return is_ambulatory ? 24 : s->item.extent.hours;
+    return is_ambulatory ? 24 : study->item.extent.hours;
 }
 
 static bool
-is_segment(const struct study *s)
+is_segment(const struct study *study)
 {
-    return (examinations_part(&s->named, &s->item).traits & TRAITS_SEGMENT) != 0;
+    return (examinations_part(&study->named, &study->item).traits & TRAITS_SEGMENT) != 0;
 }
 
 /* Return whether a named region is just "arm" or "leg", and the catalog item leaves the region
  * open.  Price lists call an X-ray of any leg bone 下肢 (lower limb), so two such names may
  * mean different bones. */
 static bool
-names_only_limb(const struct study *s)
+names_only_limb(const struct study *study)
 {
     bool names = false;
-    for (const struct examination *e = s->named.at; e < s->named.at + s->named.count; e++) {
-        names |= e->region == REGION_ARM || e->region == REGION_LEG;
+    for (const struct examination *examination = study->named.at;
+         examination < study->named.at + study->named.count; examination++) {
+        names |= examination->region == REGION_ARM || examination->region == REGION_LEG;
     }
-    return names && region_is_open(s->item.at->region);
+    return names && region_is_open(study->item.at->region);
 }
 
 /* Return the MRI sequences, such as DWI, that the study's name states.  Skip the head, whose
  * sequences have catalog items of their own. */
 static uint64_t
-sequences_of(const struct study *s)
+sequences_of(const struct study *study)
 {
     uint64_t traits = 0;
-    for (const struct examination *e = s->named.at; e < s->named.at + s->named.count; e++) {
-        if (e->region != REGION_HEAD && examination_belongs(e, &s->item)) {
-            traits |= e->traits;
+    for (const struct examination *examination = study->named.at;
+         examination < study->named.at + study->named.count; examination++) {
+        if (examination->region != REGION_HEAD &&
+            examination_belongs(examination, &study->item)) {
+            traits |= examination->traits;
         }
     }
     return traits & words_traits(ROLE_SEQUENCE);

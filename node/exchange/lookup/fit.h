@@ -23,11 +23,11 @@ struct comparison {
 /* Compare a result with the item `asked` that it answers, and with what the order states beyond
  * that.  A result fits if the catalog lacks either item. */
 struct comparison fit_compare(const struct policy_set *policy, const char *asked,
-                              const struct order_subject *order, struct result r);
+                              const struct order_subject *order, struct result result);
 
 /* Return the sides (clinical/subject.h) that a report states in its words or by its code. */
-uint64_t fit_sides(const struct policy_set *policy, struct result r);
+uint64_t fit_sides(const struct policy_set *policy, struct result result);
 /* Return the text in which a report states its specimen, or "". */
-const char *fit_specimen(struct result r);
+const char *fit_specimen(struct result result);
 
 #endif

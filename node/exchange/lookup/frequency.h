@@ -7,6 +7,6 @@
 
 /* Return the ordered items that were done on three days of the last thirty, at any hospital.
  * The summaries tell that, so a report counts even if the look-up has not opened it. */
-struct item_set frequency_find(struct lookup *l);
+struct item_set frequency_find(struct lookup *lookup);
 
 #endif

@@ -11,13 +11,14 @@
  * it, or reports of two hospitals can be compared.  One hospital is not enough, because it may
  * repeat its mistake. */
 static bool
-is_patient_confirmed(const struct lookup *l)
+is_patient_confirmed(const struct lookup *lookup)
 {
-    if (identity_is_stated(&l->question)) {
+    if (identity_is_stated(&lookup->question)) {
         return true;
     }
     const char *first = NULL;
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
         const bool is_named = leaf->report != NULL && leaf->report->patient->name[0] != '\0';
         if (!is_named && leaf->state != LOOKUP_WANTED) {
             continue;
@@ -33,38 +34,40 @@ is_patient_confirmed(const struct lookup *l)
 /* Return whether the summary is complete and lists only laboratory tests other than cultures.
  * An earlier culture or image is not mere history. */
 static bool
-has_only_measurements(const struct lookup *l, const struct brief *b)
+has_only_measurements(const struct lookup *lookup, const struct brief *brief)
 {
-    for (uint32_t i = 0; i < b->count; i++) {
+    for (uint32_t i = 0; i < brief->count; i++) {
         char text[CODE_CHARS_MAX + 1];
-        const char *code = choose_code_of(l, b->numbers[i], text);
+        const char *code = choose_code_of(lookup, brief->numbers[i], text);
         if (!text_begins(text_view(code), "LAB.") || culture_role(code) != MICRO_NONE) {
             return false;
         }
     }
-    return !b->more;
+    return !brief->more;
 }
 
 static bool
-is_routine_history(const struct lookup *l, const struct lookup_leaf *leaf)
+is_routine_history(const struct lookup *lookup, const struct lookup_leaf *leaf)
 {
-    const struct candidate *c = &leaf->c;
+    const struct candidate *candidate = &leaf->c;
     const bool must_be_fetched = leaf->state == LOOKUP_WANTED && leaf->record == NULL &&
-                                 !leaf->by_letter && !lookup_is_local(l, c);
+                                 !leaf->by_letter && !lookup_is_local(lookup, candidate);
     const bool only_history = !leaf->use.every_item && !leaf->use.compared &&
                               item_set_is_empty(&leaf->use.needed) &&
                               !item_set_is_empty(&leaf->use.items);
     if (!must_be_fetched || !only_history) {
         return false;
     }
-    const bool stands_as_published = c->brief.status == BRIEF_FINAL && !c->correct &&
-                                     c->follows == 0 && leaf->doubted == 0 && !leaf->old;
+    const bool stands_as_published = candidate->brief.status == BRIEF_FINAL &&
+                                     !candidate->correct && candidate->follows == 0 &&
+                                     leaf->doubted == 0 && !leaf->old;
     /* Any recent value may raise or end an alarm, whatever its summary says. */
-    const bool may_alarm = c->brief.critical || choose_may_lack_mark(l, c) ||
-                           c->brief.day + LOOKUP_CRITICAL_DAYS >= lookup_day(l->question.at_s);
-    const bool names_are_compared = c->brief.unmapped && l->question.critical;
+    const bool may_alarm =
+        candidate->brief.critical || choose_may_lack_mark(lookup, candidate) ||
+        candidate->brief.day + LOOKUP_CRITICAL_DAYS >= lookup_day(lookup->question.at_s);
+    const bool names_are_compared = candidate->brief.unmapped && lookup->question.critical;
     return stands_as_published && !may_alarm && !names_are_compared &&
-           has_only_measurements(l, &c->brief);
+           has_only_measurements(lookup, &candidate->brief);
 }
 
 /* Return whether `skipped` must be fetched after all because of `other`.  The index has no time
@@ -84,9 +87,10 @@ must_be_fetched_with(const struct lookup_leaf *skipped, const struct lookup_leaf
 }
 
 static void
-unskip_day(struct lookup *l, uint16_t day)
+unskip_day(struct lookup *lookup, uint16_t day)
 {
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
         if (leaf->state == LOOKUP_SKIPPED && leaf->c.brief.day == day) {
             leaf->state = LOOKUP_WANTED;
         }
@@ -94,9 +98,10 @@ unskip_day(struct lookup *l, uint16_t day)
 }
 
 static bool
-is_day_of_history(const struct lookup *l, uint16_t day)
+is_day_of_history(const struct lookup *lookup, uint16_t day)
 {
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
         if (leaf->c.brief.day == day && !item_set_is_empty(&leaf->use.needed)) {
             return false;
         }
@@ -107,48 +112,51 @@ is_day_of_history(const struct lookup *l, uint16_t day)
 /* Fetch the newest day of each item's history after all, because a page or card prints its
  * time. */
 static void
-unskip_latest_history(struct lookup *l)
+unskip_latest_history(struct lookup *lookup)
 {
     uint16_t latest[LOOKUP_ITEMS_MAX] = {0};
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
         const uint16_t day = leaf->c.brief.day;
-        if (leaf->c.brief.status != BRIEF_FINAL || !is_day_of_history(l, day)) {
+        if (leaf->c.brief.status != BRIEF_FINAL || !is_day_of_history(lookup, day)) {
             continue;
         }
-        for (size_t i = 0; i < l->question.item_count; i++) {
+        for (size_t i = 0; i < lookup->question.item_count; i++) {
             if (item_set_has(&leaf->use.items, i) && day > latest[i]) {
                 latest[i] = day;
             }
         }
     }
-    for (size_t i = 0; i < l->question.item_count; i++) {
-        unskip_day(l, latest[i]);
+    for (size_t i = 0; i < lookup->question.item_count; i++) {
+        unskip_day(lookup, latest[i]);
     }
 }
 
 void
-history_skip(struct lookup *l, bool (*is_connected)(void *ctx, const char *node))
+history_skip(struct lookup *lookup, bool (*is_connected)(void *ctx, const char *node))
 {
-    const struct lookup_question *q = &l->question;
+    const struct lookup_question *question = &lookup->question;
     const bool names_report =
-        q->paper != NULL || q->whole_origin != NULL || l->brought_count > 0;
-    if (q->history == HISTORY_SHOWN || names_report || !is_patient_confirmed(l)) {
+        question->paper != NULL || question->whole_origin != NULL || lookup->brought_count > 0;
+    if (question->history == HISTORY_SHOWN || names_report || !is_patient_confirmed(lookup)) {
         return;
     }
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
-        if (is_routine_history(l, leaf) && is_connected(l->place.ctx, leaf->c.node)) {
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
+        if (is_routine_history(lookup, leaf) && is_connected(lookup->place.ctx, leaf->c.node)) {
             leaf->state = LOOKUP_SKIPPED;
         }
     }
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
-        for (size_t i = 0; leaf->state == LOOKUP_SKIPPED && i < l->leaf_count; i++) {
-            if (must_be_fetched_with(leaf, &l->leaves[i])) {
-                unskip_day(l, leaf->c.brief.day);
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
+        for (size_t i = 0; leaf->state == LOOKUP_SKIPPED && i < lookup->leaf_count; i++) {
+            if (must_be_fetched_with(leaf, &lookup->leaves[i])) {
+                unskip_day(lookup, leaf->c.brief.day);
             }
         }
     }
-    if (q->history == HISTORY_DATED) {
-        unskip_latest_history(l);
+    if (question->history == HISTORY_DATED) {
+        unskip_latest_history(lookup);
     }
 }
 
@@ -159,12 +167,12 @@ is_skipped_at(const struct lookup_leaf *leaf, const char *holder)
 }
 
 size_t
-history_list(const struct lookup *l, const char *holder, uint8_t out[HISTORY_LIST_BYTES])
+history_list(const struct lookup *lookup, const char *holder, uint8_t out[HISTORY_LIST_BYTES])
 {
     size_t bytes = 0;
-    for (size_t i = 0; i < l->leaf_count && bytes < HISTORY_LIST_BYTES; i++) {
-        if (is_skipped_at(&l->leaves[i], holder)) {
-            put_be64(out + bytes, l->leaves[i].c.leaf);
+    for (size_t i = 0; i < lookup->leaf_count && bytes < HISTORY_LIST_BYTES; i++) {
+        if (is_skipped_at(&lookup->leaves[i], holder)) {
+            put_be64(out + bytes, lookup->leaves[i].c.leaf);
             bytes += sizeof(uint64_t);
         }
     }
@@ -172,20 +180,21 @@ history_list(const struct lookup *l, const char *holder, uint8_t out[HISTORY_LIS
 }
 
 void
-history_confirm(struct lookup *l, const char *holder, const char *origin)
+history_confirm(struct lookup *lookup, const char *holder, const char *origin)
 {
-    for (size_t i = 0, bytes = 0; i < l->leaf_count && bytes < HISTORY_LIST_BYTES; i++) {
-        if (is_skipped_at(&l->leaves[i], holder)) {
-            l->leaves[i].same_patient |= strcmp(l->leaves[i].c.origin, origin) == 0;
+    for (size_t i = 0, bytes = 0; i < lookup->leaf_count && bytes < HISTORY_LIST_BYTES; i++) {
+        if (is_skipped_at(&lookup->leaves[i], holder)) {
+            lookup->leaves[i].same_patient |= strcmp(lookup->leaves[i].c.origin, origin) == 0;
             bytes += sizeof(uint64_t);
         }
     }
 }
 
 void
-history_give_up(struct lookup *l, const char *holder)
+history_give_up(struct lookup *lookup, const char *holder)
 {
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
         if (is_skipped_at(leaf, holder)) {
             leaf->state = LOOKUP_MISSING;
         }
@@ -193,14 +202,15 @@ history_give_up(struct lookup *l, const char *holder)
 }
 
 bool
-history_want_if_needed(struct lookup *l)
+history_want_if_needed(struct lookup *lookup)
 {
-    bool any = false, needed = l->skipped_matters;
-    for (struct lookup_leaf *leaf = l->leaves; leaf < l->leaves + l->leaf_count; leaf++) {
+    bool any = false, needed = lookup->skipped_matters;
+    for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
+         leaf++) {
         any |= leaf->state == LOOKUP_SKIPPED;
         needed |= leaf->in_doubt || (leaf->state == LOOKUP_SKIPPED && !leaf->same_patient);
     }
-    return any && (needed || !is_patient_confirmed(l)) && history_want_all(l);
+    return any && (needed || !is_patient_confirmed(lookup)) && history_want_all(lookup);
 }
 
 bool

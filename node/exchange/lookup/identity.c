@@ -33,14 +33,15 @@ is_placeholder(const char *date)
 static bool
 dates_differ(const char *a, const char *b)
 {
-    size_t n = strlen(a) < strlen(b) ? strlen(a) : strlen(b);
-    return n >= 4 && !is_placeholder(a) && !is_placeholder(b) && strncmp(a, b, n) != 0;
+    size_t length = strlen(a) < strlen(b) ? strlen(a) : strlen(b);
+    return length >= 4 && !is_placeholder(a) && !is_placeholder(b) &&
+           strncmp(a, b, length) != 0;
 }
 
 static bool
-is_known_sex(const char *s)
+is_known_sex(const char *sex)
 {
-    return strcmp(s, "M") == 0 || strcmp(s, "F") == 0;
+    return strcmp(sex, "M") == 0 || strcmp(sex, "F") == 0;
 }
 
 static bool
@@ -51,30 +52,30 @@ sexes_differ(const char *a, const char *b)
 
 /* An 18-character resident ID number encodes the birth date and sex (GB 11643). */
 static bool
-has_resident_id(const struct lookup_question *q)
+has_resident_id(const struct lookup_question *question)
 {
-    return strcmp(q->type, "RI") == 0 && strlen(q->value) == 18;
+    return strcmp(question->type, "RI") == 0 && strlen(question->value) == 18;
 }
 
 static bool
-states_sex(const struct lookup_question *q)
+states_sex(const struct lookup_question *question)
 {
-    return has_resident_id(q) || (q->sex != NULL && is_known_sex(q->sex));
+    return has_resident_id(question) || (question->sex != NULL && is_known_sex(question->sex));
 }
 
 static bool
-states_birth_date(const struct lookup_question *q)
+states_birth_date(const struct lookup_question *question)
 {
     const bool is_whole =
-        q->birth_date != NULL && strlen(q->birth_date) == strlen("YYYY-MM-DD");
-    return has_resident_id(q) || (is_whole && !is_placeholder(q->birth_date));
+        question->birth_date != NULL && strlen(question->birth_date) == strlen("YYYY-MM-DD");
+    return has_resident_id(question) || (is_whole && !is_placeholder(question->birth_date));
 }
 
 bool
-identity_is_stated(const struct lookup_question *q)
+identity_is_stated(const struct lookup_question *question)
 {
-    const bool has_name = q->name != NULL && q->name[0] != '\0';
-    return has_name && states_sex(q) && states_birth_date(q);
+    const bool has_name = question->name != NULL && question->name[0] != '\0';
+    return has_name && states_sex(question) && states_birth_date(question);
 }
 
 /* What one source says of the patient.  A text is NULL or empty if it says nothing. */
@@ -121,37 +122,41 @@ description_of_card(const char *number, char birth[CHARTER_DATE_CHARS])
  * report under that number is about the card's holder, even if it states neither.  So a
  * question about somebody else, such as her newborn, is a mismatch. */
 static void
-compare_card(const struct lookup_question *q, struct description reported,
+compare_card(const struct lookup_question *question, struct description reported,
              struct lookup_leaf *leaf)
 {
     char birth[CHARTER_DATE_CHARS];
-    const struct description card = description_of_card(q->value, birth);
+    const struct description card = description_of_card(question->value, birth);
     flag_differences(card, reported, &from_card, leaf);
     /* A system that counts seconds stores an unknown date as 1970-01-01. */
-    const bool is_epoch = q->birth_date != NULL && strcmp(q->birth_date, "1970-01-01") == 0;
+    const bool is_epoch =
+        question->birth_date != NULL && strcmp(question->birth_date, "1970-01-01") == 0;
     if (!leaf->in_doubt) {
-        flag_differences(card,
-                         (struct description){NULL, q->sex, is_epoch ? NULL : q->birth_date},
-                         &from_question, leaf);
+        flag_differences(
+            card,
+            (struct description){NULL, question->sex, is_epoch ? NULL : question->birth_date},
+            &from_question, leaf);
     }
 }
 
 static struct description
-description_of(const Hr__Patient *p)
+description_of(const Hr__Patient *patient)
 {
-    return (struct description){p->name, p->sex, p->birth_date};
+    return (struct description){patient->name, patient->sex, patient->birth_date};
 }
 
 /* Return whether the question has the birth date of the card's holder, and no other sex. */
 static bool
-describes_holder(const struct lookup_question *q, const Hr__Patient *reported)
+describes_holder(const struct lookup_question *question, const Hr__Patient *reported)
 {
     char birth[CHARTER_DATE_CHARS];
-    const struct description holder =
-        has_resident_id(q) ? description_of_card(q->value, birth) : description_of(reported);
-    return both_given(q->birth_date, holder.birth_date) &&
-           strncmp(q->birth_date, holder.birth_date, strlen(q->birth_date)) == 0 &&
-           !sexes_differ(q->sex, holder.sex);
+    const struct description holder = has_resident_id(question)
+                                          ? description_of_card(question->value, birth)
+                                          : description_of(reported);
+    return both_given(question->birth_date, holder.birth_date) &&
+           strncmp(question->birth_date, holder.birth_date, strlen(question->birth_date)) ==
+               0 &&
+           !sexes_differ(question->sex, holder.sex);
 }
 
 static bool
@@ -169,26 +174,27 @@ extends_reported_name(const struct lookup *lookup)
 }
 
 void
-identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf)
+identity_compare_with(const struct lookup *lookup, struct lookup_leaf *leaf)
 {
-    const struct lookup_question *q = &l->question;
+    const struct lookup_question *question = &lookup->question;
     const struct description reported = description_of(leaf->report->patient);
-    flag_differences((struct description){q->name, q->sex, q->birth_date}, reported,
-                     &from_question, leaf);
-    if (has_resident_id(q)) {
-        compare_card(q, reported, leaf);
+    flag_differences((struct description){question->name, question->sex, question->birth_date},
+                     reported, &from_question, leaf);
+    if (has_resident_id(question)) {
+        compare_card(question, reported, leaf);
     }
     /* If a mother and her baby may share the card, a nameless report may be either's. */
-    if (reported.name[0] == '\0' && extends_reported_name(l)) {
+    if (reported.name[0] == '\0' && extends_reported_name(lookup)) {
         mark_in_doubt(leaf, between_reports.name);
     }
     /* Compare reports with each other only in the fields that neither the question nor the ID
      * number gives, so that one hospital's wrong report casts no doubt on those of others. */
-    const struct description unstated = {q->name == NULL ? reported.name : NULL,
-                                         states_sex(q) ? NULL : reported.sex,
-                                         states_birth_date(q) ? NULL : reported.birth_date};
-    for (size_t i = 0; i < l->leaf_count; i++) {
-        const Hr__Report *other = l->leaves[i].report;
+    const struct description unstated = {question->name == NULL ? reported.name : NULL,
+                                         states_sex(question) ? NULL : reported.sex,
+                                         states_birth_date(question) ? NULL
+                                                                     : reported.birth_date};
+    for (size_t i = 0; i < lookup->leaf_count; i++) {
+        const Hr__Report *other = lookup->leaves[i].report;
         if (other != NULL && other != leaf->report) {
             flag_differences(description_of(other->patient), unstated, &between_reports, leaf);
         }
@@ -196,12 +202,12 @@ identity_compare_with(const struct lookup *l, struct lookup_leaf *leaf)
 }
 
 bool
-identity_suggests_newborn(const struct lookup *l)
+identity_suggests_newborn(const struct lookup *lookup)
 {
-    bool suggests = extends_reported_name(l);
-    for (size_t i = 0; suggests && i < l->leaf_count; i++) {
-        const Hr__Report *report = l->leaves[i].report;
-        suggests = report == NULL || !name_same(l->question.name, report->patient->name);
+    bool suggests = extends_reported_name(lookup);
+    for (size_t i = 0; suggests && i < lookup->leaf_count; i++) {
+        const Hr__Report *report = lookup->leaves[i].report;
+        suggests = report == NULL || !name_same(lookup->question.name, report->patient->name);
     }
     return suggests;
 }

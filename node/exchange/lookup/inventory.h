@@ -11,10 +11,10 @@
 
 /* Return the list of the patient's reports, or NULL if the look-up's arena is exhausted.  Call
  * this and the functions below only after lookup_decide. */
-Hr__Answer__Inventory *inventory_of(struct lookup *l);
+Hr__Answer__Inventory *inventory_of(struct lookup *lookup);
 /* Return whether this report qualifies for the inventory, whatever its age. */
-bool inventory_has(struct lookup *l, struct candidate *c);
+bool inventory_has(struct lookup *lookup, struct candidate *candidate);
 /* Return whether a recent report may have tests that are not among the answer's results. */
-bool inventory_exceeds_results(struct lookup *l);
+bool inventory_exceeds_results(struct lookup *lookup);
 
 #endif

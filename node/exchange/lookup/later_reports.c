@@ -20,16 +20,16 @@ takes_part(const struct lookup_leaf *leaf, const Hr__Item *item)
 }
 
 enum sequel
-later_report_relation(const struct lookup *l, const struct lookup_leaf *later,
+later_report_relation(const struct lookup *lookup, const struct lookup_leaf *later,
                       struct result earlier, const Hr__Item **item)
 {
     enum sequel closest = SEQUEL_UNRELATED;
     for (size_t i = 0; later->report != NULL && i < later->report->n_items; i++) {
-        const struct result r = {later->report, later->report->items[i]};
-        const enum sequel found = sequel_of(l->place.policy, r, earlier);
-        if (found > closest && takes_part(later, r.item)) {
+        const struct result result = {later->report, later->report->items[i]};
+        const enum sequel found = sequel_of(lookup->place.policy, result, earlier);
+        if (found > closest && takes_part(later, result.item)) {
             closest = found;
-            *item = r.item;
+            *item = result.item;
         }
     }
     return closest;
@@ -45,18 +45,18 @@ has_study_uid_of(const Hr__Report *report, const Hr__Report *reading)
 
 /* The first report with the reading's Study UID is its study.  Without one, the newest is. */
 static bool
-is_likelier_study(const Hr__Report *reading, struct result r, struct result found)
+is_likelier_study(const Hr__Report *reading, struct result result, struct result found)
 {
-    const bool has_uid = has_study_uid_of(r.report, reading);
+    const bool has_uid = has_study_uid_of(result.report, reading);
     if (has_uid != has_study_uid_of(found.report, reading)) {
         return has_uid;
     }
-    return has_uid == (sequel_reported_ms(r) < sequel_reported_ms(found));
+    return has_uid == (sequel_reported_ms(result) < sequel_reported_ms(found));
 }
 
 const struct lookup_leaf *
-later_report_study(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item *item,
-                   const Hr__Item **first_item)
+later_report_study(const struct lookup *lookup, const struct lookup_leaf *leaf,
+                   const Hr__Item *item, const Hr__Item **first_item)
 {
     const struct result reading = {leaf->report, item};
     const struct lookup_leaf *first = NULL;
@@ -64,19 +64,21 @@ later_report_study(const struct lookup *l, const struct lookup_leaf *leaf, const
         return NULL;
     }
 
-    const bool is_named = sequel_is_named_reading(l->place.policy, reading);
-    for (const struct lookup_leaf *o = l->leaves; o < l->leaves + l->leaf_count; o++) {
-        const bool may_be =
-            o->report != NULL && (is_named || has_study_uid_of(o->report, leaf->report));
-        for (size_t i = 0; may_be && i < o->report->n_items; i++) {
-            const struct result r = {o->report, o->report->items[i]};
-            if (takes_part(o, r.item) && !sequel_is_named_reading(l->place.policy, r) &&
-                sequel_of(l->place.policy, reading, r) == SEQUEL_REREADS &&
+    const bool is_named = sequel_is_named_reading(lookup->place.policy, reading);
+    for (const struct lookup_leaf *other = lookup->leaves;
+         other < lookup->leaves + lookup->leaf_count; other++) {
+        const bool may_be = other->report != NULL &&
+                            (is_named || has_study_uid_of(other->report, leaf->report));
+        for (size_t i = 0; may_be && i < other->report->n_items; i++) {
+            const struct result result = {other->report, other->report->items[i]};
+            if (takes_part(other, result.item) &&
+                !sequel_is_named_reading(lookup->place.policy, result) &&
+                sequel_of(lookup->place.policy, reading, result) == SEQUEL_REREADS &&
                 (first == NULL ||
-                 is_likelier_study(leaf->report, r,
+                 is_likelier_study(leaf->report, result,
                                    (struct result){first->report, *first_item}))) {
-                first = o;
-                *first_item = r.item;
+                first = other;
+                *first_item = result.item;
             }
         }
     }
@@ -88,17 +90,18 @@ later_report_study(const struct lookup *l, const struct lookup_leaf *leaf, const
 /* A report that nobody ordered is quoted only if it is neither restricted nor sensitive.  A
  * doubted one is never quoted, because it could wrongly reassure. */
 static bool
-may_quote(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item *item)
+may_quote(const struct lookup *lookup, const struct lookup_leaf *leaf, const Hr__Item *item)
 {
     if (lookup_is_in_doubt(leaf, item)) {
         return false;
     }
-    for (const struct lookup_result *r = l->results; r < l->results + l->result_count; r++) {
-        if (r->item == item) {
+    for (const struct lookup_result *result = lookup->results;
+         result < lookup->results + lookup->result_count; result++) {
+        if (result->item == item) {
             return true;
         }
     }
-    return rows_may_show_unordered(l, leaf, item);
+    return rows_may_show_unordered(lookup, leaf, item);
 }
 
 void
@@ -111,11 +114,11 @@ later_report_quote(const Hr__Report *report, const Hr__Item *item, Hr__Answer__L
 }
 
 static void
-describe(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item *item,
+describe(const struct lookup *lookup, const struct lookup_leaf *leaf, const Hr__Item *item,
          Hr__Answer__LaterReport *out)
 {
     const Hr__Report *report = leaf->report;
-    const Hr__MemberRow *member = charter_member(l->place.charter, leaf->c.institution);
+    const Hr__MemberRow *member = charter_member(lookup->place.charter, leaf->c.institution);
     const char *reported_at = together_reported_at(report);
     out->issuer_name = member != NULL ? member->name : report->institution;
     out->origin = (char *)(uintptr_t)leaf->c.origin;
@@ -123,13 +126,13 @@ describe(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item 
     out->reported_at =
         reported_at[0] != '\0' ? (char *)(uintptr_t)reported_at : report->examined_at;
     out->status = (char *)(uintptr_t)status_of(report, item);
-    if (may_quote(l, leaf, item)) {
+    if (may_quote(lookup, leaf, item)) {
         later_report_quote(report, item, out);
     }
 }
 
 size_t
-later_reports_list(struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item *item,
+later_reports_list(struct lookup *lookup, const struct lookup_leaf *leaf, const Hr__Item *item,
                    Hr__Answer__LaterReport ***out)
 {
     const struct result earlier = {leaf->report, item};
@@ -144,13 +147,14 @@ later_reports_list(struct lookup *l, const struct lookup_leaf *leaf, const Hr__I
         return 0;
     }
 
-    for (const struct lookup_leaf *o = l->leaves; o < l->leaves + l->leaf_count; o++) {
-        struct later found = {.leaf = o};
-        found.relation = later_report_relation(l, o, earlier, &found.item);
+    for (const struct lookup_leaf *other = lookup->leaves;
+         other < lookup->leaves + lookup->leaf_count; other++) {
+        struct later found = {.leaf = other};
+        found.relation = later_report_relation(lookup, other, earlier, &found.item);
         if (found.relation == SEQUEL_UNRELATED) {
             continue;
         }
-        found.reported_ms = sequel_reported_ms((struct result){o->report, found.item});
+        found.reported_ms = sequel_reported_ms((struct result){other->report, found.item});
         size_t at = count;
         for (; at > 0 && newest[at - 1].reported_ms < found.reported_ms; at--) {
             newest[at] = newest[at - 1];
@@ -160,13 +164,13 @@ later_reports_list(struct lookup *l, const struct lookup_leaf *leaf, const Hr__I
     }
 
     Hr__Answer__LaterReport **list =
-        pb_new_list(&l->memory, &hr__answer__later_report__descriptor, count);
+        pb_new_list(&lookup->memory, &hr__answer__later_report__descriptor, count);
     if (list == NULL) {
         return 0;
     }
     for (size_t i = 0; i < count; i++) {
         list[i]->relation = (Hr__Answer__LaterReport__Relation)newest[i].relation;
-        describe(l, newest[i].leaf, newest[i].item, list[i]);
+        describe(lookup, newest[i].leaf, newest[i].item, list[i]);
     }
     *out = list;
     return count;

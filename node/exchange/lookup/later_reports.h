@@ -13,13 +13,13 @@ enum { LATER_REPORTS_MAX = 8 }; /* how many are opened for one report, and liste
 
 /* Return the closest relation that a result of the report `later` has to `earlier`.  Unless
  * that is SEQUEL_UNRELATED, *item is that result. */
-enum sequel later_report_relation(const struct lookup *l, const struct lookup_leaf *later,
+enum sequel later_report_relation(const struct lookup *lookup, const struct lookup_leaf *later,
                                   struct result earlier, const Hr__Item **item);
 
 /* Return the report of the study that the result `item` of `leaf` reads again, and set
  * *first_item to its result.  Return NULL if it is no second reading of an opened examination.
  */
-const struct lookup_leaf *later_report_study(const struct lookup *l,
+const struct lookup_leaf *later_report_study(const struct lookup *lookup,
                                              const struct lookup_leaf *leaf,
                                              const Hr__Item *item, const Hr__Item **first_item);
 
@@ -28,8 +28,8 @@ void later_report_quote(const Hr__Report *report, const Hr__Item *item,
                         Hr__Answer__LaterReport *out);
 
 /* List the newest reports that follow a result, the newest first, and return their number.  The
- * list is in l->memory.  Call this after the rows are made. */
-size_t later_reports_list(struct lookup *l, const struct lookup_leaf *leaf,
+ * list is in lookup->memory.  Call this after the rows are made. */
+size_t later_reports_list(struct lookup *lookup, const struct lookup_leaf *leaf,
                           const Hr__Item *item, Hr__Answer__LaterReport ***out);
 
 #endif

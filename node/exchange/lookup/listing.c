@@ -33,24 +33,24 @@ static enum status
 add_item(const struct disclosure_request *request, const uint8_t *ledger_key, size_t pseudonym,
          uint64_t leaf, struct listing *out)
 {
-    struct disclosure d;
-    TRY(disclosure_judge(request, leaf, &d));
-    if (!d.entry.private_summary) {
+    struct disclosure disclosure;
+    TRY(disclosure_judge(request, leaf, &disclosure));
+    if (!disclosure.entry.private_summary) {
         return STATUS_OK;
     }
-    out->withheld += d.live && d.verdict != DISCLOSE_OPEN;
-    if (d.verdict == DISCLOSE_NOTHING) {
+    out->withheld += disclosure.live && disclosure.verdict != DISCLOSE_OPEN;
+    if (disclosure.verdict == DISCLOSE_NOTHING) {
         return STATUS_OK;
     }
     list_grow(&out->at, &out->room, out->count + 1, sizeof *out->at);
     struct listing_item *item = &out->at[out->count++];
     *item = (struct listing_item){.pseudonym = (uint8_t)pseudonym, .listed = LISTED_RESTRICTED};
     put_be64(item->leaf, leaf);
-    if (d.verdict == DISCLOSE_MISFILED) {
+    if (disclosure.verdict == DISCLOSE_MISFILED) {
         item->listed = LISTED_WITHDRAWN;
-    } else if (d.verdict == DISCLOSE_OPEN) {
+    } else if (disclosure.verdict == DISCLOSE_OPEN) {
         item->listed = LISTED_KEY;
-        summary_key(ledger_key, &d.entry.sealed, item->key);
+        summary_key(ledger_key, &disclosure.entry.sealed, item->key);
         out->keys++;
     }
     return STATUS_OK;
@@ -91,10 +91,10 @@ listing_answer(const struct disclosure_request *request, const char *origin,
 /* ---- the requester ---- */
 
 static bool
-needs_key(const struct candidate *c)
+needs_key(const struct candidate *candidate)
 {
-    return c->closed && c->listed == LISTED_SILENT &&
-           (c->state == CANDIDATE_LIVE || c->state == CANDIDATE_WITHDRAWN);
+    return candidate->closed && candidate->listed == LISTED_SILENT &&
+           (candidate->state == CANDIDATE_LIVE || candidate->state == CANDIDATE_WITHDRAWN);
 }
 
 const char *
@@ -117,15 +117,16 @@ listing_wanted(const struct candidates *found, const char *issuer, bool only_cor
 {
     size_t count = 0;
     for (size_t i = found->count; i-- > 0 && count < LISTING_PSEUDONYMS_MAX;) {
-        const struct candidate *c = &found->at[i];
-        bool wanted = needs_key(c) && !c->unused && strcmp(c->holder, issuer) == 0 &&
-                      (!only_corrections || c->correct || c->follows > 0);
+        const struct candidate *candidate = &found->at[i];
+        bool wanted = needs_key(candidate) && !candidate->unused &&
+                      strcmp(candidate->holder, issuer) == 0 &&
+                      (!only_corrections || candidate->correct || candidate->follows > 0);
         for (size_t k = 0; wanted && k < count; k++) {
-            wanted =
-                out[k]->log != c->log || memcmp(&out[k]->token, &c->token, TOKEN_BYTES) != 0;
+            wanted = out[k]->log != candidate->log ||
+                     memcmp(&out[k]->token, &candidate->token, TOKEN_BYTES) != 0;
         }
         if (wanted) {
-            out[count++] = c;
+            out[count++] = candidate;
         }
     }
     return count;
@@ -144,17 +145,17 @@ log_number(const struct candidates *found, const char *origin)
 }
 
 static void
-take_item(struct candidate *c, const struct patient_keys *patients,
+take_item(struct candidate *candidate, const struct patient_keys *patients,
           const struct listing_item *item)
 {
     if (item->listed == LISTED_KEY) {
         /* If the key is wrong, the record is still fetched and shows the items. */
-        (void)candidate_open(c, patients, item->key);
-        c->listed = LISTED_KEY;
+        (void)candidate_open(candidate, patients, item->key);
+        candidate->listed = LISTED_KEY;
     } else if (item->listed == LISTED_RESTRICTED) {
-        candidate_restrict(c);
+        candidate_restrict(candidate);
     } else if (item->listed == LISTED_WITHDRAWN) {
-        c->listed = LISTED_WITHDRAWN;
+        candidate->listed = LISTED_WITHDRAWN;
     }
 }
 
@@ -182,10 +183,10 @@ listing_take(struct candidates *found, const struct patient_keys *patients, cons
         if (item->pseudonym >= pseudonyms) {
             return false;
         }
-        const struct candidate *c =
+        const struct candidate *candidate =
             candidates_at(found, logs[item->pseudonym], get_be64(item->leaf));
-        if (c != NULL && c->closed && strcmp(c->holder, issuer) == 0) {
-            take_item(&found->at[c - found->at], patients, item);
+        if (candidate != NULL && candidate->closed && strcmp(candidate->holder, issuer) == 0) {
+            take_item(&found->at[candidate - found->at], patients, item);
         }
     }
     return true;

@@ -66,9 +66,9 @@ bool listing_take(struct candidates *found, const struct patient_keys *patients,
 /* Return whether the issuer gave no summary key for a report, and so would give no record
  * either. */
 static inline bool
-listing_is_withheld(const struct candidate *c)
+listing_is_withheld(const struct candidate *candidate)
 {
-    return c->closed && c->listed != LISTED_KEY;
+    return candidate->closed && candidate->listed != LISTED_KEY;
 }
 
 #endif

@@ -30,9 +30,9 @@ struct value {
 static struct span
 span_of(const char *time)
 {
-    struct span s = {0};
-    s.known = identity_seconds(time, &s.first_s, &s.last_s);
-    return s;
+    struct span span = {0};
+    span.known = identity_seconds(time, &span.first_s, &span.last_s);
+    return span;
 }
 
 static bool
@@ -44,23 +44,23 @@ overlap(struct span a, struct span b)
 /* Widen midnight to the whole day, and a full minute to its 60 seconds, because senders pad
  * imprecise times with zeros. */
 static struct span
-widen_padded_time(struct span s)
+widen_padded_time(struct span span)
 {
-    if (!s.known || s.first_s != s.last_s) {
-        return s;
+    if (!span.known || span.first_s != span.last_s) {
+        return span;
     }
-    if ((s.first_s + CHINA_S) % DAY_S == 0) {
-        s.last_s += DAY_S - 1;
-    } else if (s.first_s % 60 == 0) {
-        s.last_s += 59;
+    if ((span.first_s + CHINA_S) % DAY_S == 0) {
+        span.last_s += DAY_S - 1;
+    } else if (span.first_s % 60 == 0) {
+        span.last_s += 59;
     }
-    return s;
+    return span;
 }
 
 static bool
-is_whole_day(struct span s)
+is_whole_day(struct span span)
 {
-    return s.last_s - s.first_s >= DAY_S - 1;
+    return span.last_s - span.first_s >= DAY_S - 1;
 }
 
 /* Two texts differ only if both are stated. */
@@ -77,11 +77,11 @@ together_reported_at(const Hr__Report *report)
 }
 
 const char *
-together_examined_at(const struct result *r, unsigned words)
+together_examined_at(const struct result *result, unsigned words)
 {
-    const char *collected = identity_collected_at(r);
+    const char *collected = identity_collected_at(result);
     bool own = (words & TOGETHER_OBSERVED) != 0 || collected[0] == '\0';
-    return own && r->item->examined_at[0] != '\0' ? r->item->examined_at : collected;
+    return own && result->item->examined_at[0] != '\0' ? result->item->examined_at : collected;
 }
 
 static struct value
@@ -100,16 +100,16 @@ read_value(const struct together_row *row)
 }
 
 static bool
-is_correction(const struct value *v)
+is_correction(const struct value *value)
 {
-    return identity_rank(&v->row->r) == RANK_CORRECTED;
+    return identity_rank(&value->row->r) == RANK_CORRECTED;
 }
 
 /* The first version of an orphaned correction was never published. */
 static bool
-is_orphaned_correction(const struct value *v)
+is_orphaned_correction(const struct value *value)
 {
-    return is_correction(v) && v->row->unfounded;
+    return is_correction(value) && value->row->unfounded;
 }
 
 static bool
@@ -145,16 +145,17 @@ reporting_order(const struct value *a, const struct value *b)
 static unsigned
 differences(const struct value *a, const struct value *b)
 {
-    const Hr__Item *x = a->row->r.item, *y = b->row->r.item;
-    bool both_coded = x->local_code[0] != '\0' && y->local_code[0] != '\0';
+    const Hr__Item *one = a->row->r.item, *other = b->row->r.item;
+    bool both_coded = one->local_code[0] != '\0' && other->local_code[0] != '\0';
     unsigned words = 0;
-    if (differ(x->local_code, y->local_code) || (!both_coded && differ(x->name, y->name))) {
+    if (differ(one->local_code, other->local_code) ||
+        (!both_coded && differ(one->name, other->name))) {
         words |= TOGETHER_TEST;
     }
     if (a->observed.known && b->observed.known && !overlap(a->observed, b->observed)) {
         words |= TOGETHER_OBSERVED;
     }
-    if (differ(x->sub_id, y->sub_id)) {
+    if (differ(one->sub_id, other->sub_id)) {
         words |= TOGETHER_SUB_ID;
     }
     return words;
@@ -196,10 +197,10 @@ is_other_draw(const struct value *a, const struct value *b)
 /* An orphaned correction may name a time at which nothing else was observed.  That time then
  * says nothing about the draw that it corrects. */
 static bool
-has_vague_time(const struct value *v)
+has_vague_time(const struct value *value)
 {
-    return is_orphaned_correction(v) && !v->observed_twice &&
-           (v->significant_words & TOGETHER_OBSERVED) == 0;
+    return is_orphaned_correction(value) && !value->observed_twice &&
+           (value->significant_words & TOGETHER_OBSERVED) == 0;
 }
 
 /* Return whether two reports with different numbers, neither a correction, may agree in their
@@ -267,11 +268,11 @@ may_correct(const struct value *correction, const struct value *original)
 static bool
 has_other_value(const struct result *a, const struct result *b)
 {
-    const Hr__Item *x = a->item, *y = b->item;
-    bool other_unit = differ(x->unit, y->unit) && !unit_same(x->unit, y->unit);
+    const Hr__Item *one = a->item, *other = b->item;
+    bool other_unit = differ(one->unit, other->unit) && !unit_same(one->unit, other->unit);
     bool other_text = strcmp(a->report->findings, b->report->findings) != 0 ||
                       strcmp(a->report->impression, b->report->impression) != 0;
-    return other_unit || other_text || !spelling_same_value(x->value, y->value);
+    return other_unit || other_text || !spelling_same_value(one->value, other->value);
 }
 
 /* ---- all rows ---- */
@@ -329,30 +330,30 @@ may_be_one_measurement(const struct value *a, const struct value *b, unsigned *w
     return same_measurement && !are_findings_of_one_list(a->row, b->row);
 }
 
-/* Decide whether `v` is the value that counts.  The last version of its measurement that was
- * reported after it supersedes it, unless it spares it.  Otherwise `v` is in doubt if a version
- * of unknown order has another value. */
+/* Decide whether `value` is the value that counts.  The last version of its measurement that
+ * was reported after it supersedes it, unless it spares it.  Otherwise `value` is in doubt if a
+ * version of unknown order has another value. */
 static struct together_judged
-judge_value(const struct value *values, size_t count, const struct value *v,
+judge_value(const struct value *values, size_t count, const struct value *value,
             together_spares *spares, const void *context)
 {
     struct together_judged judged = {.place = TOGETHER_LEADS};
     for (size_t k = 0; k < count; k++) {
         const struct value *rival = &values[k];
-        if (rival == v || !may_be_one_measurement(v, rival, &judged.words)) {
+        if (rival == value || !may_be_one_measurement(value, rival, &judged.words)) {
             continue;
         }
         enum version_order order =
-            share_only_the_day(v, rival) ? VERSION_SAME : reporting_order(rival, v);
-        bool differs = has_other_value(&v->row->r, &rival->row->r);
+            share_only_the_day(value, rival) ? VERSION_SAME : reporting_order(rival, value);
+        bool differs = has_other_value(&value->row->r, &rival->row->r);
         bool last_so_far = judged.place != TOGETHER_EARLIER ||
                            reporting_order(rival, &values[judged.by]) == VERSION_NEWER;
         /* A correction that has a first version corrects that, and no other report. */
         const bool is_second_report = order == VERSION_NEWER &&
-                                      !share_report_number(v, rival) &&
+                                      !share_report_number(value, rival) &&
                                       !is_orphaned_correction(rival);
-        const bool spared =
-            is_second_report && spares != NULL && spares(context, rival->row, v->row, differs);
+        const bool spared = is_second_report && spares != NULL &&
+                            spares(context, rival->row, value->row, differs);
         const bool is_open = spared || (order == VERSION_SAME && differs);
         if (order == VERSION_NEWER && !spared && last_so_far) {
             judged =
@@ -362,7 +363,7 @@ judge_value(const struct value *values, size_t count, const struct value *v,
                 (struct together_judged){TOGETHER_PERHAPS, k, differs, spared, judged.words};
         }
     }
-    assert(judged.place == TOGETHER_LEADS || &values[judged.by] != v);
+    assert(judged.place == TOGETHER_LEADS || &values[judged.by] != value);
     return judged;
 }
 

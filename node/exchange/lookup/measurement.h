@@ -76,6 +76,6 @@ const char *together_reported_at(const Hr__Report *report);
 /* Return when the patient was examined or the specimen taken.  The time of observation usually
  * says when an analyser ran, so it is used only if `words` has TOGETHER_OBSERVED, as in a timed
  * series, or if no time of collection is stated. */
-const char *together_examined_at(const struct result *r, unsigned words);
+const char *together_examined_at(const struct result *result, unsigned words);
 
 #endif

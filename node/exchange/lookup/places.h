@@ -72,31 +72,34 @@ MUST_USE enum status places_search(struct store_txn *txn, const char *network,
                                    const struct patient_keys *patients, size_t patient_count,
                                    uint32_t quarter_first, uint32_t quarter_last,
                                    int64_t from_s, struct places **out);
-void places_free(struct places *p); /* Wipe the tokens and free `p`, which may be NULL. */
+void
+places_free(struct places *places); /* Wipe the tokens and free `places`, which may be NULL. */
 
 /* Write the message (PlacesAsk) that asks for what is not found yet. */
-MUST_USE enum status places_ask(const struct places *p, const struct places_question *q,
+MUST_USE enum status places_ask(const struct places *places,
+                                const struct places_question *question,
                                 const uint8_t number[PLACES_NUMBER_BYTES], uint8_t *out,
                                 size_t max, size_t *count);
 
 /* Return whether `note` is a validly signed checkpoint of the log `origin`. */
 typedef bool (*places_head_fn)(void *ctx, const char *origin, struct view note);
 
-/* Read an untrusted answer and update the states in q->sought.  *contradicts is set if it has
- * entries that an earlier answer denied.  After a failure, nothing of the answer is kept.
+/* Read an untrusted answer and update the states in question->sought.  *contradicts is set if
+ * it has entries that an earlier answer denied.  After a failure, nothing of the answer is
+ * kept.
  *
  * STATUS_OK
  * STATUS_NOT_FOUND  the peer does not hold this log.
  * STATUS_MALFORMED, STATUS_BAD_PROOF, STATUS_NO_MEMORY */
-MUST_USE enum status places_take(struct places *p, struct places_question *q,
+MUST_USE enum status places_take(struct places *places, struct places_question *question,
                                  struct view message, struct view raw, places_head_fn is_head,
                                  void *ctx, bool *contradicts);
 
 /* Return whether a token is still unanswered.  With `denied`, a denied token counts too. */
-bool places_open(const struct places_question *q, bool denied);
+bool places_open(const struct places_question *question, bool denied);
 
 /* Bring what was found into the order that candidates_find_all wants. */
-void places_sort(struct places *p);
+void places_sort(struct places *places);
 
 /* ---- answering (places_answer.c) ---- */
 
@@ -111,7 +114,7 @@ struct places_cache {
     uint64_t clock;
     struct places_cached at[PLACES_CACHED_MAX];
 };
-void places_cache_free(struct places_cache *c);
+void places_cache_free(struct places_cache *cache);
 
 /* The answer, malloced; free it with places_told_free whatever the status. */
 struct places_told {
@@ -119,7 +122,7 @@ struct places_told {
     size_t message_count, raw_count;
     uint64_t entries; /* log entries read to rebuild the tokens of digests */
 };
-void places_told_free(struct places_told *t);
+void places_told_free(struct places_told *told);
 
 /* Answer a question about a log that this node holds.
  *

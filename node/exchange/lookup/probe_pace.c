@@ -12,12 +12,13 @@ enum {
 };
 
 struct probe_pace
-probe_pace_of(const struct charter *c, const char *institution, size_t sessions, int64_t now_s)
+probe_pace_of(const struct charter *charter, const char *institution, size_t sessions,
+              int64_t now_s)
 {
-    struct probe_pace pace = {.us = charter_member(c, institution), .sessions = sessions};
-    for (size_t i = 0; i < charter_member_count(c); i++) {
-        const Hr__MemberRow *m = charter_member_at(c, i);
-        pace.nodes += !charter_is_hosted(m) && charter_is_member(m, now_s);
+    struct probe_pace pace = {.us = charter_member(charter, institution), .sessions = sessions};
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(charter, i);
+        pace.nodes += !charter_is_hosted(member) && charter_is_member(member, now_s);
     }
     return pace;
 }
@@ -45,21 +46,21 @@ probe_retry_ms(unsigned dials)
 }
 
 void
-dial_queue_offer(struct dial_queue *q, size_t place, int64_t due_ms)
+dial_queue_offer(struct dial_queue *queue, size_t place, int64_t due_ms)
 {
-    if (!q->has_offer || due_ms < q->due_ms) {
-        *q = (struct dial_queue){q->taken_ms, due_ms, place, true};
+    if (!queue->has_offer || due_ms < queue->due_ms) {
+        *queue = (struct dial_queue){queue->taken_ms, due_ms, place, true};
     }
 }
 
 bool
-dial_queue_take(struct dial_queue *q, int64_t now_ms, int64_t pause_ms, size_t *place)
+dial_queue_take(struct dial_queue *queue, int64_t now_ms, int64_t pause_ms, size_t *place)
 {
-    const bool is_due = q->has_offer && q->due_ms < now_ms;
-    q->has_offer = false;
-    if (!is_due || !timer_every(&q->taken_ms, now_ms, pause_ms)) {
+    const bool is_due = queue->has_offer && queue->due_ms < now_ms;
+    queue->has_offer = false;
+    if (!is_due || !timer_every(&queue->taken_ms, now_ms, pause_ms)) {
         return false;
     }
-    *place = q->place;
+    *place = queue->place;
     return true;
 }

@@ -9,7 +9,7 @@ struct probe_pace {
     /* how many sessions this node has, and how many nodes the network has */
     size_t sessions, nodes;
 };
-struct probe_pace probe_pace_of(const struct charter *c, const char *institution,
+struct probe_pace probe_pace_of(const struct charter *charter, const char *institution,
                                 size_t sessions, int64_t now_s);
 
 /* Return how long a connected hospital may be silent before it is probed. */
@@ -25,9 +25,9 @@ struct dial_queue {
     size_t place;
     bool has_offer;
 };
-void dial_queue_offer(struct dial_queue *q, size_t place, int64_t due_ms);
+void dial_queue_offer(struct dial_queue *queue, size_t place, int64_t due_ms);
 /* Set *place to the most overdue hospital that was offered, and clear the offers.  Return false
  * if none is due, or if the last one was taken less than `pause_ms` ago. */
-bool dial_queue_take(struct dial_queue *q, int64_t now_ms, int64_t pause_ms, size_t *place);
+bool dial_queue_take(struct dial_queue *queue, int64_t now_ms, int64_t pause_ms, size_t *place);
 
 #endif

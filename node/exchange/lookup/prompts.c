@@ -25,16 +25,18 @@ prompts_network(const json_t *prompts, const struct policy_set *policy, const ch
 void
 prompts_note(json_t *prompts, const struct lookup_told *told)
 {
-    const Hr__Answer__Lookup *a = told->answer;
-    for (size_t i = 0; a->scope != NULL && i < a->n_results; i++) {
-        const Hr__Answer__Result *r = a->results[i];
+    const Hr__Answer__Lookup *answer = told->answer;
+    for (size_t i = 0; answer->scope != NULL && i < answer->n_results; i++) {
+        const Hr__Answer__Result *result = answer->results[i];
         bool is_prompt = false;
         for (size_t k = 0; k < told->results[i].count; k++) {
             is_prompt |= told->results[i].decisions[k].verdict >= HR_SHOULD;
         }
-        if (is_prompt && !r->own && !r->paper && !r->older && !r->row->remeasured &&
-            prompts_network(prompts, told->policy, a->scope->network, r->asked)[0] == '\0') {
-            json_set_text(prompts, r->asked, a->scope->network);
+        if (is_prompt && !result->own && !result->paper && !result->older &&
+            !result->row->remeasured &&
+            prompts_network(prompts, told->policy, answer->scope->network, result->asked)[0] ==
+                '\0') {
+            json_set_text(prompts, result->asked, answer->scope->network);
         }
     }
 }

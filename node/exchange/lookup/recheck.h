@@ -9,6 +9,6 @@
  * later result must be usable: one that is contradicted or lacks witnesses does not count.  Set
  * it also for another hospital's examination that this one has repeated or read again
  * (sequel.h).  The results must be sorted and decided. */
-void recheck_mark(struct lookup *l);
+void recheck_mark(struct lookup *lookup);
 
 #endif

@@ -12,8 +12,8 @@
 #include "node/results/rules/facts.h"
 
 bool
-recheck_counts(const struct lookup *l, const struct lookup_leaf *leaf, const Hr__Item *item,
-               const struct assessment *assessed, int64_t examined_ms)
+recheck_counts(const struct lookup *lookup, const struct lookup_leaf *leaf,
+               const Hr__Item *item, const struct assessment *assessed, int64_t examined_ms)
 {
     /* A remark such as 标本溶血 (hemolyzed specimen) is no new value, and a second culture does
      * not undo the first. */
@@ -21,7 +21,8 @@ recheck_counts(const struct lookup *l, const struct lookup_leaf *leaf, const Hr_
         assessed->rating != RATING_IN_WORDS || strcmp(leaf->report->kind, "laboratory") != 0;
     const char *status = decision_status(leaf->report, item);
     const bool is_final = status != NULL && text_is_any(text_view(status), "final|corrected");
-    const bool is_in_future = lookup_day(examined_ms / 1000) > lookup_day(l->question.at_s);
+    const bool is_in_future =
+        lookup_day(examined_ms / 1000) > lookup_day(lookup->question.at_s);
     return has_value && is_final && !lookup_is_in_doubt(leaf, item) && !assessed->implausible &&
            !leaf->paper && !is_in_future;
 }

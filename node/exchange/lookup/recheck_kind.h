@@ -7,7 +7,7 @@
 /* Return whether a value is reliable enough to count as a recheck of an earlier one.  It need
  * not be a row of the answer.  The caller must ensure that no later report of the same
  * measurement supersedes it. */
-bool recheck_counts(const struct lookup *l, const struct lookup_leaf *leaf,
+bool recheck_counts(const struct lookup *lookup, const struct lookup_leaf *leaf,
                     const Hr__Item *item, const struct assessment *assessed,
                     int64_t examined_ms);
 

@@ -13,18 +13,18 @@
 #include "node/exchange/lookup/visibility.h"
 #include "node/results/publish/assessment.h"
 
-/* Fill l->results, in their final order, from l->leaves.  Call this after the records have been
- * opened and checked for doubts.  Unless all reports were asked for, an opened report that
- * yields no row becomes LOOKUP_OTHER.  Return STATUS_OK or STATUS_NO_MEMORY. */
-MUST_USE enum status rows_make(struct lookup *l);
+/* Fill lookup->results, in their final order, from lookup->leaves.  Call this after the records
+ * have been opened and checked for doubts.  Unless all reports were asked for, an opened report
+ * that yields no row becomes LOOKUP_OTHER.  Return STATUS_OK or STATUS_NO_MEMORY. */
+MUST_USE enum status rows_make(struct lookup *lookup);
 
 /* Is there a reason not to rely on an opened result, whatever the rules say of it? */
-bool rows_is_doubtful(const struct lookup_leaf *leaf, const struct lookup_result *r);
+bool rows_is_doubtful(const struct lookup_leaf *leaf, const struct lookup_result *result);
 
 /* Judge a value of an opened report by the clinical table of the look-up's network. */
-struct assessment rows_assess(const struct lookup *l, const struct lookup_leaf *leaf,
+struct assessment rows_assess(const struct lookup *lookup, const struct lookup_leaf *leaf,
                               const Hr__Item *item);
-bool rows_is_critical(const struct lookup *l, const struct lookup_leaf *leaf,
+bool rows_is_critical(const struct lookup *lookup, const struct lookup_leaf *leaf,
                       const Hr__Item *item);
 
 /* Return when a value of an opened report was collected, or else the day in the index. */

@@ -16,22 +16,22 @@ enum {
 static int64_t
 parse_ms(const char *time)
 {
-    struct civil t;
-    const bool is_known = civil_parse_rfc3339(text_view(time), &t) == STATUS_OK;
-    return is_known ? civil_unix_ms(&t, CIVIL_CHINA_MIN) : 0;
+    struct civil civil;
+    const bool is_known = civil_parse_rfc3339(text_view(time), &civil) == STATUS_OK;
+    return is_known ? civil_unix_ms(&civil, CIVIL_CHINA_MIN) : 0;
 }
 
 static int64_t
-examined_ms(struct result r)
+examined_ms(struct result result)
 {
-    return parse_ms(together_examined_at(&r, 0));
+    return parse_ms(together_examined_at(&result, 0));
 }
 
 int64_t
-sequel_reported_ms(struct result r)
+sequel_reported_ms(struct result result)
 {
-    const int64_t reported = parse_ms(together_reported_at(r.report));
-    return reported != 0 ? reported : examined_ms(r);
+    const int64_t reported = parse_ms(together_reported_at(result.report));
+    return reported != 0 ? reported : examined_ms(result);
 }
 
 /* Two systems may date one study a few hours apart, so `later` may be a little earlier. */
@@ -49,62 +49,63 @@ are_stated_alike(const char *a, const char *b)
 }
 
 bool
-sequel_applies(struct result r)
+sequel_applies(struct result result)
 {
-    const bool is_examination =
-        strcmp(r.report->kind, "imaging") == 0 && !text_begins(text_view(r.item->code), "LAB.");
-    return is_examination || subject_is_tissue(r.report, r.item);
+    const bool is_examination = strcmp(result.report->kind, "imaging") == 0 &&
+                                !text_begins(text_view(result.item->code), "LAB.");
+    return is_examination || subject_is_tissue(result.report, result.item);
 }
 
 static bool
-is_named(struct result r, const char *words)
+is_named(struct result result, const char *words)
 {
-    return text_has_any(text_view(r.item->name), words) ||
-           text_has_any(text_view(r.report->service), words);
+    return text_has_any(text_view(result.item->name), words) ||
+           text_has_any(text_view(result.report->service), words);
 }
 
 /* Return whether a name speaks of a reading or a consultation.  It need not be a second one,
  * because a township calls a new study that is read elsewhere 远程会诊 or 远程读片. */
 static bool
-mentions_reading(struct result r)
+mentions_reading(struct result result)
 {
-    return strcmp(r.item->code, "PATH.CONSULT") == 0 || is_named(r, "复阅|会诊|阅片|读片");
+    return strcmp(result.item->code, "PATH.CONSULT") == 0 ||
+           is_named(result, "复阅|会诊|阅片|读片");
 }
 
 bool
-sequel_is_named_reading(const struct policy_set *policy, struct result r)
+sequel_is_named_reading(const struct policy_set *policy, struct result result)
 {
-    if (!sequel_applies(r) || !mentions_reading(r)) {
+    if (!sequel_applies(result) || !mentions_reading(result)) {
         return false;
     }
-    return subject_is_tissue(r.report, r.item) ||
-           (is_named(r, "复阅|外院") &&
-            assistance_can_reread(policy_set_item(policy, r.item->code)));
+    return subject_is_tissue(result.report, result.item) ||
+           (is_named(result, "复阅|外院") &&
+            assistance_can_reread(policy_set_item(policy, result.item->code)));
 }
 
 /* ---- pathology ---- */
 
 /* Return whether a result is made from a specimen that already has a diagnosis. */
 static bool
-is_further_work(struct result r)
+is_further_work(struct result result)
 {
     static const char codes[] = "PATH.IHC|PATH.SPECIAL_STAIN|PATH.IF|PATH.EM|PATH.FISH|"
                                 "PATH.EBER|PATH.PDL1|PATH.BLOCK";
-    return text_begins_any(text_view(r.item->code), codes) > 0 || mentions_reading(r) ||
-           is_named(r, "免疫组化|补充");
+    return text_begins_any(text_view(result.item->code), codes) > 0 ||
+           mentions_reading(result) || is_named(result, "免疫组化|补充");
 }
 
 static bool
-is_frozen(struct result r)
+is_frozen(struct result result)
 {
-    return strcmp(r.item->code, "PATH.HE.FROZEN") == 0;
+    return strcmp(result.item->code, "PATH.HE.FROZEN") == 0;
 }
 
 static const char *
-specimen_text(struct result r)
+specimen_text(struct result result)
 {
-    const char *specimen = fit_specimen(r);
-    return specimen[0] != '\0' ? specimen : r.report->body_site;
+    const char *specimen = fit_specimen(result);
+    return specimen[0] != '\0' ? specimen : result.report->body_site;
 }
 
 /* Words such as 蜡块 (paraffin block) or 组织 (tissue) fit any specimen. */
@@ -169,15 +170,15 @@ lacks_vertebra(struct result later, struct result earlier)
 }
 
 static uint64_t
-stated_sides(struct result r)
+stated_sides(struct result result)
 {
-    return subject_sides(text_view(subject_side_text(r.report, r.item)));
+    return subject_sides(text_view(subject_side_text(result.report, result.item)));
 }
 
 static uint64_t
-stated_sites(struct result r)
+stated_sites(struct result result)
 {
-    return subject_sites(text_view(subject_site_text(r.report, r.item)));
+    return subject_sites(text_view(subject_site_text(result.report, result.item)));
 }
 
 /* Without a code, only the sides and sites that the reports state tell what they cover. */

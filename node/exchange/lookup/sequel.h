@@ -24,7 +24,7 @@ sequel_is_reading(enum sequel relation)
 }
 
 /* Return whether a result is of an examination or of pathology, and not of the laboratory. */
-bool sequel_applies(struct result r);
+bool sequel_applies(struct result result);
 
 /* Return SEQUEL_UNRELATED unless both results are of different reports to which sequel_applies,
  * and `later` is the later one.  The status and the issuer's reliability are not judged. */
@@ -39,9 +39,9 @@ bool sequel_is_possible(const struct policy_set *policy, const struct hr_item *l
 /* Return whether a result's name or code leaves no doubt that it is a second reading of images
  * or slides.
  */
-bool sequel_is_named_reading(const struct policy_set *policy, struct result r);
+bool sequel_is_named_reading(const struct policy_set *policy, struct result result);
 
 /* Return when a result was reported, or else when it was examined, or else 0. */
-int64_t sequel_reported_ms(struct result r);
+int64_t sequel_reported_ms(struct result result);
 
 #endif

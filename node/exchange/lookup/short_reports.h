@@ -7,6 +7,6 @@
 #include "proto/page.h"
 
 /* Write the answer as the input of layout_text (proto/layout.h). */
-void short_reports_put(struct page *p, const struct lookup_told *t);
+void short_reports_put(struct page *page, const struct lookup_told *told);
 
 #endif

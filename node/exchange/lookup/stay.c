@@ -6,9 +6,9 @@
 enum { BEFORE_ADMISSION_MS = 3 * 86400 * 1000 };
 
 static int64_t
-day_of(const struct visit_outcome *o)
+day_of(const struct visit_outcome *outcome)
 {
-    return lookup_day(o->at_ms / 1000);
+    return lookup_day(outcome->at_ms / 1000);
 }
 
 static bool
@@ -47,31 +47,31 @@ stay_admit(struct visit_outcomes *visit, int64_t admitted_ms)
 }
 
 static bool
-is_later_repeat(const struct visit_outcome *other, const struct visit_outcome *o)
+is_later_repeat(const struct visit_outcome *other, const struct visit_outcome *outcome)
 {
-    return !other->is_accepted && other->at_ms >= o->at_ms &&
-           strcmp(other->asked, o->asked) == 0;
+    return !other->is_accepted && other->at_ms >= outcome->at_ms &&
+           strcmp(other->asked, outcome->asked) == 0;
 }
 
 bool
-stay_stands(const struct visit_outcomes *v, const struct visit_outcome *o)
+stay_stands(const struct visit_outcomes *outcomes, const struct visit_outcome *outcome)
 {
-    OUTCOMES_EACH (other, v) {
-        if (is_later_repeat(other, o) && day_of(other) == day_of(o) &&
-            other->precedes_admission == o->precedes_admission &&
-            strcmp(other->kept->person, o->kept->person) == 0) {
+    OUTCOMES_EACH (other, outcomes) {
+        if (is_later_repeat(other, outcome) && day_of(other) == day_of(outcome) &&
+            other->precedes_admission == outcome->precedes_admission &&
+            strcmp(other->kept->person, outcome->kept->person) == 0) {
             return false;
         }
     }
-    return o->is_accepted;
+    return outcome->is_accepted;
 }
 
 const struct visit_outcome *
-stay_next_repeat(const struct visit_outcomes *v, const struct visit_outcome *o)
+stay_next_repeat(const struct visit_outcomes *outcomes, const struct visit_outcome *outcome)
 {
     const struct visit_outcome *next = NULL;
-    OUTCOMES_EACH (other, v) {
-        if (is_later_repeat(other, o) && (next == NULL || other->at_ms < next->at_ms)) {
+    OUTCOMES_EACH (other, outcomes) {
+        if (is_later_repeat(other, outcome) && (next == NULL || other->at_ms < next->at_ms)) {
             next = other;
         }
     }
@@ -79,14 +79,15 @@ stay_next_repeat(const struct visit_outcomes *v, const struct visit_outcome *o)
 }
 
 bool
-stay_is_repeated(const struct visit_outcomes *v, const char *person, const char *asked)
+stay_is_repeated(const struct visit_outcomes *outcomes, const char *person, const char *asked)
 {
     const struct visit_outcome *last = NULL;
-    OUTCOMES_EACH (o, v) {
+    OUTCOMES_EACH (outcome, outcomes) {
         const bool is_hers =
-            strcmp(o->asked, asked) == 0 && strcmp(o->kept->person, person) == 0;
-        if (is_hers && (last == NULL || o->at_ms > last->at_ms || is_later_repeat(o, last))) {
-            last = o;
+            strcmp(outcome->asked, asked) == 0 && strcmp(outcome->kept->person, person) == 0;
+        if (is_hers &&
+            (last == NULL || outcome->at_ms > last->at_ms || is_later_repeat(outcome, last))) {
+            last = outcome;
         }
     }
     return last != NULL && !last->is_accepted;
@@ -94,44 +95,47 @@ stay_is_repeated(const struct visit_outcomes *v, const char *person, const char 
 
 /* ---- monitoring ---- */
 
-/* A look-up that states no kind of visit, such as a FHIR search, continues that of `o`. */
+/* A look-up that states no kind of visit, such as a FHIR search, continues that of `outcome`.
+ */
 static bool
-is_inpatient(const struct lookup *l, const struct visit_outcome *o)
+is_inpatient(const struct lookup *lookup, const struct visit_outcome *outcome)
 {
-    if (l->question.encounter == 0) {
-        return o->is_inpatient || o->precedes_admission;
+    if (lookup->question.encounter == 0) {
+        return outcome->is_inpatient || outcome->precedes_admission;
     }
-    return l->question.encounter == HR__DECISION__ENCOUNTER__OF__inpatient;
+    return lookup->question.encounter == HR__DECISION__ENCOUNTER__OF__inpatient;
 }
 
-/* Return whether `o` accepted an inpatient's laboratory measurement on an earlier day.  A
+/* Return whether `outcome` accepted an inpatient's laboratory measurement on an earlier day.  A
  * culture is no measurement. */
 static bool
-has_stood_in(const struct lookup *l, const struct visit_outcome *o)
+has_stood_in(const struct lookup *lookup, const struct visit_outcome *outcome)
 {
-    const struct hr_item *item = policy_set_item(l->place.policy, o->item);
+    const struct hr_item *item = policy_set_item(lookup->place.policy, outcome->item);
     const bool is_measurement =
-        item != NULL && item->kind == HR_LAB && culture_role(o->item) == MICRO_NONE;
-    return o->is_accepted && is_measurement && day_of(o) < lookup_day(l->question.at_s) &&
-           is_inpatient(l, o);
+        item != NULL && item->kind == HR_LAB && culture_role(outcome->item) == MICRO_NONE;
+    return outcome->is_accepted && is_measurement &&
+           day_of(outcome) < lookup_day(lookup->question.at_s) && is_inpatient(lookup, outcome);
 }
 
 static bool
-accepts_test_of(const struct visit_outcome *o, const struct lookup_result *r)
+accepts_test_of(const struct visit_outcome *outcome, const struct lookup_result *result)
 {
-    return o->is_accepted && (strcmp(o->asked, r->asked) == 0 || strcmp(o->item, r->code) == 0);
+    return outcome->is_accepted && (strcmp(outcome->asked, result->asked) == 0 ||
+                                    strcmp(outcome->item, result->code) == 0);
 }
 
 bool
-stay_monitors(const struct lookup *l, const struct visit_outcome *o)
+stay_monitors(const struct lookup *lookup, const struct visit_outcome *outcome)
 {
-    const bool is_taken_over = o->is_accepted && o->precedes_admission && is_inpatient(l, o);
-    if (o->is_on_page || (!is_taken_over && !has_stood_in(l, o))) {
+    const bool is_taken_over =
+        outcome->is_accepted && outcome->precedes_admission && is_inpatient(lookup, outcome);
+    if (outcome->is_on_page || (!is_taken_over && !has_stood_in(lookup, outcome))) {
         return false;
     }
-    bool is_ordered = lookup_item_place(l, o->asked) != SIZE_MAX;
-    for (size_t i = 0; !is_ordered && i < l->result_count; i++) {
-        is_ordered = accepts_test_of(o, &l->results[i]);
+    bool is_ordered = lookup_item_place(lookup, outcome->asked) != SIZE_MAX;
+    for (size_t i = 0; !is_ordered && i < lookup->result_count; i++) {
+        is_ordered = accepts_test_of(outcome, &lookup->results[i]);
     }
     return is_ordered;
 }
@@ -139,69 +143,74 @@ stay_monitors(const struct lookup *l, const struct visit_outcome *o)
 /* Compare contents, so that a value still matches after another value of its report was
  * corrected. */
 static bool
-is_accepted_value(const struct lookup *l, const struct visit_outcome *o,
-                  const struct lookup_result *r)
+is_accepted_value(const struct lookup *lookup, const struct visit_outcome *outcome,
+                  const struct lookup_result *result)
 {
-    const struct lookup_leaf *leaf = &l->leaves[r->leaf];
-    if (r->item == NULL || leaf->paper || strcmp(o->item, r->code) != 0 ||
-        strcmp(o->origin, leaf->c.origin) != 0) {
+    const struct lookup_leaf *leaf = &lookup->leaves[result->leaf];
+    if (result->item == NULL || leaf->paper || strcmp(outcome->item, result->code) != 0 ||
+        strcmp(outcome->origin, leaf->c.origin) != 0) {
         return false;
     }
-    if (o->leaf == leaf->c.leaf) {
+    if (outcome->leaf == leaf->c.leaf) {
         return true;
     }
 
-    const ProtobufCBinaryData then = o->kept->decided_print;
-    const struct fingerprint now = fingerprint_of(&(struct result){leaf->report, r->item});
+    const ProtobufCBinaryData then = outcome->kept->decided_print;
+    const struct fingerprint now = fingerprint_of(&(struct result){leaf->report, result->item});
     return then.len == sizeof now &&
            fingerprint_equal(&now, (const struct fingerprint *)then.data);
 }
 
 static bool
-is_of_other_hospital(const struct lookup *l, const struct lookup_result *r)
+is_of_other_hospital(const struct lookup *lookup, const struct lookup_result *result)
 {
-    return strcmp(l->leaves[r->leaf].c.institution, l->place.institution) != 0;
+    return strcmp(lookup->leaves[result->leaf].c.institution, lookup->place.institution) != 0;
 }
 
 /* Mark the accepted value and the other hospitals' values of its test that are not newer. */
 static void
-mark_stood_in(struct lookup *l, const struct visit_outcome *o, const struct lookup_result *used)
+mark_stood_in(struct lookup *lookup, const struct visit_outcome *outcome,
+              const struct lookup_result *used)
 {
-    for (struct lookup_result *r = l->results; r < l->results + l->result_count; r++) {
-        const bool is_behind = r->leaf == used->leaf || r->examined_ms < used->examined_ms;
-        if (r->item == NULL || r->ordered != used->ordered || !is_behind ||
-            !is_of_other_hospital(l, r)) {
+    for (struct lookup_result *result = lookup->results;
+         result < lookup->results + lookup->result_count; result++) {
+        const bool is_behind =
+            result->leaf == used->leaf || result->examined_ms < used->examined_ms;
+        if (result->item == NULL || result->ordered != used->ordered || !is_behind ||
+            !is_of_other_hospital(lookup, result)) {
             continue;
         }
-        if (r->stood_in == NULL || used->examined_ms > r->stood_in->examined_ms) {
-            r->stood_in = used;
+        if (result->stood_in == NULL || used->examined_ms > result->stood_in->examined_ms) {
+            result->stood_in = used;
         }
-        if (!o->is_on_page) {
-            r->monitoring = true;
-            r->accepted = o;
+        if (!outcome->is_on_page) {
+            result->monitoring = true;
+            result->accepted = outcome;
         }
     }
 }
 
 void
-stay_mark(struct lookup *l)
+stay_mark(struct lookup *lookup)
 {
-    if (l->question.all || l->question.whole_origin != NULL) {
+    if (lookup->question.all || lookup->question.whole_origin != NULL) {
         return; /* Nothing is ordered. */
     }
 
-    const struct lookup_result *end = l->results + l->result_count;
-    OUTCOMES_EACH (o, &l->visit) {
-        const bool stands_in = has_stood_in(l, o) && stay_stands(&l->visit, o);
-        for (struct lookup_result *r = l->results; r < end; r++) {
-            if (!accepts_test_of(o, r) || !is_of_other_hospital(l, r)) {
+    const struct lookup_result *end = lookup->results + lookup->result_count;
+    OUTCOMES_EACH (outcome, &lookup->visit) {
+        const bool stands_in =
+            has_stood_in(lookup, outcome) && stay_stands(&lookup->visit, outcome);
+        for (struct lookup_result *result = lookup->results; result < end; result++) {
+            if (!accepts_test_of(outcome, result) || !is_of_other_hospital(lookup, result)) {
                 continue;
             }
-            if (r->accepted == NULL || (!r->monitoring && o->at_ms > r->accepted->at_ms)) {
-                r->accepted = o;
+            if (result->accepted == NULL ||
+                (!result->monitoring && outcome->at_ms > result->accepted->at_ms)) {
+                result->accepted = outcome;
             }
-            if (stands_in && is_accepted_value(l, o, r)) {
-                mark_stood_in(l, o, r);
+            if (stands_in && is_accepted_value(lookup, outcome, result)) {
+                mark_stood_in(lookup, outcome, result);
             }
         }
     }

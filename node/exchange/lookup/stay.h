@@ -28,32 +28,34 @@ struct visit_outcome {
     bool is_on_page;
 };
 
-#define OUTCOMES_EACH(o, v)                                                                    \
-    for (const struct visit_outcome *o = (v)->at; o != NULL && o < (v)->at + (v)->count; o++)
+#define OUTCOMES_EACH(one, outcomes)                                                           \
+    for (const struct visit_outcome *one = (outcomes)->at;                                     \
+         one != NULL && one < (outcomes)->at + (outcomes)->count; one++)
 
 /* Set `precedes_admission`, and remove the remaining outcomes of other visits.  `admitted_ms`
  * is the time of the visit's first inpatient look-up, or INT64_MAX if none is known. */
 void stay_admit(struct visit_outcomes *visit, int64_t admitted_ms);
 
-/* Return whether `o` is an acceptance that was not taken back.  A physician takes it back by
- * repeating its test on the same day, unless the patient was admitted in between.  Any other
+/* Return whether `outcome` is an acceptance that was not taken back.  A physician takes it back
+ * by repeating its test on the same day, unless the patient was admitted in between.  Any other
  * repeat is a further order. */
-bool stay_stands(const struct visit_outcomes *v, const struct visit_outcome *o);
+bool stay_stands(const struct visit_outcomes *outcomes, const struct visit_outcome *outcome);
 
-/* Return the first repeat of the test of `o` that was recorded after it, or NULL. */
-const struct visit_outcome *stay_next_repeat(const struct visit_outcomes *v,
-                                             const struct visit_outcome *o);
+/* Return the first repeat of the test of `outcome` that was recorded after it, or NULL. */
+const struct visit_outcome *stay_next_repeat(const struct visit_outcomes *outcomes,
+                                             const struct visit_outcome *outcome);
 
 /* Return whether the last outcome that `person` recorded for a test is a repeat. */
-bool stay_is_repeated(const struct visit_outcomes *v, const char *person, const char *asked);
+bool stay_is_repeated(const struct visit_outcomes *outcomes, const char *person,
+                      const char *asked);
 
-/* Return whether the look-up orders the test that `o` accepted, as monitoring.  That holds even
- * if the accepted report can no longer be opened.  It also holds for the ward's order of any
- * test that was accepted before the admission, even on the same day. */
-bool stay_monitors(const struct lookup *l, const struct visit_outcome *o);
+/* Return whether the look-up orders the test that `outcome` accepted, as monitoring.  That
+ * holds even if the accepted report can no longer be opened.  It also holds for the ward's
+ * order of any test that was accepted before the admission, even on the same day. */
+bool stay_monitors(const struct lookup *lookup, const struct visit_outcome *outcome);
 
 /* Set `accepted`, `stood_in` and `monitoring` of the decided results.  A value that is newer
  * than the accepted one, or that corrects it, is never monitoring. */
-void stay_mark(struct lookup *l);
+void stay_mark(struct lookup *lookup);
 
 #endif

@@ -20,47 +20,47 @@ table_of_one_report(const Hr__Answer__Result *a, const Hr__Answer__Result *b)
  * history or a newer value of its item precedes it, unless it is preselected, unjudged or
  * lasting, or has a critical caveat.  A reliable value keeps its line until it is rechecked. */
 static bool
-has_line(const struct lookup_told *t, size_t at)
+has_line(const struct lookup_told *told, size_t at)
 {
-    const Hr__Answer__Result *r = t->answer->results[at];
-    const struct caveat_list *caveats = &t->results[at].caveats;
+    const Hr__Answer__Result *result = told->answer->results[at];
+    const struct caveat_list *caveats = &told->results[at].caveats;
     /* An undelivered report gets no line; a caveat of the look-up names its hospital. */
-    if (r->not_after != 0) {
+    if (result->not_after != 0) {
         return false;
     }
-    if (r->row == NULL || r->unjudged || t->results[at].preselected || caveats->lasts ||
-        caveat_worst(caveats) == CAVEAT_CRITICAL ||
-        (r->row->counts_as_recheck && !caveats->rechecked)) {
+    if (result->row == NULL || result->unjudged || told->results[at].preselected ||
+        caveats->lasts || caveat_worst(caveats) == CAVEAT_CRITICAL ||
+        (result->row->counts_as_recheck && !caveats->rechecked)) {
         return true;
     }
     for (size_t i = 0; i < at; i++) {
-        const Hr__Answer__Result *o = t->answer->results[i];
-        if (o->row != NULL && o->examined_ms > r->examined_ms && !table_of_one_report(o, r) &&
-            strcmp(o->item, r->item) == 0 &&
-            !subject_differs(o->row->report, o->row->report->items[0], r->row->report,
-                             r->row->report->items[0])) {
+        const Hr__Answer__Result *other = told->answer->results[i];
+        if (other->row != NULL && other->examined_ms > result->examined_ms &&
+            !table_of_one_report(other, result) && strcmp(other->item, result->item) == 0 &&
+            !subject_differs(other->row->report, other->row->report->items[0],
+                             result->row->report, result->row->report->items[0])) {
             return false;
         }
     }
-    return !r->older;
+    return !result->older;
 }
 
 void
-table_put_flags(struct page *p, const Hr__Answer__Row *row)
+table_put_flags(struct page *page, const Hr__Answer__Row *row)
 {
     const Hr__Item *item = row->report->items[0];
     for (size_t i = 0; i < item->n_flags; i++) {
-        page_put_foreign(p, strcmp(item->flags[i], "N") == 0 ? "" : item->flags[i]);
+        page_put_foreign(page, strcmp(item->flags[i], "N") == 0 ? "" : item->flags[i]);
     }
     if (item->n_flags == 0 && strcmp(alerts_side(row), "above") == 0) {
-        page_put(p, "↑");
+        page_put(page, "↑");
     } else if (item->n_flags == 0 && strcmp(alerts_side(row), "below") == 0) {
-        page_put(p, "↓");
+        page_put(page, "↓");
     }
 }
 
 static void
-put_value(struct page *p, const Hr__Answer__Row *row)
+put_value(struct page *page, const Hr__Answer__Row *row)
 {
     const Hr__Item *item = row->report->items[0];
     const char *const parts[] = {strcmp(item->organism, item->value) == 0 ? "" : item->organism,
@@ -72,19 +72,19 @@ put_value(struct page *p, const Hr__Answer__Row *row)
     const char *gap = "";
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (parts[i][0] != '\0') {
-            page_put(p, "%s", gap);
-            page_put_foreign(p, parts[i]);
+            page_put(page, "%s", gap);
+            page_put_foreign(page, parts[i]);
             gap = " ";
         }
     }
-    page_put(p, " ");
-    table_put_flags(p, row);
+    page_put(page, " ");
+    table_put_flags(page, row);
 }
 
 static const char *
-verdict_of(const Hr__Answer__Result *r, const struct lookup_again *again)
+verdict_of(const Hr__Answer__Result *result, const struct lookup_again *again)
 {
-    if (r->own) {
+    if (result->own) {
         return _("of this hospital");
     }
     if (text_needs_judgment(again)) {
@@ -94,47 +94,49 @@ verdict_of(const Hr__Answer__Result *r, const struct lookup_again *again)
 }
 
 void
-table_put_verdict(struct page *p, const Hr__Answer__Result *r, const struct lookup_again *again)
+table_put_verdict(struct page *page, const Hr__Answer__Result *result,
+                  const struct lookup_again *again)
 {
-    const char *reason = text_against_issuer(again, r);
-    page_put(p, "%s%s%s  %s", verdict_of(r, again), reason[0] == '\0' ? "" : _(": "), reason,
-             r->decisions[0]->entry);
+    const char *reason = text_against_issuer(again, result);
+    page_put(page, "%s%s%s  %s", verdict_of(result, again), reason[0] == '\0' ? "" : _(": "),
+             reason, result->decisions[0]->entry);
 }
 
 static void
-put_line(struct page *p, const struct lookup_told *t, size_t at)
+put_line(struct page *page, const struct lookup_told *told, size_t at)
 {
-    const Hr__Answer__Result *r = t->answer->results[at];
-    const struct lookup_again *again = &t->results[at];
-    const char *answers = r->row == NULL ? "" : answer_words(r->answers);
+    const Hr__Answer__Result *result = told->answer->results[at];
+    const struct lookup_again *again = &told->results[at];
+    const char *answers = result->row == NULL ? "" : answer_words(result->answers);
 
-    page_put(p, "  [%c] ", t->results[at].preselected ? 'x' : ' ');
-    if (r->row != NULL && r->row->report->items[0]->name[0] != '\0') {
-        page_put_foreign(p, r->row->report->items[0]->name);
-    } else if (r->item[0] == '\0') {
-        page_put(p, "%s", _("a report"));
+    page_put(page, "  [%c] ", told->results[at].preselected ? 'x' : ' ');
+    if (result->row != NULL && result->row->report->items[0]->name[0] != '\0') {
+        page_put_foreign(page, result->row->report->items[0]->name);
+    } else if (result->item[0] == '\0') {
+        page_put(page, "%s", _("a report"));
     } else {
-        text_put_item(p, t->policy, r->item);
+        text_put_item(page, told->policy, result->item);
     }
 
     /* A report in words is no row of the table, where it would widen the column of values. */
-    const bool is_in_table = r->row != NULL && r->row->report->items[0]->value[0] != '\0';
-    if (r->row != NULL) {
-        page_put(p, "%s", is_in_table ? "\t" : "  ");
-        put_value(p, r->row);
-        page_put(p, "%s", is_in_table ? "\t" : "");
-        page_put_foreign(p, r->row->report->items[0]->reference);
+    const bool is_in_table =
+        result->row != NULL && result->row->report->items[0]->value[0] != '\0';
+    if (result->row != NULL) {
+        page_put(page, "%s", is_in_table ? "\t" : "  ");
+        put_value(page, result->row);
+        page_put(page, "%s", is_in_table ? "\t" : "");
+        page_put_foreign(page, result->row->report->items[0]->reference);
     }
     if (again->count > 0) {
-        page_put(p, "%s", is_in_table ? "\t" : " ");
-        table_put_verdict(p, r, again);
+        page_put(page, "%s", is_in_table ? "\t" : " ");
+        table_put_verdict(page, result, again);
     }
-    page_put(p, "\n");
+    page_put(page, "\n");
 
-    if (answers[0] != '\0' && policy_set_item(t->policy, r->asked) != NULL) {
-        page_put(p, "      %s", _("asked for: "));
-        text_put_item(p, t->policy, r->asked);
-        page_put(p, _("; this result %s\n"), answers);
+    if (answers[0] != '\0' && policy_set_item(told->policy, result->asked) != NULL) {
+        page_put(page, "      %s", _("asked for: "));
+        text_put_item(page, told->policy, result->asked);
+        page_put(page, _("; this result %s\n"), answers);
     }
 }
 
@@ -146,72 +148,76 @@ struct group {
 /* Print caveats of result `at`: with `shared`, those common to all lines of its report, and
  * otherwise the rest. */
 static void
-put_caveats(struct page *p, const struct lookup_told *t, const struct group *g, size_t at,
-            bool shared)
+put_caveats(struct page *page, const struct lookup_told *told, const struct group *group,
+            size_t at, bool shared)
 {
-    for (const struct caveat *c = t->results[at].caveats.first; c != NULL; c = c->next) {
-        bool all = g->count > 1;
-        for (size_t i = 0; all && i < g->count; i++) {
-            all = caveats_have_text(&t->results[g->at[i]].caveats, c->text);
+    for (const struct caveat *caveat = told->results[at].caveats.first; caveat != NULL;
+         caveat = caveat->next) {
+        bool all = group->count > 1;
+        for (size_t i = 0; all && i < group->count; i++) {
+            all = caveats_have_text(&told->results[group->at[i]].caveats, caveat->text);
         }
         if (all == shared) {
-            text_put_caveat(p, shared ? "  " : "      ", c);
+            text_put_caveat(page, shared ? "  " : "      ", caveat);
         }
     }
 }
 
 static void
-put_report(struct page *p, const struct lookup_told *t, const struct group *g, table_line *line)
+put_report(struct page *page, const struct lookup_told *told, const struct group *group,
+           table_line *line)
 {
     char when[ALERT_TIME_CHARS] = "";
-    const Hr__Answer__Result *r = t->answer->results[g->at[0]];
-    page_put_foreign(p, r->issuer_name);
-    if (r->row != NULL) {
-        page_put(p, "%s", _(", examined "));
-        page_put_foreign(p, alerts_time(r->row->report->examined_at, when));
-        page_put(p, _(" (%lld days ago)"), (long long)r->row->age_days);
-    } else if (r->examined != 0) {
-        charter_date(r->examined, when);
-        page_put(p, "%s%s", _(", examined "), when);
+    const Hr__Answer__Result *result = told->answer->results[group->at[0]];
+    page_put_foreign(page, result->issuer_name);
+    if (result->row != NULL) {
+        page_put(page, "%s", _(", examined "));
+        page_put_foreign(page, alerts_time(result->row->report->examined_at, when));
+        page_put(page, _(" (%lld days ago)"), (long long)result->row->age_days);
+    } else if (result->examined != 0) {
+        charter_date(result->examined, when);
+        page_put(page, "%s%s", _(", examined "), when);
     }
-    page_put(p, "\n");
-    put_caveats(p, t, g, g->at[0], true);
-    for (size_t i = 0; i < g->count; i++) {
-        line(p, t, g->at[i]);
-        put_caveats(p, t, g, g->at[i], false);
+    page_put(page, "\n");
+    put_caveats(page, told, group, group->at[0], true);
+    for (size_t i = 0; i < group->count; i++) {
+        line(page, told, group->at[i]);
+        put_caveats(page, told, group, group->at[i], false);
     }
 }
 
 void
-table_put_reports(struct page *p, const struct lookup_told *t, bool *due, table_line *line)
+table_put_reports(struct page *page, const struct lookup_told *told, bool *due,
+                  table_line *line)
 {
-    const Hr__Answer__Lookup *a = t->answer;
-    struct group g;
-    for (size_t i = 0; i < a->n_results; i++) {
-        g.count = 0;
-        for (size_t k = i;
-             (k == i || g.count > 0) && k < a->n_results && g.count < LOOKUP_RESULTS_MAX; k++) {
-            if (due[k] && table_of_one_report(a->results[i], a->results[k])) {
-                g.at[g.count++] = k;
+    const Hr__Answer__Lookup *answer = told->answer;
+    struct group group;
+    for (size_t i = 0; i < answer->n_results; i++) {
+        group.count = 0;
+        for (size_t k = i; (k == i || group.count > 0) && k < answer->n_results &&
+                           group.count < LOOKUP_RESULTS_MAX;
+             k++) {
+            if (due[k] && table_of_one_report(answer->results[i], answer->results[k])) {
+                group.at[group.count++] = k;
                 due[k] = false;
             }
         }
-        if (g.count > 0) {
-            put_report(p, t, &g, line);
+        if (group.count > 0) {
+            put_report(page, told, &group, line);
         }
     }
 }
 
 /* The number of ordered items with a preselected result. */
 static size_t
-count_preselected(const struct lookup_told *t)
+count_preselected(const struct lookup_told *told)
 {
     size_t count = 0;
-    for (size_t i = 0; i < t->answer->n_items; i++) {
+    for (size_t i = 0; i < told->answer->n_items; i++) {
         bool any = false;
-        for (size_t k = 0; !any && k < t->answer->n_results; k++) {
-            any = t->results[k].preselected &&
-                  strcmp(t->answer->results[k]->asked, t->answer->items[i]->item) == 0;
+        for (size_t k = 0; !any && k < told->answer->n_results; k++) {
+            any = told->results[k].preselected &&
+                  strcmp(told->answer->results[k]->asked, told->answer->items[i]->item) == 0;
         }
         count += any;
     }
@@ -219,25 +225,25 @@ count_preselected(const struct lookup_told *t)
 }
 
 enum status
-lookup_show_table(const struct lookup_told *t, char **out)
+lookup_show_table(const struct lookup_told *told, char **out)
 {
-    const Hr__Answer__Lookup *a = t->answer;
-    struct page p = {0};
+    const Hr__Answer__Lookup *answer = told->answer;
+    struct page page = {0};
     size_t without_line = 0;
-    bool *due = pb_take(t->memory, (a->n_results + 1) * sizeof *due);
+    bool *due = pb_take(told->memory, (answer->n_results + 1) * sizeof *due);
     if (due == NULL) {
         return STATUS_NO_MEMORY;
     }
-    for (size_t i = 0; i < a->n_results; i++) {
-        due[i] = has_line(t, i);
-        without_line += !due[i] && a->results[i]->row != NULL;
+    for (size_t i = 0; i < answer->n_results; i++) {
+        due[i] = has_line(told, i);
+        without_line += !due[i] && answer->results[i]->row != NULL;
     }
-    table_put_reports(&p, t, due, put_line);
-    text_put_closing(&p, t);
-    page_put(&p,
+    table_put_reports(&page, told, due, put_line);
+    text_put_closing(&page, told);
+    page_put(&page,
              _("Items with a preselected result [x]: %zu of %zu.  Older values: %zu.  Add "
                "--full to see them and the rules.\n"),
-             count_preselected(t), a->n_items, without_line);
-    *out = page_take(&p);
+             count_preselected(told), answer->n_items, without_line);
+    *out = page_take(&page);
     return STATUS_OK;
 }

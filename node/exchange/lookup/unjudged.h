@@ -15,11 +15,11 @@
 
 /* Return whether, by its summary, a report must be opened for a row without a verdict, or as a
  * further diagnosis for a pathology order.  The limit on history applies to neither. */
-bool unjudged_wants(struct lookup *l, const struct candidate *c);
+bool unjudged_wants(struct lookup *lookup, const struct candidate *candidate);
 
 /* Find the row without a verdict that an opened report gets for one ordered name, or return
  * false.  `at` indexes question.items followed by question.unknown. */
-bool unjudged_find(struct lookup *l, const struct lookup_leaf *leaf, size_t at,
+bool unjudged_find(struct lookup *lookup, const struct lookup_leaf *leaf, size_t at,
                    struct lookup_result *out);
 
 struct ordered_studies {
@@ -32,16 +32,16 @@ struct ordered_studies {
 
 /* List the opened examinations and diagnoses that answer an ordered item.  Every report is
  * compared with these few, so a look-up finds them once.  The caller frees `at`. */
-struct ordered_studies unjudged_studies(const struct lookup *l);
+struct ordered_studies unjudged_studies(const struct lookup *lookup);
 
 /* Make the row of an opened report that follows a result of the ordered item `at`, or that such
  * a result reads again.  Return false if there is none.  `at` is as in unjudged_find. */
-bool unjudged_sequel(struct lookup *l, const struct ordered_studies *studies,
+bool unjudged_sequel(struct lookup *lookup, const struct ordered_studies *studies,
                      const struct lookup_leaf *leaf, size_t at, struct lookup_result *out);
 
 /* Make the row of a value that is an alternative assay for an ordered item (answered.h).  It
  * does not count among that item's results.  Return false if the value gets no such row. */
-bool unjudged_other_assay(struct lookup *l, const struct lookup_leaf *leaf,
+bool unjudged_other_assay(struct lookup *lookup, const struct lookup_leaf *leaf,
                           const Hr__Item *item, const struct answered *answered,
                           struct lookup_result *out);
 

@@ -10,7 +10,7 @@
 bool order_interrupts(const struct order_model *all);
 /* Return whether a line should interrupt the physician, because it has a current offer, a
  * new danger, a warning about one of its results, or reports to compare. */
-bool order_line_interrupts(const struct order_values *a, const struct line *l);
+bool order_line_interrupts(const struct order_values *values, const struct line *line);
 /* Return whether there is anything to show.  False means that the search was complete, nothing
  * interrupts the physician, and the answer has neither a result nor a listed recent report of
  * another hospital. */

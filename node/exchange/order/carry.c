@@ -13,44 +13,44 @@ struct choice {
 /* A result that is only history takes no outcome.  Nor does one that no line has, because it
  * contradicts the changed order, nor monitoring. */
 static bool
-can_have_outcome(const struct order_model *all, const struct order_row *r)
+can_have_outcome(const struct order_model *all, const struct order_row *row)
 {
-    return r->decision[0] != '\0' && !r->result->own && !r->result->monitoring &&
-           lines_have(all, r, ROLE_BESIDE);
+    return row->decision[0] != '\0' && !row->result->own && !row->result->monitoring &&
+           lines_have(all, row, ROLE_BESIDE);
 }
 
 struct carry
 carry_begin(const struct order_model *now, json_t *done)
 {
-    const struct carry c = {now, done, json_object()};
-    ROWS_EACH (r, now->answer.results) {
-        if (can_have_outcome(now, r)) {
-            json_set_flag(c.open, r->asked, true);
+    const struct carry carry = {now, done, json_object()};
+    ROWS_EACH (row, now->answer.results) {
+        if (can_have_outcome(now, row)) {
+            json_set_flag(carry.open, row->asked, true);
         }
     }
-    return c;
+    return carry;
 }
 
 static struct choice
 choice_of(const struct order_model *earlier, const char *test)
 {
     struct choice found = {0};
-    LINES_EACH (l, earlier) {
-        LINE_ENTRIES (e, l) {
-            if (e->role == ROLE_HISTORY || strcmp(e->row->asked, test) != 0) {
+    LINES_EACH (line, earlier) {
+        LINE_ENTRIES (entry, line) {
+            if (entry->role == ROLE_HISTORY || strcmp(entry->row->asked, test) != 0) {
                 continue;
             }
-            const bool is_offered = e->role >= ROLE_STALE;
+            const bool is_offered = entry->role >= ROLE_STALE;
             const bool is_chosen =
-                is_offered && earlier->form != NULL && l->choice == LINE_REPEAT;
-            const bool is_logged = e->row->outcome == ROW_REPEATED;
-            found.offered |= is_offered || e->row->outcome != ROW_UNDECIDED;
+                is_offered && earlier->form != NULL && line->choice == LINE_REPEAT;
+            const bool is_logged = entry->row->outcome == ROW_REPEATED;
+            found.offered |= is_offered || entry->row->outcome != ROW_UNDECIDED;
             found.wants_repeat |= is_chosen;
 
             /* A result that arrived after she confirmed has no outcome of its own. */
             if (is_logged || (is_chosen && earlier->settled)) {
-                found.repeated = e->row;
-                found.reason = is_logged ? &e->row->reason : &l->reason;
+                found.repeated = entry->row;
+                found.reason = is_logged ? &entry->row->reason : &line->reason;
             }
         }
     }
@@ -58,17 +58,17 @@ choice_of(const struct order_model *earlier, const char *test)
 }
 
 static bool
-has_row(const struct line *l, const struct order_row *r)
+has_row(const struct line *line, const struct order_row *row)
 {
-    LINE_ENTRIES (e, l) {
-        if (e->row == r) {
+    LINE_ENTRIES (entry, line) {
+        if (entry->row == row) {
             return true;
         }
     }
     return false;
 }
 
-/* Return whether `r` may stay accepted in the line `is`.  `accepted` is its value as the
+/* Return whether a result may stay accepted in the line `is`.  `accepted` is its value as the
  * earlier page showed it. */
 static bool
 holds_in_line(const struct order_model *earlier, const struct order_row *accepted,
@@ -84,30 +84,30 @@ holds_in_line(const struct order_model *earlier, const struct order_row *accepte
 }
 
 static void
-carry_acceptance(struct carry *c, const struct order_model *earlier,
-                 const struct order_row *accepted, const struct order_row *r)
+carry_acceptance(struct carry *carry, const struct order_model *earlier,
+                 const struct order_row *accepted, const struct order_row *row)
 {
     /* The log may know of a later repeat on a page that has expired. */
-    if (!row_is_acceptable(r) || r->result->paper || r->result->repeated_in_visit) {
+    if (!row_is_acceptable(row) || row->result->paper || row->result->repeated_in_visit) {
         return;
     }
-    LINES_EACH (is, c->now) {
-        if (has_row(is, r) && !holds_in_line(earlier, accepted, c->now, is)) {
+    LINES_EACH (is, carry->now) {
+        if (has_row(is, row) && !holds_in_line(earlier, accepted, carry->now, is)) {
             return;
         }
     }
 
-    json_object_set_new(c->done, r->decision,
+    json_object_set_new(carry->done, row->decision,
                         json_pack("{s:s,s:b,s:s,s:b,s:b}", "what", "recognized", "carried", 1,
                                   "decision", accepted->recorded_as, "alone",
                                   accepted->decided_alone, "assisted", accepted->assisted));
 }
 
 static void
-carry_repeat(struct carry *c, const struct choice *choice, const struct order_row *r)
+carry_repeat(struct carry *carry, const struct choice *choice, const struct order_row *row)
 {
     const struct repeat_reason *why = choice->reason;
-    json_object_set_new(c->done, r->decision,
+    json_object_set_new(carry->done, row->decision,
                         json_pack("{s:s,s:b,s:s,s:b,s:s,s:s,s:s,s:s,s:s}", "what", "repeated",
                                   "carried", 1, "decision", choice->repeated->recorded_as,
                                   "alone", choice->repeated->decided_alone, "code", why->code,
@@ -116,42 +116,42 @@ carry_repeat(struct carry *c, const struct choice *choice, const struct order_ro
 }
 
 static void
-remove_preselection(struct carry *c, const struct order_row *r)
+remove_preselection(struct carry *carry, const struct order_row *row)
 {
-    LINES_EACH (l, c->now) {
-        LINE_ENTRIES (e, l) {
-            if (e->row == r && e->role == ROLE_OFFERED) {
-                json_set_flag(json_array_get(c->now->sent, l->index), "repeated", true);
+    LINES_EACH (line, carry->now) {
+        LINE_ENTRIES (entry, line) {
+            if (entry->row == row && entry->role == ROLE_OFFERED) {
+                json_set_flag(json_array_get(carry->now->sent, line->index), "repeated", true);
             }
         }
     }
 }
 
 void
-carry_from(struct carry *c, const struct order_model *earlier, bool same_network)
+carry_from(struct carry *carry, const struct order_model *earlier, bool same_network)
 {
-    json_auto_t *open = json_copy(c->open);
-    ROWS_EACH (r, c->now->answer.results) {
-        if (!json_flag(open, r->asked) || !can_have_outcome(c->now, r)) {
+    json_auto_t *open = json_copy(carry->open);
+    ROWS_EACH (row, carry->now->answer.results) {
+        if (!json_flag(open, row->asked) || !can_have_outcome(carry->now, row)) {
             continue;
         }
-        const struct choice choice = choice_of(earlier, r->asked);
-        const struct order_row *same = order_same_value(&earlier->answer, r);
+        const struct choice choice = choice_of(earlier, row->asked);
+        const struct order_row *same = order_same_value(&earlier->answer, row);
         const bool is_accepted =
             same != NULL && same->outcome == ROW_ACCEPTED && !choice.wants_repeat;
 
         if (!is_accepted && (choice.wants_repeat || choice.repeated != NULL)) {
-            remove_preselection(c, r);
+            remove_preselection(carry, row);
         }
         if (!same_network || !choice.offered) {
             continue;
         }
 
-        json_object_del(c->open, r->asked);
+        json_object_del(carry->open, row->asked);
         if (is_accepted) {
-            carry_acceptance(c, earlier, same, r);
+            carry_acceptance(carry, earlier, same, row);
         } else if (choice.repeated != NULL) {
-            carry_repeat(c, &choice, r);
+            carry_repeat(carry, &choice, row);
         }
     }
 }
@@ -159,8 +159,8 @@ carry_from(struct carry *c, const struct order_model *earlier, bool same_network
 bool
 carry_has_any(const struct order_model *all)
 {
-    ROWS_EACH (r, all->answer.results) {
-        if (r->carried) {
+    ROWS_EACH (row, all->answer.results) {
+        if (row->carried) {
             return true;
         }
     }
@@ -168,15 +168,15 @@ carry_has_any(const struct order_model *all)
 }
 
 static bool
-is_answered(const struct line *l)
+is_answered(const struct line *line)
 {
-    bool is = l->choice != LINE_UNDECIDED;
-    LINE_ENTRIES (e, l) {
-        is &= e->role < ROLE_STALE || e->row->outcome != ROW_UNDECIDED;
+    bool is = line->choice != LINE_UNDECIDED;
+    LINE_ENTRIES (entry, line) {
+        is &= entry->role < ROLE_STALE || entry->row->outcome != ROW_UNDECIDED;
     }
     /* Only a form can drop a panel's remainder or a pathology line. */
-    LINE_PARTS (part, l) {
-        is &= l->choice == LINE_REPEAT || (!part->goes_along && !part->tissue);
+    LINE_PARTS (part, line) {
+        is &= line->choice == LINE_REPEAT || (!part->goes_along && !part->tissue);
     }
     return is;
 }
@@ -184,9 +184,9 @@ is_answered(const struct line *l)
 bool
 carry_settles(const struct order_model *all)
 {
-    LINES_EACH (l, all) {
-        const bool asks = line_needs_answer(l) || l->choice == LINE_ACCEPT;
-        if (line_needs_note(l) || (asks && !is_answered(l))) {
+    LINES_EACH (line, all) {
+        const bool asks = line_needs_answer(line) || line->choice == LINE_ACCEPT;
+        if (line_needs_note(line) || (asks && !is_answered(line))) {
             return false;
         }
     }

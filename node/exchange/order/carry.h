@@ -21,7 +21,7 @@ struct carry carry_begin(const struct order_model *now, json_t *done);
 /* Take what one page says about the open tests.  Pass the page of her latest choice first.  If
  * the page is of another network, its outcomes do not apply, and a repeat only removes the
  * preselection. */
-void carry_from(struct carry *c, const struct order_model *earlier, bool same_network);
+void carry_from(struct carry *carry, const struct order_model *earlier, bool same_network);
 
 /* Return whether any outcome of the order was carried. */
 bool carry_has_any(const struct order_model *all);

@@ -22,21 +22,21 @@ enum danger_scope { DANGERS_ALL, DANGERS_NEW };
 
 struct line;
 
-enum danger danger_of_line(const struct order_values *a, const struct line *l,
+enum danger danger_of_line(const struct order_values *values, const struct line *line,
                            enum danger_scope scope);
-enum danger danger_of_row(const struct order_values *a, const struct order_row *r);
-/* Return the danger of a row in l->others.  It is DANGER_NONE unless the row is an alternative
- * assay of an ordered test. */
-enum danger danger_of_other(const struct order_values *a, const struct line *l,
-                            const struct order_row *r);
-/* Return whether a row of a->unresolved is of a related test, such as INR for prothrombin time,
- * is at most 30 days old, and is newer than the line's own values. */
-bool danger_is_related(const struct order_values *a, const struct line *l,
+enum danger danger_of_row(const struct order_values *values, const struct order_row *row);
+/* Return the danger of a row in line->others.  It is DANGER_NONE unless the row is an
+ * alternative assay of an ordered test. */
+enum danger danger_of_other(const struct order_values *values, const struct line *line,
+                            const struct order_row *row);
+/* Return whether a row of values->unresolved is of a related test, such as INR for prothrombin
+ * time, is at most 30 days old, and is newer than the line's own values. */
+bool danger_is_related(const struct order_values *values, const struct line *line,
                        const struct order_row *critical);
-/* Return whether a critical value from a->unresolved concerns the line: it is of the same draw
- * as a current result and at most 90 days old, or danger_is_related holds, or the line has an
- * unknown test and the value is at most 30 days old. */
-bool danger_is_beside(const struct order_values *a, const struct line *l,
+/* Return whether a critical value from values->unresolved concerns the line: it is of the same
+ * draw as a current result and at most 90 days old, or danger_is_related holds, or the line has
+ * an unknown test and the value is at most 30 days old. */
+bool danger_is_beside(const struct order_values *values, const struct line *line,
                       const struct order_row *critical);
 
 #endif

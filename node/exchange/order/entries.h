@@ -4,7 +4,7 @@
 
 #include "node/exchange/order/lines.h"
 
-/* Append a part from order_divide, with its results.  l->parts must have room for it. */
-void line_add_part(const struct order_values *a, struct line *l, const json_t *divided);
+/* Append a part from order_divide, with its results.  line->parts must have room for it. */
+void line_add_part(const struct order_values *values, struct line *line, const json_t *divided);
 
 #endif

@@ -6,20 +6,20 @@
 #include "node/exchange/order/rows.h"
 
 static inline struct result
-row_result(const struct order_row *r)
+row_result(const struct order_row *row)
 {
-    return (struct result){r->report, r->measured};
+    return (struct result){row->report, row->measured};
 }
 
 /* An unopened report and one on paper state nothing, and so fit every order. */
 static inline struct comparison
 order_compare(const struct policy_set *policy, const struct order_subject *order,
-              const struct order_row *r)
+              const struct order_row *row)
 {
-    if (!r->opened || r->result->paper) {
+    if (!row->opened || row->result->paper) {
         return (struct comparison){FIT_FITS, ""};
     }
-    return fit_compare(policy, r->asked, order, row_result(r));
+    return fit_compare(policy, row->asked, order, row_result(row));
 }
 
 #endif

@@ -31,34 +31,34 @@ is_pathology_item(const struct policy_set *policy, const char *name)
 }
 
 static bool
-is_report(const Hr__Answer__Result *r, const Hr__Answer__Listed *o)
+is_report(const Hr__Answer__Result *result, const Hr__Answer__Listed *listed)
 {
-    return r->leaf == o->leaf && strcmp(r->origin, o->origin) == 0;
+    return result->leaf == listed->leaf && strcmp(result->origin, listed->origin) == 0;
 }
 
 static bool
-may_fetch(const struct order_answer *a, const Hr__Answer__Listed *o)
+may_fetch(const struct order_answer *answer, const Hr__Answer__Listed *listed)
 {
-    const Hr__Answer__Lookup *found = a->told.answer;
-    bool is_intimate = o->n_items > 0, is_pathology = false;
-    for (size_t i = 0; o->examination && i < o->n_items; i++) {
-        is_intimate &= is_intimate_item(a->told.policy, o->items[i]);
-        is_pathology |= is_pathology_item(a->told.policy, o->items[i]);
+    const Hr__Answer__Lookup *found = answer->told.answer;
+    bool is_intimate = listed->n_items > 0, is_pathology = false;
+    for (size_t i = 0; listed->examination && i < listed->n_items; i++) {
+        is_intimate &= is_intimate_item(answer->told.policy, listed->items[i]);
+        is_pathology |= is_pathology_item(answer->told.policy, listed->items[i]);
     }
 
     const int days = is_pathology ? PATHOLOGY_DAYS : RECENT_DAYS;
-    bool may = o->examination && !is_intimate && !o->in_doubt && !o->waits &&
-               lookup_day(found->at) - lookup_day(o->examined) <= days &&
-               !caveat_is_silent(found, o->issuer);
+    bool may = listed->examination && !is_intimate && !listed->in_doubt && !listed->waits &&
+               lookup_day(found->at) - lookup_day(listed->examined) <= days &&
+               !caveat_is_silent(found, listed->issuer);
 
     /* The line that has a report decides how much of it to show. */
     for (size_t i = 0; may && i < found->n_results; i++) {
-        may = !is_report(found->results[i], o);
+        may = !is_report(found->results[i], listed);
     }
     /* A banner already quotes a critical report. */
     for (size_t i = 0; may && i < found->n_critical_values; i++) {
-        const Hr__Answer__Critical *c = found->critical_values[i];
-        may = c->leaf != o->leaf || strcmp(c->origin, o->origin) != 0;
+        const Hr__Answer__Critical *critical = found->critical_values[i];
+        may = critical->leaf != listed->leaf || strcmp(critical->origin, listed->origin) != 0;
     }
     return may;
 }
@@ -76,31 +76,32 @@ is_same_examination(const struct policy_set *policy, const Hr__Answer__Listed *a
 }
 
 json_t *
-impressions_wanted(const struct order_answer *a)
+impressions_wanted(const struct order_answer *answer)
 {
-    const Hr__Answer__Inventory *all = a->told.answer->inventory;
+    const Hr__Answer__Inventory *all = answer->told.answer->inventory;
     json_t *wanted = json_array();
     /* Each examination is known by the place of its newest report. */
     size_t examinations[EXAMINATIONS_MAX] = {0}, count = 0;
     for (size_t i = 0; all != NULL && i < all->n_recent; i++) {
-        const Hr__Answer__Listed *o = all->recent[i];
-        if (!may_fetch(a, o) || json_array_size(wanted) == REPORTS_MAX) {
+        const Hr__Answer__Listed *listed = all->recent[i];
+        if (!may_fetch(answer, listed) || json_array_size(wanted) == REPORTS_MAX) {
             continue;
         }
 
         /* The inventory has the newest day first. */
         size_t newest = 0, at = 0;
-        while (newest < i && !is_same_examination(a->told.policy, all->recent[newest], o)) {
+        while (newest < i &&
+               !is_same_examination(answer->told.policy, all->recent[newest], listed)) {
             newest++;
         }
         while (at < count && examinations[at] != newest) {
             at++;
         }
-        if (at < EXAMINATIONS_MAX && all->recent[newest]->examined == o->examined) {
+        if (at < EXAMINATIONS_MAX && all->recent[newest]->examined == listed->examined) {
             examinations[at] = newest;
             count += at == count;
-            json_array_append_new(wanted, json_pack("{s:s,s:I}", "origin", o->origin, "leaf",
-                                                    (json_int_t)o->leaf));
+            json_array_append_new(wanted, json_pack("{s:s,s:I}", "origin", listed->origin,
+                                                    "leaf", (json_int_t)listed->leaf));
         }
     }
     return wanted;
@@ -108,12 +109,12 @@ impressions_wanted(const struct order_answer *a)
 
 /* Return a report's impression or, if it has none, its other words. */
 static const char *
-impression_text(const struct order_row *r)
+impression_text(const struct order_row *row)
 {
-    if (r->impression[0] != '\0') {
-        return r->impression;
+    if (row->impression[0] != '\0') {
+        return row->impression;
     }
-    return r->details->in_words && r->value[0] != '\0' ? r->value : r->findings;
+    return row->details->in_words && row->value[0] != '\0' ? row->value : row->findings;
 }
 
 #define SENTENCE_ENDS "。|；|;|\n|. "
@@ -135,10 +136,10 @@ before_intimate_clause(struct view sentence)
 }
 
 bool
-impression_write(const struct order_row *r, struct page *out)
+impression_write(const struct order_row *row, struct page *out)
 {
     bool is_whole = true;
-    for (struct view rest = text_view(impression_text(r)); rest.count > 0;) {
+    for (struct view rest = text_view(impression_text(row)); rest.count > 0;) {
         struct view sentence = rest;
         (void)span_cut(&rest, SENTENCE_ENDS);
         sentence.count -= rest.count;
@@ -153,43 +154,44 @@ impression_write(const struct order_row *r, struct page *out)
 }
 
 static bool
-is_doubted(const struct order_values *order, const struct order_row *r)
+is_doubted(const struct order_values *order, const struct order_row *row)
 {
     /* Without a name in the question, the two look-ups could not compare their reports. */
-    const char *name = r->result->reported_name;
+    const char *name = row->result->reported_name;
     const bool names_differ = name[0] != '\0' && order->reported_name[0] != '\0' &&
                               !name_same(name, order->reported_name);
-    return names_differ || r->in_doubt || r->result->doubted[0] != '\0' ||
-           r->result->disputed || r->measured->doubtful;
+    return names_differ || row->in_doubt || row->result->doubted[0] != '\0' ||
+           row->result->disputed || row->measured->doubtful;
 }
 
 /* Only its name tells that an unmapped report is of pathology. */
 static bool
-is_tissue(const struct order_row *r)
+is_tissue(const struct order_row *row)
 {
-    return subject_is_tissue(r->report, r->measured) ||
-           subject_names_tissue(text_view(r->name));
+    return subject_is_tissue(row->report, row->measured) ||
+           subject_names_tissue(text_view(row->name));
 }
 
 /* A later report never hides a diagnosis, because it may be of another specimen. */
 static bool
-is_current(const struct order_row *r)
+is_current(const struct order_row *row)
 {
-    if (is_tissue(r)) {
-        return strcmp(r->result->status, "cancelled") != 0;
+    if (is_tissue(row)) {
+        return strcmp(row->result->status, "cancelled") != 0;
     }
-    return !r->result->older && !r->void_value;
+    return !row->result->older && !row->void_value;
 }
 
 static bool
-has_intimate_subject(const struct order_row *r)
+has_intimate_subject(const struct order_row *row)
 {
-    const struct view specimen = text_view(r->specimen);
-    const struct view site = text_view(subject_site_text(r->report, r->measured));
+    const struct view specimen = text_view(row->specimen);
+    const struct view site = text_view(subject_site_text(row->report, row->measured));
     /* A pathology report may name its specimen only in the diagnosis. */
-    const bool lacks_site = is_tissue(r) && subject_sites(site) == 0;
-    return intimate_study(text_view(r->name)) || intimate_text(specimen) ||
-           intimate_study(site) || (lacks_site && intimate_text(text_view(impression_text(r))));
+    const bool lacks_site = is_tissue(row) && subject_sites(site) == 0;
+    return intimate_study(text_view(row->name)) || intimate_text(specimen) ||
+           intimate_study(site) ||
+           (lacks_site && intimate_text(text_view(impression_text(row))));
 }
 
 const struct order_row *
@@ -198,32 +200,33 @@ impression_of(const struct order_values *order, const struct order_values *fetch
 {
     const struct order_row *found = NULL;
     bool has_intimate_part = false;
-    ROWS_EACH (r, fetched->results) {
-        if (!is_report(r->result, report)) {
+    ROWS_EACH (row, fetched->results) {
+        if (!is_report(row->result, report)) {
             continue;
         }
         /* The look-up replaces a sensitive part of a report with an unopened row. */
-        if (!r->opened || is_doubted(order, r)) {
+        if (!row->opened || is_doubted(order, row)) {
             return NULL;
         }
 
         /* After an intimate part, an unmapped row may be a measurement of that part. */
         const bool is_intimate =
-            has_intimate_subject(r) || (has_intimate_part && r->item[0] == '\0');
+            has_intimate_subject(row) || (has_intimate_part && row->item[0] == '\0');
         has_intimate_part |= is_intimate;
-        if (found == NULL && !is_intimate && is_current(r) && impression_text(r)[0] != '\0') {
-            found = r;
+        if (found == NULL && !is_intimate && is_current(row) &&
+            impression_text(row)[0] != '\0') {
+            found = row;
         }
     }
     return found;
 }
 
 static bool
-is_listed(const Hr__Answer__Inventory *all, const struct order_row *r)
+is_listed(const Hr__Answer__Inventory *all, const struct order_row *row)
 {
     for (size_t i = 0; i < all->n_recent; i++) {
-        if (all->recent[i]->leaf == (uint64_t)r->leaf &&
-            strcmp(all->recent[i]->origin, r->origin) == 0) {
+        if (all->recent[i]->leaf == (uint64_t)row->leaf &&
+            strcmp(all->recent[i]->origin, row->origin) == 0) {
             return true;
         }
     }
@@ -231,15 +234,15 @@ is_listed(const Hr__Answer__Inventory *all, const struct order_row *r)
 }
 
 bool
-impression_may_be_outdated(const struct order_values *order, const struct order_row *r)
+impression_may_be_outdated(const struct order_values *order, const struct order_row *row)
 {
     const struct policy_set *policy = order->source->told.policy;
     ROWS_EACH (later, order->examinations) {
         /* A second reading keeps the day of its study. */
-        if (lookup_day(later->at_ms / 1000) >= lookup_day(r->at_ms / 1000) &&
+        if (lookup_day(later->at_ms / 1000) >= lookup_day(row->at_ms / 1000) &&
             !is_listed(order->lookup->inventory, later) &&
             sequel_is_possible(policy, policy_set_item(policy, later->item),
-                               policy_set_item(policy, r->item))) {
+                               policy_set_item(policy, row->item))) {
             return true;
         }
     }

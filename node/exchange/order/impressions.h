@@ -8,7 +8,7 @@
 
 /* Return the reports of the answer's inventory that the page should fetch, as a list of
  * {"origin", "leaf"}. */
-json_t *impressions_wanted(const struct order_answer *a);
+json_t *impressions_wanted(const struct order_answer *answer);
 
 /* Return the row whose words may be printed under a listed report, or NULL.  `fetched` is the
  * answer to impressions_wanted, and `order` is the order's own. */
@@ -18,9 +18,9 @@ const struct order_row *impression_of(const struct order_values *order,
 /* Append the words of a row from impression_of to `out`, as plain text.  An intimate clause
  * is left out with the rest of its sentence, so that it does not hide the other findings.
  * Return whether nothing was left out. */
-bool impression_write(const struct order_row *r, struct page *out);
+bool impression_write(const struct order_row *row, struct page *out);
 /* Return whether a report that the page does not list, such as this hospital's own, may have
  * repeated or reread the examination of a row from impression_of. */
-bool impression_may_be_outdated(const struct order_values *order, const struct order_row *r);
+bool impression_may_be_outdated(const struct order_values *order, const struct order_row *row);
 
 #endif

@@ -19,9 +19,9 @@ is_same_row(const Hr__Answer__Result *a, const Hr__Answer__Result *b)
         !equals(a->issuer, b->issuer)) {
         return false;
     }
-    const Hr__Report *x = a->row->report, *y = b->row->report;
-    return equals(x->report_id, y->report_id) && equals(a->item, b->item) &&
-           equals(x->items[0]->name, y->items[0]->name);
+    const Hr__Report *one = a->row->report, *other = b->row->report;
+    return equals(one->report_id, other->report_id) && equals(a->item, b->item) &&
+           equals(one->items[0]->name, other->items[0]->name);
 }
 
 /* Return whether `theirs` is the same as `ours`, or is the version that `ours` has corrected.
@@ -36,19 +36,19 @@ is_same_or_corrects(const Hr__Answer__Result *ours, const Hr__Answer__Result *th
     if (!is_same_row(ours, theirs)) {
         return false;
     }
-    const Hr__Report *x = ours->row->report, *y = theirs->row->report;
-    const struct fingerprint a = fingerprint_of(&(struct result){x, x->items[0]});
-    const struct fingerprint b = fingerprint_of(&(struct result){y, y->items[0]});
-    return fingerprint_equal(&a, &b) ||
+    const Hr__Report *one = ours->row->report, *other = theirs->row->report;
+    const struct fingerprint first = fingerprint_of(&(struct result){one, one->items[0]});
+    const struct fingerprint second = fingerprint_of(&(struct result){other, other->items[0]});
+    return fingerprint_equal(&first, &second) ||
            (ours->correction &&
-            (!theirs->correction || strcmp(x->reported_at, y->reported_at) > 0));
+            (!theirs->correction || strcmp(one->reported_at, other->reported_at) > 0));
 }
 
 static bool
-has_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
+has_result(const Hr__Answer__Lookup *answer, const Hr__Answer__Result *result)
 {
-    for (size_t i = 0; i < a->n_results; i++) {
-        if (is_same_or_corrects(a->results[i], r)) {
+    for (size_t i = 0; i < answer->n_results; i++) {
+        if (is_same_or_corrects(answer->results[i], result)) {
             return true;
         }
     }
@@ -56,60 +56,64 @@ has_result(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
 }
 
 bool
-other_networks_is_news(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
+other_networks_is_news(const Hr__Answer__Lookup *answer, const Hr__Answer__Result *result)
 {
     bool is_history = false;
-    for (size_t i = 0; i < a->n_items; i++) {
-        for (size_t k = 0; k < a->items[i]->n_skipped; k++) {
-            is_history |= equals(a->items[i]->item, r->asked) &&
-                          order_is_of_skipped(r, a->items[i]->skipped[k]);
+    for (size_t i = 0; i < answer->n_items; i++) {
+        for (size_t k = 0; k < answer->items[i]->n_skipped; k++) {
+            is_history |= equals(answer->items[i]->item, result->asked) &&
+                          order_is_of_skipped(result, answer->items[i]->skipped[k]);
         }
     }
-    return !r->own && !is_history && !caveat_is_void(r) && !has_result(a, r);
+    return !result->own && !is_history && !caveat_is_void(result) &&
+           !has_result(answer, result);
 }
 
-/* Count the reports, among the first `count`, with the same issuer, day and kind as `r`. */
+/* Count the reports, among the first `count`, with the same issuer, day and kind as `listed`.
+ */
 static size_t
-count_alike(const Hr__Answer__Inventory *all, size_t count, const Hr__Answer__Listed *r)
+count_alike(const Hr__Answer__Inventory *all, size_t count, const Hr__Answer__Listed *listed)
 {
     size_t alike = 0;
     for (size_t i = 0; all != NULL && i < count && i < all->n_recent; i++) {
-        const Hr__Answer__Listed *o = all->recent[i];
-        alike += equals(o->issuer, r->issuer) && o->examined == r->examined &&
-                 o->examination == r->examination;
+        const Hr__Answer__Listed *other = all->recent[i];
+        alike += equals(other->issuer, listed->issuer) && other->examined == listed->examined &&
+                 other->examination == listed->examination;
     }
     return alike;
 }
 
 static bool
-has_critical(const Hr__Answer__Lookup *a, const Hr__Answer__Critical *c)
+has_critical(const Hr__Answer__Lookup *answer, const Hr__Answer__Critical *critical)
 {
     bool has = false;
-    for (size_t i = 0; i < a->n_critical_values; i++) {
-        const Hr__Answer__Critical *o = a->critical_values[i];
-        has |= equals(o->issuer, c->issuer) && equals(o->examined_at, c->examined_at) &&
-               equals(o->name, c->name) && equals(o->value, c->value);
+    for (size_t i = 0; i < answer->n_critical_values; i++) {
+        const Hr__Answer__Critical *other = answer->critical_values[i];
+        has |= equals(other->issuer, critical->issuer) &&
+               equals(other->examined_at, critical->examined_at) &&
+               equals(other->name, critical->name) && equals(other->value, critical->value);
     }
     return has;
 }
 
 static bool
-has_correction(const Hr__Answer__Lookup *a, const char *issuer, const char *item)
+has_correction(const Hr__Answer__Lookup *answer, const char *issuer, const char *item)
 {
     bool has = false;
-    for (size_t i = 0; i < a->n_corrections; i++) {
-        has |=
-            equals(a->corrections[i]->issuer, issuer) && equals(a->corrections[i]->item, item);
+    for (size_t i = 0; i < answer->n_corrections; i++) {
+        has |= equals(answer->corrections[i]->issuer, issuer) &&
+               equals(answer->corrections[i]->item, item);
     }
     return has;
 }
 
 static uint64_t
-count_unmapped(const Hr__Answer__Lookup *a, const char *issuer)
+count_unmapped(const Hr__Answer__Lookup *answer, const char *issuer)
 {
     uint64_t count = 0;
-    for (size_t i = 0; i < a->n_unseen; i++) {
-        count += equals(a->unseen[i]->institution, issuer) ? a->unseen[i]->reports : 0;
+    for (size_t i = 0; i < answer->n_unseen; i++) {
+        count +=
+            equals(answer->unseen[i]->institution, issuer) ? answer->unseen[i]->reports : 0;
     }
     return count;
 }
@@ -120,10 +124,10 @@ find_news(const Hr__Answer__Lookup *ours, const Hr__Answer__Lookup *theirs)
     const Hr__Answer__Inventory *listed = theirs->inventory;
     struct network_news news = {0};
     for (size_t i = 0; i < theirs->n_results; i++) {
-        const Hr__Answer__Result *r = theirs->results[i];
-        if (other_networks_is_news(ours, r)) {
+        const Hr__Answer__Result *result = theirs->results[i];
+        if (other_networks_is_news(ours, result)) {
             news.any = true;
-            news.alarms += r->row != NULL && r->row->alarm;
+            news.alarms += result->row != NULL && result->row->alarm;
         }
     }
     for (size_t i = 0; i < theirs->n_critical_values; i++) {
@@ -154,21 +158,21 @@ find_news(const Hr__Answer__Lookup *ours, const Hr__Answer__Lookup *theirs)
 /* ---- later reports ---- */
 
 static enum sequel
-sequel_between(const struct order_answer *a, const Hr__Answer__Result *later,
-               const Hr__Answer__Result *r)
+sequel_between(const struct order_answer *answer, const Hr__Answer__Result *later,
+               const Hr__Answer__Result *result)
 {
-    if (later->row == NULL || r->row == NULL || r->paper || caveat_is_void(later)) {
+    if (later->row == NULL || result->row == NULL || result->paper || caveat_is_void(later)) {
         return SEQUEL_UNRELATED;
     }
-    const Hr__Report *x = later->row->report, *y = r->row->report;
-    return sequel_of(a->told.policy, (struct result){x, x->items[0]},
-                     (struct result){y, y->items[0]});
+    const Hr__Report *one = later->row->report, *other = result->row->report;
+    return sequel_of(answer->told.policy, (struct result){one, one->items[0]},
+                     (struct result){other, other->items[0]});
 }
 
 /* A doubted report is not quoted, because it could wrongly reassure.  The other look-up has
  * already left out what is restricted or sensitive. */
 static Hr__Answer__LaterReport
-describe_later(const Hr__Answer__Result *later, const Hr__Answer__Result *r)
+describe_later(const Hr__Answer__Result *later, const Hr__Answer__Result *result)
 {
     const Hr__Report *report = later->row->report;
     const Hr__Item *item = report->items[0];
@@ -178,8 +182,9 @@ describe_later(const Hr__Answer__Result *later, const Hr__Answer__Result *r)
         report->reported_at[0] != '\0' ? report->reported_at : report->examined_at;
     out.status = later->status;
 
-    const bool names_differ = later->reported_name[0] != '\0' && r->reported_name[0] != '\0' &&
-                              !name_same(later->reported_name, r->reported_name);
+    const bool names_differ = later->reported_name[0] != '\0' &&
+                              result->reported_name[0] != '\0' &&
+                              !name_same(later->reported_name, result->reported_name);
     if (!names_differ && later->identity_in_doubt[0] == '\0' && later->doubted[0] == '\0' &&
         !later->disputed && !item->doubtful) {
         later_report_quote(report, item, &out);
@@ -192,11 +197,11 @@ static bool
 is_listed(const struct later_elsewhere *list, const Hr__Answer__LaterReport *later)
 {
     bool has = false;
-    for (const Hr__Answer__LaterReport *o = list->reports; o < list->reports + list->count;
-         o++) {
-        has |= equals(o->issuer_name, later->issuer_name) &&
-               equals(o->reported_at, later->reported_at) &&
-               equals(o->impression, later->impression);
+    for (const Hr__Answer__LaterReport *other = list->reports;
+         other < list->reports + list->count; other++) {
+        has |= equals(other->issuer_name, later->issuer_name) &&
+               equals(other->reported_at, later->reported_at) &&
+               equals(other->impression, later->impression);
     }
     return has;
 }
@@ -204,28 +209,31 @@ is_listed(const struct later_elsewhere *list, const Hr__Answer__LaterReport *lat
 /* Unlike has_result, this ignores the date, because only the network that has the study gives
  * a reading the date of that study. */
 static bool
-has_same_row(const Hr__Answer__Lookup *a, const Hr__Answer__Result *r)
+has_same_row(const Hr__Answer__Lookup *answer, const Hr__Answer__Result *result)
 {
     bool has = false;
-    for (size_t i = 0; i < a->n_results; i++) {
-        has |= is_same_row(a->results[i], r);
+    for (size_t i = 0; i < answer->n_results; i++) {
+        has |= is_same_row(answer->results[i], result);
     }
     return has;
 }
 
 struct later_elsewhere
-other_networks_later_reports(const struct order_answer *a, const Hr__Answer__Result *r)
+other_networks_later_reports(const struct order_answer *answer,
+                             const Hr__Answer__Result *result)
 {
     struct later_elsewhere list = {0};
-    for (const struct other_answer *other = a->others; other != NULL; other = other->next) {
+    for (const struct other_answer *other = answer->others; other != NULL;
+         other = other->next) {
         const Hr__Answer__Lookup *theirs = other->answer->found;
         for (size_t i = 0; i < theirs->n_results && list.count < LATER_REPORTS_MAX; i++) {
-            const enum sequel relation = sequel_between(a, theirs->results[i], r);
-            if (relation == SEQUEL_UNRELATED || has_same_row(a->found, theirs->results[i])) {
+            const enum sequel relation = sequel_between(answer, theirs->results[i], result);
+            if (relation == SEQUEL_UNRELATED ||
+                has_same_row(answer->found, theirs->results[i])) {
                 continue;
             }
 
-            Hr__Answer__LaterReport later = describe_later(theirs->results[i], r);
+            Hr__Answer__LaterReport later = describe_later(theirs->results[i], result);
             later.relation = (Hr__Answer__LaterReport__Relation)relation;
             if (!is_listed(&list, &later)) {
                 list.networks[list.count] = other->network;
@@ -237,14 +245,15 @@ other_networks_later_reports(const struct order_answer *a, const Hr__Answer__Res
 }
 
 static void
-add_later_readings(struct order_answer *a, size_t result)
+add_later_readings(struct order_answer *answer, size_t result)
 {
     const struct later_elsewhere list =
-        other_networks_later_reports(a, a->told.answer->results[result]);
+        other_networks_later_reports(answer, answer->told.answer->results[result]);
     for (size_t i = 0; i < list.count; i++) {
         if (sequel_is_reading((enum sequel)list.reports[i].relation)) {
             char *text = caveat_later_report(&list.reports[i]);
-            caveat_add(&a->told.results[result].caveats, CAVEAT_KIND_newer_value, "%s", text)
+            caveat_add(&answer->told.results[result].caveats, CAVEAT_KIND_newer_value, "%s",
+                       text)
                 ->network = list.networks[i];
             free(text);
         }
@@ -253,29 +262,31 @@ add_later_readings(struct order_answer *a, size_t result)
 
 /* ---- caveats ---- */
 
-/* Return why another network's answer speaks against `r`, or NULL.  A correction may arrive
- * there first, for example if our network works by USB drive. */
+/* Return why another network's answer speaks against `result`, or NULL.  A correction may
+ * arrive there first, for example if our network works by USB drive. */
 static json_t *
-objection_to(const struct order_answer *a, const struct other_answer *other,
-             const Hr__Answer__Result *r)
+objection_to(const struct order_answer *answer, const struct other_answer *other,
+             const Hr__Answer__Result *result)
 {
-    const Hr__Answer__Lookup *ours = a->found, *theirs = other->answer->found;
+    const Hr__Answer__Lookup *ours = answer->found, *theirs = other->answer->found;
     const Hr__Answer__Result *newest = NULL;
     bool is_unsure = other->failed, is_recalled = false;
     for (size_t i = 0; i < theirs->n_results; i++) {
-        const Hr__Answer__Result *o = theirs->results[i];
-        is_recalled |= o->row == NULL && o->recalled != NULL &&
-                       (o->examined == 0 ||
-                        lookup_day(o->examined) == lookup_day(r->examined_ms / 1000)) &&
-                       equals(o->issuer, r->issuer) && !has_result(ours, o);
-        if ((!caveat_may_follow(o, r) && !is_same_row(o, r)) || has_result(ours, o)) {
+        const Hr__Answer__Result *counterpart = theirs->results[i];
+        is_recalled |=
+            counterpart->row == NULL && counterpart->recalled != NULL &&
+            (counterpart->examined == 0 ||
+             lookup_day(counterpart->examined) == lookup_day(result->examined_ms / 1000)) &&
+            equals(counterpart->issuer, result->issuer) && !has_result(ours, counterpart);
+        if ((!caveat_may_follow(counterpart, result) && !is_same_row(counterpart, result)) ||
+            has_result(ours, counterpart)) {
             continue;
         }
-        if (o->row == NULL || is_same_row(o, r)) {
+        if (counterpart->row == NULL || is_same_row(counterpart, result)) {
             is_unsure = true;
-        } else if (!sequel_is_reading(sequel_between(a, o, r)) &&
-                   (newest == NULL || o->examined_ms > newest->examined_ms)) {
-            newest = o;
+        } else if (!sequel_is_reading(sequel_between(answer, counterpart, result)) &&
+                   (newest == NULL || counterpart->examined_ms > newest->examined_ms)) {
+            newest = counterpart;
         }
     }
 
@@ -287,9 +298,9 @@ objection_to(const struct order_answer *a, const struct other_answer *other,
             newest->row->critical ? _(", treated as a CRITICAL VALUE") : "");
     }
 
-    is_recalled |=
-        has_correction(theirs, r->issuer, r->item) && !has_correction(ours, r->issuer, r->item);
-    if (is_unsure || (is_recalled && !has_result(theirs, r))) {
+    is_recalled |= has_correction(theirs, result->issuer, result->item) &&
+                   !has_correction(ours, result->issuer, result->item);
+    if (is_unsure || (is_recalled && !has_result(theirs, result))) {
         return json_sprintf(_("The network %s may have a newer result or a correction."),
                             other->network);
     }
@@ -297,23 +308,23 @@ objection_to(const struct order_answer *a, const struct other_answer *other,
 }
 
 static void
-add_banner(struct order_answer *a, const struct other_answer *other, bool is_critical)
+add_banner(struct order_answer *answer, const struct other_answer *other, bool is_critical)
 {
-    struct caveat_list *list = &a->told.caveats;
-    struct caveat *c;
+    struct caveat_list *list = &answer->told.caveats;
+    struct caveat *caveat;
     if (is_critical) {
-        c = caveat_add(list, CAVEAT_KIND_unordered_critical,
-                       _("The network %s has a CRITICAL VALUE of this patient."),
-                       other->network);
+        caveat = caveat_add(list, CAVEAT_KIND_unordered_critical,
+                            _("The network %s has a CRITICAL VALUE of this patient."),
+                            other->network);
     } else {
-        c = caveat_add(
+        caveat = caveat_add(
             list, CAVEAT_KIND_unseen,
             other->failed
                 ? _("The network %s has reports of this patient, but could not be searched.")
                 : _("The network %s has further results of this patient."),
             other->network);
     }
-    c->network = other->network;
+    caveat->network = other->network;
 }
 
 /* Rewrite the item codes in `theirs` to those of `ours`.  A test that several networks added to
@@ -324,68 +335,75 @@ adopt_codes(const Hr__Answer__Lookup *ours, const Hr__Answer__Lookup *theirs)
     for (size_t i = 0; i < ours->n_items && i < theirs->n_items; i++) {
         char *code = ours->items[i]->item;
         for (size_t k = 0; code[0] != '\0' && k < theirs->n_results; k++) {
-            Hr__Answer__Result *r = theirs->results[k];
-            if (r->row != NULL && r->item[0] != '\0' && !equals(r->item, code) &&
-                equals(r->item, theirs->items[i]->item)) {
-                r->asked = r->item = r->row->report->items[0]->code = code;
+            Hr__Answer__Result *result = theirs->results[k];
+            if (result->row != NULL && result->item[0] != '\0' && !equals(result->item, code) &&
+                equals(result->item, theirs->items[i]->item)) {
+                result->asked = result->item = result->row->report->items[0]->code = code;
             }
         }
     }
 }
 
 void
-other_networks_compare(struct order_answer *a)
+other_networks_compare(struct order_answer *answer)
 {
-    a->news = (struct network_news){0};
-    for (const struct other_answer *other = a->others; other != NULL; other = other->next) {
-        adopt_codes(a->found, other->answer->found);
-        struct network_news news = find_news(a->found, other->answer->found);
-        for (size_t i = 0; i < a->told.answer->n_results; i++) {
-            const Hr__Answer__Result *r = a->told.answer->results[i];
-            if (!a->told.results[i].caveats.against) {
-                caveat_add_related(&a->told.results[i].caveats, other->answer->found, r);
+    answer->news = (struct network_news){0};
+    for (const struct other_answer *other = answer->others; other != NULL;
+         other = other->next) {
+        adopt_codes(answer->found, other->answer->found);
+        struct network_news news = find_news(answer->found, other->answer->found);
+        for (size_t i = 0; i < answer->told.answer->n_results; i++) {
+            const Hr__Answer__Result *result = answer->told.answer->results[i];
+            if (!answer->told.results[i].caveats.against) {
+                caveat_add_related(&answer->told.results[i].caveats, other->answer->found,
+                                   result);
             }
-            if (!a->told.results[i].caveats.lasts) {
-                caveat_add_other_group(&a->told.results[i].caveats, other->answer->found, r);
+            if (!answer->told.results[i].caveats.lasts) {
+                caveat_add_other_group(&answer->told.results[i].caveats, other->answer->found,
+                                       result);
             }
-            json_auto_t *why = r->row == NULL || r->older ? NULL : objection_to(a, other, r);
+            json_auto_t *why = result->row == NULL || result->older
+                                   ? NULL
+                                   : objection_to(answer, other, result);
             if (why != NULL) {
-                struct caveat *c =
-                    caveat_add(&a->told.results[i].caveats, CAVEAT_KIND_newer_value, "%s",
+                struct caveat *caveat =
+                    caveat_add(&answer->told.results[i].caveats, CAVEAT_KIND_newer_value, "%s",
                                json_string_value(why));
-                c->network = other->network;
-                c->only_earlier = false;
+                caveat->network = other->network;
+                caveat->only_earlier = false;
                 news.any = true;
             }
         }
         if (news.any || other->failed) {
-            add_banner(a, other, news.alarms > 0 || other->has_critical);
-            a->news.any = true;
-            a->news.interrupts |= other->interrupts;
-            a->news.alarms += news.alarms;
-            a->news.reports += news.reports;
+            add_banner(answer, other, news.alarms > 0 || other->has_critical);
+            answer->news.any = true;
+            answer->news.interrupts |= other->interrupts;
+            answer->news.alarms += news.alarms;
+            answer->news.reports += news.reports;
         }
     }
 
-    for (size_t i = 0; a->others != NULL && i < a->told.answer->n_results; i++) {
-        add_later_readings(a, i);
+    for (size_t i = 0; answer->others != NULL && i < answer->told.answer->n_results; i++) {
+        add_later_readings(answer, i);
     }
 }
 
 const char *
-other_networks_decision(const struct order_answer *a, const char *network,
-                        const Hr__Answer__Result *r)
+other_networks_decision(const struct order_answer *answer, const char *network,
+                        const Hr__Answer__Result *result)
 {
-    for (const struct other_answer *other = a->others; other != NULL; other = other->next) {
+    for (const struct other_answer *other = answer->others; other != NULL;
+         other = other->next) {
         const struct order_answer *theirs = other->answer;
         for (size_t i = 0; equals(other->network, network) && i < theirs->found->n_results;
              i++) {
-            const Hr__Answer__Result *o = theirs->found->results[i];
+            const Hr__Answer__Result *counterpart = theirs->found->results[i];
             const struct lookup_again *verdicts = &theirs->told.results[i];
             const bool is_open = verdicts->count > 0 && verdicts->decisions->shown != HR_BARRED;
-            if (is_open && equals(o->asked, r->asked) && is_same_or_corrects(o, r) &&
-                is_same_or_corrects(r, o)) {
-                return o->decisions[0]->entry;
+            if (is_open && equals(counterpart->asked, result->asked) &&
+                is_same_or_corrects(counterpart, result) &&
+                is_same_or_corrects(result, counterpart)) {
+                return counterpart->decisions[0]->entry;
             }
         }
     }
@@ -401,13 +419,14 @@ other_networks_open_text(const char *network)
 }
 
 const char *
-other_networks_absence(const struct order_answer *a, const char *item, const char *absence)
+other_networks_absence(const struct order_answer *answer, const char *item, const char *absence)
 {
-    for (const struct other_answer *other = a->others; other != NULL; other = other->next) {
+    for (const struct other_answer *other = answer->others; other != NULL;
+         other = other->next) {
         for (size_t i = 0; i < other->answer->found->n_results; i++) {
-            const Hr__Answer__Result *r = other->answer->found->results[i];
-            if (equals(r->asked, item) && !result_is_other_assay(r) &&
-                other_networks_is_news(a->found, r)) {
+            const Hr__Answer__Result *result = other->answer->found->results[i];
+            if (equals(result->asked, item) && !result_is_other_assay(result) &&
+                other_networks_is_news(answer->found, result)) {
                 return _("Another network has a result of this test.");
             }
         }

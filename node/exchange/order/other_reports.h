@@ -8,22 +8,22 @@
 /* Return whether a result is an alternative assay for an ordered test, as troponin I is for
  * troponin T. */
 static inline bool
-result_is_other_assay(const Hr__Answer__Result *r)
+result_is_other_assay(const Hr__Answer__Result *result)
 {
-    return r->unjudged && text_begins(text_view(r->item), "LAB.") &&
-           strcmp(r->answers, hr_answer_name(HR_ANSWERS_NOT)) == 0;
+    return result->unjudged && text_begins(text_view(result->item), "LAB.") &&
+           strcmp(result->answers, hr_answer_name(HR_ANSWERS_NOT)) == 0;
 }
 
 /* Return whether a result has no verdict, but may be the ordered examination. */
-bool row_may_be_ordered(const struct order_row *r);
+bool row_may_be_ordered(const struct order_row *row);
 /* Return whether another hospital has a recent result without a verdict that may be the line's
  * examination. */
-bool line_asks_to_compare(const struct order_values *a, const struct line *l);
+bool line_asks_to_compare(const struct order_values *values, const struct line *line);
 
 /* Return whether a line has a test whose name is not understood. */
-bool line_is_unknown(const struct line *l);
+bool line_is_unknown(const struct line *line);
 /* Return whether the line has an unknown test, and another hospital has a listed report of the
  * last week that has no result in the answer. */
-bool line_lists_news(const struct order_values *a, const struct line *l);
+bool line_lists_news(const struct order_values *values, const struct line *line);
 
 #endif

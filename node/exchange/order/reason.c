@@ -8,15 +8,17 @@ static const char *const plain[][2] = {
     {"SIGNED_NEED", N_("a need that a senior physician signed")}};
 
 bool
-reason_at(const struct hr_pack *pack, size_t i, struct reason *out)
+reason_at(const struct hr_pack *pack, size_t index, struct reason *out)
 {
     size_t listed = pack == NULL ? 0 : hr_pack_exception_count(pack);
-    if (i < listed) {
-        const struct hr_exception *e = hr_pack_exception(pack, i);
-        *out = (struct reason){e->code, words_english() ? e->rule.en : e->rule.zh};
-    } else if (listed == 0 && i < sizeof plain / sizeof *plain) {
-        const char *words = _(plain[i][1]);
-        *out = (struct reason){{plain[i][0], strlen(plain[i][0])}, {words, strlen(words)}};
+    if (index < listed) {
+        const struct hr_exception *exception = hr_pack_exception(pack, index);
+        *out = (struct reason){exception->code,
+                               words_english() ? exception->rule.en : exception->rule.zh};
+    } else if (listed == 0 && index < sizeof plain / sizeof *plain) {
+        const char *words = _(plain[index][1]);
+        *out =
+            (struct reason){{plain[index][0], strlen(plain[index][0])}, {words, strlen(words)}};
     } else {
         return false;
     }
@@ -24,17 +26,17 @@ reason_at(const struct hr_pack *pack, size_t i, struct reason *out)
 }
 
 static bool
-has_code(const struct reason *r, const char *codes)
+has_code(const struct reason *reason, const char *codes)
 {
-    return text_is_any(rule_view(r->code), codes);
+    return text_is_any(rule_view(reason->code), codes);
 }
 
 bool
 reason_is_listed(const struct hr_pack *pack, const char *code)
 {
-    struct reason r;
-    for (size_t i = 0; reason_at(pack, i, &r); i++) {
-        if (has_code(&r, code)) {
+    struct reason reason;
+    for (size_t i = 0; reason_at(pack, i, &reason); i++) {
+        if (has_code(&reason, code)) {
             return true;
         }
     }
@@ -42,9 +44,9 @@ reason_is_listed(const struct hr_pack *pack, const char *code)
 }
 
 bool
-reason_is_open(const struct reason *r)
+reason_is_open(const struct reason *reason)
 {
-    return has_code(r, "NEG.OTHER|CLINICAL");
+    return has_code(reason, "NEG.OTHER|CLINICAL");
 }
 
 const char *

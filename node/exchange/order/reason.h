@@ -17,11 +17,11 @@ struct reason {
 
 /* Get the i-th reason for a repeat from a rule pack, or from a built-in list if the pack has
  * none.  Return false past the last. */
-bool reason_at(const struct hr_pack *pack, size_t i, struct reason *out);
+bool reason_at(const struct hr_pack *pack, size_t index, struct reason *out);
 
 bool reason_is_listed(const struct hr_pack *pack, const char *code);
 /* Return whether a reason only says "see the note". */
-bool reason_is_open(const struct reason *r);
+bool reason_is_open(const struct reason *reason);
 /* A critical, too old or markedly changed value is a cause to advise a repeat.  These functions
  * return such a cause's reason code in the page's form, and its value of Outcome.advised
  * (log.proto).  For other causes they return "" and 0. */

@@ -13,10 +13,10 @@ has_same_susceptibilities(const Hr__Report *a, const Hr__Report *b)
 {
     bool same = a->n_items == b->n_items;
     for (size_t i = 1; same && i < a->n_items; i++) {
-        const struct fingerprint x = fingerprint_of(&(struct result){a, a->items[i]});
-        const struct fingerprint y = fingerprint_of(&(struct result){b, b->items[i]});
-        same =
-            fingerprint_equal(&x, &y) && strcmp(a->items[i]->status, b->items[i]->status) == 0;
+        const struct fingerprint one = fingerprint_of(&(struct result){a, a->items[i]});
+        const struct fingerprint other = fingerprint_of(&(struct result){b, b->items[i]});
+        same = fingerprint_equal(&one, &other) &&
+               strcmp(a->items[i]->status, b->items[i]->status) == 0;
     }
     return same;
 }
@@ -24,88 +24,92 @@ has_same_susceptibilities(const Hr__Report *a, const Hr__Report *b)
 /* Compare contents and not log entries, so that a value still matches after another value of
  * its report was corrected. */
 const struct order_row *
-order_same_value(const struct order_values *a, const struct order_row *r)
+order_same_value(const struct order_values *values, const struct order_row *row)
 {
-    ROWS_EACH (o, a->results) {
-        const char *const texts[][2] = {{o->asked, r->asked},
-                                        {o->value, r->value},
-                                        {o->item, r->item},
-                                        {o->issuer, r->issuer},
-                                        {o->issuer_name, r->issuer_name},
-                                        {o->report_id, r->report_id},
-                                        {o->examined_at, r->examined_at},
-                                        {o->name, r->name},
-                                        {o->unit, r->unit},
-                                        {o->moment, r->moment},
-                                        {o->germ, r->germ},
-                                        {o->impression, r->impression},
-                                        {o->findings, r->findings},
-                                        {o->specimen, r->specimen},
-                                        {o->measured->sub_id, r->measured->sub_id},
-                                        {o->measured->specimen_id, r->measured->specimen_id},
-                                        {o->report->side, r->report->side},
-                                        {o->report->body_site, r->report->body_site}};
-        bool same = o->opened && r->opened;
+    ROWS_EACH (other, values->results) {
+        const char *const texts[][2] = {
+            {other->asked, row->asked},
+            {other->value, row->value},
+            {other->item, row->item},
+            {other->issuer, row->issuer},
+            {other->issuer_name, row->issuer_name},
+            {other->report_id, row->report_id},
+            {other->examined_at, row->examined_at},
+            {other->name, row->name},
+            {other->unit, row->unit},
+            {other->moment, row->moment},
+            {other->germ, row->germ},
+            {other->impression, row->impression},
+            {other->findings, row->findings},
+            {other->specimen, row->specimen},
+            {other->measured->sub_id, row->measured->sub_id},
+            {other->measured->specimen_id, row->measured->specimen_id},
+            {other->report->side, row->report->side},
+            {other->report->body_site, row->report->body_site}};
+        bool same = other->opened && row->opened;
         for (size_t i = 0; same && i < sizeof texts / sizeof *texts; i++) {
             same = strcmp(texts[i][0], texts[i][1]) == 0;
         }
-        if (same && has_same_susceptibilities(o->report, r->report)) {
-            return o;
+        if (same && has_same_susceptibilities(other->report, row->report)) {
+            return other;
         }
     }
     return NULL;
 }
 
 bool
-order_relies_on(const struct order_model *all, const struct line *l, const struct line_entry *e)
+order_relies_on(const struct order_model *all, const struct line *line,
+                const struct line_entry *entry)
 {
-    const bool is_chosen = all->form != NULL && !all->settled && l->choice == LINE_ACCEPT;
-    return e->row->outcome == ROW_ACCEPTED || (is_chosen && e->role == ROLE_OFFERED);
+    const bool is_chosen = all->form != NULL && !all->settled && line->choice == LINE_ACCEPT;
+    return entry->row->outcome == ROW_ACCEPTED || (is_chosen && entry->role == ROLE_OFFERED);
 }
 
 /* A report that the physician has read is not news merely because its issuer fell silent. */
 static bool
-has_arrived_since(const struct order_values *seen, const struct order_row *r)
+has_arrived_since(const struct order_values *seen, const struct order_row *row)
 {
-    if (r->opened) {
-        return order_same_value(seen, r) == NULL;
+    if (row->opened) {
+        return order_same_value(seen, row) == NULL;
     }
     ROWS_EACH (known, seen->results) {
-        if (is_same_entry(known, r)) {
+        if (is_same_entry(known, row)) {
             return false;
         }
     }
-    return r->result->received_at == 0 || r->result->received_at >= seen->lookup->at;
+    return row->result->received_at == 0 || row->result->received_at >= seen->lookup->at;
 }
 
 static bool
 is_gone(const struct order_values *now, const struct order_row *accepted)
 {
     bool is_unread = caveat_is_silent(now->lookup, accepted->issuer);
-    ROWS_EACH (r, now->results) {
-        is_unread &= !is_same_entry(r, accepted) || r->result->recalled == NULL;
+    ROWS_EACH (row, now->results) {
+        is_unread &= !is_same_entry(row, accepted) || row->result->recalled == NULL;
     }
     return !is_unread && order_same_value(now, accepted) == NULL;
 }
 
-/* Return the new causes that entry `e` of the updated line `is` raises against an accepted
+/* Return the new causes that entry `entry` of the updated line `is` raises against an accepted
  * value.  `was` is the line as the physician saw it. */
 static unsigned
 gained_causes(const struct order_values *seen, const struct line *was, const struct line *is,
-              const struct line_entry *e, const struct order_row *accepted)
+              const struct line_entry *entry, const struct order_row *accepted)
 {
     /* Ignore these causes if the line already had them, since they say nothing about the
      * patient. */
     const unsigned weighed = was->causes & (CAUSE_RULES | CAUSE_UNRATED | CAUSE_JUDGEMENT |
                                             CAUSE_TOO_OLD | CAUSE_TWO_DRAWS | CAUSE_PARTLY_OLD);
-    const bool is_earlier = e->row->at_ms < accepted->at_ms;
-    if (!e->row->opened || (is_earlier && !e->row->alarm) || !has_arrived_since(seen, e->row)) {
+    const bool is_earlier = entry->row->at_ms < accepted->at_ms;
+    if (!entry->row->opened || (is_earlier && !entry->row->alarm) ||
+        !has_arrived_since(seen, entry->row)) {
         return CAUSE_NONE;
     }
-    unsigned causes = e->causes & ~(unsigned)CAUSE_UNREAD;
-    if (e->role == ROLE_OFFERED) {
+    unsigned causes = entry->causes & ~(unsigned)CAUSE_UNREAD;
+    if (entry->role == ROLE_OFFERED) {
         causes |= is->causes & CAUSE_TWO_DRAWS;
-    } else if (e->role != ROLE_HISTORY && caveat_may_follow(e->row->result, accepted->result)) {
+    } else if (entry->role != ROLE_HISTORY &&
+               caveat_may_follow(entry->row->result, accepted->result)) {
         causes |= CAUSE_NEWER;
     }
     return causes & ~weighed;
@@ -117,10 +121,10 @@ causes_gained_by_value(const struct order_row *was, const struct order_row *is)
 {
     const unsigned of_others = CAUSE_NEWER | CAUSE_UNREAD | CAUSE_RULES;
     unsigned causes = is->causes & ~was->causes & ~of_others;
-    CAVEATS_EACH (c, is->caveats) {
-        bool is_known = row_cause_of(c) != CAUSE_WARNING;
+    CAVEATS_EACH (caveat, is->caveats) {
+        bool is_known = row_cause_of(caveat) != CAUSE_WARNING;
         CAVEATS_EACH (old, was->caveats) {
-            is_known |= old->kind == c->kind;
+            is_known |= old->kind == caveat->kind;
         }
         causes |= is_known ? CAUSE_NONE : CAUSE_WARNING;
     }
@@ -131,9 +135,9 @@ causes_gained_by_value(const struct order_row *was, const struct order_row *is)
 static const char *
 new_objection_of_other_network(const struct order_row *was, const struct order_row *is)
 {
-    CAVEATS_EACH (c, is->caveats) {
-        if (c->network != NULL && !caveats_have_text(was->caveats, c->text)) {
-            return c->text;
+    CAVEATS_EACH (caveat, is->caveats) {
+        if (caveat->network != NULL && !caveats_have_text(was->caveats, caveat->text)) {
+            return caveat->text;
         }
     }
     return NULL;
@@ -141,12 +145,12 @@ new_objection_of_other_network(const struct order_row *was, const struct order_r
 
 static void
 keep_gravest(struct objection *found, const struct order_row *accepted,
-             const struct order_row *r, unsigned causes)
+             const struct order_row *row, unsigned causes)
 {
     const bool is_closer =
-        found->row == r && causes != CAUSE_NONE && strcmp(r->asked, accepted->asked) == 0;
+        found->row == row && causes != CAUSE_NONE && strcmp(row->asked, accepted->asked) == 0;
     if (is_closer || offer_decide(causes) < offer_decide(found->causes)) {
-        *found = (struct objection){r, causes, accepted, NULL};
+        *found = (struct objection){row, causes, accepted, NULL};
     }
 }
 
@@ -156,14 +160,14 @@ find_objection(const struct order_model *seen, const struct line *was,
                const struct order_row *accepted, const struct order_model *now,
                const struct line *is, struct objection *found)
 {
-    LINE_ENTRIES (e, is) {
-        keep_gravest(found, accepted, e->row,
-                     gained_causes(&seen->answer, was, is, e, accepted));
+    LINE_ENTRIES (entry, is) {
+        keep_gravest(found, accepted, entry->row,
+                     gained_causes(&seen->answer, was, is, entry, accepted));
     }
-    ROWS_EACH (r, now->answer.results) {
-        if (!r->opened && caveat_may_follow(r->result, accepted->result) &&
-            has_arrived_since(&seen->answer, r)) {
-            keep_gravest(found, accepted, r, CAUSE_UNREAD);
+    ROWS_EACH (row, now->answer.results) {
+        if (!row->opened && caveat_may_follow(row->result, accepted->result) &&
+            has_arrived_since(&seen->answer, row)) {
+            keep_gravest(found, accepted, row, CAUSE_UNREAD);
         }
     }
 
@@ -205,11 +209,11 @@ order_objection_to(const struct order_model *seen, const struct line *was,
 /* ---- the values that stay decided ---- */
 
 static bool
-is_relied_on(const struct order_model *all, const struct order_row *r)
+is_relied_on(const struct order_model *all, const struct order_row *row)
 {
-    LINES_EACH (l, all) {
-        LINE_ENTRIES (e, l) {
-            if (e->row == r && order_relies_on(all, l, e)) {
+    LINES_EACH (line, all) {
+        LINE_ENTRIES (entry, line) {
+            if (entry->row == row && order_relies_on(all, line, entry)) {
                 return true;
             }
         }
@@ -230,24 +234,24 @@ order_keep_decided(const struct order_model *seen, const struct order_model *now
         return STATUS_NO_MEMORY;
     }
 
-    ROWS_EACH (r, seen->answer.results) {
-        if (is_relied_on(seen, r)) {
-            told[count] = *r->verdicts;
-            results[count++] = seen->answer.lookup->results[r->index];
+    ROWS_EACH (row, seen->answer.results) {
+        if (is_relied_on(seen, row)) {
+            told[count] = *row->verdicts;
+            results[count++] = seen->answer.lookup->results[row->index];
         }
     }
     to->kept = count;
 
-    ROWS_EACH (r, now->answer.results) {
-        const struct order_row *old = order_same_value(&seen->answer, r);
+    ROWS_EACH (row, now->answer.results) {
+        const struct order_row *old = order_same_value(&seen->answer, row);
         if (old != NULL && is_relied_on(seen, old)) {
             continue;
         }
-        told[count] = *r->verdicts;
-        results[count] = now->answer.lookup->results[r->index];
+        told[count] = *row->verdicts;
+        results[count] = now->answer.lookup->results[row->index];
         if (old != NULL && old->outcome != ROW_UNDECIDED) {
             told[count] = *old->verdicts;
-            told[count].caveats = *r->caveats;
+            told[count].caveats = *row->caveats;
             results[count]->decisions = old->result->decisions;
             results[count]->n_decisions = old->result->n_decisions;
         }

@@ -5,14 +5,14 @@
 
 #include "node/exchange/order/lines.h"
 
-/* Return the result of `a` that is the same value as `r` of another answer, or NULL. */
-const struct order_row *order_same_value(const struct order_values *a,
-                                         const struct order_row *r);
+/* Return the result of `values` that is the same value as `row` of another answer, or NULL. */
+const struct order_row *order_same_value(const struct order_values *values,
+                                         const struct order_row *row);
 
 /* Return whether the physician has accepted this value, or has chosen to in a form that she has
  * not confirmed yet. */
-bool order_relies_on(const struct order_model *all, const struct line *l,
-                     const struct line_entry *e);
+bool order_relies_on(const struct order_model *all, const struct line *line,
+                     const struct line_entry *entry);
 
 struct objection {
     const struct order_row *row; /* the result that speaks against the acceptance, or NULL */

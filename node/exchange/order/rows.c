@@ -27,10 +27,10 @@ rows_same_draw(const struct order_row *a, const struct order_row *b)
 }
 
 bool
-row_belongs_with(const struct order_row *other, const struct order_row *r)
+row_belongs_with(const struct order_row *other, const struct order_row *row)
 {
-    return caveat_sequel(other->result, r->result) != SEQUEL_UNRELATED ||
-           sequel_is_reading(caveat_sequel(r->result, other->result));
+    return caveat_sequel(other->result, row->result) != SEQUEL_UNRELATED ||
+           sequel_is_reading(caveat_sequel(row->result, other->result));
 }
 
 static bool
@@ -58,60 +58,61 @@ repeat_reason_read(const json_t *fields)
 }
 
 const struct order_row *
-order_alarm_at(const struct order_values *a, size_t i)
+order_alarm_at(const struct order_values *values, size_t index)
 {
-    return i < a->alarm_count ? a->alarms[i] : NULL;
+    return index < values->alarm_count ? values->alarms[index] : NULL;
 }
 
 bool
-order_is_within(const struct order_values *a, int64_t at_ms, int days)
+order_is_within(const struct order_values *values, int64_t at_ms, int days)
 {
-    return at_ms == 0 || lookup_day(a->lookup->at) - lookup_day(at_ms / 1000) <= days;
+    return at_ms == 0 || lookup_day(values->lookup->at) - lookup_day(at_ms / 1000) <= days;
 }
 
 bool
-row_is_warned(const struct order_row *r)
+row_is_warned(const struct order_row *row)
 {
-    return offer_decide(r->causes & ~(unsigned)CAUSE_RULES)->offer < OFFER_ACCEPTABLE;
+    return offer_decide(row->causes & ~(unsigned)CAUSE_RULES)->offer < OFFER_ACCEPTABLE;
 }
 
 const struct caveat *
-row_restriction(const struct order_row *r)
+row_restriction(const struct order_row *row)
 {
-    const struct caveat *c = r->caveats->first;
-    const bool says_all = c != NULL && c->kind == CAVEAT_KIND_not_opened && c->once;
-    return says_all ? c : NULL;
+    const struct caveat *caveat = row->caveats->first;
+    const bool says_all =
+        caveat != NULL && caveat->kind == CAVEAT_KIND_not_opened && caveat->once;
+    return says_all ? caveat : NULL;
 }
 
 bool
-row_caveat_outlasts(const struct caveat *c)
+row_caveat_outlasts(const struct caveat *caveat)
 {
-    return c->severity == CAVEAT_CRITICAL && !c->only_earlier &&
-           c->kind != CAVEAT_KIND_critical;
+    return caveat->severity == CAVEAT_CRITICAL && !caveat->only_earlier &&
+           caveat->kind != CAVEAT_KIND_critical;
 }
 
 const char *
-row_verdict_words(const struct order_row *r)
+row_verdict_words(const struct order_row *row)
 {
-    if (r->standing == ROW_OWN && r->rules != NULL) {
+    if (row->standing == ROW_OWN && row->rules != NULL) {
         return _("of this hospital");
     }
-    bool contradicts = r->verdict != HR_BARRED && row_is_warned(r);
-    return r->rules == NULL || contradicts ? "" : alerts_verdict(r->rules);
+    bool contradicts = row->verdict != HR_BARRED && row_is_warned(row);
+    return row->rules == NULL || contradicts ? "" : alerts_verdict(row->rules);
 }
 
 bool
-row_fact(const struct order_row *r, size_t *at, const char **label, const char **text)
+row_fact(const struct order_row *row, size_t *at, const char **label, const char **text)
 {
-    const struct answer_member *m;
-    while ((m = answer_shown_at((*at)++)) != NULL) {
-        *text = m->beside == NULL ? "" : fields_text(r->result, m);
+    const struct answer_member *member;
+    while ((member = answer_shown_at((*at)++)) != NULL) {
+        *text = member->beside == NULL ? "" : fields_text(row->result, member);
         bool wanted = (*text)[0] != '\0';
-        CAVEATS_EACH (c, r->caveats) {
-            wanted = wanted && strstr(c->text, *text) == NULL;
+        CAVEATS_EACH (caveat, row->caveats) {
+            wanted = wanted && strstr(caveat->text, *text) == NULL;
         }
         if (wanted) {
-            *label = _(m->beside);
+            *label = _(member->beside);
             return true;
         }
     }
@@ -121,130 +122,131 @@ row_fact(const struct order_row *r, size_t *at, const char **label, const char *
 /* ---- reading an answer ---- */
 
 static void
-read_time_and_side(const char *examined_at, const char *interval, struct order_row *r)
+read_time_and_side(const char *examined_at, const char *interval, struct order_row *row)
 {
-    struct civil t;
-    r->examined_at = examined_at;
-    if (civil_parse_rfc3339(text_view(examined_at), &t) == STATUS_OK ||
-        civil_parse(text_view(examined_at), &t) == STATUS_OK) {
-        r->at_ms = civil_unix_ms(&t, CIVIL_CHINA_MIN);
+    struct civil civil;
+    row->examined_at = examined_at;
+    if (civil_parse_rfc3339(text_view(examined_at), &civil) == STATUS_OK ||
+        civil_parse(text_view(examined_at), &civil) == STATUS_OK) {
+        row->at_ms = civil_unix_ms(&civil, CIVIL_CHINA_MIN);
     }
     for (unsigned side = SIDE_BELOW; side <= SIDE_OUTSIDE; side++) {
         if (strcmp(interval, value_side_name((enum value_side)side)) == 0) {
-            r->side = (enum value_side)side;
+            row->side = (enum value_side)side;
         }
     }
 }
 
 static void
-read_report(const Hr__Answer__Result *o, struct order_row *r)
+read_report(const Hr__Answer__Result *other, struct order_row *row)
 {
     static const Hr__Answer__Row no_row = HR__ANSWER__ROW__INIT;
     static const Hr__Report no_report = HR__REPORT__INIT;
     static const Hr__Item no_item = HR__ITEM__INIT;
 
-    r->result = o;
-    r->opened = o->row != NULL;
-    r->details = r->opened ? o->row : &no_row;
-    r->report = r->opened ? o->row->report : &no_report;
-    r->measured = r->opened ? r->report->items[0] : &no_item;
+    row->result = other;
+    row->opened = other->row != NULL;
+    row->details = row->opened ? other->row : &no_row;
+    row->report = row->opened ? other->row->report : &no_report;
+    row->measured = row->opened ? row->report->items[0] : &no_item;
 
-    r->own = o->own;
-    r->issuer = o->issuer;
-    r->issuer_name = o->issuer_name;
-    r->telephone = o->issuer_telephone;
-    r->report_id = r->report->report_id;
-    r->origin = o->origin;
-    r->leaf = (long long)o->leaf;
-    r->status = alerts_status(o);
-    r->later = r->details->n_later_reports > 0 ? r->details->later_reports[0] : NULL;
+    row->own = other->own;
+    row->issuer = other->issuer;
+    row->issuer_name = other->issuer_name;
+    row->telephone = other->issuer_telephone;
+    row->report_id = row->report->report_id;
+    row->origin = other->origin;
+    row->leaf = (long long)other->leaf;
+    row->status = alerts_status(other);
+    row->later = row->details->n_later_reports > 0 ? row->details->later_reports[0] : NULL;
 
-    if (!r->opened && o->examined != 0) {
-        charter_date(o->examined, r->day);
+    if (!row->opened && other->examined != 0) {
+        charter_date(other->examined, row->day);
     }
-    read_time_and_side(r->opened ? r->report->examined_at : r->day, alerts_side(r->details), r);
+    read_time_and_side(row->opened ? row->report->examined_at : row->day,
+                       alerts_side(row->details), row);
 
-    r->silent = o->not_after != 0 && caveat_worst(r->caveats) < CAVEAT_CRITICAL;
-    r->laboratory = strcmp(r->report->kind, "laboratory") == 0;
-    r->brought = o->paper || o->brought;
-    r->in_doubt = o->identity_in_doubt[0] != '\0';
-    r->void_value = r->details->place == HR__ANSWER__ROW__PLACE__reported_earlier ||
-                    strcmp(o->status, "cancelled") == 0;
-    r->corrected = o->change == HR__ANSWER__RESULT__CHANGE__changed ||
-                   (o->change != HR__ANSWER__RESULT__CHANGE__unchanged &&
-                    text_is_any(text_view(r->status), "corrected|amended"));
+    row->silent = other->not_after != 0 && caveat_worst(row->caveats) < CAVEAT_CRITICAL;
+    row->laboratory = strcmp(row->report->kind, "laboratory") == 0;
+    row->brought = other->paper || other->brought;
+    row->in_doubt = other->identity_in_doubt[0] != '\0';
+    row->void_value = row->details->place == HR__ANSWER__ROW__PLACE__reported_earlier ||
+                      strcmp(other->status, "cancelled") == 0;
+    row->corrected = other->change == HR__ANSWER__RESULT__CHANGE__changed ||
+                     (other->change != HR__ANSWER__RESULT__CHANGE__unchanged &&
+                      text_is_any(text_view(row->status), "corrected|amended"));
 }
 
 static void
-read_value(struct order_row *r)
+read_value(struct order_row *row)
 {
-    r->item = r->result->item;
-    r->asked = r->result->asked[0] != '\0' ? r->result->asked : r->item;
-    r->name = r->measured->name;
-    r->value = r->measured->value;
-    r->unit = r->measured->unit;
-    r->reference = r->measured->reference;
-    r->impression = narrative_once(r->report->impression);
-    r->findings = narrative_once(r->report->findings);
-    r->specimen = r->measured->specimen;
-    r->moment = r->measured->moment;
+    row->item = row->result->item;
+    row->asked = row->result->asked[0] != '\0' ? row->result->asked : row->item;
+    row->name = row->measured->name;
+    row->value = row->measured->value;
+    row->unit = row->measured->unit;
+    row->reference = row->measured->reference;
+    row->impression = narrative_once(row->report->impression);
+    row->findings = narrative_once(row->report->findings);
+    row->specimen = row->measured->specimen;
+    row->moment = row->measured->moment;
 
-    r->germ = r->measured->organism;
+    row->germ = row->measured->organism;
     const bool has_grown =
-        culture_is_finding(r->report, r->measured) && clinical_is_growth(r->value);
-    if (r->germ[0] == '\0' && (has_grown || culture_role(r->item) == MICRO_ORGANISM)) {
-        r->germ = r->value;
+        culture_is_finding(row->report, row->measured) && clinical_is_growth(row->value);
+    if (row->germ[0] == '\0' && (has_grown || culture_role(row->item) == MICRO_ORGANISM)) {
+        row->germ = row->value;
     }
 
-    r->critical = r->details->critical;
-    r->unclear = r->details->unclear;
+    row->critical = row->details->critical;
+    row->unclear = row->details->unclear;
     /* A paper report raises no alarm, because it does not say which value is critical. */
-    r->alarm = r->details->alarm && !r->result->paper;
-    r->abnormal = r->details->abnormal || r->critical ||
-                  (r->side != SIDE_UNKNOWN && r->side != SIDE_INSIDE);
-    r->family_abnormal = r->details->related_abnormal[0] != '\0';
-    r->in_words = r->details->in_words || r->value[0] == '\0' || r->germ[0] != '\0';
-    if (!r->abnormal && !r->in_words && !r->details->unrated) {
+    row->alarm = row->details->alarm && !row->result->paper;
+    row->abnormal = row->details->abnormal || row->critical ||
+                    (row->side != SIDE_UNKNOWN && row->side != SIDE_INSIDE);
+    row->family_abnormal = row->details->related_abnormal[0] != '\0';
+    row->in_words = row->details->in_words || row->value[0] == '\0' || row->germ[0] != '\0';
+    if (!row->abnormal && !row->in_words && !row->details->unrated) {
         /* A flag can rate a value as normal even without a reference interval. */
-        r->side = SIDE_INSIDE;
+        row->side = SIDE_INSIDE;
     }
-    r->partial = strcmp(r->result->answers, hr_answer_name(HR_ANSWERS_PART)) == 0;
+    row->partial = strcmp(row->result->answers, hr_answer_name(HR_ANSWERS_PART)) == 0;
 }
 
 static void
-read_decision(struct order_row *r)
+read_decision(struct order_row *row)
 {
-    r->decision = "";
-    if (r->verdicts->count == 0) {
+    row->decision = "";
+    if (row->verdicts->count == 0) {
         return;
     }
-    r->decision = r->result->decisions[0]->entry;
-    r->pack = r->verdicts->packs[0];
-    r->rules = r->verdicts->decisions;
-    r->verdict = r->rules->shown;
-    r->unlisted = r->rules->checks[HR_ITEM_LISTED] == HR_FALSE;
-    r->past_regulation = r->rules->checks[HR_WINDOW] == HR_FALSE;
-    r->needs_reason = r->rules->repeat != HR_FREE;
-    r->needs_signature = row_has_duty(r, false, "sign_off");
-    r->needs_explanation = row_has_duty(r, false, "inform_");
+    row->decision = row->result->decisions[0]->entry;
+    row->pack = row->verdicts->packs[0];
+    row->rules = row->verdicts->decisions;
+    row->verdict = row->rules->shown;
+    row->unlisted = row->rules->checks[HR_ITEM_LISTED] == HR_FALSE;
+    row->past_regulation = row->rules->checks[HR_WINDOW] == HR_FALSE;
+    row->needs_reason = row->rules->repeat != HR_FREE;
+    row->needs_signature = row_has_duty(row, false, "sign_off");
+    row->needs_explanation = row_has_duty(row, false, "inform_");
 }
 
 enum assistance
-row_assistance(const struct order_row *r, bool wanted)
+row_assistance(const struct order_row *row, bool wanted)
 {
     enum assistance help = ASSISTANCE_NONE;
-    for (size_t i = 0; r->rules != NULL && help == ASSISTANCE_NONE && i < r->verdicts->count;
-         i++) {
-        help = assistance_of(&r->verdicts->decisions[i], r->held, wanted);
+    for (size_t i = 0;
+         row->rules != NULL && help == ASSISTANCE_NONE && i < row->verdicts->count; i++) {
+        help = assistance_of(&row->verdicts->decisions[i], row->held, wanted);
     }
     return help;
 }
 
 bool
-row_has_duty(const struct order_row *r, bool if_recognized, const char *name)
+row_has_duty(const struct order_row *row, bool if_recognized, const char *name)
 {
     const struct hr_duty *duties[ROW_DUTIES_MAX];
-    for (size_t i = row_duties(r, if_recognized, duties); i-- > 0;) {
+    for (size_t i = row_duties(row, if_recognized, duties); i-- > 0;) {
         const struct hr_text own = duties[i]->name;
         if (text_begins((struct view){(const uint8_t *)own.bytes, own.size}, name)) {
             return true;
@@ -254,34 +256,34 @@ row_has_duty(const struct order_row *r, bool if_recognized, const char *name)
 }
 
 size_t
-row_duties(const struct order_row *r, bool if_recognized,
+row_duties(const struct order_row *row, bool if_recognized,
            const struct hr_duty *out[ROW_DUTIES_MAX])
 {
     const struct hr_decision *all[LOOKUP_PACKS_MAX] = {NULL};
-    for (size_t i = 0; i < r->verdicts->count; i++) {
-        all[i] = &r->verdicts->decisions[i];
+    for (size_t i = 0; i < row->verdicts->count; i++) {
+        all[i] = &row->verdicts->decisions[i];
     }
-    return hr_unite(all, r->verdicts->count, if_recognized, out, ROW_DUTIES_MAX);
+    return hr_unite(all, row->verdicts->count, if_recognized, out, ROW_DUTIES_MAX);
 }
 
 static enum row_standing
-standing_of(const struct order_row *r)
+standing_of(const struct order_row *row)
 {
-    if (r->result->own) {
+    if (row->result->own) {
         return ROW_OWN;
     }
-    if (r->details->place == HR__ANSWER__ROW__PLACE__reported_earlier ||
-        (r->rules == NULL && r->result->older)) {
+    if (row->details->place == HR__ANSWER__ROW__PLACE__reported_earlier ||
+        (row->rules == NULL && row->result->older)) {
         return ROW_OLDER;
     }
-    if (r->rules == NULL || !r->opened) {
+    if (row->rules == NULL || !row->opened) {
         return ROW_UNREAD;
     }
-    return r->verdict == HR_BARRED ? ROW_BARRED : ROW_OPEN;
+    return row->verdict == HR_BARRED ? ROW_BARRED : ROW_OPEN;
 }
 
 unsigned
-row_cause_of(const struct caveat *c)
+row_cause_of(const struct caveat *caveat)
 {
     static const unsigned own_cause[CAVEAT_KIND_COUNT] = {
         [CAVEAT_KIND_critical] = CAUSE_CRITICAL,
@@ -289,150 +291,151 @@ row_cause_of(const struct caveat *c)
         [CAVEAT_KIND_changed] = CAUSE_CHANGED,
         [CAVEAT_KIND_too_old] = CAUSE_TOO_OLD,
         [CAVEAT_KIND_related_abnormal] = CAUSE_RELATED};
-    if (c->network != NULL) {
+    if (caveat->network != NULL) {
         return CAUSE_NEWER;
     }
-    if (c->newer != NULL) {
-        return c->newer->row != NULL ? CAUSE_NEWER : CAUSE_UNREAD;
+    if (caveat->newer != NULL) {
+        return caveat->newer->row != NULL ? CAUSE_NEWER : CAUSE_UNREAD;
     }
-    if (own_cause[c->kind] != CAUSE_NONE) {
-        return own_cause[c->kind];
+    if (own_cause[caveat->kind] != CAUSE_NONE) {
+        return own_cause[caveat->kind];
     }
-    return c->against ? CAUSE_WARNING : CAUSE_NONE;
+    return caveat->against ? CAUSE_WARNING : CAUSE_NONE;
 }
 
 static void
-find_causes(struct order_row *r)
+find_causes(struct order_row *row)
 {
     const struct {
         bool holds;
         enum cause cause;
-    } facts[] = {{r->past_regulation, CAUSE_TOO_OLD},
-                 {r->critical, CAUSE_CRITICAL},
-                 {!r->result->preselected, CAUSE_RULES},
-                 {r->in_words, CAUSE_IN_WORDS},
-                 {r->abnormal, CAUSE_ABNORMAL},
-                 {r->details->unrated, CAUSE_UNRATED},
-                 {r->details->needs_judgement, CAUSE_JUDGEMENT}};
+    } facts[] = {{row->past_regulation, CAUSE_TOO_OLD},
+                 {row->critical, CAUSE_CRITICAL},
+                 {!row->result->preselected, CAUSE_RULES},
+                 {row->in_words, CAUSE_IN_WORDS},
+                 {row->abnormal, CAUSE_ABNORMAL},
+                 {row->details->unrated, CAUSE_UNRATED},
+                 {row->details->needs_judgement, CAUSE_JUDGEMENT}};
     for (size_t i = 0; i < sizeof facts / sizeof *facts; i++) {
         if (facts[i].holds) {
-            r->causes |= facts[i].cause;
+            row->causes |= facts[i].cause;
         }
     }
-    CAVEATS_EACH (c, r->caveats) {
-        r->causes |= row_cause_of(c);
+    CAVEATS_EACH (caveat, row->caveats) {
+        row->causes |= row_cause_of(caveat);
     }
-    r->superseded = r->caveats->superseded;
-    r->too_old = (r->causes & CAUSE_TOO_OLD) != 0;
+    row->superseded = row->caveats->superseded;
+    row->too_old = (row->causes & CAUSE_TOO_OLD) != 0;
 }
 
 static void
-read_outcome(const json_t *done, struct order_row *r)
+read_outcome(const json_t *done, struct order_row *row)
 {
-    r->reason = repeat_reason_read(done);
-    r->assisted = json_flag(done, "assisted");
-    r->decided_alone = json_flag(done, "alone");
-    r->carried = json_flag(done, "carried");
-    r->recorded_as =
-        json_has_text(done, "decision") ? json_text(done, "decision") : r->decision;
+    row->reason = repeat_reason_read(done);
+    row->assisted = json_flag(done, "assisted");
+    row->decided_alone = json_flag(done, "alone");
+    row->carried = json_flag(done, "carried");
+    row->recorded_as =
+        json_has_text(done, "decision") ? json_text(done, "decision") : row->decision;
     if (json_flag(done, "waits")) {
-        r->outcome = ROW_WAITING;
+        row->outcome = ROW_WAITING;
     } else if (done != NULL) {
-        r->outcome = json_says(done, "what", "recognized") ? ROW_ACCEPTED : ROW_REPEATED;
+        row->outcome = json_says(done, "what", "recognized") ? ROW_ACCEPTED : ROW_REPEATED;
     }
 }
 
 static void
-read_row(const Hr__Answer__Result *o, const struct lookup_again *verdicts, const json_t *done,
-         struct order_row *r)
+read_row(const Hr__Answer__Result *other, const struct lookup_again *verdicts,
+         const json_t *done, struct order_row *row)
 {
-    r->verdicts = verdicts;
-    r->caveats = &verdicts->caveats;
-    read_report(o, r);
-    read_value(r);
-    read_decision(r);
-    r->standing = standing_of(r);
-    find_causes(r);
-    read_outcome(json_object_get(done, r->decision), r);
+    row->verdicts = verdicts;
+    row->caveats = &verdicts->caveats;
+    read_report(other, row);
+    read_value(row);
+    read_decision(row);
+    row->standing = standing_of(row);
+    find_causes(row);
+    read_outcome(json_object_get(done, row->decision), row);
 }
 
 static void
-read_values_outside_order(const Hr__Answer__Lookup *a, Hr__Answer__Critical *const *list,
+read_values_outside_order(const Hr__Answer__Lookup *answer, Hr__Answer__Critical *const *list,
                           struct order_rows rows)
 {
     static const Hr__Answer__Result no_result = HR__ANSWER__RESULT__INIT;
     static const struct lookup_again no_verdicts;
     for (size_t i = 0; i < rows.count; i++) {
-        const Hr__Answer__Critical *c = list[i];
-        struct order_row *r = &rows.at[i];
-        read_row(&no_result, &no_verdicts, NULL, r);
-        read_time_and_side(c->examined_at, c->interval, r);
-        r->item = r->asked = c->item;
-        r->name = c->name;
-        r->value = c->value;
-        r->unit = c->unit;
-        r->reference = c->reference;
-        r->status = c->status;
-        r->issuer = c->issuer;
-        r->issuer_name = c->issuer_name;
-        r->telephone = c->issuer_telephone;
-        r->report_id = c->report_id;
-        r->origin = c->origin;
-        r->leaf = (long long)c->leaf;
-        r->opened = c->opened;
-        r->in_doubt = c->in_doubt;
-        r->critical = c->critical;
-        r->unclear = c->unclear;
-        r->own = c->own;
-        r->of_own_ward = a->inpatient && c->own;
-        r->later = c->n_later_reports > 0 ? c->later_reports[0] : NULL;
-        r->abnormal = true;
+        const Hr__Answer__Critical *value = list[i];
+        struct order_row *row = &rows.at[i];
+        read_row(&no_result, &no_verdicts, NULL, row);
+        read_time_and_side(value->examined_at, value->interval, row);
+        row->item = row->asked = value->item;
+        row->name = value->name;
+        row->value = value->value;
+        row->unit = value->unit;
+        row->reference = value->reference;
+        row->status = value->status;
+        row->issuer = value->issuer;
+        row->issuer_name = value->issuer_name;
+        row->telephone = value->issuer_telephone;
+        row->report_id = value->report_id;
+        row->origin = value->origin;
+        row->leaf = (long long)value->leaf;
+        row->opened = value->opened;
+        row->in_doubt = value->in_doubt;
+        row->critical = value->critical;
+        row->unclear = value->unclear;
+        row->own = value->own;
+        row->of_own_ward = answer->inpatient && value->own;
+        row->later = value->n_later_reports > 0 ? value->later_reports[0] : NULL;
+        row->abnormal = true;
     }
 }
 
 enum status
 order_values_read(struct order_answer *answer, json_t *done, struct order_values *out)
 {
-    const Hr__Answer__Lookup *a = answer->told.answer;
-    struct order_row *rows = xcalloc(a->n_results + a->n_critical_values + a->n_other_abnormal +
-                                         a->n_unresolved + a->n_examinations + 1,
-                                     sizeof *rows);
+    const Hr__Answer__Lookup *lookup = answer->told.answer;
+    struct order_row *rows =
+        xcalloc(lookup->n_results + lookup->n_critical_values + lookup->n_other_abnormal +
+                    lookup->n_unresolved + lookup->n_examinations + 1,
+                sizeof *rows);
     *out = (struct order_values){.source = order_answer_hold(answer),
                                  .done = json_copy(done),
-                                 .lookup = a,
+                                 .lookup = lookup,
                                  .caveats = &answer->told.caveats,
                                  .reported_name = "",
                                  .results = {rows, 0}};
     /* If the arena ran out, a caveat that was added after the look-up may be missing. */
     TRY(answer->box.arena.trouble);
 
-    charter_time_text(a->at, out->at);
-    out->results.count = a->n_results;
-    for (size_t i = 0; i < a->n_results; i++) {
+    charter_time_text(lookup->at, out->at);
+    out->results.count = lookup->n_results;
+    for (size_t i = 0; i < lookup->n_results; i++) {
         rows[i].index = i;
-        rows[i].of_own_ward = a->inpatient && a->results[i]->own;
-        rows[i].held = policy_set_item(answer->told.policy, a->results[i]->item);
-        read_row(a->results[i], &answer->told.results[i], out->done, &rows[i]);
+        rows[i].of_own_ward = lookup->inpatient && lookup->results[i]->own;
+        rows[i].held = policy_set_item(answer->told.policy, lookup->results[i]->item);
+        read_row(lookup->results[i], &answer->told.results[i], out->done, &rows[i]);
         if (out->reported_name[0] == '\0' && !rows[i].in_doubt) {
-            out->reported_name = a->results[i]->reported_name;
+            out->reported_name = lookup->results[i]->reported_name;
         }
     }
 
-    out->critical = (struct order_rows){rows + a->n_results, a->n_critical_values};
-    out->abnormal =
-        (struct order_rows){out->critical.at + a->n_critical_values, a->n_other_abnormal};
+    out->critical = (struct order_rows){rows + lookup->n_results, lookup->n_critical_values};
+    out->abnormal = (struct order_rows){out->critical.at + lookup->n_critical_values,
+                                        lookup->n_other_abnormal};
     out->unresolved =
-        (struct order_rows){out->abnormal.at + a->n_other_abnormal, a->n_unresolved};
+        (struct order_rows){out->abnormal.at + lookup->n_other_abnormal, lookup->n_unresolved};
     out->examinations =
-        (struct order_rows){out->unresolved.at + a->n_unresolved, a->n_examinations};
-    read_values_outside_order(a, a->unresolved, out->unresolved);
-    read_values_outside_order(a, a->examinations, out->examinations);
-    read_values_outside_order(a, a->critical_values, out->critical);
-    read_values_outside_order(a, a->other_abnormal, out->abnormal);
+        (struct order_rows){out->unresolved.at + lookup->n_unresolved, lookup->n_examinations};
+    read_values_outside_order(lookup, lookup->unresolved, out->unresolved);
+    read_values_outside_order(lookup, lookup->examinations, out->examinations);
+    read_values_outside_order(lookup, lookup->critical_values, out->critical);
+    read_values_outside_order(lookup, lookup->other_abnormal, out->abnormal);
 
-    for (struct order_row *r = out->abnormal.at; r < out->examinations.at; r++) {
+    for (struct order_row *row = out->abnormal.at; row < out->examinations.at; row++) {
         ROWS_EACH (announced, out->critical) {
-            r->alarm |= rows_same_value(r, announced);
+            row->alarm |= rows_same_value(row, announced);
         }
     }
     alarms_list(out);
@@ -440,10 +443,10 @@ order_values_read(struct order_answer *answer, json_t *done, struct order_values
 }
 
 void
-order_values_free(struct order_values *a)
+order_values_free(struct order_values *values)
 {
-    order_answer_release(a->source);
-    json_decref(a->done);
-    free(a->results.at);
-    free(a->alarms);
+    order_answer_release(values->source);
+    json_decref(values->done);
+    free(values->results.at);
+    free(values->alarms);
 }

@@ -80,15 +80,15 @@ struct order_row {
 
 /* Return what a banner or the medical record calls a critical value. */
 static inline const char *
-row_alarm_label(const struct order_row *r)
+row_alarm_label(const struct order_row *row)
 {
-    return r->unclear ? _("Not plainly negative") : _("Critical value");
+    return row->unclear ? _("Not plainly negative") : _("Critical value");
 }
 
 static inline bool
-row_is_acceptable(const struct order_row *r)
+row_is_acceptable(const struct order_row *row)
 {
-    return r->standing == ROW_OPEN && !r->details->remeasured && !r->result->monitoring;
+    return row->standing == ROW_OPEN && !row->details->remeasured && !row->result->monitoring;
 }
 
 struct order_rows {
@@ -96,8 +96,9 @@ struct order_rows {
     size_t count;
 };
 
-#define ROWS_EACH(r, rows)                                                                     \
-    for (const struct order_row *r = (rows).at; r != NULL && r < (rows).at + (rows).count; r++)
+#define ROWS_EACH(row, rows)                                                                   \
+    for (const struct order_row *row = (rows).at;                                              \
+         row != NULL && row < (rows).at + (rows).count; row++)
 
 struct order_values {
     /* `source` and `done` are references that keep the rows' strings alive. */
@@ -123,13 +124,13 @@ struct order_values {
  * order_values_free even after a failure. */
 MUST_USE enum status order_values_read(struct order_answer *answer, json_t *done,
                                        struct order_values *out);
-void order_values_free(struct order_values *a);
+void order_values_free(struct order_values *values);
 
 /* Return whether `at_ms` is unknown (0), or at most `days` days before the look-up. */
-bool order_is_within(const struct order_values *a, int64_t at_ms, int days);
+bool order_is_within(const struct order_values *values, int64_t at_ms, int days);
 
 /* Return the i-th critical value that gets an alarm banner, or NULL past the last. */
-const struct order_row *order_alarm_at(const struct order_values *a, size_t i);
+const struct order_row *order_alarm_at(const struct order_values *values, size_t index);
 
 struct repeat_reason repeat_reason_read(const json_t *fields);
 
@@ -143,37 +144,37 @@ rows_same_report(const struct order_row *one, const struct order_row *other)
 bool rows_same_value(const struct order_row *a, const struct order_row *b);
 /* A draw is one report, or the reports that one hospital collected at the same moment. */
 bool rows_same_draw(const struct order_row *a, const struct order_row *b);
-/* Return whether `other` follows `r`, or is an earlier reading of its study or specimen. */
-bool row_belongs_with(const struct order_row *other, const struct order_row *r);
+/* Return whether `other` follows `row`, or is an earlier reading of its study or specimen. */
+bool row_belongs_with(const struct order_row *other, const struct order_row *row);
 /* Return whether both rows describe one organism of one culture. */
 bool rows_same_germ(const struct order_row *a, const struct order_row *b);
 
 /* Return the enum cause bit that a caveat adds to its result, or CAUSE_NONE. */
-unsigned row_cause_of(const struct caveat *c);
-/* Return whether a cause other than the rules' verdict prevents accepting `r` with one
+unsigned row_cause_of(const struct caveat *caveat);
+/* Return whether a cause other than the rules' verdict prevents accepting `row` with one
  * click. */
-bool row_is_warned(const struct order_row *r);
-/* Return the caveat that all restricted reports share, if it is the first caveat of `r`; else
+bool row_is_warned(const struct order_row *row);
+/* Return the caveat that all restricted reports share, if it is the first caveat of `row`; else
  * NULL. */
-const struct caveat *row_restriction(const struct order_row *r);
+const struct caveat *row_restriction(const struct order_row *row);
 /* Return whether a caveat still concerns the physician when its value is only history. */
-bool row_caveat_outlasts(const struct caveat *c);
+bool row_caveat_outlasts(const struct caveat *caveat);
 /* Return the regulation's verdict in words, or "" if there is none or it would contradict a
  * warning.  This hospital's own results get "of this hospital" instead. */
-const char *row_verdict_words(const struct order_row *r);
+const char *row_verdict_words(const struct order_row *row);
 /* List the duties that all rules together attach to an acceptance or a repeat, and count them.
  */
 enum { ROW_DUTIES_MAX = LOOKUP_PACKS_MAX * HR_DUTIES_MAX };
-size_t row_duties(const struct order_row *r, bool if_recognized,
+size_t row_duties(const struct order_row *row, bool if_recognized,
                   const struct hr_duty *out[ROW_DUTIES_MAX]);
 /* Return whether the name of any duty from row_duties begins with `name`. */
-bool row_has_duty(const struct order_row *r, bool if_recognized, const char *name);
+bool row_has_duty(const struct order_row *row, bool if_recognized, const char *name);
 /* Return the first result of assistance_of, over the row's decisions, that is not
  * ASSISTANCE_NONE, if there is one. */
-enum assistance row_assistance(const struct order_row *r, bool wanted);
+enum assistance row_assistance(const struct order_row *row, bool wanted);
 /* Walk through the facts that belong beside a value and that no caveat quotes, such as the
  * moment in a series.  Begin with *at = 0.  *label ends in a colon.  Return false after the
  * last one. */
-bool row_fact(const struct order_row *r, size_t *at, const char **label, const char **text);
+bool row_fact(const struct order_row *row, size_t *at, const char **label, const char **text);
 
 #endif

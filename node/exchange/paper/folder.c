@@ -5,30 +5,30 @@
 #include "proto/list.h"
 
 static enum status
-append(struct folder *f, struct view piece)
+append(struct folder *folder, struct view piece)
 {
-    if (piece.count > FOLDER_BYTES_MAX - f->count) {
+    if (piece.count > FOLDER_BYTES_MAX - folder->count) {
         return STATUS_TOO_BIG;
     }
-    list_add_bytes(&f->bytes, &f->count, &f->room, piece.bytes, piece.count);
+    list_add_bytes(&folder->bytes, &folder->count, &folder->room, piece.bytes, piece.count);
     return STATUS_OK;
 }
 
 enum status
-folder_add(struct folder *f, const char *name, struct view content)
+folder_add(struct folder *folder, const char *name, struct view content)
 {
     uint8_t bytes[ZIP_HEADER_BYTES];
-    if (f->zip.files == FOLDER_FILES_MAX) {
+    if (folder->zip.files == FOLDER_FILES_MAX) {
         return STATUS_TOO_BIG;
     }
-    f->zip.modified = (struct zip_time){.year = 1980, .month = 1, .day = 1};
+    folder->zip.modified = (struct zip_time){.year = 1980, .month = 1, .day = 1};
     const uint32_t crc = (uint32_t)crc32_z(0, content.bytes, content.count);
-    TRY(append(f, zip_stream_add(&f->zip, name, content.count, crc, bytes)));
-    return append(f, content);
+    TRY(append(folder, zip_stream_add(&folder->zip, name, content.count, crc, bytes)));
+    return append(folder, content);
 }
 
 enum status
-folder_end(struct folder *f)
+folder_end(struct folder *folder)
 {
-    return append(f, zip_stream_end(&f->zip));
+    return append(folder, zip_stream_end(&folder->zip));
 }

@@ -15,8 +15,8 @@ struct folder {
 
 /* Add a file, whose `name` must be shorter than ZIP_NAME_CHARS.  Return STATUS_TOO_BIG if the
  * archive would exceed FOLDER_BYTES_MAX or FOLDER_FILES_MAX. */
-MUST_USE enum status folder_add(struct folder *f, const char *name, struct view content);
-/* Finish the archive.  Afterwards f->bytes holds the complete ZIP file. */
-MUST_USE enum status folder_end(struct folder *f);
+MUST_USE enum status folder_add(struct folder *folder, const char *name, struct view content);
+/* Finish the archive.  Afterwards folder->bytes holds the complete ZIP file. */
+MUST_USE enum status folder_end(struct folder *folder);
 
 #endif

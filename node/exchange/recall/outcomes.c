@@ -14,11 +14,11 @@ enum { NAME_BYTES = 1 + 4 + 8, WHATS = 4, OUTCOME_BYTES_MAX = 1 + 2 * (1 + 8) };
 _Static_assert(OUTCOME_GROUP_ENTRIES == 256 / WHATS, "a byte names every place");
 
 static struct view
-name_of(const struct outcome_group *g, uint8_t name[NAME_BYTES])
+name_of(const struct outcome_group *group, uint8_t name[NAME_BYTES])
 {
     name[0] = RECALL_OUTCOME_GROUP;
-    put_be32(name + 1, g->log);
-    put_be64(name + 5, g->first);
+    put_be32(name + 1, group->log);
+    put_be64(name + 5, group->first);
     return (struct view){name, NAME_BYTES};
 }
 
@@ -44,7 +44,7 @@ take_xor_delta(struct view *rest, uint64_t *number)
 }
 
 static enum status
-read_value(struct view rest, struct outcome_group *g)
+read_value(struct view rest, struct outcome_group *group)
 {
     struct group_outcome one = {0};
     for (uint64_t head; row_take_number(&rest, 1, &head);) {
@@ -52,24 +52,24 @@ read_value(struct view rest, struct outcome_group *g)
             return STATUS_CORRUPT;
         }
         one.what = head % WHATS;
-        g->at[head / WHATS] = one;
+        group->at[head / WHATS] = one;
     }
     return STATUS_OK;
 }
 
-/* Read the group that covers row->exch.  If it is not stored, leave *g empty and return
+/* Read the group that covers row->exch.  If it is not stored, leave *group empty and return
  * STATUS_NOT_FOUND. */
 static enum status
 get_group(struct store_txn *txn, const char *network, const struct recall_row *row,
-          struct outcome_group *g)
+          struct outcome_group *group)
 {
     uint8_t name[NAME_BYTES];
     struct view value;
-    *g = (struct outcome_group){.is_read = true,
-                                .log = row->exch_log,
-                                .first = row->exch - row->exch % OUTCOME_GROUP_ENTRIES};
-    TRY(store_kv_get(txn, SPACE_RECALL, text_view(network), name_of(g, name), &value));
-    return read_value(value, g);
+    *group = (struct outcome_group){.is_read = true,
+                                    .log = row->exch_log,
+                                    .first = row->exch - row->exch % OUTCOME_GROUP_ENTRIES};
+    TRY(store_kv_get(txn, SPACE_RECALL, text_view(network), name_of(group, name), &value));
+    return read_value(value, group);
 }
 
 enum status
@@ -102,25 +102,25 @@ enum status
 outcomes_put(struct store_txn *txn, const char *network, const struct recall_row *row)
 {
     uint8_t name[NAME_BYTES], value[OUTCOME_GROUP_ENTRIES * OUTCOME_BYTES_MAX];
-    struct outcome_group g;
+    struct outcome_group group;
     struct group_outcome before = {0};
     size_t count = 0;
     assert(row->kind == RECALL_OUTCOME && row->what < WHATS);
-    TRY(none_is_fine(get_group(txn, network, row, &g)));
-    g.at[row->exch - g.first] = (struct group_outcome){row->by, row->at_ms, row->what};
+    TRY(none_is_fine(get_group(txn, network, row, &group)));
+    group.at[row->exch - group.first] = (struct group_outcome){row->by, row->at_ms, row->what};
     for (size_t i = 0; i < OUTCOME_GROUP_ENTRIES; i++) {
-        if (g.at[i].what != 0) {
-            value[count++] = (uint8_t)(i * WHATS + g.at[i].what);
-            count += put_xor_delta(value + count, g.at[i].by ^ before.by);
-            count += put_xor_delta(value + count, g.at[i].at_ms ^ before.at_ms);
-            before = g.at[i];
+        if (group.at[i].what != 0) {
+            value[count++] = (uint8_t)(i * WHATS + group.at[i].what);
+            count += put_xor_delta(value + count, group.at[i].by ^ before.by);
+            count += put_xor_delta(value + count, group.at[i].at_ms ^ before.at_ms);
+            before = group.at[i];
         }
     }
     if (count == 0) {
         return none_is_fine(
-            store_kv_drop(txn, SPACE_RECALL, text_view(network), name_of(&g, name)));
+            store_kv_drop(txn, SPACE_RECALL, text_view(network), name_of(&group, name)));
     }
-    return store_kv_put(txn, SPACE_RECALL, text_view(network), name_of(&g, name),
+    return store_kv_put(txn, SPACE_RECALL, text_view(network), name_of(&group, name),
                         (struct view){value, count});
 }
 
@@ -128,15 +128,15 @@ enum status
 outcomes_take(struct store_txn *txn, const char *network, struct outcome_group *out)
 {
     const uint8_t kind = RECALL_OUTCOME_GROUP;
-    struct cursor c = cursor_under(txn, SPACE_RECALL, network, (struct view){&kind, 1});
-    if (!cursor_next(&c)) {
-        return c.status == STATUS_OK ? STATUS_NOT_FOUND : c.status;
+    struct cursor cursor = cursor_under(txn, SPACE_RECALL, network, (struct view){&kind, 1});
+    if (!cursor_next(&cursor)) {
+        return cursor.status == STATUS_OK ? STATUS_NOT_FOUND : cursor.status;
     }
-    if (c.name.count != NAME_BYTES) {
+    if (cursor.name.count != NAME_BYTES) {
         return STATUS_CORRUPT;
     }
-    *out = (struct outcome_group){.log = get_be32(c.name.bytes + 1),
-                                  .first = get_be64(c.name.bytes + 5)};
-    TRY(read_value(c.value, out));
-    return cursor_drop(&c);
+    *out = (struct outcome_group){.log = get_be32(cursor.name.bytes + 1),
+                                  .first = get_be64(cursor.name.bytes + 5)};
+    TRY(read_value(cursor.value, out));
+    return cursor_drop(&cursor);
 }

@@ -26,17 +26,17 @@ MUST_USE enum status restored_gap_read(struct store_txn *txn, uint32_t exch_log,
                                        struct restored_gap *out);
 
 /* Whether restored_ask has a request to `who` to write or to give up. */
-bool restored_is_due(struct store_txn *txn, const struct recall_place *p, const char *who,
+bool restored_is_due(struct store_txn *txn, const struct recall_place *place, const char *who,
                      struct restored_gap gap);
 
 /* Prepare the request to `who`, unless that was done for this gap.  If the gap is older than
  * RESTORED_MS_MAX, give up the request instead. */
-MUST_USE enum status restored_ask(struct store_txn *txn, const struct recall_place *p,
+MUST_USE enum status restored_ask(struct store_txn *txn, const struct recall_place *place,
                                   const char *who, struct restored_gap gap);
 
 /* Perform RECALL_STORE_RESTORED or RECALL_STORE_REPEATS. */
-MUST_USE enum status restored_store(struct store_txn *txn, const struct recall_place *p,
-                                    const struct recall_store *s);
+MUST_USE enum status restored_store(struct store_txn *txn, const struct recall_place *place,
+                                    const struct recall_store *store);
 
 /* Whether a restore may have made `issuer` forget that we rely on the result of this USE row,
  * and no reminder is queued or has been confirmed since. */

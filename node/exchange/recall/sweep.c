@@ -34,29 +34,30 @@ struct sweep_step {
 /* ---- one result ---- */
 
 static void
-write_store(struct sweep_step *s, struct recall_store store)
+write_store(struct sweep_step *step, struct recall_store store)
 {
-    s->writes++;
-    s->budget -= RESULT_COST;
-    if (s->failure != STATUS_OK) {
+    step->writes++;
+    step->budget -= RESULT_COST;
+    if (step->failure != STATUS_OK) {
         return;
     }
-    if (s->machine == NULL) {
-        s->failure = recall_apply(s->txn, s->place, &store);
-    } else if (!recall_under_way(s->machine->r, &store)) {
-        const bool queued = recall_write(s->machine, NULL, 0, &store) != NULL;
-        s->sweep->writes += queued;
-        s->failure = queued ? STATUS_OK : STATUS_BUSY;
+    if (step->machine == NULL) {
+        step->failure = recall_apply(step->txn, step->place, &store);
+    } else if (!recall_under_way(step->machine->r, &store)) {
+        const bool queued = recall_write(step->machine, NULL, 0, &store) != NULL;
+        step->sweep->writes += queued;
+        step->failure = queued ? STATUS_OK : STATUS_BUSY;
     }
 }
 
 /* Return whether `st` is STATUS_OK, and pass a failure on to the state machine.  A missing
  * archive is not passed on, because recall_step reports that itself. */
 static bool
-check_read_status(const struct sweep_step *s, enum status st)
+check_read_status(const struct sweep_step *step, enum status st)
 {
-    if (st != STATUS_OK && s->machine != NULL && store_archive_status(s->txn) == STATUS_OK) {
-        s->machine->status = st;
+    if (st != STATUS_OK && step->machine != NULL &&
+        store_archive_status(step->txn) == STATUS_OK) {
+        step->machine->status = st;
     }
     return st == STATUS_OK;
 }
@@ -64,9 +65,10 @@ check_read_status(const struct sweep_step *s, enum status st)
 static struct recall_store
 store_action_for(enum recall_store_type type, const struct recall_row *result)
 {
-    struct origin o;
-    const bool named = origin_parse(text_view(result->origin), &o) == STATUS_OK;
-    return recall_store_of(type, named ? o.institution : "", result->origin, result->leaf, 0);
+    struct origin origin;
+    const bool named = origin_parse(text_view(result->origin), &origin) == STATUS_OK;
+    return recall_store_of(type, named ? origin.institution : "", result->origin, result->leaf,
+                           0);
 }
 
 static enum status
@@ -79,38 +81,38 @@ is_used(struct store_txn *txn, const char *network, const struct recall_row *res
 /* Log the recall of a used result, if the local copy of the issuer's log shows one that is not
  * logged yet. */
 static enum status
-find_recall(struct sweep_step *s, const struct recall_row *result)
+find_recall(struct sweep_step *step, const struct recall_row *result)
 {
     uint64_t heard_ms;
     struct recall_store found = store_action_for(RECALL_STORE_FOUND, result);
-    const enum status st = recall_known(s->txn, s->place->network, result->origin, result->leaf,
-                                        &found.by, &found.what, &heard_ms);
-    s->budget -= RESULT_COST;
+    const enum status st = recall_known(step->txn, step->place->network, result->origin,
+                                        result->leaf, &found.by, &found.what, &heard_ms);
+    step->budget -= RESULT_COST;
     if (st == STATUS_OK && heard_ms == 0) {
-        write_store(s, found);
+        write_store(step, found);
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-/* If `c` gives a reason, resend the RELY message, and any open dispute, to a result's issuer.
- * An issuer that remembers them writes nothing; one that was restored from an old backup learns
- * again whom to notify and what to answer. */
+/* If `concern` gives a reason, resend the RELY message, and any open dispute, to a result's
+ * issuer. An issuer that remembers them writes nothing; one that was restored from an old
+ * backup learns again whom to notify and what to answer. */
 static void
-remind_issuer(struct sweep_step *s, const struct recall_row *result, struct concern c)
+remind_issuer(struct sweep_step *step, const struct recall_row *result, struct concern concern)
 {
     const struct recall_store remind = store_action_for(RECALL_STORE_REMIND, result);
-    if (c.due && !c.heard) {
-        write_store(s, remind);
+    if (concern.due && !concern.heard) {
+        write_store(step, remind);
     }
-    const bool ours = strcmp(remind.who, s->place->institution) == 0;
-    if (s->machine == NULL || ours || !(c.heard || c.doubted)) {
+    const bool ours = strcmp(remind.who, step->place->institution) == 0;
+    if (step->machine == NULL || ours || !(concern.heard || concern.doubted)) {
         return;
     }
-    struct peer *p = recall_peer_find(s->machine, remind.who);
-    if (p != NULL && p->session != 0) {
-        recall_send_rely(s->machine, p->session, result->origin, result->leaf, "", false);
-        if (c.doubted) {
-            (void)recall_send_doubt(s->machine, p, result);
+    struct peer *peer = recall_peer_find(step->machine, remind.who);
+    if (peer != NULL && peer->session != 0) {
+        recall_send_rely(step->machine, peer->session, result->origin, result->leaf, "", false);
+        if (concern.doubted) {
+            (void)recall_send_doubt(step->machine, peer, result);
         }
     }
 }
@@ -124,21 +126,21 @@ read_untold(struct store_txn *txn, const char *network, uint32_t log, const char
             uint64_t index, struct recall_entry *untold)
 {
     struct view bytes;
-    struct recall_entry e;
+    struct recall_entry entry;
     untold->replaced_count = 0;
     TRY(store_entry_get(txn, log, index, &bytes));
     if (bytes.count == 0 || bytes.bytes[0] == PUBLISH_TAG) {
         return STATUS_OK;
     }
-    const enum status st = recall_entry_read(bytes, &e);
-    for (size_t i = 0; st == STATUS_OK && i < e.replaced_count; i++) {
-        struct recall_row heard = recall_row_of(RECALL_HEARD, "", origin, e.replaced[i]);
+    const enum status st = recall_entry_read(bytes, &entry);
+    for (size_t i = 0; st == STATUS_OK && i < entry.replaced_count; i++) {
+        struct recall_row heard = recall_row_of(RECALL_HEARD, "", origin, entry.replaced[i]);
         bool used;
-        const bool is_reissue = e.reissues && i == 0;
+        const bool is_reissue = entry.reissues && i == 0;
         TRY(is_reissue ? recall_is_used(txn, network, origin, heard.leaf, &used)
                        : is_used(txn, network, &heard, &used));
         if (used && recall_row_get(txn, network, &heard) != STATUS_OK) {
-            untold->replaced[untold->replaced_count++] = e.replaced[i];
+            untold->replaced[untold->replaced_count++] = entry.replaced[i];
         }
     }
     return STATUS_OK;
@@ -146,16 +148,16 @@ read_untold(struct store_txn *txn, const char *network, uint32_t log, const char
 
 /* Check entry position->by of a replicated publication log, and advance the position. */
 static enum status
-check_entry(struct sweep_step *s, const struct store_log *log, struct recall_row *position)
+check_entry(struct sweep_step *step, const struct store_log *log, struct recall_row *position)
 {
     struct recall_entry untold;
-    s->budget--;
-    TRY(read_untold(s->txn, s->place->network, log->id, position->origin, position->by++,
+    step->budget--;
+    TRY(read_untold(step->txn, step->place->network, log->id, position->origin, position->by++,
                     &untold));
     for (size_t i = 0; i < untold.replaced_count; i++) {
         const struct recall_row result =
             recall_row_of(RECALL_USE, "", position->origin, untold.replaced[i]);
-        TRY(find_recall(s, &result));
+        TRY(find_recall(step, &result));
     }
     return STATUS_OK;
 }
@@ -173,29 +175,29 @@ skip_batch(struct store_txn *txn, struct recall_row *use)
 
 /* Check the first use of an exchange log at or after position->by, and advance the position. */
 static enum status
-check_use(struct sweep_step *s, const struct store_log *log, struct recall_row *position)
+check_use(struct sweep_step *step, const struct store_log *log, struct recall_row *position)
 {
     /* Start just before the position.  For entry 0, that wraps to the end of the previous log
      * ID. */
     struct recall_row use = {.exch_log = log->id - (position->by == 0),
                              .exch = position->by - 1};
-    const enum status st = recall_use_next(s->txn, s->place->network, RECALL_ALL, &use);
+    const enum status st = recall_use_next(step->txn, step->place->network, RECALL_ALL, &use);
     if (st == STATUS_NOT_FOUND || (st == STATUS_OK && use.exch_log != log->id)) {
         position->by = log->size;
         return STATUS_OK;
     }
     TRY(st);
-    TRY(skip_batch(s->txn, &use));
+    TRY(skip_batch(step->txn, &use));
     position->by = use.exch + 1;
-    return find_recall(s, &use);
+    return find_recall(step, &use);
 }
 
 /* Check a part of what is new in a log.  Return whether the log is finished. */
 static bool
-check_log(struct sweep_step *s, const struct store_log *log, const char *origin)
+check_log(struct sweep_step *step, const struct store_log *log, const char *origin)
 {
     struct recall_row position = recall_row_of(RECALL_SWEPT, "", origin, 0);
-    const bool known = recall_row_get(s->txn, s->place->network, &position) == STATUS_OK;
+    const bool known = recall_row_get(step->txn, step->place->network, &position) == STATUS_OK;
     if (position.by == log->size) {
         return true;
     }
@@ -203,93 +205,94 @@ check_log(struct sweep_step *s, const struct store_log *log, const char *origin)
     /* Skip to the log's end rather than make new entries wait for years of old ones, or for an
      * offline archive.  A review covers what is skipped. */
     bool skips = known ? position.by > log->size : log->size > RECALL_SCAN_ENTRIES;
-    const unsigned writes = s->writes;
-    while (!skips && position.by < log->size && s->budget > 0) {
-        const bool is_copy = s->sweep->phase == SWEEP_COPIES;
-        skips = !check_read_status(s, is_copy ? check_entry(s, log, &position)
-                                              : check_use(s, log, &position));
+    const unsigned writes = step->writes;
+    while (!skips && position.by < log->size && step->budget > 0) {
+        const bool is_copy = step->sweep->phase == SWEEP_COPIES;
+        skips = !check_read_status(step, is_copy ? check_entry(step, log, &position)
+                                                 : check_use(step, log, &position));
     }
 
     if (skips) {
-        write_store(s, recall_store_of(RECALL_STORE_SKIPPED, "", origin, 0, log->size));
+        write_store(step, recall_store_of(RECALL_STORE_SKIPPED, "", origin, 0, log->size));
         return true;
     }
-    if (s->writes > writes) {
+    if (step->writes > writes) {
         return false; /* The next step reads this part again, after the commit. */
     }
-    write_store(s, recall_store_of(RECALL_STORE_SWEPT, "", origin, 0, position.by));
+    write_store(step, recall_store_of(RECALL_STORE_SWEPT, "", origin, 0, position.by));
     return position.by >= log->size;
 }
 
 /* Do the next piece of the phase SWEEP_COPIES or SWEEP_USES.  Returns STATUS_NOT_FOUND when the
  * phase has ended. */
 static enum status
-check_next_log(struct sweep_step *s)
+check_next_log(struct sweep_step *step)
 {
-    const bool copies = s->sweep->phase == SWEEP_COPIES;
+    const bool copies = step->sweep->phase == SWEEP_COPIES;
     char origin[ORIGIN_CHARS_MAX + 1];
     struct store_log log;
-    struct origin o;
-    strcpy(origin, s->sweep->log);
-    TRY(logwalk_next(s->txn, s->place->network, copies ? ORIGIN_PUB : ORIGIN_EXCH, origin, &log,
-                     &o));
+    struct origin parsed;
+    strcpy(origin, step->sweep->log);
+    TRY(logwalk_next(step->txn, step->place->network, copies ? ORIGIN_PUB : ORIGIN_EXCH, origin,
+                     &log, &parsed));
     const bool own = (log.flags & STORE_LOG_OWN) != 0;
-    if ((copies || own) && !check_log(s, &log, origin)) {
-        s->budget = 0;
+    if ((copies || own) && !check_log(step, &log, origin)) {
+        step->budget = 0;
         return STATUS_OK;
     }
-    strcpy(s->sweep->log, origin);
-    s->budget--;
+    strcpy(step->sweep->log, origin);
+    step->budget--;
     return STATUS_OK;
 }
 
 static enum status
-check_next_watched(struct sweep_step *s)
+check_next_watched(struct sweep_step *step)
 {
-    struct recall_row *result = &s->sweep->watched;
-    const unsigned writes = s->writes;
+    struct recall_row *result = &step->sweep->watched;
+    const unsigned writes = step->writes;
     bool used;
-    TRY(recall_row_next(s->txn, s->place->network, RECALL_ALL, result,
-                        &s->sweep->watched_begun));
-    const struct concern c = sweep_concern(s->txn, s->place, result->origin, result->leaf);
-    enum status st = is_used(s->txn, s->place->network, result, &used);
+    TRY(recall_row_next(step->txn, step->place->network, RECALL_ALL, result,
+                        &step->sweep->watched_begun));
+    const struct concern concern =
+        sweep_concern(step->txn, step->place, result->origin, result->leaf);
+    enum status st = is_used(step->txn, step->place->network, result, &used);
     if (st == STATUS_OK && used) {
-        st = find_recall(s, result);
-        remind_issuer(s, result, c);
+        st = find_recall(step, result);
+        remind_issuer(step, result, concern);
     }
-    if (check_read_status(s, st) && !c.lasts && s->writes == writes) {
-        write_store(s, store_action_for(RECALL_STORE_WATCH, result));
+    if (check_read_status(step, st) && !concern.lasts && step->writes == writes) {
+        write_store(step, store_action_for(RECALL_STORE_WATCH, result));
     }
-    s->budget--;
+    step->budget--;
     return STATUS_OK;
 }
 
 static void
-begin_pass(struct sweep_step *s)
+begin_pass(struct sweep_step *step)
 {
     bool any_use;
-    struct sweep *w = s->sweep;
-    s->failure = recall_row_any(s->txn, s->place->network, RECALL_ALL,
-                                recall_row_of(RECALL_USE, "", "", 0), &any_use);
-    w->phase = any_use ? SWEEP_COPIES : SWEEP_IDLE;
-    w->may_review = any_use;
-    w->log[0] = '\0';
-    w->watched = recall_row_of(RECALL_WATCHED, "", "", 0);
-    w->watched_begun = false;
+    struct sweep *sweep = step->sweep;
+    step->failure = recall_row_any(step->txn, step->place->network, RECALL_ALL,
+                                   recall_row_of(RECALL_USE, "", "", 0), &any_use);
+    sweep->phase = any_use ? SWEEP_COPIES : SWEEP_IDLE;
+    sweep->may_review = any_use;
+    sweep->log[0] = '\0';
+    sweep->watched = recall_row_of(RECALL_WATCHED, "", "", 0);
+    sweep->watched_begun = false;
 }
 
 static void
-continue_pass(struct sweep_step *s)
+continue_pass(struct sweep_step *step)
 {
-    struct sweep *w = s->sweep;
-    while (w->phase != SWEEP_IDLE && s->budget > 0 && s->failure == STATUS_OK) {
+    struct sweep *sweep = step->sweep;
+    while (sweep->phase != SWEEP_IDLE && step->budget > 0 && step->failure == STATUS_OK) {
         const enum status st =
-            w->phase == SWEEP_WATCHED ? check_next_watched(s) : check_next_log(s);
+            sweep->phase == SWEEP_WATCHED ? check_next_watched(step) : check_next_log(step);
         if (st == STATUS_NOT_FOUND) {
-            w->phase = w->phase == SWEEP_WATCHED ? SWEEP_IDLE : w->phase + 1;
-            w->log[0] = '\0';
+            sweep->phase = sweep->phase == SWEEP_WATCHED ? SWEEP_IDLE : sweep->phase + 1;
+            sweep->log[0] = '\0';
         } else {
-            THEN(s->failure, st);
+            THEN(step->failure, st);
         }
     }
 }
@@ -297,184 +300,189 @@ continue_pass(struct sweep_step *s)
 /* ---- a review ---- */
 
 static void
-review_use(struct sweep_step *s, const struct recall_row *use)
+review_use(struct sweep_step *step, const struct recall_row *use)
 {
-    const char *network = s->place->network;
+    const char *network = step->place->network;
     const struct recall_store remind = store_action_for(RECALL_STORE_REMIND, use);
-    s->budget--;
-    if (restored_forgot(s->txn, network, remind.who, use)) {
-        write_store(s, remind);
+    step->budget--;
+    if (restored_forgot(step->txn, network, remind.who, use)) {
+        write_store(step, remind);
     }
-    if (s->sweep->request.what != REVIEW_EVERYTHING) {
+    if (step->sweep->request.what != REVIEW_EVERYTHING) {
         return;
     }
-    if (!check_read_status(s, find_recall(s, use))) {
-        s->sweep->incomplete = true;
+    if (!check_read_status(step, find_recall(step, use))) {
+        step->sweep->incomplete = true;
     }
     struct recall_row watched = recall_row_of(RECALL_WATCHED, "", use->origin, use->leaf);
-    if (sweep_concern(s->txn, s->place, use->origin, use->leaf).lasts &&
-        recall_row_get(s->txn, network, &watched) == STATUS_NOT_FOUND) {
-        write_store(s, store_action_for(RECALL_STORE_WATCH, use));
+    if (sweep_concern(step->txn, step->place, use->origin, use->leaf).lasts &&
+        recall_row_get(step->txn, network, &watched) == STATUS_NOT_FOUND) {
+        write_store(step, store_action_for(RECALL_STORE_WATCH, use));
     }
 }
 
 static void
-continue_review(struct sweep_step *s)
+continue_review(struct sweep_step *step)
 {
-    struct sweep *w = s->sweep;
+    struct sweep *sweep = step->sweep;
     enum status st = STATUS_OK;
-    if (!w->reviewed_begun) {
-        st = sweep_review_get(s->txn, s->place->network, &w->request);
-        w->may_review = w->request.what != REVIEW_NOTHING;
-        w->reviewed = recall_row_of(RECALL_USE, "", "", 0);
-        w->incomplete = false;
+    if (!sweep->reviewed_begun) {
+        st = sweep_review_get(step->txn, step->place->network, &sweep->request);
+        sweep->may_review = sweep->request.what != REVIEW_NOTHING;
+        sweep->reviewed = recall_row_of(RECALL_USE, "", "", 0);
+        sweep->incomplete = false;
     }
 
-    while (st == STATUS_OK && w->may_review && s->budget > 0) {
-        st = recall_row_next(s->txn, s->place->network, RECALL_ALL, &w->reviewed,
-                             &w->reviewed_begun);
-        THEN(st, skip_batch(s->txn, &w->reviewed));
+    while (st == STATUS_OK && sweep->may_review && step->budget > 0) {
+        st = recall_row_next(step->txn, step->place->network, RECALL_ALL, &sweep->reviewed,
+                             &sweep->reviewed_begun);
+        THEN(st, skip_batch(step->txn, &sweep->reviewed));
         if (st == STATUS_OK) {
-            review_use(s, &w->reviewed);
+            review_use(step, &sweep->reviewed);
         }
     }
 
     if (st != STATUS_NOT_FOUND) {
-        THEN(s->failure, st);
+        THEN(step->failure, st);
         return;
     }
-    if (s->writes > 0) {
+    if (step->writes > 0) {
         return; /* The review ends only after this step's writes are committed. */
     }
 
-    w->reviewed_begun = false;
+    sweep->reviewed_begun = false;
     /* An incomplete review waits, and is repeated after the next pass. */
-    w->may_review = !w->incomplete;
-    if (!w->incomplete) {
-        write_store(s, recall_store_of(RECALL_STORE_REVIEWED, "", "", 0, w->request.by));
+    sweep->may_review = !sweep->incomplete;
+    if (!sweep->incomplete) {
+        write_store(step, recall_store_of(RECALL_STORE_REVIEWED, "", "", 0, sweep->request.by));
     }
 }
 
 /* ---- steps ---- */
 
 static bool
-has_work(const struct sweep *w)
+has_work(const struct sweep *sweep)
 {
-    return w->phase != SWEEP_IDLE || w->may_review;
+    return sweep->phase != SWEEP_IDLE || sweep->may_review;
 }
 
 static void
-run_step(struct sweep_step *s)
+run_step(struct sweep_step *step)
 {
-    s->budget = RECALL_SCAN_ENTRIES;
-    s->writes = 0;
-    if (s->sweep->phase != SWEEP_IDLE) {
-        continue_pass(s);
-    } else if (s->sweep->may_review) {
-        continue_review(s);
+    step->budget = RECALL_SCAN_ENTRIES;
+    step->writes = 0;
+    if (step->sweep->phase != SWEEP_IDLE) {
+        continue_pass(step);
+    } else if (step->sweep->may_review) {
+        continue_review(step);
     }
 }
 
 /* Discard the sweep's progress in memory.  The next pass starts from the stored state. */
 static void
-abandon_pass(struct sweep *w)
+abandon_pass(struct sweep *sweep)
 {
-    *w = (struct sweep){.pass_ms = w->pass_ms, .step_ms = w->step_ms, .writes = w->writes};
+    *sweep = (struct sweep){
+        .pass_ms = sweep->pass_ms, .step_ms = sweep->step_ms, .writes = sweep->writes};
 }
 
 void
-sweep_stored(struct sweep *w, bool committed)
+sweep_stored(struct sweep *sweep, bool committed)
 {
-    w->writes--;
+    sweep->writes--;
     if (!committed) {
-        abandon_pass(w);
+        abandon_pass(sweep);
     }
 }
 
 int64_t
-sweep_deadline_ms(const struct sweep *w)
+sweep_deadline_ms(const struct sweep *sweep)
 {
-    if (w->writes > 0) {
+    if (sweep->writes > 0) {
         return INT64_MAX;
     }
-    return has_work(w) || w->pass_ms < w->step_ms ? w->step_ms : w->pass_ms;
+    return has_work(sweep) || sweep->pass_ms < sweep->step_ms ? sweep->step_ms : sweep->pass_ms;
 }
 
 void
 sweep_step(struct recall_context *machine)
 {
-    struct sweep *w = &machine->r->sweep;
-    const struct recall_event *e = machine->e;
-    if (e->now_ms < sweep_deadline_ms(w)) {
+    struct sweep *sweep = &machine->r->sweep;
+    const struct recall_event *event = machine->e;
+    if (event->now_ms < sweep_deadline_ms(sweep)) {
         return;
     }
     const struct recall_place place = {.network = machine->r->options.network,
                                        .institution = machine->r->options.institution,
-                                       .at_ms = (uint64_t)e->now_s * 1000};
-    struct sweep_step s = {.sweep = w, .txn = e->txn, .place = &place, .machine = machine};
-    if (w->phase == SWEEP_IDLE && e->now_ms >= w->pass_ms) {
-        w->pass_ms = e->now_ms + RECALL_SWEEP_MS;
-        begin_pass(&s);
-    } else if (w->phase != SWEEP_IDLE && w->pass_ms > e->now_ms) {
+                                       .at_ms = (uint64_t)event->now_s * 1000};
+    struct sweep_step step = {
+        .sweep = sweep, .txn = event->txn, .place = &place, .machine = machine};
+    if (sweep->phase == SWEEP_IDLE && event->now_ms >= sweep->pass_ms) {
+        sweep->pass_ms = event->now_ms + RECALL_SWEEP_MS;
+        begin_pass(&step);
+    } else if (sweep->phase != SWEEP_IDLE && sweep->pass_ms > event->now_ms) {
         /* Postpone the next pass while this one runs, to leave time for a review between
          * them. */
-        w->pass_ms = e->now_ms + RECALL_SWEEP_MS;
+        sweep->pass_ms = event->now_ms + RECALL_SWEEP_MS;
     }
-    run_step(&s);
+    run_step(&step);
     /* Peers can take all room for writes, which is no fault of this machine. */
-    if (s.failure == STATUS_BUSY || !check_read_status(&s, s.failure)) {
-        abandon_pass(w);
+    if (step.failure == STATUS_BUSY || !check_read_status(&step, step.failure)) {
+        abandon_pass(sweep);
     }
-    w->step_ms = e->now_ms + RECALL_SWEEP_PACE_MS;
+    sweep->step_ms = event->now_ms + RECALL_SWEEP_PACE_MS;
 }
 
 enum status
-recall_sweep_all(struct store_txn *txn, const struct recall_place *p)
+recall_sweep_all(struct store_txn *txn, const struct recall_place *place)
 {
-    struct sweep w = {0};
-    struct sweep_step s = {.sweep = &w, .txn = txn, .place = p};
-    begin_pass(&s);
-    while (has_work(&w) && s.failure == STATUS_OK) {
-        run_step(&s);
+    struct sweep sweep = {0};
+    struct sweep_step step = {.sweep = &sweep, .txn = txn, .place = place};
+    begin_pass(&step);
+    while (has_work(&sweep) && step.failure == STATUS_OK) {
+        run_step(&step);
     }
-    return s.failure;
+    return step.failure;
 }
 
 void
-recall_sweep_soon(struct recall *r, int64_t now_ms)
+recall_sweep_soon(struct recall *recall, int64_t now_ms)
 {
-    r->sweep.pass_ms = now_ms;
+    recall->sweep.pass_ms = now_ms;
 }
 
 bool
-recall_watch_copies(struct recall *r, struct store_txn *txn, int64_t now_ms)
+recall_watch_copies(struct recall *recall, struct store_txn *txn, int64_t now_ms)
 {
     char at[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log log;
-    struct origin o;
+    struct origin origin;
     bool more = false;
 
-    while (logwalk_next(txn, r->options.network, ORIGIN_PUB, at, &log, &o) == STATUS_OK) {
-        list_grow(&r->watched, &r->watched_room, (size_t)log.id + 1, sizeof *r->watched);
-        while (r->watched_count <= log.id) {
-            r->watched[r->watched_count++] = (struct watched){.known = false};
+    while (logwalk_next(txn, recall->options.network, ORIGIN_PUB, at, &log, &origin) ==
+           STATUS_OK) {
+        list_grow(&recall->watched, &recall->watched_room, (size_t)log.id + 1,
+                  sizeof *recall->watched);
+        while (recall->watched_count <= log.id) {
+            recall->watched[recall->watched_count++] = (struct watched){.known = false};
         }
-        struct watched *w = &r->watched[log.id];
+        struct watched *watched = &recall->watched[log.id];
         /* Older entries and long backlogs are left to the regular sweep. */
-        if (!w->known || (log.flags & STORE_LOG_OWN) != 0 ||
-            w->seen - w->read > RECALL_SCAN_ENTRIES) {
-            *w = (struct watched){log.size, log.size, true};
+        if (!watched->known || (log.flags & STORE_LOG_OWN) != 0 ||
+            watched->seen - watched->read > RECALL_SCAN_ENTRIES) {
+            *watched = (struct watched){log.size, log.size, true};
         }
-        for (uint64_t i = w->read; i < w->seen; i++) {
+        for (uint64_t i = watched->read; i < watched->seen; i++) {
             struct recall_entry untold;
-            if (read_untold(txn, r->options.network, log.id, at, i, &untold) == STATUS_OK &&
+            if (read_untold(txn, recall->options.network, log.id, at, i, &untold) ==
+                    STATUS_OK &&
                 untold.replaced_count > 0) {
-                recall_sweep_soon(r, now_ms);
+                recall_sweep_soon(recall, now_ms);
             }
         }
-        w->read = w->seen;
-        w->seen = log.size;
-        more = more || w->read < w->seen;
+        watched->read = watched->seen;
+        watched->seen = log.size;
+        more = more || watched->read < watched->seen;
     }
     return more;
 }

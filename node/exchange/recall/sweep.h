@@ -28,10 +28,10 @@ struct sweep {
 
 struct recall_context;
 /* Run the sweep's next step if it is due. */
-void sweep_step(struct recall_context *s);
-int64_t sweep_deadline_ms(const struct sweep *w);
+void sweep_step(struct recall_context *machine);
+int64_t sweep_deadline_ms(const struct sweep *sweep);
 /* Tell the sweep that one of its writes has ended.  If it was not committed, the pass is
  * abandoned. */
-void sweep_stored(struct sweep *w, bool committed);
+void sweep_stored(struct sweep *sweep, bool committed);
 
 #endif

@@ -60,10 +60,10 @@ log_size(struct store_txn *txn, const char *origin)
 }
 
 static bool
-is_recent(struct store_txn *txn, const struct recall_place *p, struct recall_row *row)
+is_recent(struct store_txn *txn, const struct recall_place *place, struct recall_row *row)
 {
-    return recall_row_get(txn, p->network, row) == STATUS_OK &&
-           p->at_ms <= row->at_ms + RESTORED_MS_MAX;
+    return recall_row_get(txn, place->network, row) == STATUS_OK &&
+           place->at_ms <= row->at_ms + RESTORED_MS_MAX;
 }
 
 /* If this node has no current copy of the issuer's log, only the issuer can report that a
@@ -71,55 +71,58 @@ is_recent(struct store_txn *txn, const struct recall_place *p, struct recall_row
  * the issuer is reminded at intervals that grow with the age of the reliance, about fifty times
  * in all. */
 struct concern
-sweep_concern(struct store_txn *txn, const struct recall_place *p, const char *origin,
+sweep_concern(struct store_txn *txn, const struct recall_place *place, const char *origin,
               uint64_t leaf)
 {
     struct recall_row heard = recall_row_of(RECALL_HEARD, "", origin, leaf);
-    struct recall_row doubt = recall_row_of(RECALL_DOUBTED, p->institution, origin, leaf);
+    struct recall_row doubt = recall_row_of(RECALL_DOUBTED, place->institution, origin, leaf);
     struct recall_row relied = recall_row_of(RECALL_RELIED, "", origin, leaf);
     struct digest_cover digests;
-    struct concern c = {.heard = is_recent(txn, p, &heard)};
-    c.doubted =
-        !c.heard && recall_row_get(txn, p->network, &doubt) == STATUS_OK && doubt.what == 0;
-    c.lasts = c.heard || c.doubted;
-    if (!is_recent(txn, p, &relied)) {
-        return c;
+    struct concern concern = {.heard = is_recent(txn, place, &heard)};
+    concern.doubted = !concern.heard &&
+                      recall_row_get(txn, place->network, &doubt) == STATUS_OK &&
+                      doubt.what == 0;
+    concern.lasts = concern.heard || concern.doubted;
+    if (!is_recent(txn, place, &relied)) {
+        return concern;
     }
     const bool far =
-        digest_covered(txn, p->network, text_view(origin), &digests) == STATUS_OK &&
+        digest_covered(txn, place->network, text_view(origin), &digests) == STATUS_OK &&
         digests.to > log_size(txn, origin);
-    const bool may_become_far = p->at_ms < relied.at_ms + DAY_MS;
+    const bool may_become_far = place->at_ms < relied.at_ms + DAY_MS;
     const bool confirmed = relied.then_ms >= relied.at_ms;
-    c.due =
-        far && confirmed && p->at_ms >= relied.then_ms + (relied.then_ms - relied.at_ms) / 4;
-    c.lasts = c.lasts || far || may_become_far;
-    return c;
+    concern.due = far && confirmed &&
+                  place->at_ms >= relied.then_ms + (relied.then_ms - relied.at_ms) / 4;
+    concern.lasts = concern.lasts || far || may_become_far;
+    return concern;
 }
 
 static enum status
-store_watch(struct store_txn *txn, const struct recall_place *p, const struct recall_store *s)
+store_watch(struct store_txn *txn, const struct recall_place *place,
+            const struct recall_store *store)
 {
-    if (sweep_concern(txn, p, s->origin, s->leaf).lasts) {
-        return sweep_watch(txn, p->network, s->origin, s->leaf);
+    if (sweep_concern(txn, place, store->origin, store->leaf).lasts) {
+        return sweep_watch(txn, place->network, store->origin, store->leaf);
     }
-    const struct recall_row row = recall_row_of(RECALL_WATCHED, "", s->origin, s->leaf);
-    return none_is_fine(recall_row_drop(txn, p->network, &row));
+    const struct recall_row row = recall_row_of(RECALL_WATCHED, "", store->origin, store->leaf);
+    return none_is_fine(recall_row_drop(txn, place->network, &row));
 }
 
 enum status
-sweep_store(struct store_txn *txn, const struct recall_place *p, const struct recall_store *s)
+sweep_store(struct store_txn *txn, const struct recall_place *place,
+            const struct recall_store *store)
 {
-    if (s->type == RECALL_STORE_WATCH) {
-        return store_watch(txn, p, s);
+    if (store->type == RECALL_STORE_WATCH) {
+        return store_watch(txn, place, store);
     }
-    if (s->type == RECALL_STORE_REVIEWED) {
-        return store_reviewed(txn, p->network, s->by);
+    if (store->type == RECALL_STORE_REVIEWED) {
+        return store_reviewed(txn, place->network, store->by);
     }
-    if (s->type == RECALL_STORE_SKIPPED) {
-        TRY(sweep_review_request(txn, p->network, REVIEW_EVERYTHING));
+    if (store->type == RECALL_STORE_SKIPPED) {
+        TRY(sweep_review_request(txn, place->network, REVIEW_EVERYTHING));
     }
-    struct recall_row position = recall_row_of(RECALL_SWEPT, "", s->origin, 0);
-    const bool was_dropped = log_size(txn, s->origin) < s->by;
-    position.by = was_dropped ? 0 : s->by;
-    return recall_row_put(txn, p->network, &position);
+    struct recall_row position = recall_row_of(RECALL_SWEPT, "", store->origin, 0);
+    const bool was_dropped = log_size(txn, store->origin) < store->by;
+    position.by = was_dropped ? 0 : store->by;
+    return recall_row_put(txn, place->network, &position);
 }

@@ -25,11 +25,11 @@ struct concern {
     bool due;
     bool lasts; /* The result has to stay watched. */
 };
-struct concern sweep_concern(struct store_txn *txn, const struct recall_place *p,
+struct concern sweep_concern(struct store_txn *txn, const struct recall_place *place,
                              const char *origin, uint64_t leaf);
 
 /* Perform RECALL_STORE_SWEPT, _SKIPPED, _WATCH or _REVIEWED. */
-MUST_USE enum status sweep_store(struct store_txn *txn, const struct recall_place *p,
-                                 const struct recall_store *s);
+MUST_USE enum status sweep_store(struct store_txn *txn, const struct recall_place *place,
+                                 const struct recall_store *store);
 
 #endif

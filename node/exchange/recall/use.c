@@ -62,12 +62,13 @@ recall_use_put(struct store_txn *txn, const struct recall_row *use)
 }
 
 enum status
-use_batch_flush(struct store_txn *txn, struct use_batch *b)
+use_batch_flush(struct store_txn *txn, struct use_batch *batch)
 {
-    if (b->count > 0) {
-        TRY(put_own(txn, &b->last, (struct view){(const uint8_t *)b->earlier, b->bytes}));
+    if (batch->count > 0) {
+        TRY(put_own(txn, &batch->last,
+                    (struct view){(const uint8_t *)batch->earlier, batch->bytes}));
     }
-    b->count = b->bytes = 0;
+    batch->count = batch->bytes = 0;
     return STATUS_OK;
 }
 
@@ -82,19 +83,19 @@ continues_batch(const struct recall_row *last, const struct recall_row *use)
 }
 
 enum status
-use_batch_add(struct store_txn *txn, struct use_batch *b, const struct recall_row *use)
+use_batch_add(struct store_txn *txn, struct use_batch *batch, const struct recall_row *use)
 {
     assert(use->count > 0);
-    const size_t item = strlen(b->last.item) + 1;
-    if (b->count > 0 && continues_batch(&b->last, use) &&
-        b->bytes + item <= sizeof b->earlier) {
-        memcpy(b->earlier + b->bytes, b->last.item, item);
-        b->bytes += item;
+    const size_t item = strlen(batch->last.item) + 1;
+    if (batch->count > 0 && continues_batch(&batch->last, use) &&
+        batch->bytes + item <= sizeof batch->earlier) {
+        memcpy(batch->earlier + batch->bytes, batch->last.item, item);
+        batch->bytes += item;
     } else {
-        TRY(use_batch_flush(txn, b));
+        TRY(use_batch_flush(txn, batch));
     }
-    b->last = *use;
-    b->count++;
+    batch->last = *use;
+    batch->count++;
     return STATUS_OK;
 }
 
@@ -106,7 +107,7 @@ take_text(struct view *rest, char *out, size_t chars_max)
 }
 
 static enum status
-get_batch(struct store_txn *txn, uint32_t log, uint64_t entry, struct use_batch *b)
+get_batch(struct store_txn *txn, uint32_t log, uint64_t entry, struct use_batch *batch)
 {
     struct store_own own;
     TRY(store_own_get(txn, log, entry, &own));
@@ -114,39 +115,39 @@ get_batch(struct store_txn *txn, uint32_t log, uint64_t entry, struct use_batch 
         return STATUS_CORRUPT;
     }
 
-    *b = (struct use_batch){.count = 1,
-                            .last = {.kind = RECALL_USE,
-                                     .beside = true,
-                                     .exch_log = log,
-                                     .exch = entry,
-                                     .leaf = get_be64(own.content),
-                                     .at_ms = get_be64(own.content + 8),
-                                     .count = get_be32(own.rank.bytes)}};
+    *batch = (struct use_batch){.count = 1,
+                                .last = {.kind = RECALL_USE,
+                                         .beside = true,
+                                         .exch_log = log,
+                                         .exch = entry,
+                                         .leaf = get_be64(own.content),
+                                         .at_ms = get_be64(own.content + 8),
+                                         .count = get_be32(own.rank.bytes)}};
     struct view rest = view_from(own.rank, COUNT_BYTES);
-    if (!row_take_text(&rest, b->last.origin, ORIGIN_CHARS_MAX, true) ||
-        !take_text(&rest, b->last.item, CODE_CHARS_MAX) ||
-        !take_text(&rest, b->last.who, INSTITUTION_CHARS_MAX) ||
-        rest.count > sizeof b->earlier) {
+    if (!row_take_text(&rest, batch->last.origin, ORIGIN_CHARS_MAX, true) ||
+        !take_text(&rest, batch->last.item, CODE_CHARS_MAX) ||
+        !take_text(&rest, batch->last.who, INSTITUTION_CHARS_MAX) ||
+        rest.count > sizeof batch->earlier) {
         return STATUS_CORRUPT;
     }
 
-    memcpy(b->earlier, rest.bytes, rest.count);
-    for (b->bytes = rest.count; rest.count > 0; b->count++) {
+    memcpy(batch->earlier, rest.bytes, rest.count);
+    for (batch->bytes = rest.count; rest.count > 0; batch->count++) {
         char item[CODE_CHARS_MAX + 1];
         if (!row_take_text(&rest, item, CODE_CHARS_MAX, true)) {
             return STATUS_CORRUPT;
         }
     }
-    return (b->count - 1) * b->last.count <= entry ? STATUS_OK : STATUS_CORRUPT;
+    return (batch->count - 1) * batch->last.count <= entry ? STATUS_OK : STATUS_CORRUPT;
 }
 
 /* Return the batch's first use at or after an entry, or else its last one. */
 static struct recall_row
-use_from(const struct use_batch *b, uint64_t entry)
+use_from(const struct use_batch *batch, uint64_t entry)
 {
-    struct recall_row use = b->last;
-    const char *item = b->earlier;
-    for (size_t back = b->count - 1; back > 0; back--, item += strlen(item) + 1) {
+    struct recall_row use = batch->last;
+    const char *item = batch->earlier;
+    for (size_t back = batch->count - 1; back > 0; back--, item += strlen(item) + 1) {
         if (use.exch - back * use.count >= entry) {
             use.exch -= back * use.count;
             memcpy(use.item, item, strlen(item) + 1);
@@ -159,17 +160,17 @@ use_from(const struct use_batch *b, uint64_t entry)
 enum status
 recall_use_split(struct store_txn *txn, uint32_t log, uint64_t entry)
 {
-    struct use_batch b;
+    struct use_batch batch;
     uint8_t rank[RANK_BYTES_MAX];
-    TRY(get_batch(txn, log, entry, &b));
-    if (b.count == 1) {
+    TRY(get_batch(txn, log, entry, &batch));
+    if (batch.count == 1) {
         return STATUS_OK;
     }
-    for (struct recall_row use = use_from(&b, 0); use.exch < entry;
-         use = use_from(&b, use.exch + 1)) {
+    for (struct recall_row use = use_from(&batch, 0); use.exch < entry;
+         use = use_from(&batch, use.exch + 1)) {
         TRY(recall_use_put(txn, &use));
     }
-    return store_own_change(txn, log, entry, encode_use(&b.last, text_view(""), rank));
+    return store_own_change(txn, log, entry, encode_use(&batch.last, text_view(""), rank));
 }
 
 /* Whether log `id` is one of this node's own exchange logs in `network`.  Index hits need this
@@ -178,10 +179,10 @@ static bool
 is_own_exchange_log(struct store_txn *txn, const char *network, uint32_t id)
 {
     struct store_log log;
-    struct origin o;
+    struct origin origin;
     return store_log_get(txn, id, &log) == STATUS_OK &&
-           origin_parse(log.origin, &o) == STATUS_OK && o.log == ORIGIN_EXCH &&
-           (log.flags & STORE_LOG_OWN) != 0 && strcmp(o.network, network) == 0;
+           origin_parse(log.origin, &origin) == STATUS_OK && origin.log == ORIGIN_EXCH &&
+           (log.flags & STORE_LOG_OWN) != 0 && strcmp(origin.network, network) == 0;
 }
 
 enum status
@@ -199,12 +200,12 @@ recall_use_next(struct store_txn *txn, const char *network, enum recall_scope sc
             break;
         }
     }
-    struct use_batch b;
-    const enum status st = get_batch(txn, log, entry, &b);
+    struct use_batch batch;
+    const enum status st = get_batch(txn, log, entry, &batch);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_CORRUPT : st;
     }
-    *use = use_from(&b, log == use->exch_log ? use->exch + 1 : 0);
+    *use = use_from(&batch, log == use->exch_log ? use->exch + 1 : 0);
     return STATUS_OK;
 }
 
@@ -227,27 +228,29 @@ struct span_search {
 static bool
 take_span(void *context, uint32_t log, uint64_t entry)
 {
-    struct span_search *s = context;
-    if (!is_own_exchange_log(s->txn, s->network, log)) {
+    struct span_search *search = context;
+    if (!is_own_exchange_log(search->txn, search->network, log)) {
         return true;
     }
 
-    struct use_batch b;
-    s->status = get_batch(s->txn, log, entry, &b);
-    if (s->status == STATUS_OK && strcmp(b.last.who, s->member) == 0) {
-        const uint64_t earlier = (b.count - 1) * b.last.count;
-        use_spans_add(s->list, (struct use_span){log, entry - earlier, earlier + b.last.count});
+    struct use_batch batch;
+    search->status = get_batch(search->txn, log, entry, &batch);
+    if (search->status == STATUS_OK && strcmp(batch.last.who, search->member) == 0) {
+        const uint64_t earlier = (batch.count - 1) * batch.last.count;
+        use_spans_add(search->list,
+                      (struct use_span){log, entry - earlier, earlier + batch.last.count});
     }
-    return s->status == STATUS_OK;
+    return search->status == STATUS_OK;
 }
 
 enum status
 recall_use_spans(struct store_txn *txn, const char *network, const struct recall_row *key,
                  struct use_spans *list)
 {
-    struct span_search s = {.txn = txn, .network = network, .member = key->who, .list = list};
+    struct span_search search = {
+        .txn = txn, .network = network, .member = key->who, .list = list};
     uint8_t handle[TOKEN_BYTES];
     handle_of(key->origin, key->leaf, handle);
-    TRY(store_index_find(txn, handle, take_span, &s));
-    return s.status == STATUS_NOT_FOUND ? STATUS_CORRUPT : s.status;
+    TRY(store_index_find(txn, handle, take_span, &search));
+    return search.status == STATUS_NOT_FOUND ? STATUS_CORRUPT : search.status;
 }

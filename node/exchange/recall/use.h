@@ -23,9 +23,9 @@ struct use_batch {
     /* The item codes of the uses before `last`, each terminated by a zero byte. */
     char earlier[USE_BATCH_BYTES];
 };
-MUST_USE enum status use_batch_add(struct store_txn *txn, struct use_batch *b,
+MUST_USE enum status use_batch_add(struct store_txn *txn, struct use_batch *batch,
                                    const struct recall_row *use);
-MUST_USE enum status use_batch_flush(struct store_txn *txn, struct use_batch *b);
+MUST_USE enum status use_batch_flush(struct store_txn *txn, struct use_batch *batch);
 
 /* Give each use that is stored at this entry a row of its own, as release 0.4.0 expects.
  * STATUS_NOT_FOUND: none is stored there. */

@@ -16,10 +16,10 @@
 /* Copy the archive blocks and attachments that the backup in `to` lacks.  If `shared`, the
  * copies go below the parent folder of `to`.  Existing copies are reread in rotation, all
  * within 28 days, and damaged ones are replaced.  A file that neither the node nor the backup
- * has intact is named on stderr and counted in `b`.  Call this after copying the store, so that
- * the blocks include all that the copied store needs. */
+ * has intact is named on stderr and counted in `backup`.  Call this after copying the store, so
+ * that the blocks include all that the copied store needs. */
 MUST_USE enum status backup_blocks_copy(struct store *store, const char *home, const char *to,
-                                        bool shared, struct backup *b, char *error);
+                                        bool shared, struct backup *backup, char *error);
 /* Check the copies of blocks and attachments that the backup `from` lists.  Call `say` for each
  * missing or damaged one, and return STATUS_CORRUPT if there was any. */
 MUST_USE enum status backup_blocks_verify(const char *from, backup_say_fn say, void *context,

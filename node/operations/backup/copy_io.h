@@ -20,10 +20,11 @@ MUST_USE enum status backup_path(const char *folder, const char *name,
                                  char out[HOME_IO_PATH_CHARS], char *error);
 
 /* Derive the backup's master key from its passphrase with Argon2id. */
-MUST_USE enum status backup_master_key(struct view passphrase, const struct backup *b,
+MUST_USE enum status backup_master_key(struct view passphrase, const struct backup *backup,
                                        uint8_t out[KEY_BYTES], char *error);
 /* Compute the MAC that protects the manifest of an encrypted backup. */
-void backup_list_mac(const struct backup *b, const uint8_t master[KEY_BYTES], struct hash *mac);
+void backup_list_mac(const struct backup *backup, const uint8_t master[KEY_BYTES],
+                     struct hash *mac);
 
 /* Copy the file `from` to the new file `to`, or only read it if `to` is NULL.  Unless `master`
  * is NULL, the data is decrypted if `opening`, and encrypted otherwise.  The caller sets
@@ -39,13 +40,13 @@ MUST_USE enum status backup_copy_pipe(int fd, const char *from, const char *to,
                                       char *error);
 
 /* Copy the backup file at `path` to `to`, decrypting it unless `master` is NULL.  Return
- * STATUS_CORRUPT if its hash differs from the manifest entry `f`. */
+ * STATUS_CORRUPT if its hash differs from the manifest entry `file`. */
 MUST_USE enum status backup_fetch_file(const char *path, const char *to, const uint8_t *master,
-                                       const struct backup_file *f, char *error);
+                                       const struct backup_file *file, char *error);
 
-/* Check a file of the backup `from` against the size and hash in `f`.  Return STATUS_CORRUPT if
- * the file differs or is missing. */
-MUST_USE enum status backup_compare_file(const char *from, const struct backup_file *f,
+/* Check a file of the backup `from` against the size and hash in `file`.  Return STATUS_CORRUPT
+ * if the file differs or is missing. */
+MUST_USE enum status backup_compare_file(const char *from, const struct backup_file *file,
                                          char *error);
 
 struct store;

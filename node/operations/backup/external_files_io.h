@@ -18,10 +18,10 @@ struct backup_outside {
     char path[FILE_PATH_CHARS_MAX];
 };
 
-/* Describe external file number `i`, which is below BACKUP_OUTSIDE_FILES.  Return false if the
- * file is not configured, or is backed up with the data directory anyway.  The backup
+/* Describe external file number `index`, which is below BACKUP_OUTSIDE_FILES.  Return false if
+ * the file is not configured, or is backed up with the data directory anyway.  The backup
  * passphrase file counts only if the backup is encrypted (`sealed`). */
-bool backup_outside_at(const char *home, const struct config *c, bool sealed, size_t i,
+bool backup_outside_at(const char *home, const struct config *config, bool sealed, size_t index,
                        struct backup_outside *out);
 
 /* After a restore, point config.yaml to the restored copy of each external file that this

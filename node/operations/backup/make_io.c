@@ -30,15 +30,15 @@ enum { WHOLE_VERSION = 3, PARTED_VERSION = 4, EXIT_OF_STATUS_OK = 64 };
 /* Identify the file that holds the passphrase of the seed: it must not be stored together
  * with the seed that it unlocks.  *out is all zero when there is no such file. */
 static enum status
-find_passphrase(const struct making *m, struct stat *out)
+find_passphrase(const struct making *making, struct stat *out)
 {
-    const char *path = m->config->passphrase_file;
+    const char *path = making->config->passphrase_file;
     if (path[0] != '\0' && stat(path, out) == 0) {
         return STATUS_OK;
     }
     memset(out, 0, sizeof *out);
     return path[0] == '\0' || errno == ENOENT ? STATUS_OK
-                                              : backup_trouble(m->error, "read", path);
+                                              : backup_trouble(making->error, "read", path);
 }
 
 static int
@@ -47,29 +47,29 @@ by_name(const void *a, const void *b)
     return strcmp(((const struct backup_file *)a)->name, ((const struct backup_file *)b)->name);
 }
 
-/* Add a file to the manifest, under the name that it has in backup number m->number. */
+/* Add a file to the manifest, under the name that it has in backup number making->number. */
 static enum status
-list_name(const struct making *m, const char *name)
+list_name(const struct making *making, const char *name)
 {
-    struct backup *b = m->b;
-    if (b->file_count == BACKUP_FILES_MAX) {
-        return backup_refuse(STATUS_TOO_BIG, m->error, _("%s holds more than %d files"),
-                             m->home, BACKUP_HOME_FILES_MAX);
+    struct backup *backup = making->backup;
+    if (backup->file_count == BACKUP_FILES_MAX) {
+        return backup_refuse(STATUS_TOO_BIG, making->error, _("%s holds more than %d files"),
+                             making->home, BACKUP_HOME_FILES_MAX);
     }
-    struct backup_file *f = &b->files[b->file_count++];
-    *f = (struct backup_file){.bytes = 0};
-    backup_list_name(m->number, name, f->name);
+    struct backup_file *file = &backup->files[backup->file_count++];
+    *file = (struct backup_file){.bytes = 0};
+    backup_list_name(making->number, name, file->name);
     return STATUS_OK;
 }
 
 /* Find the file outside the data directory that is backed up as `name`.  Return false unless it
  * is a readable regular file. */
 static bool
-find_outside(const struct making *m, const char *name, struct backup_outside *out)
+find_outside(const struct making *making, const char *name, struct backup_outside *out)
 {
     struct stat sb;
     for (size_t i = 0; i < BACKUP_OUTSIDE_FILES; i++) {
-        if (backup_outside_at(m->home, m->config, m->b->sealed, i, out) &&
+        if (backup_outside_at(making->home, making->config, making->backup->sealed, i, out) &&
             strcmp(out->name, name) == 0) {
             return access(out->path, R_OK) == 0 && stat(out->path, &sb) == 0 &&
                    S_ISREG(sb.st_mode);
@@ -79,15 +79,16 @@ find_outside(const struct making *m, const char *name, struct backup_outside *ou
 }
 
 static enum status
-list_outside(const struct making *m, const struct stat *passphrase)
+list_outside(const struct making *making, const struct stat *passphrase)
 {
-    struct backup_outside o;
+    struct backup_outside outside;
     struct stat sb;
     for (size_t i = 0; i < BACKUP_OUTSIDE_FILES; i++) {
-        if (backup_outside_at(m->home, m->config, m->b->sealed, i, &o) &&
-            find_outside(m, o.name, &o) && stat(o.path, &sb) == 0 &&
+        if (backup_outside_at(making->home, making->config, making->backup->sealed, i,
+                              &outside) &&
+            find_outside(making, outside.name, &outside) && stat(outside.path, &sb) == 0 &&
             (sb.st_dev != passphrase->st_dev || sb.st_ino != passphrase->st_ino)) {
-            TRY(list_name(m, o.name));
+            TRY(list_name(making, outside.name));
         }
     }
     return STATUS_OK;
@@ -96,56 +97,57 @@ list_outside(const struct making *m, const struct stat *passphrase)
 /* Add the data directory's file `name` to the manifest, unless it must be skipped.
  * `passphrase` identifies the seed's passphrase file, which is always skipped. */
 static enum status
-list_file(const struct making *m, const char *name, const struct stat *passphrase)
+list_file(const struct making *making, const char *name, const struct stat *passphrase)
 {
     char path[HOME_IO_PATH_CHARS];
     struct stat sb;
-    TRY(backup_path(m->home, name, path, m->error));
+    TRY(backup_path(making->home, name, path, making->error));
     if (lstat(path, &sb) != 0) { /* Skip a file that was deleted in the meantime. */
-        return errno == ENOENT ? STATUS_OK : backup_trouble(m->error, "read", path);
+        return errno == ENOENT ? STATUS_OK : backup_trouble(making->error, "read", path);
     }
     if (!S_ISREG(sb.st_mode) ||
         (sb.st_dev == passphrase->st_dev && sb.st_ino == passphrase->st_ino)) {
         return STATUS_OK;
     }
-    if (!m->b->sealed && strcmp(name, m->config->backup.passphrase_file) == 0) {
+    if (!making->backup->sealed && strcmp(name, making->config->backup.passphrase_file) == 0) {
         /* An unencrypted backup must not reveal the passphrase of the encrypted ones. */
         return STATUS_OK;
     }
     if (access(path, R_OK) != 0 && errno == EACCES && !backup_needs(name)) {
         fprintf(stderr, _("%s may not be read, and is not backed up\n"), path);
-        m->b->lost_files++;
+        making->backup->lost_files++;
         return STATUS_OK;
     }
-    return list_name(m, name);
+    return list_name(making, name);
 }
 
 /* Add the data directory's files, except the store, and the external files to the manifest,
  * sorted by name. */
 static enum status
-list_files(const struct making *m)
+list_files(const struct making *making)
 {
-    const size_t first = m->b->file_count;
+    const size_t first = making->backup->file_count;
     const struct dirent *entry;
     struct stat passphrase;
-    enum status st = find_passphrase(m, &passphrase);
+    enum status st = find_passphrase(making, &passphrase);
     TRY(st);
-    DIR *dir = opendir(m->home);
+    DIR *dir = opendir(making->home);
     if (dir == NULL) {
-        return backup_trouble(m->error, "read", m->home);
+        return backup_trouble(making->error, "read", making->home);
     }
     while (st == STATUS_OK && (errno = 0, entry = readdir(dir)) != NULL) {
         struct backup_outside newer;
-        if (backup_takes(entry->d_name) && !find_outside(m, entry->d_name, &newer)) {
-            st = list_file(m, entry->d_name, &passphrase);
+        if (backup_takes(entry->d_name) && !find_outside(making, entry->d_name, &newer)) {
+            st = list_file(making, entry->d_name, &passphrase);
         }
     }
     if (st == STATUS_OK && errno != 0) {
-        st = backup_trouble(m->error, "read", m->home);
+        st = backup_trouble(making->error, "read", making->home);
     }
     (void)closedir(dir);
-    THEN(st, list_outside(m, &passphrase));
-    qsort(m->b->files + first, m->b->file_count - first, sizeof m->b->files[0], by_name);
+    THEN(st, list_outside(making, &passphrase));
+    qsort(making->backup->files + first, making->backup->file_count - first,
+          sizeof making->backup->files[0], by_name);
     return st;
 }
 
@@ -153,50 +155,52 @@ list_files(const struct making *m)
 
 /* Copy one file into the backup. */
 static enum status
-copy_in(const struct making *m, const char *folder, const char *name, const char *as,
-        struct backup_file *f)
+copy_in(const struct making *making, const char *folder, const char *name, const char *as,
+        struct backup_file *file)
 {
     char from[FILE_PATH_CHARS_MAX], to[HOME_IO_PATH_CHARS];
-    struct backup_outside o;
-    enum status st = backup_path(folder, name, from, m->error);
-    if (find_outside(m, name, &o) && realpath(o.path, from) == NULL) {
-        st = backup_trouble(m->error, "read", o.path);
+    struct backup_outside outside;
+    enum status st = backup_path(folder, name, from, making->error);
+    if (find_outside(making, name, &outside) && realpath(outside.path, from) == NULL) {
+        st = backup_trouble(making->error, "read", outside.path);
     }
     TRY(st);
-    TRY(backup_path(m->folder, as, to, m->error));
-    return backup_copy_file(from, to, m->b->sealed ? m->master : NULL, false, f, m->error);
+    TRY(backup_path(making->folder, as, to, making->error));
+    return backup_copy_file(from, to, making->backup->sealed ? making->master : NULL, false,
+                            file, making->error);
 }
 
 /* Move the store's marks (store/changes.h) from `staging` into the backup.  The next increment
  * is computed from them. */
 static enum status
-keep_marks(const struct making *m, const char *staging)
+keep_marks(const struct making *making, const char *staging)
 {
     struct backup_file marks = {.bytes = 0};
     char path[HOME_IO_PATH_CHARS];
-    backup_list_name(m->number, BACKUP_MARKS, marks.name);
-    enum status st = copy_in(m, staging, "marks", BACKUP_MARKS, &marks);
+    backup_list_name(making->number, BACKUP_MARKS, marks.name);
+    enum status st = copy_in(making, staging, "marks", BACKUP_MARKS, &marks);
     backup_list_name(1, BACKUP_MARKS, marks.name);
-    THEN(st, backup_compare_file(m->folder, &marks, m->error));
-    THEN(st, backup_path(staging, "marks", path, m->error));
-    return st != STATUS_OK || unlink(path) == 0 ? st : backup_trouble(m->error, "remove", path);
+    THEN(st, backup_compare_file(making->folder, &marks, making->error));
+    THEN(st, backup_path(staging, "marks", path, making->error));
+    return st != STATUS_OK || unlink(path) == 0 ? st
+                                                : backup_trouble(making->error, "remove", path);
 }
 
 static bool
-is_scheduled(const struct making *m)
+is_scheduled(const struct making *making)
 {
-    const char *target = m->config->backup.target, *slash = strrchr(m->to, '/');
-    return target[0] != '\0' && text_begins(text_view(m->to), target) && slash != NULL &&
+    const char *target = making->config->backup.target, *slash = strrchr(making->to, '/');
+    return target[0] != '\0' && text_begins(text_view(making->to), target) && slash != NULL &&
            schedule_name_owner(slash + 1) > 0;
 }
 
 static enum status
-copy_blocks(const struct making *m)
+copy_blocks(const struct making *making)
 {
     struct store *store;
-    TRY(backup_open_store(m->home, &store, m->error));
-    const enum status st =
-        backup_blocks_copy(store, m->home, m->to, m->is_scheduled, m->b, m->error);
+    TRY(backup_open_store(making->home, &store, making->error));
+    const enum status st = backup_blocks_copy(
+        store, making->home, making->to, making->is_scheduled, making->backup, making->error);
     store_close(store);
     return st;
 }
@@ -204,32 +208,32 @@ copy_blocks(const struct making *m)
 /* Copy everything except the store into the backup: the archive, the data directory's files,
  * and the file "marks" in `staging`. */
 static enum status
-copy_rest(const struct making *m, const char *staging)
+copy_rest(const struct making *making, const char *staging)
 {
-    struct backup *b = m->b;
+    struct backup *backup = making->backup;
     char store[HOME_IO_PATH_CHARS];
     unsigned number;
-    const size_t first = b->file_count;
+    const size_t first = backup->file_count;
     /* This may create the archive's key file, so it must precede list_files. */
-    enum status st = copy_blocks(m);
-    THEN(st, list_files(m));
-    for (size_t i = first; st == STATUS_OK && i < b->file_count; i++) {
-        const char *name = backup_home_name(b->files[i].name, &number);
-        st = copy_in(m, m->home, name, name, &b->files[i]);
+    enum status st = copy_blocks(making);
+    THEN(st, list_files(making));
+    for (size_t i = first; st == STATUS_OK && i < backup->file_count; i++) {
+        const char *name = backup_home_name(backup->files[i].name, &number);
+        st = copy_in(making, making->home, name, name, &backup->files[i]);
     }
     TRY(st);
-    TRY(keep_marks(m, staging));
-    TRY(backup_path(m->folder, "store", store, m->error));
-    return backup_sync_folder(store, m->error);
+    TRY(keep_marks(making, staging));
+    TRY(backup_path(making->folder, "store", store, making->error));
+    return backup_sync_folder(store, making->error);
 }
 
 /* A child process writes a consistent copy of the store to a pipe; a daemon may run meanwhile.
  */
 static _Noreturn void
-stream_store(const struct making *m, int fd)
+stream_store(const struct making *making, int fd)
 {
     struct store *store;
-    enum status st = backup_open_store(m->home, &store, m->error);
+    enum status st = backup_open_store(making->home, &store, making->error);
     THEN(st, store_copy_stream(store, fd));
     store_close(store);
     _exit(EXIT_OF_STATUS_OK + (int)st);
@@ -237,34 +241,35 @@ stream_store(const struct making *m, int fd)
 
 /* Copy the whole store into the backup, as the first file of the manifest. */
 static enum status
-copy_store(const struct making *m)
+copy_store(const struct making *making)
 {
     char to[HOME_IO_PATH_CHARS];
     struct store *store;
     struct store_room room = {.used_bytes = 0};
     int fd;
-    m->b->file_count = m->b->log_count = 0;
-    TRY(list_name(m, BACKUP_STORE));
-    TRY(backup_path(m->folder, BACKUP_STORE, to, m->error));
-    TRY(backup_open_store(m->home, &store, m->error));
+    making->backup->file_count = making->backup->log_count = 0;
+    TRY(list_name(making, BACKUP_STORE));
+    TRY(backup_path(making->folder, BACKUP_STORE, to, making->error));
+    TRY(backup_open_store(making->home, &store, making->error));
     /* The size is needed only for the progress display, so a failure is ignored. */
     (void)!store_room(store, &room);
     store_close(store);
     progress_step(_("copying the store"), room.used_bytes);
     const pid_t pid = process_fork(&fd);
     if (pid < 0) {
-        return backup_trouble(m->error, "copy", m->home);
+        return backup_trouble(making->error, "copy", making->home);
     }
     if (pid == 0) {
-        stream_store(m, fd);
+        stream_store(making, fd);
     }
-    enum status st = backup_copy_pipe(fd, m->home, to, m->b->sealed ? m->master : NULL,
-                                      m->b->files, m->error);
+    enum status st =
+        backup_copy_pipe(fd, making->home, to, making->backup->sealed ? making->master : NULL,
+                         making->backup->files, making->error);
     const int ended = process_wait(pid), told = WEXITSTATUS(ended) - EXIT_OF_STATUS_OK;
     TRY(st);
     st = WIFEXITED(ended) && told >= 0 && told < STATUS_COUNT ? (enum status)told : STATUS_IO;
     if (st != STATUS_OK) {
-        return backup_refuse(st, m->error, _("copy the store to %s: %s"), m->folder,
+        return backup_refuse(st, making->error, _("copy the store to %s: %s"), making->folder,
                              status_text(st));
     }
     return STATUS_OK;
@@ -279,219 +284,223 @@ store_is_parted(const char *folder)
 /* Return whether LMDB can open the store's copy directly in the backup.  It cannot if the copy
  * is encrypted, split into parts, or on a file system such as a network share. */
 static bool
-checks_in_place(const struct making *m)
+checks_in_place(const struct making *making)
 {
-    return !m->b->sealed && !store_is_parted(m->folder) &&
-           store_check_place(m->folder) == STATUS_OK;
+    return !making->backup->sealed && !store_is_parted(making->folder) &&
+           store_check_place(making->folder) == STATUS_OK;
 }
 
 /* Check the copy of the store in `staging`, and complete the backup. */
 static enum status
-check_copy(const struct making *m, const char *staging)
+check_copy(const struct making *making, const char *staging)
 {
     char original[HOME_IO_PATH_CHARS];
-    TRY(backup_path(m->home, "store", original, m->error));
-    TRY(backup_check(staging, original, NULL, m->b, m->error));
-    return copy_rest(m, staging);
+    TRY(backup_path(making->home, "store", original, making->error));
+    TRY(backup_check(staging, original, NULL, making->backup, making->error));
+    return copy_rest(making, staging);
 }
 
 /* Read the store's copy back into `staging` as a restore would, so that the check covers the
  * bytes on the backup disk.  Then complete the backup. */
 static enum status
-fetch_and_check_copy(const struct making *m, const char *staging)
+fetch_and_check_copy(const struct making *making, const char *staging)
 {
     char path[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS];
-    TRY(backup_path(m->folder, BACKUP_STORE, path, m->error));
-    TRY(backup_path(staging, "data.mdb", to, m->error));
-    TRY(backup_fetch_file(path, to, m->b->sealed ? m->master : NULL, m->b->files, m->error));
-    return check_copy(m, staging);
+    TRY(backup_path(making->folder, BACKUP_STORE, path, making->error));
+    TRY(backup_path(staging, "data.mdb", to, making->error));
+    TRY(backup_fetch_file(path, to, making->backup->sealed ? making->master : NULL,
+                          making->backup->files, making->error));
+    return check_copy(making, staging);
 }
 
 /* Run `make` with a temporary staging folder in the data directory.  The folder is not on the
  * backup disk, which must never hold the plaintext of an encrypted backup. */
 static enum status
-make_aside(const struct making *m, enum status (*make)(const struct making *, const char *))
+make_aside(const struct making *making,
+           enum status (*make)(const struct making *, const char *))
 {
     char staging[HOME_IO_PATH_CHARS];
-    TRY(backup_path(m->home, "backup.new", staging, m->error));
+    TRY(backup_path(making->home, "backup.new", staging, making->error));
     backup_remove(staging); /* A crash may have left this folder behind. */
-    const enum status st = mkdir(staging, 0700) != 0 ? backup_trouble(m->error, "make", staging)
-                                                     : make(m, staging);
+    const enum status st = mkdir(staging, 0700) != 0
+                               ? backup_trouble(making->error, "make", staging)
+                               : make(making, staging);
     backup_remove(staging);
     return st;
 }
 
 static enum status
-add_changes(const struct making *m, const char *staging)
+add_changes(const struct making *making, const char *staging)
 {
-    struct backup *b = m->b;
-    TRY(increment_write(m, staging));
-    TRY(list_name(m, BACKUP_CHANGES));
-    TRY(copy_in(m, staging, "changes", BACKUP_CHANGES, &b->files[b->file_count - 1]));
-    return copy_rest(m, staging);
+    struct backup *backup = making->backup;
+    TRY(increment_write(making, staging));
+    TRY(list_name(making, BACKUP_CHANGES));
+    TRY(copy_in(making, staging, "changes", BACKUP_CHANGES,
+                &backup->files[backup->file_count - 1]));
+    return copy_rest(making, staging);
 }
 
 static enum status
-make_files(const struct making *m)
+make_files(const struct making *making)
 {
     char staging[HOME_IO_PATH_CHARS];
     enum status st = STATUS_UNSUPPORTED;
-    if (increment_is_possible(m)) {
-        st = make_aside(m, add_changes);
+    if (increment_is_possible(making)) {
+        st = make_aside(making, add_changes);
     }
     if (st != STATUS_UNSUPPORTED) {
         return st;
     }
-    TRY(copy_store(m));
-    if (!checks_in_place(m)) {
-        return make_aside(m, fetch_and_check_copy);
+    TRY(copy_store(making));
+    if (!checks_in_place(making)) {
+        return make_aside(making, fetch_and_check_copy);
     }
-    TRY(backup_path(m->folder, "store", staging, m->error));
-    return check_copy(m, staging);
+    TRY(backup_path(making->folder, "store", staging, making->error));
+    return check_copy(making, staging);
 }
 
 /* ---- adding to an existing backup ---- */
 
 /* Choose the next backup number N, and create the folder N.new inside the existing backup. */
 static enum status
-begin_added(struct making *m)
+begin_added(struct making *making)
 {
     char name[32], store[HOME_IO_PATH_CHARS];
     struct stat sb;
-    m->number = backup_newest(m->old);
+    making->number = backup_newest(making->old);
     /* Skip numbers whose folder exists: such a backup was interrupted just before it wrote the
      * manifest. */
     do {
-        (void)snprintf(name, sizeof name, "%u", ++m->number);
-        TRY(backup_path(m->to, name, m->folder, m->error));
-    } while (lstat(m->folder, &sb) == 0);
-    (void)snprintf(name, sizeof name, "%u.new", m->number);
-    TRY(backup_path(m->to, name, m->folder, m->error));
-    TRY(backup_path(m->folder, "store", store, m->error));
-    backup_remove(m->folder); /* An interrupted backup may have left this folder behind. */
-    if (mkdir(m->folder, 0700) != 0 || mkdir(store, 0700) != 0) {
-        return backup_trouble(m->error, "make", m->folder);
+        (void)snprintf(name, sizeof name, "%u", ++making->number);
+        TRY(backup_path(making->to, name, making->folder, making->error));
+    } while (lstat(making->folder, &sb) == 0);
+    (void)snprintf(name, sizeof name, "%u.new", making->number);
+    TRY(backup_path(making->to, name, making->folder, making->error));
+    TRY(backup_path(making->folder, "store", store, making->error));
+    backup_remove(making->folder); /* An interrupted backup may have left this folder behind. */
+    if (mkdir(making->folder, 0700) != 0 || mkdir(store, 0700) != 0) {
+        return backup_trouble(making->error, "make", making->folder);
     }
     return STATUS_OK;
 }
 
 /* Sync the finished folder N.new and rename it to N, the backup's number. */
 static enum status
-end_added(const struct making *m)
+end_added(const struct making *making)
 {
     char name[32], path[HOME_IO_PATH_CHARS];
-    (void)snprintf(name, sizeof name, "%u", m->number);
-    TRY(backup_path(m->to, name, path, m->error));
-    TRY(backup_sync_folder(m->folder, m->error));
-    return file_rename(m->folder, path, m->error);
+    (void)snprintf(name, sizeof name, "%u", making->number);
+    TRY(backup_path(making->to, name, path, making->error));
+    TRY(backup_sync_folder(making->folder, making->error));
+    return file_rename(making->folder, path, making->error);
 }
 
 /* ---- a backup from start to finish ---- */
 
 /* Remove what a first backup wrote that was broken off. */
 static enum status
-clear_begun(const struct making *m)
+clear_begun(const struct making *making)
 {
     char path[HOME_IO_PATH_CHARS];
-    enum status st = list_files(m);
-    for (size_t i = 0; st == STATUS_OK && i < m->b->file_count; i++) {
-        backup_unlink(m->to, m->b->files[i].name);
+    enum status st = list_files(making);
+    for (size_t i = 0; st == STATUS_OK && i < making->backup->file_count; i++) {
+        backup_unlink(making->to, making->backup->files[i].name);
     }
-    m->b->file_count = 0;
-    backup_unlink(m->to, BACKUP_MARKS);
+    making->backup->file_count = 0;
+    backup_unlink(making->to, BACKUP_MARKS);
     TRY(st);
-    TRY(backup_path(m->to, "store", path, m->error));
+    TRY(backup_path(making->to, "store", path, making->error));
     backup_remove(path);
     return STATUS_OK;
 }
 
-/* Prepare m->to for its first backup.  The folder must be missing, empty, or left by an
+/* Prepare making->to for its first backup.  The folder must be missing, empty, or left by an
  * interrupted first backup. */
 static enum status
-begin_first(struct making *m)
+begin_first(struct making *making)
 {
     char begun[HOME_IO_PATH_CHARS], store[HOME_IO_PATH_CHARS];
-    m->number = 1;
-    (void)snprintf(m->folder, sizeof m->folder, "%s", m->to);
-    enum status st = backup_path(m->to, BACKUP_BEGUN, begun, m->error);
+    making->number = 1;
+    (void)snprintf(making->folder, sizeof making->folder, "%s", making->to);
+    enum status st = backup_path(making->to, BACKUP_BEGUN, begun, making->error);
     TRY(st);
-    TRY(backup_path(m->to, "store", store, m->error));
-    const bool made = mkdir(m->to, 0700) == 0;
+    TRY(backup_path(making->to, "store", store, making->error));
+    const bool made = mkdir(making->to, 0700) == 0;
     if (!made && errno != EEXIST) {
-        return backup_trouble(m->error, "make", m->to);
+        return backup_trouble(making->error, "make", making->to);
     }
     if (access(begun, F_OK) == 0) {
-        st = clear_begun(m);
-    } else if (!made && !file_is_empty_folder(m->to)) {
-        return backup_refuse(STATUS_EXISTS, m->error,
+        st = clear_begun(making);
+    } else if (!made && !file_is_empty_folder(making->to)) {
+        return backup_refuse(STATUS_EXISTS, making->error,
                              _("%s is not empty, and holds no backup: choose another folder"),
-                             m->to);
+                             making->to);
     } else {
-        (void)chmod(m->to, 0700); /* A USB drive may not support permissions. */
+        (void)chmod(making->to, 0700); /* A USB drive may not support permissions. */
         /* Create the marker without a temporary file, which an interruption could leave
          * behind. */
-        FILE *f = backup_make_file(m->to, BACKUP_BEGUN, m->error);
-        if (f == NULL || fputs(BEGUN_WORDS, f) < 0 || fclose(f) != 0) {
-            st = f == NULL ? STATUS_IO : backup_trouble(m->error, "write", begun);
+        FILE *file = backup_make_file(making->to, BACKUP_BEGUN, making->error);
+        if (file == NULL || fputs(BEGUN_WORDS, file) < 0 || fclose(file) != 0) {
+            st = file == NULL ? STATUS_IO : backup_trouble(making->error, "write", begun);
         }
     }
     if (st == STATUS_OK && mkdir(store, 0700) != 0) {
-        st = backup_trouble(m->error, "make", store);
+        st = backup_trouble(making->error, "make", store);
     }
     if (st != STATUS_OK && made) {
-        backup_remove(m->to);
+        backup_remove(making->to);
     }
     return st;
 }
 
-/* If m->to holds a backup, read its manifest into `old` and set m->old.  Refuse the backup of
- * another institution, or one that does not match the passphrase. */
+/* If making->to holds a backup, read its manifest into `old` and set making->old.  Refuse the
+ * backup of another institution, or one that does not match the passphrase. */
 static enum status
-read_old(struct making *m, struct backup *old)
+read_old(struct making *making, struct backup *old)
 {
     char path[HOME_IO_PATH_CHARS];
     struct stat sb;
-    TRY(backup_path(m->to, BACKUP_LIST, path, m->error));
+    TRY(backup_path(making->to, BACKUP_LIST, path, making->error));
     if (lstat(path, &sb) != 0) {
         return STATUS_OK;
     }
 
-    TRY(backup_read_list(m->to, old, m->error));
-    if (strcmp(old->institution, m->b->institution) != 0) {
-        return backup_refuse(STATUS_EXISTS, m->error,
+    TRY(backup_read_list(making->to, old, making->error));
+    if (strcmp(old->institution, making->backup->institution) != 0) {
+        return backup_refuse(STATUS_EXISTS, making->error,
                              _("%s is the backup of %s, not of %s: choose another folder"),
-                             m->to, old->institution, m->b->institution);
+                             making->to, old->institution, making->backup->institution);
     }
-    if (!old->sealed && m->passphrase.count > 0) {
-        return backup_refuse(STATUS_BAD_KEY, m->error,
+    if (!old->sealed && making->passphrase.count > 0) {
+        return backup_refuse(STATUS_BAD_KEY, making->error,
                              _("%s holds a backup without a passphrase: choose a new folder "
                                "for an encrypted one"),
-                             m->to);
+                             making->to);
     }
-    TRY(backup_open_list(m->to, m->passphrase, old, m->master, m->error));
-    m->old = old;
+    TRY(backup_open_list(making->to, making->passphrase, old, making->master, making->error));
+    making->old = old;
     /* Keep the existing backup's encryption parameters, and thus its key. */
-    m->b->sealed = old->sealed;
-    m->b->passes = old->passes;
-    m->b->memory_kib = old->memory_kib;
-    memcpy(m->b->salt, old->salt, sizeof old->salt);
+    making->backup->sealed = old->sealed;
+    making->backup->passes = old->passes;
+    making->backup->memory_kib = old->memory_kib;
+    memcpy(making->backup->salt, old->salt, sizeof old->salt);
     return STATUS_OK;
 }
 
 static enum status
-begin(struct making *m)
+begin(struct making *making)
 {
-    struct backup *b = m->b;
-    if (m->old != NULL) {
-        return begin_added(m);
+    struct backup *backup = making->backup;
+    if (making->old != NULL) {
+        return begin_added(making);
     }
-    enum status st = begin_first(m);
-    if (st == STATUS_OK && m->passphrase.count > 0) {
-        b->sealed = true;
-        b->passes = KEYFILE_PASSES;
-        b->memory_kib = KEYFILE_MEMORY_KIB;
-        randombytes_buf(b->salt, sizeof b->salt);
-        st = backup_master_key(m->passphrase, b, m->master, m->error);
+    enum status st = begin_first(making);
+    if (st == STATUS_OK && making->passphrase.count > 0) {
+        backup->sealed = true;
+        backup->passes = KEYFILE_PASSES;
+        backup->memory_kib = KEYFILE_MEMORY_KIB;
+        randombytes_buf(backup->salt, sizeof backup->salt);
+        st = backup_master_key(making->passphrase, backup, making->master, making->error);
     }
     return st;
 }
@@ -499,15 +508,17 @@ begin(struct making *m)
 /* Read back and verify this backup's new files before any old ones are removed.  Files kept
  * from earlier backups were verified in increment_io.c. */
 static enum status
-read_back(const struct making *m)
+read_back(const struct making *making)
 {
-    for (size_t i = 0; i < m->b->file_count; i++) {
-        struct backup_file f = m->b->files[i];
+    for (size_t i = 0; i < making->backup->file_count; i++) {
+        struct backup_file file = making->backup->files[i];
         unsigned number;
-        backup_list_name(1, backup_home_name(m->b->files[i].name, &number), f.name);
-        const bool was_fetched = strcmp(f.name, BACKUP_STORE) == 0 && !checks_in_place(m);
-        if (number == m->number && !was_fetched) {
-            TRY(backup_compare_file(m->folder, &f, m->error));
+        backup_list_name(1, backup_home_name(making->backup->files[i].name, &number),
+                         file.name);
+        const bool was_fetched =
+            strcmp(file.name, BACKUP_STORE) == 0 && !checks_in_place(making);
+        if (number == making->number && !was_fetched) {
+            TRY(backup_compare_file(making->folder, &file, making->error));
         }
     }
     return STATUS_OK;
@@ -515,25 +526,25 @@ read_back(const struct making *m)
 
 /* Commit the backup by writing its manifest, and then remove the files that it supersedes. */
 static enum status
-end(const struct making *m)
+end(const struct making *making)
 {
-    struct backup *b = m->b;
-    TRY(m->old == NULL ? STATUS_OK : end_added(m));
-    b->version = m->old == NULL ? WHOLE_VERSION : FORMAT_BACKUP;
-    if (m->old == NULL && store_is_parted(m->to)) {
+    struct backup *backup = making->backup;
+    TRY(making->old == NULL ? STATUS_OK : end_added(making));
+    backup->version = making->old == NULL ? WHOLE_VERSION : FORMAT_BACKUP;
+    if (making->old == NULL && store_is_parted(making->to)) {
         /* This version makes releases that cannot read a split store refuse it with a clear
          * message. */
-        b->version = PARTED_VERSION;
+        backup->version = PARTED_VERSION;
     }
-    if (b->sealed) {
-        backup_list_mac(b, m->master, &b->mac);
+    if (backup->sealed) {
+        backup_list_mac(backup, making->master, &backup->mac);
     }
-    TRY(backup_write_list(b, m->to, m->error));
-    if (m->old != NULL) {
-        backup_remove_listed(m->to, m->old, b);
-        backup_attachments_prune(m->home, m->to, false);
+    TRY(backup_write_list(backup, making->to, making->error));
+    if (making->old != NULL) {
+        backup_remove_listed(making->to, making->old, backup);
+        backup_attachments_prune(making->home, making->to, false);
     }
-    backup_unlink(m->to, BACKUP_BEGUN);
+    backup_unlink(making->to, BACKUP_BEGUN);
     return STATUS_OK;
 }
 
@@ -563,15 +574,15 @@ let_go(int fd)
  * their loss.  A backup without the seed would restore nothing, and must not displace good
  * backups. */
 static enum status
-check_seeds(const struct making *m)
+check_seeds(const struct making *making)
 {
     char name[24] = "seed", path[HOME_IO_PATH_CHARS];
     for (unsigned next = 2;; next++) {
         struct keyfile key;
         uint8_t *text;
         size_t count;
-        TRY(backup_path(m->home, name, path, m->error));
-        enum status st = file_read(path, KEYFILE_BYTES_MAX, &text, &count, m->error);
+        TRY(backup_path(making->home, name, path, making->error));
+        enum status st = file_read(path, KEYFILE_BYTES_MAX, &text, &count, making->error);
         if (st != STATUS_OK) {
             return st == STATUS_NOT_FOUND && next > 2 ? STATUS_OK : st;
         }
@@ -579,7 +590,7 @@ check_seeds(const struct making *m)
         keyfile_wipe(&key);
         free_secret(text, count);
         if (st != STATUS_OK && st != STATUS_BAD_KEY) {
-            return backup_refuse(st, m->error,
+            return backup_refuse(st, making->error,
                                  _("%s is damaged: take it from an earlier backup before this "
                                    "node is restarted"),
                                  path);
@@ -589,49 +600,49 @@ check_seeds(const struct making *m)
 }
 
 static enum status
-make(struct making *m, struct backup *old)
+make(struct making *making, struct backup *old)
 {
-    TRY(check_seeds(m));
-    m->error[0] = '\0';
-    TRY(read_old(m, old));
-    TRY(begin(m));
-    enum status st = make_files(m);
-    THEN(st, read_back(m));
-    THEN(st, end(m));
+    TRY(check_seeds(making));
+    making->error[0] = '\0';
+    TRY(read_old(making, old));
+    TRY(begin(making));
+    enum status st = make_files(making);
+    THEN(st, read_back(making));
+    THEN(st, end(making));
     /* Check that the new manifest can be read back, using `old` as scratch space. */
-    THEN(st, backup_read_list(m->to, old, m->error));
+    THEN(st, backup_read_list(making->to, old, making->error));
     if (st != STATUS_OK) {
-        backup_remove(m->folder);
+        backup_remove(making->folder);
     }
     return st;
 }
 
 enum status
-backup_make(const char *home, const char *to, struct view passphrase, struct backup *b,
+backup_make(const char *home, const char *to, struct view passphrase, struct backup *backup,
             char error[BACKUP_ERROR_CHARS])
 {
-    struct making m = {
-        .home = home, .to = to, .passphrase = passphrase, .b = b, .error = error};
+    struct making making = {
+        .home = home, .to = to, .passphrase = passphrase, .backup = backup, .error = error};
     char why[CONFIG_ERROR_CHARS] = "";
     struct config *config = NULL;
     int homes = -1, folders = -1;
-    memset(b, 0, sizeof *b);
+    memset(backup, 0, sizeof *backup);
     enum status st = config_load(home, &config, why, sizeof why);
     if (st != STATUS_OK) {
         return backup_refuse(st, error, "%s", why[0] != '\0' ? why : status_text(st));
     }
-    strcpy(b->institution, config->institution);
-    m.config = config;
-    m.is_scheduled = is_scheduled(&m);
-    b->made_s = (int64_t)time(NULL);
+    strcpy(backup->institution, config->institution);
+    making.config = config;
+    making.is_scheduled = is_scheduled(&making);
+    backup->made_s = (int64_t)time(NULL);
     struct backup *old = xcalloc(1, sizeof *old);
     st = hold(home, "store", &homes, error);
     THEN(st, hold(to, "", &folders, error));
-    THEN(st, make(&m, old));
+    THEN(st, make(&making, old));
     let_go(folders);
     let_go(homes);
     config_free(config);
-    sodium_memzero(m.master, sizeof m.master);
+    sodium_memzero(making.master, sizeof making.master);
     free(old);
     return st;
 }

@@ -15,17 +15,17 @@ struct making {
     struct view passphrase;
     uint8_t master[KEY_BYTES];
     const struct backup *old; /* the manifest already in `to`; NULL for a first backup */
-    struct backup *b;
+    struct backup *backup;
     char *error;
 };
 
-/* Return whether an increment may be added to the existing backup m->old.  If not, the store
- * must be copied in full. */
-bool increment_is_possible(const struct making *m);
+/* Return whether an increment may be added to the existing backup making->old.  If not, the
+ * store must be copied in full. */
+bool increment_is_possible(const struct making *making);
 
 /* Write the store's changes to the file "changes" in `staging`, and add the old backup's store
  * and increments to the new manifest.  STATUS_UNSUPPORTED means that the store must be copied
  * in full instead. */
-MUST_USE enum status increment_write(const struct making *m, const char *staging);
+MUST_USE enum status increment_write(const struct making *making, const char *staging);
 
 #endif

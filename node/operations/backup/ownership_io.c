@@ -21,17 +21,17 @@ enum status
 backup_take_over(const char *home, const char *from, char error[FILE_ERROR_CHARS])
 {
     char target[PATH_MAX], parent[PATH_MAX];
-    struct config *c;
+    struct config *config;
     if (geteuid() != 0 || stat(home, &owner) != 0 || stat(from, &former) != 0 ||
         owner.st_uid == 0 || former.st_uid == 0 || owner.st_uid == former.st_uid ||
         realpath(from, parent) == NULL) {
         return STATUS_OK;
     }
     *strrchr(parent, '/') = '\0';
-    TRY(config_read(home, &c, error, FILE_ERROR_CHARS));
+    TRY(config_read(home, &config, error, FILE_ERROR_CHARS));
     const bool is_target =
-        realpath(c->backup.target, target) != NULL && strcmp(target, parent) == 0;
-    config_free(c);
+        realpath(config->backup.target, target) != NULL && strcmp(target, parent) == 0;
+    config_free(config);
     /* Leave backups that belong to this machine's service user alone, so that a trial restore
      * does not take them from the running service. */
     const struct passwd *service = getpwnam("huren");

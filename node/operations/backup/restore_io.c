@@ -18,70 +18,70 @@
 enum { FIRST_FORM_WITH_FILES = 5 };
 
 static bool
-is_changes(const struct backup_file *f, unsigned *number)
+is_changes(const struct backup_file *file, unsigned *number)
 {
-    return strcmp(backup_home_name(f->name, number), BACKUP_CHANGES) == 0;
+    return strcmp(backup_home_name(file->name, number), BACKUP_CHANGES) == 0;
 }
 
 /* Remove from the manifest every increment at index `from` or later. */
 static void
-leave_out(struct backup *b, size_t from)
+leave_out(struct backup *backup, size_t from)
 {
     size_t kept = from;
     unsigned number;
-    for (size_t i = from; i < b->file_count; i++) {
-        if (!is_changes(&b->files[i], &number)) {
-            b->files[kept++] = b->files[i];
+    for (size_t i = from; i < backup->file_count; i++) {
+        if (!is_changes(&backup->files[i], &number)) {
+            backup->files[kept++] = backup->files[i];
         }
     }
-    b->left_out = b->file_count - kept;
-    b->file_count = kept;
+    backup->left_out = backup->file_count - kept;
+    backup->file_count = kept;
 }
 
 static enum status
 suggest_partly(enum status st, char *error, const char *hint)
 {
-    const size_t n = strlen(error);
-    (void)snprintf(error + n, BACKUP_ERROR_CHARS - n, "%s", hint);
+    const size_t length = strlen(error);
+    (void)snprintf(error + length, BACKUP_ERROR_CHARS - length, "%s", hint);
     return st;
 }
 
 static void
-name_loss(struct backup *b, const char *name)
+name_loss(struct backup *backup, const char *name)
 {
     fprintf(stderr, _("%s is missing or damaged, and is not restored\n"), name);
-    b->lost_files++;
+    backup->lost_files++;
 }
 
 /* Check every file against the manifest, so that a damaged backup is refused before anything is
  * written.  With `partly`, damaged files that a node can do without are dropped from the
  * manifest instead. */
 static enum status
-compare_all(const char *from, bool partly, struct backup *b, char *error)
+compare_all(const char *from, bool partly, struct backup *backup, char *error)
 {
     unsigned number;
-    for (size_t i = 0; i < b->file_count;) {
-        struct backup_file *f = &b->files[i];
-        const enum status st = backup_compare_file(from, f, error);
+    for (size_t i = 0; i < backup->file_count;) {
+        struct backup_file *file = &backup->files[i];
+        const enum status st = backup_compare_file(from, file, error);
         if (st == STATUS_OK) {
             i++;
             continue;
         }
-        if (backup_needs(backup_home_name(f->name, &number))) {
+        if (backup_needs(backup_home_name(file->name, &number))) {
             return st;
         }
-        const bool is_increment = is_changes(f, &number);
+        const bool is_increment = is_changes(file, &number);
         if (!partly) {
             return suggest_partly(
                 st, error,
                 is_increment ? _("; with --partly the store comes back as it was before it")
                              : _("; --partly restores the rest"));
         }
-        name_loss(b, f->name);
+        name_loss(backup, file->name);
         if (is_increment) {
-            leave_out(b, i);
+            leave_out(backup, i);
         } else {
-            memmove(f, f + 1, (--b->file_count - i) * sizeof *f);
+            memmove(file, file + 1, (--backup->file_count - i) * sizeof *file);
         }
     }
     return STATUS_OK;
@@ -89,16 +89,16 @@ compare_all(const char *from, bool partly, struct backup *b, char *error)
 
 enum status
 backup_verify(const char *from, struct view passphrase, backup_say_fn say, void *context,
-              struct backup *b, char error[BACKUP_ERROR_CHARS])
+              struct backup *backup, char error[BACKUP_ERROR_CHARS])
 {
     uint8_t master[KEY_BYTES];
-    enum status st = backup_read_list(from, b, error), all = STATUS_OK;
+    enum status st = backup_read_list(from, backup, error), all = STATUS_OK;
     if (st == STATUS_OK && passphrase.count > 0) {
-        st = backup_open_list(from, passphrase, b, master, error);
+        st = backup_open_list(from, passphrase, backup, master, error);
         sodium_memzero(master, sizeof master);
     }
-    for (size_t i = 0; st == STATUS_OK && i < b->file_count; i++) {
-        if (backup_compare_file(from, &b->files[i], error) != STATUS_OK) {
+    for (size_t i = 0; st == STATUS_OK && i < backup->file_count; i++) {
+        if (backup_compare_file(from, &backup->files[i], error) != STATUS_OK) {
             say(context, error);
             all = STATUS_CORRUPT;
         }
@@ -109,25 +109,25 @@ backup_verify(const char *from, struct view passphrase, backup_say_fn say, void 
 
 /* Copy one file of the backup into the folder `home`, as `name`. */
 static enum status
-put_file(const char *from, const char *home, const struct backup_file *f, const char *name,
+put_file(const char *from, const char *home, const struct backup_file *file, const char *name,
          const uint8_t *master, char *error)
 {
     char path[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS];
-    TRY(backup_path(from, f->name, path, error));
+    TRY(backup_path(from, file->name, path, error));
     TRY(backup_path(home, name, to, error));
-    return backup_fetch_file(path, to, master, f, error);
+    return backup_fetch_file(path, to, master, file, error);
 }
 
 /* Restore config.yaml atomically.  Call this last: a data directory cannot be opened without
  * that file, so a half-restored one is never used. */
 static enum status
-put_config(const char *from, const char *home, const struct backup_file *f,
+put_config(const char *from, const char *home, const struct backup_file *file,
            const uint8_t *master, char *error)
 {
     char path[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS];
     TRY(backup_path(home, "config.yaml.new", path, error));
     TRY(backup_path(home, "config.yaml", to, error));
-    TRY(put_file(from, home, f, "config.yaml.new", master, error));
+    TRY(put_file(from, home, file, "config.yaml.new", master, error));
     return file_rename(path, to, error);
 }
 
@@ -160,7 +160,7 @@ put_archive(const char *from, const char *home, const struct backup_file *config
 
 /* Restore the attachments that the store refers to, and name every file that stays missing. */
 static enum status
-put_referenced(const char *from, const char *home, struct backup *b, char *error)
+put_referenced(const char *from, const char *home, struct backup *backup, char *error)
 {
     json_auto_t *missing = json_object();
     char path[PATH_MAX];
@@ -174,8 +174,8 @@ put_referenced(const char *from, const char *home, struct backup *b, char *error
             st = backup_repair(store, home, from, &file, &state, error);
         }
         if (st == STATUS_OK && state == STATUS_IO) {
-            name_loss(b, file.name);
-            b->lost_blocks += stored_is_block(&file);
+            name_loss(backup, file.name);
+            backup->lost_blocks += stored_is_block(&file);
             (void)missing_add(missing, &file, time(NULL));
         } else {
             THEN(st, state);
@@ -205,10 +205,10 @@ same_logs(const struct backup *list, const struct backup *found)
 /* Return the name under which a backup file is restored.  An increment gets its backup number
  * as a suffix, in `out`. */
 static const char *
-place_of(const struct backup_file *f, char out[BACKUP_NAME_CHARS + 16])
+place_of(const struct backup_file *file, char out[BACKUP_NAME_CHARS + 16])
 {
     unsigned number;
-    const char *name = backup_home_name(f->name, &number);
+    const char *name = backup_home_name(file->name, &number);
     if (strcmp(name, BACKUP_CHANGES) != 0) {
         return name;
     }
@@ -217,42 +217,42 @@ place_of(const struct backup_file *f, char out[BACKUP_NAME_CHARS + 16])
 }
 
 static enum status
-fill_home(const char *from, const char *home, bool partly, struct backup *b,
+fill_home(const char *from, const char *home, bool partly, struct backup *backup,
           const uint8_t *master, char *error)
 {
     char store[HOME_IO_PATH_CHARS], place[BACKUP_NAME_CHARS + 16];
     struct backup *found = xcalloc(1, sizeof *found);
     const struct backup_file *config = NULL;
     enum status st = backup_path(home, "store", store, error);
-    for (size_t i = 0; st == STATUS_OK && i < b->file_count; i++) {
-        const char *name = place_of(&b->files[i], place);
+    for (size_t i = 0; st == STATUS_OK && i < backup->file_count; i++) {
+        const char *name = place_of(&backup->files[i], place);
         if (strcmp(name, "config.yaml") == 0) {
-            config = &b->files[i];
+            config = &backup->files[i];
         } else {
-            st = put_file(from, home, &b->files[i], name, master, error);
+            st = put_file(from, home, &backup->files[i], name, master, error);
         }
     }
     THEN(st, put_archive(from, home, config, master, error));
-    THEN(st, backup_check(store, store, b, found, error));
+    THEN(st, backup_check(store, store, backup, found, error));
     if (st == STATUS_OK && found->store_form >= FIRST_FORM_WITH_FILES) {
-        st = put_referenced(from, home, b, error);
+        st = put_referenced(from, home, backup, error);
     }
-    if (st == STATUS_OK && b->lost_blocks > 0 && !partly) {
+    if (st == STATUS_OK && backup->lost_blocks > 0 && !partly) {
         st = backup_refuse(
             STATUS_CORRUPT, error,
             _("%s lacks files of the archive. Put the folder archive of its target beside it, "
               "or use --partly, and the node fetches them from other members"),
             from);
     }
-    if (st == STATUS_OK && !same_logs(b, found)) {
+    if (st == STATUS_OK && !same_logs(backup, found)) {
         st = backup_refuse(STATUS_CORRUPT, error,
                            _("%s: its logs are not those that the list of the backup names"),
                            store);
     }
-    b->store_form = found->store_form;
+    backup->store_form = found->store_form;
     /* Only backups of store format 1 were encrypted without a MAC on the manifest.  With any
      * other format, the MAC was stripped. */
-    if (st == STATUS_OK && b->open_list && b->store_form != 1) {
+    if (st == STATUS_OK && backup->open_list && backup->store_form != 1) {
         st = backup_refuse(STATUS_BAD_KEY, error, _("%s: the list of this backup was changed"),
                            from);
     }
@@ -267,7 +267,7 @@ fill_home(const char *from, const char *home, bool partly, struct backup *b,
 
 enum status
 backup_restore(const char *from, const char *home, struct view passphrase, bool partly,
-               struct backup *b, char error[BACKUP_ERROR_CHARS])
+               struct backup *backup, char error[BACKUP_ERROR_CHARS])
 {
     uint8_t master[KEY_BYTES];
     char why[HOME_IO_ERROR_CHARS];
@@ -281,14 +281,14 @@ backup_restore(const char *from, const char *home, struct view passphrase, bool 
     }
     /* If the folder exists already, a failed restore must leave it in place. */
     bool there = stat(home, &sb) == 0;
-    enum status st = backup_read_list(from, b, error);
-    THEN(st, backup_open_list(from, passphrase, b, master, error));
-    const uint8_t *key = b->sealed ? master : NULL;
-    THEN(st, compare_all(from, partly, b, error));
+    enum status st = backup_read_list(from, backup, error);
+    THEN(st, backup_open_list(from, passphrase, backup, master, error));
+    const uint8_t *key = backup->sealed ? master : NULL;
+    THEN(st, compare_all(from, partly, backup, error));
     if (st == STATUS_OK && (st = home_io_create(home, why)) != STATUS_OK) {
         (void)backup_refuse(st, error, "%s", why);
     } else if (st == STATUS_OK &&
-               (st = fill_home(from, home, partly, b, key, error)) != STATUS_OK) {
+               (st = fill_home(from, home, partly, backup, key, error)) != STATUS_OK) {
         backup_remove(home);
         if (there) {
             (void)mkdir(home, 0700);

@@ -3,25 +3,26 @@
 #include "proto/base.h"
 
 static int64_t
-period_of(const struct config *c, int64_t at_s)
+period_of(const struct config *config, int64_t at_s)
 {
-    return (at_s + (int64_t)c->zone_min * 60 - c->backup.offset_s) / c->backup.period_s;
+    return (at_s + (int64_t)config->zone_min * 60 - config->backup.offset_s) /
+           config->backup.period_s;
 }
 
 bool
-schedule_is_due(const struct config *c, const struct backup_history *h, int64_t configured_s,
-                int64_t now_s)
+schedule_is_due(const struct config *config, const struct backup_history *history,
+                int64_t configured_s, int64_t now_s)
 {
-    const bool failed = h->error[0] != '\0' || h->tried_s > h->scheduled_s;
-    if (c->backup.target[0] == '\0') {
+    const bool failed = history->error[0] != '\0' || history->tried_s > history->scheduled_s;
+    if (config->backup.target[0] == '\0') {
         return false;
     }
     if (failed) {
-        return now_s - h->tried_s >= SCHEDULE_RETRY_S || now_s < h->tried_s ||
-               (configured_s > h->tried_s && configured_s <= now_s);
+        return now_s - history->tried_s >= SCHEDULE_RETRY_S || now_s < history->tried_s ||
+               (configured_s > history->tried_s && configured_s <= now_s);
     }
-    return strcmp(h->target, c->backup.target) != 0 ||
-           period_of(c, now_s) != period_of(c, h->scheduled_s);
+    return strcmp(history->target, config->backup.target) != 0 ||
+           period_of(config, now_s) != period_of(config, history->scheduled_s);
 }
 
 bool
@@ -44,13 +45,13 @@ size_t
 schedule_name_owner(const char *name)
 {
     static const char digits[] = "0123456789";
-    const size_t n = strlen(name);
-    if (n <= SCHEDULE_STAMP_CHARS || n >= SCHEDULE_NAME_CHARS) {
+    const size_t length = strlen(name);
+    if (length <= SCHEDULE_STAMP_CHARS || length >= SCHEDULE_NAME_CHARS) {
         return 0;
     }
-    const char *stamp = name + n - SCHEDULE_STAMP_CHARS;
+    const char *stamp = name + length - SCHEDULE_STAMP_CHARS;
     return stamp[0] == '-' && strspn(stamp + 1, digits) == 8 && stamp[9] == '-' &&
                    strspn(stamp + 10, digits) == 6
-               ? n - SCHEDULE_STAMP_CHARS
+               ? length - SCHEDULE_STAMP_CHARS
                : 0;
 }

@@ -16,7 +16,7 @@ enum {
 /* Return whether the daemon should start a scheduled backup.  A missed backup is due at once.
  * A failed one is retried after SCHEDULE_RETRY_S, or when config.yaml has changed;
  * `configured_s` is the time of that change. */
-bool schedule_is_due(const struct config *c, const struct backup_history *h,
+bool schedule_is_due(const struct config *config, const struct backup_history *history,
                      int64_t configured_s, int64_t now_s);
 
 /* Return whether a scheduled backup began after `at_s`.  One that failed counts, because

@@ -10,12 +10,12 @@
 #include "node/operations/backup/backup_io.h"
 #include "node/operations/backup/schedule.h"
 
-/* Make a scheduled backup as c->backup configures it, read it back, and note any outcome but
- * STATUS_BUSY in the backup history.  `folder` gets the backup's path.  The institution's
+/* Make a scheduled backup as config->backup configures it, read it back, and note any outcome
+ * but STATUS_BUSY in the backup history.  `folder` gets the backup's path.  The institution's
  * oldest backups are removed only after a success.  A failure of backup_make is returned
  * unchanged. */
-MUST_USE enum status backup_to_target(const char *home, const struct config *c,
-                                      char folder[HOME_IO_PATH_CHARS], struct backup *b,
+MUST_USE enum status backup_to_target(const char *home, const struct config *config,
+                                      char folder[HOME_IO_PATH_CHARS], struct backup *backup,
                                       char error[BACKUP_ERROR_CHARS]);
 
 /* Resolve `from` to the path of one backup.  If `from` or its BACKUP_SUBFOLDER is a backup

@@ -120,22 +120,22 @@ take_in(json_t *known, const json_t *todo, int64_t now_s)
 
 /* Append one problem to the message, or count it in *left_out if the message is full. */
 static void
-put_matter(struct page *p, const char *level, const char *text, const char *command,
+put_matter(struct page *page, const char *level, const char *text, const char *command,
            size_t *left_out)
 {
     char said[MATTER_BYTES], run[MATTER_BYTES / 4];
     text_show(text_view(text), said, sizeof said);
     text_show(text_view(command), run, sizeof run);
-    if (p->size > TEXT_BYTES) {
+    if (page->size > TEXT_BYTES) {
         ++*left_out;
     } else {
-        page_put(p, "%s %s\n%s%s", level, said, run, run[0] == '\0' ? "" : "\n");
+        page_put(page, "%s %s\n%s%s", level, said, run, run[0] == '\0' ? "" : "\n");
     }
 }
 
 /* Write the problems of one level that are due, and return their number. */
 static size_t
-put_level(struct page *p, json_t *known, const char *level, int64_t now_s, size_t *left_out)
+put_level(struct page *page, json_t *known, const char *level, int64_t now_s, size_t *left_out)
 {
     const char *urgency = strcmp(level, "now") == 0 ? _("NOW:") : _("SOON:");
     const char *key;
@@ -149,7 +149,7 @@ put_level(struct page *p, json_t *known, const char *level, int64_t now_s, size_
         char reminder[64];
         snprintf(reminder, sizeof reminder, _("%s (unresolved, day %lld)"), urgency,
                  (now_s - json_number(matter, "first")) / DAY_S + 1);
-        put_matter(p, is_told(matter) ? reminder : urgency, json_text(matter, "text"),
+        put_matter(page, is_told(matter) ? reminder : urgency, json_text(matter, "text"),
                    json_text(matter, "command"), left_out);
         count++;
     }
@@ -159,26 +159,26 @@ put_level(struct page *p, json_t *known, const char *level, int64_t now_s, size_
 char *
 alarm_message(json_t *known, const json_t *todo, const char *hospital, int64_t now_s)
 {
-    struct page p = {.size = 0};
+    struct page page = {.size = 0};
     const char *key;
     json_t *matter;
     size_t lines = 0, left_out = 0;
     turn_back(known, now_s);
     take_in(known, todo, now_s);
-    page_put(&p, _("Huren, %s:\n"), hospital);
-    lines += put_level(&p, known, "now", now_s, &left_out);
-    lines += put_level(&p, known, "soon", now_s, &left_out);
+    page_put(&page, _("Huren, %s:\n"), hospital);
+    lines += put_level(&page, known, "now", now_s, &left_out);
+    lines += put_level(&page, known, "soon", now_s, &left_out);
     json_object_foreach(known, key, matter)
     {
         if (is_over(matter, now_s) && json_has_text(matter, "told")) {
-            put_matter(&p, _("OVER:"), json_text(matter, "text"), "", &left_out);
+            put_matter(&page, _("OVER:"), json_text(matter, "text"), "", &left_out);
             lines++;
         }
     }
     if (left_out > 0) {
-        page_put(&p, _("and %zu more: huren todo\n"), left_out);
+        page_put(&page, _("and %zu more: huren todo\n"), left_out);
     }
-    char *text = page_take(&p);
+    char *text = page_take(&page);
     if (lines == 0) {
         free(text);
         text = NULL;

@@ -13,42 +13,43 @@ const char access_sheet_limits[] = N_(
     "from before version 0.5.0.");
 
 void
-access_sheet_table(struct page *p, const char *rows, const char *referral,
+access_sheet_table(struct page *page, const char *rows, const char *referral,
                    const char *documents)
 {
     const bool is_partial = referral[0] != '\0';
     if (is_partial) {
-        page_html(p, "<p><b>%s</b>", referral);
+        page_html(page, "<p><b>%s</b>", referral);
     }
     if (rows == NULL || rows[0] == '\0') {
-        page_html(p, "<p>%s", is_partial ? "" : _(access_sheet_empty));
+        page_html(page, "<p>%s", is_partial ? "" : _(access_sheet_empty));
     } else {
-        page_html(p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>\n", _("Time"),
+        page_html(page, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>\n", _("Time"),
                   _("Hospital"), _("What it did"), _("Results"), _("Why"));
-        page_markup(p, rows);
-        page_html(p, "</table>\n");
+        page_markup(page, rows);
+        page_html(page, "</table>\n");
     }
     page_html(
-        p, "<p>%s\n",
+        page, "<p>%s\n",
         _("From the signed log of this hospital. What other hospitals looked up elsewhere "
           "stands in their logs."));
-    page_html(p, "<p>%s\n", _(access_sheet_limits));
+    page_html(page, "<p>%s\n", _(access_sheet_limits));
     if (documents != NULL) {
-        page_html(p, "<p>%s", documents);
+        page_html(page, "<p>%s", documents);
     }
 }
 
 void
-access_sheet_head(struct page *p, const char *ending)
+access_sheet_head(struct page *page, const char *ending)
 {
     const char *title = _("Who looked at my results");
-    page_head_standalone(p, title, "accesses");
-    page_html(p, "<h1>%s</h1><p>%s%s", title, _("Number ending in "), ending);
+    page_head_standalone(page, title, "accesses");
+    page_html(page, "<h1>%s</h1><p>%s%s", title, _("Number ending in "), ending);
 }
 
 void
-access_sheet_row(struct page *p, const char *time, const char *hospital, const char *act,
+access_sheet_row(struct page *page, const char *time, const char *hospital, const char *act,
                  const char *results, const char *reasons)
 {
-    page_html(p, "<tr><td>%s<td>%s<td>%s<td>%s<td>%s\n", time, hospital, act, results, reasons);
+    page_html(page, "<tr><td>%s<td>%s<td>%s<td>%s<td>%s\n", time, hospital, act, results,
+              reasons);
 }

@@ -22,24 +22,24 @@ portion_of_visits(uint64_t part_weight, uint64_t whole_weight)
 /* Return the sum of the probabilities of more than `hits` hits, as a multiple of the
  * probability of exactly so many.  Ratios of neighbouring terms need no factorials. */
 static double
-tail_above(struct urn u, uint64_t hits)
+tail_above(struct urn urn, uint64_t hits)
 {
     double sum = 0, term = 1;
     for (uint64_t i = hits; term > NEGLIGIBLE && sum < DECISIVE; i++) {
-        const double drawn = (double)i, missed = u.draws - drawn;
-        term *= missed / (drawn + 1) * (u.hits - drawn * u.removed) /
-                (u.misses - (missed - 1) * u.removed);
+        const double drawn = (double)i, missed = urn.draws - drawn;
+        term *= missed / (drawn + 1) * (urn.hits - drawn * urn.removed) /
+                (urn.misses - (missed - 1) * urn.removed);
         sum += term;
     }
     return sum;
 }
 
 static bool
-is_rare(struct urn u, struct portion own)
+is_rare(struct urn urn, struct portion own)
 {
     assert(own.part <= own.whole);
-    const struct urn reversed = {u.misses, u.hits, u.draws, u.removed};
-    const double at_least = 1 + tail_above(u, own.part);
+    const struct urn reversed = {urn.misses, urn.hits, urn.draws, urn.removed};
+    const double at_least = 1 + tail_above(urn, own.part);
     const double fewer = tail_above(reversed, own.whole - own.part);
 
     /* The margin keeps rounding from deciding a probability of exactly one in a hundred. */

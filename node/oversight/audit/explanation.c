@@ -66,22 +66,22 @@ finding_sentence(enum trail_code code)
 }
 
 const char *
-nightly_words(const struct nightly_group *g, char out[NIGHTLY_WORDS_CHARS])
+nightly_words(const struct nightly_group *group, char out[NIGHTLY_WORDS_CHARS])
 {
-    const char *sentence = finding_sentence(g->code);
-    if (g->grade == TRAIL_UNKNOWN) {
-        snprintf(out, NIGHTLY_WORDS_CHARS, _("This could not be checked: %s"), g->what);
+    const char *sentence = finding_sentence(group->code);
+    if (group->grade == TRAIL_UNKNOWN) {
+        snprintf(out, NIGHTLY_WORDS_CHARS, _("This could not be checked: %s"), group->what);
         return trail_code_title(TRAIL_UNREAD);
     }
-    if (g->limit > 0 && g->base > 0) {
+    if (group->limit > 0 && group->base > 0) {
         snprintf(
             out, NIGHTLY_WORDS_CHARS,
             _("%s In %s: %" PRIu64 " of %" PRIu64 " (%" PRIu64 "%%); up to %u%% is tolerated."),
-            sentence, g->month, g->count, g->base, (g->count * 100 + g->base / 2) / g->base,
-            g->limit);
+            sentence, group->month, group->count, group->base,
+            (group->count * 100 + group->base / 2) / group->base, group->limit);
     } else {
         snprintf(out, NIGHTLY_WORDS_CHARS, _("%s Cases in %s: %" PRIu64 "."), sentence,
-                 g->month, g->count);
+                 group->month, group->count);
     }
-    return trail_code_title(g->code);
+    return trail_code_title(group->code);
 }

@@ -23,7 +23,7 @@ struct nightly_group {
 };
 
 /* Say in the user's language what was found, with its numbers.  Returns a short title. */
-const char *nightly_words(const struct nightly_group *g, char out[NIGHTLY_WORDS_CHARS]);
+const char *nightly_words(const struct nightly_group *group, char out[NIGHTLY_WORDS_CHARS]);
 
 /* What findings of this kind mean, in the user's language; static. */
 const char *finding_sentence(enum trail_code code);

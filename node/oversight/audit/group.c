@@ -32,33 +32,35 @@ month_of(const json_t *finding, char out[8])
 struct finding_group
 finding_group_of(const json_t *finding)
 {
-    struct finding_group g;
+    struct finding_group group;
     const char *kind = json_text(finding, "finding");
     const enum trail_code code = trail_code_of(kind);
-    month_of(finding, g.month);
+    month_of(finding, group.month);
     institution_of(json_text(finding, json_has_text(finding, "hospital") ? "hospital" : "log"),
-                   g.hospital);
-    snprintf(g.former_id, sizeof g.former_id, "%.7s-%.64s-%.20s", g.month, g.hospital, kind);
+                   group.hospital);
+    snprintf(group.former_id, sizeof group.former_id, "%.7s-%.64s-%.20s", group.month,
+             group.hospital, kind);
 
     /* A missing entry is the fault of the log that lacks it. */
     if (code == TRAIL_UNASKED || code == TRAIL_UNANSWERED || code == TRAIL_DOUBTED) {
-        institution_of(json_text(json_object_get(finding, "other"), "log"), g.hospital);
+        institution_of(json_text(json_object_get(finding, "other"), "log"), group.hospital);
     }
 
     const json_t *repeat = json_object_get(finding, "repeat");
     if (repeat != NULL) {
-        month_of(repeat, g.month);
-        institution_of(json_text(repeat, "hospital"), g.hospital);
+        month_of(repeat, group.month);
+        institution_of(json_text(repeat, "hospital"), group.hospital);
         kind = json_flag(repeat, "counted") ? kind : "uncounted";
     }
-    g.kind = kind;
+    group.kind = kind;
 
     if (json_says(finding, "grade", "proof")) {
-        snprintf(g.id, sizeof g.id, "%.16s", json_text(finding, "id"));
+        snprintf(group.id, sizeof group.id, "%.16s", json_text(finding, "id"));
     } else {
-        snprintf(g.id, sizeof g.id, "%.7s-%.64s-%.20s", g.month, g.hospital, kind);
+        snprintf(group.id, sizeof group.id, "%.7s-%.64s-%.20s", group.month, group.hospital,
+                 kind);
     }
-    return g;
+    return group;
 }
 
 bool

@@ -29,19 +29,19 @@ struct offer_reader {
     } first[OFFER_ITEMS_MAX];
 };
 
-/* Return the code of the ordered item.  The string points into `d`. */
-const char *offer_ordered(const Hr__Decided *d);
+/* Return the code of the ordered item.  The string points into `decided`. */
+const char *offer_ordered(const Hr__Decided *decided);
 
 /* Return the visit and offer of a decision.  The caller must pass every decision of the log
  * that has a leaf, in log order. */
-struct offer offer_read(struct offer_reader *r, const Hr__Decided *d);
+struct offer offer_read(struct offer_reader *reader, const Hr__Decided *decided);
 
 /* Return the issuer that a decision's input names, which may be a hosted member, or `node` if
  * it names none. */
-const char *offer_issuer(const Hr__Decided *d, const char *node);
+const char *offer_issuer(const Hr__Decided *decided, const char *node);
 
 /* Whether a decision in the log of `node` is on the deciding hospital's own result.  `issuer`
  * is the node whose log has that result.  The figures count no such decision. */
-bool offer_is_own(const Hr__ExchEntry *e, const char *node, const char *issuer);
+bool offer_is_own(const Hr__ExchEntry *entry, const char *node, const char *issuer);
 
 #endif

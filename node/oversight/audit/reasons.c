@@ -4,12 +4,12 @@
 
 #include "node/results/rules/replay.h"
 
-/* Return the index of `code` in r->codes, or r->count if it is not there. */
+/* Return the index of `code` in reasons->codes, or reasons->count if it is not there. */
 static size_t
-find_code(const struct reasons *r, struct view code)
+find_code(const struct reasons *reasons, struct view code)
 {
     size_t at = 0;
-    while (at < r->count && !view_equal(rule_view(r->codes[at]), code)) {
+    while (at < reasons->count && !view_equal(rule_view(reasons->codes[at]), code)) {
         at++;
     }
     return at;
@@ -31,28 +31,30 @@ reasons_list(const struct policy_set *policy, struct reasons *out)
 }
 
 uint32_t
-reasons_given(const struct reasons *r, const Hr__Outcome *o)
+reasons_given(const struct reasons *reasons, const Hr__Outcome *outcome)
 {
     uint32_t set = 0;
-    for (size_t i = 0; i < o->n_codes; i++) {
-        const size_t at = find_code(r, text_view(o->codes[i]));
-        set |= at < r->count ? UINT32_C(1) << at : 0;
+    for (size_t i = 0; i < outcome->n_codes; i++) {
+        const size_t at = find_code(reasons, text_view(outcome->codes[i]));
+        set |= at < reasons->count ? UINT32_C(1) << at : 0;
     }
     return set;
 }
 
 bool
-reasons_excused(const Hr__Outcome *o)
+reasons_excused(const Hr__Outcome *outcome)
 {
-    return o->advised != 0 && o->advised_by_network;
+    return outcome->advised != 0 && outcome->advised_by_network;
 }
 
 unsigned
-reasons_fulfilled(const Hr__Outcome *o)
+reasons_fulfilled(const Hr__Outcome *outcome)
 {
     enum { TOLD_PATIENT = 1, TOLD_FAMILY = 2 };
-    const bool explained = o->informed == TOLD_PATIENT || o->informed == TOLD_FAMILY;
-    return (explained ? DUTY_EXPLAIN : 0U) | (o->title >= HR_INTERMEDIATE ? DUTY_SIGN : 0U);
+    const bool explained =
+        outcome->informed == TOLD_PATIENT || outcome->informed == TOLD_FAMILY;
+    return (explained ? DUTY_EXPLAIN : 0U) |
+           (outcome->title >= HR_INTERMEDIATE ? DUTY_SIGN : 0U);
 }
 
 /* Return the DUTY_ bits that a repeat would have to fulfil.  If the look-up stated a
@@ -73,10 +75,11 @@ duties_of(const struct hr_decision *decision, const Hr__Decision__Input *input)
 }
 
 enum status
-reasons_judge(const struct reasons *r, const Hr__Decided *d, struct reasons_accepted *out)
+reasons_judge(const struct reasons *reasons, const Hr__Decided *decided,
+              struct reasons_accepted *out)
 {
     struct hr_decision decision;
-    return reasons_decide(r, d, out, &decision);
+    return reasons_decide(reasons, decided, out, &decision);
 }
 
 enum status
@@ -100,10 +103,11 @@ reasons_decide(const struct reasons *known, const Hr__Decided *decided,
 }
 
 bool
-reasons_suffice(const struct reasons_accepted *a, uint32_t given, bool has_note,
+reasons_suffice(const struct reasons_accepted *accepted, uint32_t given, bool has_note,
                 bool is_excused)
 {
-    return a->free || is_excused || (given & (has_note ? a->noted : a->plain)) != 0;
+    return accepted->free || is_excused ||
+           (given & (has_note ? accepted->noted : accepted->plain)) != 0;
 }
 
 static bool
@@ -115,12 +119,12 @@ is_before(struct hr_text a, struct hr_text b)
 }
 
 struct hr_text
-reasons_first(const struct reasons *r, uint32_t set)
+reasons_first(const struct reasons *reasons, uint32_t set)
 {
     struct hr_text first = {"", 0};
-    for (size_t i = 0; i < r->count; i++) {
-        if ((set >> i & 1) != 0 && (first.size == 0 || is_before(r->codes[i], first))) {
-            first = r->codes[i];
+    for (size_t i = 0; i < reasons->count; i++) {
+        if ((set >> i & 1) != 0 && (first.size == 0 || is_before(reasons->codes[i], first))) {
+            first = reasons->codes[i];
         }
     }
     return first;

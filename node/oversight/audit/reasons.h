@@ -17,19 +17,19 @@ struct reasons {
 };
 void reasons_list(const struct policy_set *policy, struct reasons *out);
 
-/* Return the bit set of the reasons that an outcome gives.  Codes that `r` lacks are left
+/* Return the bit set of the reasons that an outcome gives.  Codes that `reasons` lacks are left
  * out. */
-uint32_t reasons_given(const struct reasons *r, const Hr__Outcome *o);
+uint32_t reasons_given(const struct reasons *reasons, const Hr__Outcome *outcome);
 
 /* Whether the physician's page advised the repeat because of a limit that the network set.
  * Such a repeat needs no reason. */
-bool reasons_excused(const Hr__Outcome *o);
+bool reasons_excused(const Hr__Outcome *outcome);
 
 /* Duties that the rules may attach to a repeat, besides a reason: informing the patient or
  * family, and a sign-off. */
 enum { DUTY_EXPLAIN = 1, DUTY_SIGN = 2 };
 /* Return the duties that an outcome states as fulfilled. */
-unsigned reasons_fulfilled(const Hr__Outcome *o);
+unsigned reasons_fulfilled(const Hr__Outcome *outcome);
 
 struct reasons_accepted {
     unsigned duties;
@@ -40,7 +40,7 @@ struct reasons_accepted {
 };
 /* Replay a decision to find which reasons for a repeat its rules accept.  Returns STATUS_OK,
  * STATUS_TOO_BIG or STATUS_NO_MEMORY. */
-MUST_USE enum status reasons_judge(const struct reasons *r, const Hr__Decided *d,
+MUST_USE enum status reasons_judge(const struct reasons *reasons, const Hr__Decided *decided,
                                    struct reasons_accepted *out);
 
 /* Like reasons_judge, but also write what the rules decide to *decision, unless out->unjudged.
@@ -49,11 +49,11 @@ MUST_USE enum status reasons_decide(const struct reasons *known, const Hr__Decid
                                     struct reasons_accepted *out, struct hr_decision *decision);
 
 /* Whether a repeat is excused, needs no reason, or gives one that the rules accept. */
-bool reasons_suffice(const struct reasons_accepted *a, uint32_t given, bool has_note,
+bool reasons_suffice(const struct reasons_accepted *accepted, uint32_t given, bool has_note,
                      bool is_excused);
 
 /* Return the alphabetically first reason code in `set`, with NEG.OTHER sorted last.  An empty
  * set gives an empty text. */
-struct hr_text reasons_first(const struct reasons *r, uint32_t set);
+struct hr_text reasons_first(const struct reasons *reasons, uint32_t set);
 
 #endif

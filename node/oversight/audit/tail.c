@@ -36,16 +36,16 @@ enum status
 tail_open(struct store *store, const char *origin, struct charter **charter, struct held *held,
           struct hash *root)
 {
-    struct origin o;
+    struct origin parsed;
     TRY(held_open(store, text_view(origin), held));
-    TRY(origin_parse(text_view(origin), &o));
-    if (*charter == NULL || strcmp(charter_network(*charter), o.network) != 0) {
+    TRY(origin_parse(text_view(origin), &parsed));
+    if (*charter == NULL || strcmp(charter_network(*charter), parsed.network) != 0) {
         char reason[CHARTER_REASON_CHARS];
         struct store_txn *txn;
         charter_free(*charter);
         *charter = NULL;
         TRY(store_begin_read(store, &txn));
-        const enum status st = charter_store_load(txn, o.network, charter, reason);
+        const enum status st = charter_store_load(txn, parsed.network, charter, reason);
         store_abort(txn);
         TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     }
@@ -109,15 +109,15 @@ tail_date(const struct held *held, uint64_t index)
 {
     struct store_txn *txn;
     struct view entry;
-    struct glance g;
+    struct glance glance;
     if (index >= held->size || store_begin_read(held->store, &txn) != STATUS_OK) {
         return INT64_MAX;
     }
     const bool is_dated = store_entry_get(txn, held->log, index, &entry) == STATUS_OK &&
-                          glance_read(entry, &g) == STATUS_OK && !g.newer &&
-                          g.at_ms < INT64_MAX;
+                          glance_read(entry, &glance) == STATUS_OK && !glance.newer &&
+                          glance.at_ms < INT64_MAX;
     store_abort(txn);
-    return is_dated ? (int64_t)g.at_ms : INT64_MAX;
+    return is_dated ? (int64_t)glance.at_ms : INT64_MAX;
 }
 
 /* A binary search could stop at a run of entries that a wrong clock dated in the future.  This

@@ -8,32 +8,32 @@
 enum { SENTENCE_BYTES = 2048 };
 
 void
-changes_free(struct changes *c)
+changes_free(struct changes *changes)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        free(c->at[i].text);
+    for (size_t i = 0; i < changes->count; i++) {
+        free(changes->at[i].text);
     }
-    free(c->at);
-    memset(c, 0, sizeof *c);
+    free(changes->at);
+    memset(changes, 0, sizeof *changes);
 }
 
 void
-changes_add(struct changes *c, enum change_kind kind, const char *text)
+changes_add(struct changes *changes, enum change_kind kind, const char *text)
 {
     size_t place;
     char *copy = xstrdup(text);
-    LIST_PLACE(place, c->count, c->at[place].kind <= kind);
-    list_insert(&c->at, &c->count, &c->room, place, sizeof *c->at);
-    c->at[place] = (struct change){kind, copy, 0};
+    LIST_PLACE(place, changes->count, changes->at[place].kind <= kind);
+    list_insert(&changes->at, &changes->count, &changes->room, place, sizeof *changes->at);
+    changes->at[place] = (struct change){kind, copy, 0};
 }
 
 void
-changes_say(struct changes *c, enum change_kind kind, const char *format, ...)
+changes_say(struct changes *changes, enum change_kind kind, const char *format, ...)
 {
     char text[SENTENCE_BYTES];
     va_list args;
     va_start(args, format);
     plural_vsnprintf(text, sizeof text, format, args);
     va_end(args);
-    changes_add(c, kind, text);
+    changes_add(changes, kind, text);
 }

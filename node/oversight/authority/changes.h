@@ -50,15 +50,15 @@ MUST_USE enum status changes_of_recognition(const struct charter *before,
                                             const struct policy_set *policy, int64_t now_s,
                                             struct changes *out,
                                             char reason[CHARTER_REASON_CHARS]);
-/* Return whether the drafted row `m` newly leaves a hospital with a node but no address, in a
- * network without full replication. */
-bool changes_leave_without_values(const struct charter *before, const Hr__MemberRow *m,
+/* Return whether the drafted row `member` newly leaves a hospital with a node but no address,
+ * in a network without full replication. */
+bool changes_leave_without_values(const struct charter *before, const Hr__MemberRow *member,
                                   int64_t at_s);
 /* Insert a copy of the sentence `text` after the last one of its kind. */
-void changes_add(struct changes *c, enum change_kind kind, const char *text);
-__attribute__((format(printf, 3, 4))) void changes_say(struct changes *c, enum change_kind kind,
-                                                       const char *format, ...);
-void changes_free(struct changes *c);
+void changes_add(struct changes *changes, enum change_kind kind, const char *text);
+__attribute__((format(printf, 3, 4))) void
+changes_say(struct changes *changes, enum change_kind kind, const char *format, ...);
+void changes_free(struct changes *changes);
 
 /* Return the kind's name for programs ("added"), or its label in the user's language. */
 const char *change_name(enum change_kind kind);

@@ -10,7 +10,7 @@ void exposure_describe(const struct charter *before, const struct charter *after
 
 /* Return whether the draft newly revokes a set of keys, or changes the time of its revocation.
  * exposure_revokes tests all sets of a member, whose earlier row `was` may be NULL. */
-bool exposure_revokes_set(const Hr__PublicKeys *old, const Hr__PublicKeys *k);
-bool exposure_revokes(const Hr__MemberRow *was, const Hr__MemberRow *m);
+bool exposure_revokes_set(const Hr__PublicKeys *old, const Hr__PublicKeys *keys);
+bool exposure_revokes(const Hr__MemberRow *was, const Hr__MemberRow *member);
 
 #endif

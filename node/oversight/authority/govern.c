@@ -6,55 +6,60 @@
 #include "proto/list.h"
 
 struct review_question *
-review_ask(struct review *r, uint32_t line, const char *subject, const char *text,
+review_ask(struct review *review, uint32_t line, const char *subject, const char *text,
            const char *question)
 {
-    for (size_t i = 0; i < r->question_count; i++) {
-        if (r->questions[i].subject == subject && strcmp(r->questions[i].text, text) == 0) {
-            return &r->questions[i];
+    for (size_t i = 0; i < review->question_count; i++) {
+        if (review->questions[i].subject == subject &&
+            strcmp(review->questions[i].text, text) == 0) {
+            return &review->questions[i];
         }
     }
-    list_grow(&r->questions, &r->question_room, r->question_count + 1, sizeof *r->questions);
-    struct review_question *q = &r->questions[r->question_count++];
-    *q = (struct review_question){.line = line, .subject = subject, .question = question};
-    snprintf(q->text, sizeof q->text, "%s", text);
-    return q;
+    list_grow(&review->questions, &review->question_room, review->question_count + 1,
+              sizeof *review->questions);
+    struct review_question *review_question = &review->questions[review->question_count++];
+    *review_question =
+        (struct review_question){.line = line, .subject = subject, .question = question};
+    snprintf(review_question->text, sizeof review_question->text, "%s", text);
+    return review_question;
 }
 
 void
-review_offer(struct review_question *q, const char *means, const char *label)
+review_offer(struct review_question *question, const char *means, const char *label)
 {
-    for (size_t i = 0; i < q->choice_count; i++) {
-        if (strcmp(q->choices[i].means, means) == 0) {
+    for (size_t i = 0; i < question->choice_count; i++) {
+        if (strcmp(question->choices[i].means, means) == 0) {
             return;
         }
     }
-    if (q->choice_count < REVIEW_CHOICES_MAX) {
-        snprintf(q->choices[q->choice_count].means, REVIEW_CODE_BYTES, "%s", means);
-        snprintf(q->choices[q->choice_count++].label, REVIEW_TEXT_BYTES, "%s", label);
+    if (question->choice_count < REVIEW_CHOICES_MAX) {
+        snprintf(question->choices[question->choice_count].means, REVIEW_CODE_BYTES, "%s",
+                 means);
+        snprintf(question->choices[question->choice_count++].label, REVIEW_TEXT_BYTES, "%s",
+                 label);
     }
 }
 
 void
-review_free(struct review *r)
+review_free(struct review *review)
 {
-    free(r->questions);
-    free(r->rows);
+    free(review->questions);
+    free(review->rows);
 }
 
 void
-govern_view_free(struct govern_view *v)
+govern_view_free(struct govern_view *view)
 {
-    if (v == NULL) {
+    if (view == NULL) {
         return;
     }
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
-        changes_free(&v->documents[i].changes);
+        changes_free(&view->documents[i].changes);
     }
-    free(v->members);
-    free(v->applicants);
-    json_decref(v->lists);
-    free(v);
+    free(view->members);
+    free(view->applicants);
+    json_decref(view->lists);
+    free(view);
 }
 
 const char *const member_cell_names[MEMBER_CELLS] = {

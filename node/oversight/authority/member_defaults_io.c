@@ -16,66 +16,72 @@ keep(char **field, char *before)
 }
 
 static void
-keep_lists(struct charter_source *s, const Hr__MemberRow *before, struct yaml_member *y)
+keep_lists(struct charter_source *source, const Hr__MemberRow *before,
+           struct yaml_member *member)
 {
-    if (y->alliances_count == 0 && y->alliances_known == NULL) {
-        y->alliances = source_alloc(s, (before->n_alliances + 1) * sizeof *y->alliances);
-        y->alliances_known = before->alliances_known ? yes : no;
+    if (member->alliances_count == 0 && member->alliances_known == NULL) {
+        member->alliances =
+            source_alloc(source, (before->n_alliances + 1) * sizeof *member->alliances);
+        member->alliances_known = before->alliances_known ? yes : no;
         for (size_t i = 0; i < before->n_alliances; i++) {
-            const Hr__Alliance *a = before->alliances[i];
-            y->alliances[y->alliances_count++] = (struct yaml_alliance){a->id, a->kind};
+            const Hr__Alliance *alliance = before->alliances[i];
+            member->alliances[member->alliances_count++] =
+                (struct yaml_alliance){alliance->id, alliance->kind};
         }
     }
-    if (y->listings_count == 0 && y->listings_known == NULL) {
-        y->listings = source_alloc(s, (before->n_listings + 1) * sizeof *y->listings);
-        y->listings_known = before->listings_known ? yes : no;
+    if (member->listings_count == 0 && member->listings_known == NULL) {
+        member->listings =
+            source_alloc(source, (before->n_listings + 1) * sizeof *member->listings);
+        member->listings_known = before->listings_known ? yes : no;
         for (size_t i = 0; i < before->n_listings; i++) {
-            const Hr__Listing *l = before->listings[i];
-            y->listings[y->listings_count++] =
-                (struct yaml_listing){l->pack, l->status, l->from, l->to, l->reason};
+            const Hr__Listing *listing = before->listings[i];
+            member->listings[member->listings_count++] = (struct yaml_listing){
+                listing->pack, listing->status, listing->from, listing->to, listing->reason};
         }
     }
 }
 
 static char *
-assessed_word(const Hr__MemberRow *m)
+assessed_word(const Hr__MemberRow *member)
 {
     char *const words[] = {NULL, yes, no}; /* by MemberRow.assessed */
-    return m->assessed < sizeof words / sizeof *words ? words[m->assessed] : NULL;
+    return member->assessed < sizeof words / sizeof *words ? words[member->assessed] : NULL;
 }
 
 void
-charter_source_fill_member(struct charter_source *s, const Hr__MemberRow *before,
-                           struct yaml_member *y)
+charter_source_fill_member(struct charter_source *source, const Hr__MemberRow *before,
+                           struct yaml_member *member)
 {
-    keep(&y->name, before->name);
-    keep(&y->level, before->level);
-    keep(&y->grade, before->grade);
-    keep(&y->ownership, before->ownership);
-    keep(&y->territory, before->territory);
-    keep(&y->assessed, assessed_word(before));
-    keep(&y->left, before->left);
-    keep(&y->viewer, before->viewer);
-    keep(&y->oversees, before->oversees);
-    keep(&y->telephone, before->telephone);
-    keep(&y->network_key, before->n_keys > 0 && before->n_network_keys == 0 ? no : NULL);
-    if (strcmp(y->left, "-") == 0) { /* "-" clears the day of leaving: the member returns. */
-        y->left = NULL;
+    keep(&member->name, before->name);
+    keep(&member->level, before->level);
+    keep(&member->grade, before->grade);
+    keep(&member->ownership, before->ownership);
+    keep(&member->territory, before->territory);
+    keep(&member->assessed, assessed_word(before));
+    keep(&member->left, before->left);
+    keep(&member->viewer, before->viewer);
+    keep(&member->oversees, before->oversees);
+    keep(&member->telephone, before->telephone);
+    keep(&member->network_key, before->n_keys > 0 && before->n_network_keys == 0 ? no : NULL);
+    if (strcmp(member->left, "-") ==
+        0) { /* "-" clears the day of leaving: the member returns. */
+        member->left = NULL;
     }
-    if (strcmp(y->viewer, "-") == 0) { /* "-" removes the viewer. */
-        y->viewer = NULL;
+    if (strcmp(member->viewer, "-") == 0) { /* "-" removes the viewer. */
+        member->viewer = NULL;
     }
-    if (strcmp(y->telephone, "-") == 0) {
-        y->telephone = NULL;
+    if (strcmp(member->telephone, "-") == 0) {
+        member->telephone = NULL;
     }
-    if (y->addresses.at_count == 0) {
-        y->addresses = (struct yaml_texts){before->addresses, (uint32_t)before->n_addresses};
+    if (member->addresses.at_count == 0) {
+        member->addresses =
+            (struct yaml_texts){before->addresses, (uint32_t)before->n_addresses};
     }
-    if (y->roles.at_count == 0) {
-        y->roles = (struct yaml_texts){before->roles, (uint32_t)before->n_roles};
+    if (member->roles.at_count == 0) {
+        member->roles = (struct yaml_texts){before->roles, (uint32_t)before->n_roles};
     }
-    if (y->linked.at_count == 0) {
-        y->linked = (struct yaml_texts){before->linked, (uint32_t)before->n_linked};
+    if (member->linked.at_count == 0) {
+        member->linked = (struct yaml_texts){before->linked, (uint32_t)before->n_linked};
     }
-    keep_lists(s, before, y);
+    keep_lists(source, before, member);
 }

@@ -14,9 +14,10 @@
 static char unknown_before[] = LISTING_UNKNOWN_BEFORE;
 
 static bool
-is_exit_on(const Hr__Listing *l, const char *day)
+is_exit_on(const Hr__Listing *listing, const char *day)
 {
-    return strcmp(l->status, "exited") == 0 && strcmp(l->from, day) == 0 && l->to[0] == '\0';
+    return strcmp(listing->status, "exited") == 0 && strcmp(listing->from, day) == 0 &&
+           listing->to[0] == '\0';
 }
 
 /* Delete the "exited" periods that were appended when the member left on `day`.  An exit for
@@ -27,11 +28,11 @@ delete_exits(Hr__MemberRow *row, const char *day)
     size_t kept = 0;
     bool were_unknown = false;
     for (size_t i = 0; i < row->n_listings; i++) {
-        Hr__Listing *l = row->listings[i];
-        const bool marks_unknown = strcmp(l->reason, unknown_before) == 0;
+        Hr__Listing *listing = row->listings[i];
+        const bool marks_unknown = strcmp(listing->reason, unknown_before) == 0;
         were_unknown |= marks_unknown;
-        if (!is_exit_on(l, day) || (l->reason[0] != '\0' && !marks_unknown)) {
-            row->listings[kept++] = l;
+        if (!is_exit_on(listing, day) || (listing->reason[0] != '\0' && !marks_unknown)) {
+            row->listings[kept++] = listing;
         }
     }
 
@@ -42,7 +43,7 @@ delete_exits(Hr__MemberRow *row, const char *day)
 }
 
 static void
-append_exit(struct charter_source *s, Hr__MemberRow *row, const char *pack)
+append_exit(struct charter_source *source, Hr__MemberRow *row, const char *pack)
 {
     const Hr__Listing *last = NULL;
     for (size_t i = 0; i < row->n_listings; i++) {
@@ -54,16 +55,16 @@ append_exit(struct charter_source *s, Hr__MemberRow *row, const char *pack)
         return;
     }
 
-    Hr__Listing *period = source_alloc(s, sizeof *period);
+    Hr__Listing *period = source_alloc(source, sizeof *period);
     hr__listing__init(period);
-    period->pack = source_text(s, pack);
-    period->status = source_text(s, "exited");
+    period->pack = source_text(source, pack);
+    period->status = source_text(source, "exited");
     period->from = row->left;
     if (!row->listings_known) {
         period->reason = unknown_before;
     }
 
-    Hr__Listing **all = source_alloc(s, (row->n_listings + 1) * sizeof(Hr__Listing *));
+    Hr__Listing **all = source_alloc(source, (row->n_listings + 1) * sizeof(Hr__Listing *));
     memcpy(all, row->listings, row->n_listings * sizeof(Hr__Listing *));
     all[row->n_listings++] = period;
     row->listings = all;
@@ -71,7 +72,8 @@ append_exit(struct charter_source *s, Hr__MemberRow *row, const char *pack)
 }
 
 enum status
-charter_source_exit(struct charter_source *s, const Hr__MemberRow *before, Hr__MemberRow *row)
+charter_source_exit(struct charter_source *source, const Hr__MemberRow *before,
+                    Hr__MemberRow *row)
 {
     if (before != NULL && before->left[0] != '\0' && strcmp(before->left, row->left) != 0) {
         delete_exits(row, before->left);
@@ -83,16 +85,16 @@ charter_source_exit(struct charter_source *s, const Hr__MemberRow *before, Hr__M
     /* First exit from the packs that the listings name, because the policy in force may not
      * have them yet. */
     for (size_t i = 0, count = row->n_listings; i < count; i++) {
-        append_exit(s, row, row->listings[i]->pack);
+        append_exit(source, row, row->listings[i]->pack);
     }
 
-    const struct charter_document *policy = source_in_force(s, CHARTER_POLICY);
+    const struct charter_document *policy = source_in_force(source, CHARTER_POLICY);
     for (size_t i = 0; policy != NULL && i < policy->row_count; i++) {
         char reason[CHARTER_REASON_CHARS];
         struct pb_box box;
         const enum status st = charter_row_open(&policy->header, policy->rows[i], &box, reason);
         if (st == STATUS_OK) {
-            append_exit(s, row, ((const Hr__PolicyRow *)box.message)->pack);
+            append_exit(source, row, ((const Hr__PolicyRow *)box.message)->pack);
         }
         pb_close(&box);
         TRY(st);

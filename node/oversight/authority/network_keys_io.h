@@ -40,29 +40,29 @@ struct network_keys_file {
 MUST_USE enum status network_keys_read(const char *home, const char *path, const char *network,
                                        struct network_keys_file **out,
                                        char error[FILE_ERROR_CHARS]);
-void network_keys_free(struct network_keys_file *f);
+void network_keys_free(struct network_keys_file *file);
 
 /* Decrypt the epochs that are encrypted to this official.  Returns how many stay locked. */
-size_t network_keys_unlock(struct network_keys_file *f, const struct keyfile *official);
+size_t network_keys_unlock(struct network_keys_file *file, const struct keyfile *official);
 
-/* Write the public check value of the key f->keys.epochs[i], which need not be decrypted. */
-void network_keys_check(const struct network_keys_file *f, size_t i,
+/* Write the public check value of the key file->keys.epochs[i], which need not be decrypted. */
+void network_keys_check(const struct network_keys_file *file, size_t index,
                         uint8_t check[NETWORK_KEY_CHECK_BYTES]);
 
-/* End the current epoch, and add one with a random key.  `f` must have fewer than
+/* End the current epoch, and add one with a random key.  `file` must have fewer than
  * NETWORK_KEY_EPOCHS_MAX epochs. */
-void network_keys_add(struct network_keys_file *f, uint32_t epoch, int64_t now_s);
+void network_keys_add(struct network_keys_file *file, uint32_t epoch, int64_t now_s);
 
-/* Write the file.  If f->encrypted is set, each decrypted epoch is encrypted anew for the
+/* Write the file.  If file->encrypted is set, each decrypted epoch is encrypted anew for the
  * officials of `root` who sign roots or member lists.  If `root` is NULL, the recipients of the
  * newest encrypted epoch are used. */
-MUST_USE enum status network_keys_write(struct network_keys_file *f,
+MUST_USE enum status network_keys_write(struct network_keys_file *file,
                                         const struct charter_document *root,
                                         char error[FILE_ERROR_CHARS]);
 
 /* Return whether every epoch is encrypted for exactly those officials in `all` who sign roots
  * or member lists. */
-bool network_keys_follow(const struct network_keys_file *f, const struct officials *all);
+bool network_keys_follow(const struct network_keys_file *file, const struct officials *all);
 
 /* Write HOME/network-keys-NETWORK with a first epoch, encrypted to the officials of `root`,
  * which may be unsigned.  STATUS_EXISTS: there is such a file. */

@@ -17,13 +17,13 @@ add(struct officials *all, const Hr__RootRow *row)
     if (all->count == CHARTER_KEYS_MAX) {
         return STATUS_TOO_BIG;
     }
-    struct official *o = &all->at[all->count++];
-    snprintf(o->name, sizeof o->name, "%s", row->name);
-    memcpy(o->public_key, row->public_key.data, KEY_BYTES);
+    struct official *official = &all->at[all->count++];
+    snprintf(official->name, sizeof official->name, "%s", row->name);
+    memcpy(official->public_key, row->public_key.data, KEY_BYTES);
     for (size_t i = 0; i < row->n_roles; i++) {
         enum charter_kind kind;
         if (charter_kind_parse(text_view(row->roles[i]), &kind)) {
-            o->signs[kind] = true;
+            official->signs[kind] = true;
         }
     }
     return STATUS_OK;
@@ -68,28 +68,30 @@ officials_find_key(const struct officials *all, const struct keyfile *key)
 {
     struct sign_key pair;
     keys_sign_key(key->secret, &pair);
-    const struct official *o = officials_find(all, pair.public_key);
+    const struct official *official = officials_find(all, pair.public_key);
     sodium_memzero(&pair, sizeof pair);
-    return o;
+    return official;
 }
 
 bool
-official_keeps_keys(const struct official *o)
+official_keeps_keys(const struct official *official)
 {
-    return o != NULL && (o->signs[CHARTER_ROOT] || o->signs[CHARTER_MEMBERS]);
+    return official != NULL &&
+           (official->signs[CHARTER_ROOT] || official->signs[CHARTER_MEMBERS]);
 }
 
 bool
-official_has_signed(const struct official *o, const struct charter_document *document)
+official_has_signed(const struct official *official, const struct charter_document *document)
 {
     struct note note;
     if (charter_note_read(document->note, &note) != STATUS_OK) {
         return false;
     }
     for (size_t i = 0; i < note.signature_count; i++) {
-        const struct note_signature *s = &note.signatures[i];
-        if (s->payload_count == SIGNATURE_BYTES &&
-            note_ed25519_check(o->public_key, note.text, s->payload) == STATUS_OK) {
+        const struct note_signature *signature = &note.signatures[i];
+        if (signature->payload_count == SIGNATURE_BYTES &&
+            note_ed25519_check(official->public_key, note.text, signature->payload) ==
+                STATUS_OK) {
             return true;
         }
     }
@@ -103,10 +105,10 @@ official_fingerprint(const uint8_t public_key[KEY_BYTES], char out[OFFICIAL_FING
 }
 
 bool
-official_is_reserve(const struct official *o)
+official_is_reserve(const struct official *official)
 {
-    return !o->signs[CHARTER_MEMBERS] && !o->signs[CHARTER_QUALITY] &&
-           !o->signs[CHARTER_POLICY];
+    return !official->signs[CHARTER_MEMBERS] && !official->signs[CHARTER_QUALITY] &&
+           !official->signs[CHARTER_POLICY];
 }
 
 bool

@@ -29,18 +29,19 @@ const struct official *officials_find(const struct officials *all,
 const struct official *officials_find_key(const struct officials *all,
                                           const struct keyfile *key);
 
-/* Return whether `o`, which may be NULL, signs member lists or roots, and is therefore
+/* Return whether `official`, which may be NULL, signs member lists or roots, and is therefore
  * entrusted with the network keys.  Signers of roots count because they replace other
  * officials' lost keys. */
-bool official_keeps_keys(const struct official *o);
+bool official_keeps_keys(const struct official *official);
 
-bool official_has_signed(const struct official *o, const struct charter_document *document);
+bool official_has_signed(const struct official *official,
+                         const struct charter_document *document);
 /* The start of a public key in hexadecimal, for people to compare. */
 enum { OFFICIAL_FINGERPRINT_CHARS = 17 };
 void official_fingerprint(const uint8_t public_key[KEY_BYTES],
                           char out[OFFICIAL_FINGERPRINT_CHARS]);
 /* Whether the key signs only roots, as a recovery key does. */
-bool official_is_reserve(const struct official *o);
+bool official_is_reserve(const struct official *official);
 bool official_name_is_valid(const char *name);
 size_t officials_who_sign(const struct officials *all, enum charter_kind kind);
 /* Return whether two results of officials_read have the same officials, roles and

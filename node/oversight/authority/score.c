@@ -9,9 +9,9 @@ enum { SCORE_MAX = 1000000 /* 1000 points, in thousandths of a point */ };
 enum scoring
 scoring_of(struct view text)
 {
-    struct folded f;
-    columns_fold(text, &f);
-    const struct view folded = {f.upper, f.count};
+    struct folded heading;
+    columns_fold(text, &heading);
+    const struct view folded = {heading.upper, heading.count};
     if (text_has_any(folded, "变异指数|VIS|偏倚|偏差|变异系数|总误差|失控率|不精密度|室内CV")) {
         return SCORING_LOW;
     }
@@ -25,24 +25,24 @@ bool
 score_read(const char *text, int64_t *out)
 {
     uint8_t narrow[32];
-    struct view v = text_view(text);
-    if (v.count == 0 || v.count > sizeof narrow) {
+    struct view view = text_view(text);
+    if (view.count == 0 || view.count > sizeof narrow) {
         return false;
     }
-    v = text_trim((struct view){narrow, text_narrow(v, narrow)});
-    v = text_trim((struct view){v.bytes, v.count - text_ends_any(v, "%")});
-    v = text_trim((struct view){v.bytes, v.count - text_ends_any(v, "分")});
+    view = text_trim((struct view){narrow, text_narrow(view, narrow)});
+    view = text_trim((struct view){view.bytes, view.count - text_ends_any(view, "%")});
+    view = text_trim((struct view){view.bytes, view.count - text_ends_any(view, "分")});
     int64_t score = 0, scale = 1000;
     bool point = false;
-    if (!text_is_decimal(v) || v.bytes[0] == '-' || v.bytes[0] == '+') {
+    if (!text_is_decimal(view) || view.bytes[0] == '-' || view.bytes[0] == '+') {
         return false;
     }
-    for (size_t i = 0; i < v.count && score <= SCORE_MAX; i++) {
-        point = point || v.bytes[i] == '.';
-        if (v.bytes[i] != '.') {
+    for (size_t i = 0; i < view.count && score <= SCORE_MAX; i++) {
+        point = point || view.bytes[i] == '.';
+        if (view.bytes[i] != '.') {
             scale = point ? scale / 10 : scale;
-            score = point ? score + (v.bytes[i] - '0') * scale
-                          : score * 10 + (v.bytes[i] - '0') * 1000;
+            score = point ? score + (view.bytes[i] - '0') * scale
+                          : score * 10 + (view.bytes[i] - '0') * 1000;
         }
     }
     *out = score;
@@ -85,11 +85,11 @@ bool
 score_read_z(const char *text, int64_t *out)
 {
     char narrow[32] = "";
-    struct view v = text_trim(text_view(text));
-    if (v.count >= sizeof narrow) {
+    struct view view = text_trim(text_view(text));
+    if (view.count >= sizeof narrow) {
         return false;
     }
-    narrow[text_narrow(v, (uint8_t *)narrow)] = '\0';
+    narrow[text_narrow(view, (uint8_t *)narrow)] = '\0';
     const char *size = strncmp(narrow, "−", strlen("−")) == 0 ? narrow + strlen("−")
                                                               : narrow + strspn(narrow, " +-");
     return strpbrk(size, "%") == NULL && score_read(size, out);

@@ -23,17 +23,17 @@ witness_machines_add(struct witness_machines *all, const char *address)
 }
 
 const Hr__MemberRow *
-witness_machines_of(const struct charter *c, const bool *leaving, int64_t now_s,
+witness_machines_of(const struct charter *charter, const bool *leaving, int64_t now_s,
                     struct witness_machines *out)
 {
     const Hr__MemberRow *shares = NULL;
     out->count = 0;
-    for (size_t i = 0; i < charter_member_count(c); i++) {
-        const Hr__MemberRow *m = charter_member_at(c, i);
-        const bool stays = (leaving == NULL || !leaving[i]) && charter_is_member(m, now_s);
-        if (stays && charter_has_role(m, "witness") && m->n_addresses > 0 &&
-            !witness_machines_add(out, m->addresses[0])) {
-            shares = m;
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(charter, i);
+        const bool stays = (leaving == NULL || !leaving[i]) && charter_is_member(member, now_s);
+        if (stays && charter_has_role(member, "witness") && member->n_addresses > 0 &&
+            !witness_machines_add(out, member->addresses[0])) {
+            shares = member;
         }
     }
     return shares;

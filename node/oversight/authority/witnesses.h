@@ -13,7 +13,7 @@ struct witness_machines {
 /* Fill *out with the first address of each witness at `now_s`, skipping member i if leaving[i]
  * is set; `leaving` may be NULL.  Returns a witness that shares its machine with another, or
  * NULL. */
-const Hr__MemberRow *witness_machines_of(const struct charter *c, const bool *leaving,
+const Hr__MemberRow *witness_machines_of(const struct charter *charter, const bool *leaving,
                                          int64_t now_s, struct witness_machines *out);
 
 /* Add an address to the set, or return false if the set has one with the same host.  An empty

@@ -22,10 +22,10 @@ static bool
 is_authority(void *ctx, const char *network, const uint8_t session_public[KEY_BYTES],
              char institution[INSTITUTION_CHARS_MAX + 1])
 {
-    const struct asking *a = ctx;
+    const struct asking *asking = ctx;
     (void)network;
-    strcpy(institution, a->invitation->authority);
-    return memcmp(session_public, a->invitation->session, KEY_BYTES) == 0;
+    strcpy(institution, asking->invitation->authority);
+    return memcmp(session_public, asking->invitation->session, KEY_BYTES) == 0;
 }
 
 static const struct network_keys *
@@ -38,51 +38,54 @@ our_keys(void *ctx, const char *network)
 static void
 on_event(void *ctx, const struct net_event *ev)
 {
-    struct asking *a = ctx;
+    struct asking *asking = ctx;
     struct net_stats stats;
-    if (a->done) {
+    if (asking->done) {
         return;
     }
     if (ev->type == NET_UP) {
-        a->up = true;
-        a->status = net_send(a->net, ev->session, net_next_request(a->net), FRAME_CHARTER, true,
-                             (struct view){NULL, 0}, a->request);
+        asking->up = true;
+        asking->status = net_send(asking->net, ev->session, net_next_request(asking->net),
+                                  FRAME_CHARTER, true, (struct view){NULL, 0}, asking->request);
     } else if (ev->type == NET_DOWN) {
-        net_stats(a->net, &stats);
-        bool closed =
-            !a->up && stats.bytes_out > 0 && net_time_ms() - a->began_ms < SESSION_OPEN_MS_MAX;
-        a->status = closed ? STATUS_REFUSED : STATUS_UNAVAILABLE;
+        net_stats(asking->net, &stats);
+        bool closed = !asking->up && stats.bytes_out > 0 &&
+                      net_time_ms() - asking->began_ms < SESSION_OPEN_MS_MAX;
+        asking->status = closed ? STATUS_REFUSED : STATUS_UNAVAILABLE;
     } else if (ev->frame.kind == (FRAME_CHARTER | FRAME_ANSWER)) {
-        a->status = control_bytes_add(&a->out->received, ev->frame.raw, REPLY_BYTES_MAX);
-        a->done = ev->frame.last;
+        asking->status =
+            control_bytes_add(&asking->out->received, ev->frame.raw, REPLY_BYTES_MAX);
+        asking->done = ev->frame.last;
     }
-    a->done = a->done || a->status != STATUS_OK;
+    asking->done = asking->done || asking->status != STATUS_OK;
 }
 
 enum status
-enrol_ask(const struct invitation *v, struct view request, struct asked *out)
+enrol_ask(const struct invitation *invitation, struct view request, struct asked *out)
 {
-    struct asking a = {.invitation = v, .request = request, .out = out};
-    struct net_options o = {.ctx = &a,
-                            .member = is_authority,
-                            .keys = our_keys,
-                            .event = on_event,
-                            .software = "huren"};
+    struct asking asking = {.invitation = invitation, .request = request, .out = out};
+    struct net_options options = {.ctx = &asking,
+                                  .member = is_authority,
+                                  .keys = our_keys,
+                                  .event = on_event,
+                                  .software = "huren"};
     uint32_t session;
     *out = (struct asked){0};
-    invitation_key(v, &a.keys.session);
-    randombytes_buf(o.instance, sizeof o.instance);
-    enum status st = net_open(&o, &a.net);
-    a.began_ms = net_time_ms();
+    invitation_key(invitation, &asking.keys.session);
+    randombytes_buf(options.instance, sizeof options.instance);
+    enum status st = net_open(&options, &asking.net);
+    asking.began_ms = net_time_ms();
     if (st == STATUS_OK) {
-        st = net_dial(a.net, v->network, v->authority, v->address, v->session, &session);
+        st = net_dial(asking.net, invitation->network, invitation->authority,
+                      invitation->address, invitation->session, &session);
     }
-    while (st == STATUS_OK && !a.done) {
-        net_run(a.net, TURN_MS);
-        st = !a.done && net_time_ms() - a.began_ms > ASK_MS ? STATUS_UNAVAILABLE : a.status;
+    while (st == STATUS_OK && !asking.done) {
+        net_run(asking.net, TURN_MS);
+        st = !asking.done && net_time_ms() - asking.began_ms > ASK_MS ? STATUS_UNAVAILABLE
+                                                                      : asking.status;
     }
-    net_close(a.net);
-    keys_wipe(&a.keys);
+    net_close(asking.net);
+    keys_wipe(&asking.keys);
     TRY(st);
     return reply_decode((struct view){out->received.bytes, out->received.count}, &out->reply);
 }

@@ -18,7 +18,7 @@ struct asked {
  * STATUS_UNAVAILABLE  the authority was not reached, or did not answer in time.
  * STATUS_REFUSED      it closed the connection, as it does for a stranger.
  * STATUS_NO_MEMORY, or a status of net_dial or reply_decode. */
-MUST_USE enum status enrol_ask(const struct invitation *v, struct view request,
+MUST_USE enum status enrol_ask(const struct invitation *invitation, struct view request,
                                struct asked *out);
 
 #endif

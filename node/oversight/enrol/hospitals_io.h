@@ -29,18 +29,19 @@ MUST_USE enum status hospitals_read(const char *path, const struct member_answer
 
 /* Check one hospital as a row of a members document, and normalize words such as 三级甲等 to
  * keywords ("tertiary", "A").  The hospital needs a code and a name. */
-MUST_USE enum status hospital_vet(struct enrol_hospital *h, char error[ENROL_ERROR_CHARS]);
+MUST_USE enum status hospital_vet(struct enrol_hospital *hospital,
+                                  char error[ENROL_ERROR_CHARS]);
 
 /* List the hospital under a rule pack from the day `since`.  Local packs are skipped. */
-void hospital_list_under(struct enrol_hospital *h, const char *pack, const char *since);
+void hospital_list_under(struct enrol_hospital *hospital, const char *pack, const char *since);
 /* Fill in the default territory, alliances and roles where they are empty.  A hosted clinic is
  * left unchanged. */
-void hospital_complete(struct enrol_hospital *h, const char *territory, bool witness);
+void hospital_complete(struct enrol_hospital *hospital, const char *territory, bool witness);
 
 /* Add the headings of a table of members, or the row of one hospital.  `join` is the name of
  * that hospital's join file. */
 void hospitals_add_headings(struct sheet_builder *table);
-void hospitals_add_row(struct sheet_builder *table, const struct enrol_hospital *h,
+void hospitals_add_row(struct sheet_builder *table, const struct enrol_hospital *hospital,
                        const char *join);
 
 #endif

@@ -71,44 +71,46 @@ record_unlock(const char *home, int lock)
 }
 
 enum status
-record_write(const char *home, const struct enrol_record *r, char error[ENROL_ERROR_CHARS])
+record_write(const char *home, const struct enrol_record *record, char error[ENROL_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX], invitation[INVITATION_BYTES_MAX];
-    invitation_encode(&r->invitation, invitation);
-    json_auto_t *o = json_pack(
-        "{s:s,s:s,s:I,s:I,s:I,s:s,s:b,s:I}", "invitation", invitation, "state",
-        states[r->state].word, "invited", (json_int_t)r->invited_s, "requested",
-        (json_int_t)r->requested_s, "decided", (json_int_t)r->decided_s, "note", r->note,
-        "returns", r->returns, "approved_under", (json_int_t)r->approved_under);
-    bool whole = o != NULL;
+    invitation_encode(&record->invitation, invitation);
+    json_auto_t *object =
+        json_pack("{s:s,s:s,s:I,s:I,s:I,s:s,s:b,s:I}", "invitation", invitation, "state",
+                  states[record->state].word, "invited", (json_int_t)record->invited_s,
+                  "requested", (json_int_t)record->requested_s, "decided",
+                  (json_int_t)record->decided_s, "note", record->note, "returns",
+                  record->returns, "approved_under", (json_int_t)record->approved_under);
+    bool whole = object != NULL;
     for (size_t i = 0; whole && i < HOSPITAL_FIELDS; i++) {
-        const char *text = (const char *)&r->hospital + hospital_fields[i].offset;
-        whole = json_set_text(o, hospital_fields[i].name, text) == 0;
+        const char *text = (const char *)&record->hospital + hospital_fields[i].offset;
+        whole = json_set_text(object, hospital_fields[i].name, text) == 0;
     }
-    TRY(record_path(home, r->id, "", path, error));
-    return state_file_write(path, whole ? o : NULL, JSON_INDENT(1), error);
+    TRY(record_path(home, record->id, "", path, error));
+    return state_file_write(path, whole ? object : NULL, JSON_INDENT(1), error);
 }
 
 static bool
-decode(const json_t *o, struct enrol_record *r)
+decode(const json_t *object, struct enrol_record *record)
 {
     size_t state = 0;
-    while (state < STATES && strcmp(states[state].word, json_text(o, "state")) != 0) {
+    while (state < STATES && strcmp(states[state].word, json_text(object, "state")) != 0) {
         state++;
     }
-    r->state = (enum enrol_state)state;
-    r->invited_s = json_number(o, "invited");
-    r->requested_s = json_number(o, "requested");
-    r->decided_s = json_number(o, "decided");
-    r->returns = json_flag(o, "returns");
-    r->approved_under = (uint64_t)json_number(o, "approved_under");
-    text_show(text_view(json_text(o, "note")), r->note, sizeof r->note);
+    record->state = (enum enrol_state)state;
+    record->invited_s = json_number(object, "invited");
+    record->requested_s = json_number(object, "requested");
+    record->decided_s = json_number(object, "decided");
+    record->returns = json_flag(object, "returns");
+    record->approved_under = (uint64_t)json_number(object, "approved_under");
+    text_show(text_view(json_text(object, "note")), record->note, sizeof record->note);
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
-        const struct hospital_field *f = &hospital_fields[i];
-        text_show(text_view(json_text(o, f->name)), (char *)&r->hospital + f->offset, f->room);
+        const struct hospital_field *field = &hospital_fields[i];
+        text_show(text_view(json_text(object, field->name)),
+                  (char *)&record->hospital + field->offset, field->room);
     }
-    return state < STATES && invitation_decode(text_view(json_text(o, "invitation")),
-                                               &r->invitation) == STATUS_OK;
+    return state < STATES && invitation_decode(text_view(json_text(object, "invitation")),
+                                               &record->invitation) == STATUS_OK;
 }
 
 /* Complete the record from its request's join file, and update its state.  An old approval must
@@ -116,29 +118,31 @@ decode(const json_t *o, struct enrol_record *r)
  * stays ENROL_ADMITTED after leaving, and the approval of a returning one lapses when the
  * members document changes. */
 static enum status
-read_join(const char *home, const struct charter *c, struct enrol_record *r,
+read_join(const char *home, const struct charter *charter, struct enrol_record *record,
           char error[ENROL_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
     struct joinfile join;
     uint8_t *bytes = NULL;
     size_t count = 0;
-    enum status st = record_path(home, r->id, ".join", path, error);
+    enum status st = record_path(home, record->id, ".join", path, error);
     THEN(st, file_read_own(path, JOINFILE_BYTES_MAX, &bytes, &count, error));
     if (st == STATUS_OK &&
         (st = joinfile_decode((struct view){bytes, count}, &join)) != STATUS_OK) {
         snprintf(error, ENROL_ERROR_CHARS, "%.500s: %s", path, _(status_text(st)));
     }
     if (st == STATUS_OK) {
-        const Hr__MemberRow *m = charter_member(c, r->hospital.institution);
-        fingerprint_make(&r->invitation, (struct view){bytes, count}, r->fingerprint);
-        strcpy(r->address, join.address_count > 0 ? join.addresses[0] : "");
-        r->new_keys = m == NULL || charter_log_key_set(m, join.keys.log) == NULL;
-        if (r->state != ENROL_REPLACED && !r->new_keys && (!r->returns || m->left[0] == '\0')) {
-            r->state = ENROL_ADMITTED;
-        } else if (r->state == ENROL_APPROVED && m != NULL &&
-                   r->approved_under != charter_document(c, CHARTER_MEMBERS)->header.version) {
-            r->state = ENROL_REQUESTED;
+        const Hr__MemberRow *member = charter_member(charter, record->hospital.institution);
+        fingerprint_make(&record->invitation, (struct view){bytes, count}, record->fingerprint);
+        strcpy(record->address, join.address_count > 0 ? join.addresses[0] : "");
+        record->new_keys = member == NULL || charter_log_key_set(member, join.keys.log) == NULL;
+        if (record->state != ENROL_REPLACED && !record->new_keys &&
+            (!record->returns || member->left[0] == '\0')) {
+            record->state = ENROL_ADMITTED;
+        } else if (record->state == ENROL_APPROVED && member != NULL &&
+                   record->approved_under !=
+                       charter_document(charter, CHARTER_MEMBERS)->header.version) {
+            record->state = ENROL_REQUESTED;
         }
     }
     free(bytes);
@@ -146,23 +150,23 @@ read_join(const char *home, const struct charter *c, struct enrol_record *r,
 }
 
 enum status
-record_read(const char *home, const struct charter *c, const char *id, int64_t now_s,
+record_read(const char *home, const struct charter *charter, const char *id, int64_t now_s,
             struct enrol_record *out, char error[ENROL_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
-    json_auto_t *o = NULL;
+    json_auto_t *object = NULL;
     *out = (struct enrol_record){0};
     bool is_id =
         strlen(id) == INVITATION_ID_CHARS && id[strspn(id, "0123456789abcdef")] == '\0';
     enum status st = is_id ? record_path(home, id, "", path, error) : STATUS_NOT_FOUND;
-    THEN(st, state_file_read(path, RECORD_BYTES_MAX_JSON, &o, error));
-    if (st == STATUS_CORRUPT || (st == STATUS_OK && !decode(o, out))) {
+    THEN(st, state_file_read(path, RECORD_BYTES_MAX_JSON, &object, error));
+    if (st == STATUS_CORRUPT || (st == STATUS_OK && !decode(object, out))) {
         snprintf(error, ENROL_ERROR_CHARS,
                  _("%.500s is damaged: delete it, and invite the hospital again"), path);
         st = STATUS_CORRUPT;
     }
     if (st == STATUS_NOT_FOUND ||
-        (st == STATUS_OK && strcmp(out->invitation.network, charter_network(c)) != 0)) {
+        (st == STATUS_OK && strcmp(out->invitation.network, charter_network(charter)) != 0)) {
         snprintf(error, ENROL_ERROR_CHARS,
                  _("this authority issued no such invitation, or it was altered"));
         return STATUS_NOT_FOUND;
@@ -173,14 +177,14 @@ record_read(const char *home, const struct charter *c, const char *id, int64_t n
         out->state = ENROL_EXPIRED;
     }
     if (out->state == ENROL_APPROVED && out->hospital.host[0] != '\0' &&
-        charter_member(c, out->hospital.institution) != NULL) {
+        charter_member(charter, out->hospital.institution) != NULL) {
         out->state = ENROL_ADMITTED;
     }
-    return out->requested_s != 0 ? read_join(home, c, out, error) : STATUS_OK;
+    return out->requested_s != 0 ? read_join(home, charter, out, error) : STATUS_OK;
 }
 
 enum status
-record_read_all(const char *home, const struct charter *c, int64_t now_s,
+record_read_all(const char *home, const struct charter *charter, int64_t now_s,
                 struct enrol_record **out, size_t *count, char error[ENROL_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
@@ -194,9 +198,9 @@ record_read_all(const char *home, const struct charter *c, int64_t now_s,
                    ? st
                    : file_trouble(errno, _("open data directory"), path, error);
     }
-    for (const struct dirent *e; st == STATUS_OK && (e = readdir(dir)) != NULL;) {
+    for (const struct dirent *entry; st == STATUS_OK && (entry = readdir(dir)) != NULL;) {
         list_grow(out, &room, *count + 1, sizeof **out);
-        st = record_read(home, c, e->d_name, now_s, &(*out)[*count], error);
+        st = record_read(home, charter, entry->d_name, now_s, &(*out)[*count], error);
         if (st == STATUS_OK) {
             ++*count;
         }

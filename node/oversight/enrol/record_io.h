@@ -14,14 +14,14 @@ void record_unlock(const char *home, int lock);
 
 /* Read one record, with the state that it has at `now_s` under the charter.
  * STATUS_NOT_FOUND: this network has no such invitation. */
-MUST_USE enum status record_read(const char *home, const struct charter *c, const char *id,
-                                 int64_t now_s, struct enrol_record *out,
+MUST_USE enum status record_read(const char *home, const struct charter *charter,
+                                 const char *id, int64_t now_s, struct enrol_record *out,
                                  char error[ENROL_ERROR_CHARS]);
 /* Read all records of the charter's network, in no particular order.  The caller frees *out. */
-MUST_USE enum status record_read_all(const char *home, const struct charter *c, int64_t now_s,
-                                     struct enrol_record **out, size_t *count,
+MUST_USE enum status record_read_all(const char *home, const struct charter *charter,
+                                     int64_t now_s, struct enrol_record **out, size_t *count,
                                      char error[ENROL_ERROR_CHARS]);
-MUST_USE enum status record_write(const char *home, const struct enrol_record *r,
+MUST_USE enum status record_write(const char *home, const struct enrol_record *record,
                                   char error[ENROL_ERROR_CHARS]);
 
 /* Return the keyword that stands for a state in files and JSON. */

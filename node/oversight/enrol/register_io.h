@@ -67,15 +67,15 @@ struct enrol_record {
     char note[ENROL_CELL_CHARS];
 };
 
-/* The newest invitation of every hospital in the network of `c`, in the order of their codes.
- * The caller frees *out. */
-MUST_USE enum status enrol_list(const char *home, const struct charter *c, int64_t now_s,
+/* The newest invitation of every hospital in the network of `charter`, in the order of their
+ * codes. The caller frees *out. */
+MUST_USE enum status enrol_list(const char *home, const struct charter *charter, int64_t now_s,
                                 struct enrol_record **out, size_t *count,
                                 char error[ENROL_ERROR_CHARS]);
 /* Find the newest invitation of the hospital with this code or name.  Returns STATUS_NOT_FOUND
  * if it was not invited, and STATUS_MALFORMED if several hospitals match. */
-MUST_USE enum status enrol_find(const char *home, const struct charter *c, const char *hospital,
-                                int64_t now_s, struct enrol_record *out,
+MUST_USE enum status enrol_find(const char *home, const struct charter *charter,
+                                const char *hospital, int64_t now_s, struct enrol_record *out,
                                 char error[ENROL_ERROR_CHARS]);
 
 /* Invite `count` hospitals, and void their earlier invitations and requests.  Nothing is
@@ -83,7 +83,7 @@ MUST_USE enum status enrol_find(const char *home, const struct charter *c, const
  * invitation_encode makes the file for a hospital; a hosted clinic needs none, because it is
  * approved at once.  Returns STATUS_EXISTS for a member that has a node, or a clinic to be
  * hosted that has a row already, and STATUS_MALFORMED if a field is not valid. */
-MUST_USE enum status enrol_invite_all(const char *home, const struct charter *c,
+MUST_USE enum status enrol_invite_all(const char *home, const struct charter *charter,
                                       const char *authority,
                                       const struct enrol_hospital *hospitals, size_t count,
                                       int64_t now_s, struct enrol_record *out,
@@ -93,28 +93,28 @@ MUST_USE enum status enrol_invite_all(const char *home, const struct charter *c,
  * error. *out is set whenever the invitation is known.  Returns STATUS_NOT_FOUND for an unknown
  * invitation, STATUS_EXISTS if another request used it, STATUS_REFUSED if it is expired or
  * void, and STATUS_MALFORMED for an invalid request. */
-MUST_USE enum status enrol_receive(const char *home, const struct charter *c,
+MUST_USE enum status enrol_receive(const char *home, const struct charter *charter,
                                    struct view request, int64_t now_s, struct enrol_record *out,
                                    char error[ENROL_ERROR_CHARS]);
 
 /* Mark a request as approved.  `heard` is the fingerprint as the hospital read it out: all of
  * it, or its last group.  `note` may be NULL.  Approving twice is no error.
  * STATUS_BAD_KEY: the fingerprint differs.  STATUS_REFUSED: no request is waiting. */
-MUST_USE enum status enrol_approve(const char *home, const struct charter *c, const char *id,
-                                   const char *heard, const char *note, int64_t now_s,
-                                   char error[ENROL_ERROR_CHARS]);
+MUST_USE enum status enrol_approve(const char *home, const struct charter *charter,
+                                   const char *id, const char *heard, const char *note,
+                                   int64_t now_s, char error[ENROL_ERROR_CHARS]);
 /* Refuse a request, even an approved one, or withdraw an unused invitation.  The hospital is
  * shown `note`, which may be NULL.  Returns STATUS_REFUSED in any other state, as when the
  * hospital is admitted already. */
-MUST_USE enum status enrol_refuse(const char *home, const struct charter *c, const char *id,
-                                  const char *note, int64_t now_s,
+MUST_USE enum status enrol_refuse(const char *home, const struct charter *charter,
+                                  const char *id, const char *note, int64_t now_s,
                                   char error[ENROL_ERROR_CHARS]);
 
 /* Fill the empty `table` with the approved hospitals that can be admitted now, for
  * charter_members_next.  Empty fields get the defaults that struct enrol_hospital describes.
  * The rows name their join files relative to the returned `path`. *count gets the number of
  * hospitals. */
-MUST_USE enum status enrol_approved_table(const char *home, const struct charter *c,
+MUST_USE enum status enrol_approved_table(const char *home, const struct charter *charter,
                                           const char *authority, int64_t now_s,
                                           struct sheet_builder *table,
                                           char path[FILE_PATH_CHARS_MAX], size_t *count,

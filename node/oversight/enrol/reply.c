@@ -16,15 +16,15 @@ reply_word(enum reply_state state)
 }
 
 void
-reply_write(const struct reply *r, FILE *out)
+reply_write(const struct reply *reply, FILE *out)
 {
-    fprintf(out, "%s\nstate %s\n", mark, reply_word(r->state));
-    if (r->note[0] != '\0') {
-        fprintf(out, "note %s\n", r->note);
+    fprintf(out, "%s\nstate %s\n", mark, reply_word(reply->state));
+    if (reply->note[0] != '\0') {
+        fprintf(out, "note %s\n", reply->note);
     }
-    for (size_t i = 0; i < r->document_count; i++) {
-        fprintf(out, "document %zu\n", r->documents[i].count);
-        fwrite(r->documents[i].bytes, 1, r->documents[i].count, out);
+    for (size_t i = 0; i < reply->document_count; i++) {
+        fprintf(out, "document %zu\n", reply->documents[i].count);
+        fwrite(reply->documents[i].bytes, 1, reply->documents[i].count, out);
     }
 }
 
@@ -40,8 +40,8 @@ reply_decode(struct view bytes, struct reply *out)
     if (!line_take_value(&rest, "state", &value)) {
         return STATUS_MALFORMED;
     }
-    for (enum reply_state s = 0; s < REPLY_STATES; s++) {
-        out->state = text_is(value, reply_word(s)) ? s : out->state;
+    for (enum reply_state state = 0; state < REPLY_STATES; state++) {
+        out->state = text_is(value, reply_word(state)) ? state : out->state;
     }
     if (line_take_value(&rest, "note", &value)) {
         text_show(value, out->note, sizeof out->note);

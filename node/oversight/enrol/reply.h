@@ -38,7 +38,7 @@ struct reply {
 /* Return the keyword that stands for a state on the wire and in JSON. */
 const char *reply_word(enum reply_state state);
 
-void reply_write(const struct reply *r, FILE *out);
+void reply_write(const struct reply *reply, FILE *out);
 /* Parse a reply.  Its documents point into `bytes`, and are not verified.  Fails with
  * STATUS_UNSUPPORTED, STATUS_NEWER or STATUS_MALFORMED. */
 MUST_USE enum status reply_decode(struct view bytes, struct reply *out);

@@ -13,9 +13,9 @@ lower_month(void *ctx, uint64_t index, struct view entry, const struct hash *lea
     (void)index;
     (void)leaf;
     const enum status st = exch_open(&box, entry);
-    const Hr__ExchEntry *e = box.message;
-    if (st == STATUS_OK && e->what_case != HR__EXCH_ENTRY__WHAT__NOT_SET) {
-        const int64_t at_ms = trail_date(e);
+    const Hr__ExchEntry *exchange = box.message;
+    if (st == STATUS_OK && exchange->what_case != HR__EXCH_ENTRY__WHAT__NOT_SET) {
+        const int64_t at_ms = trail_date(exchange);
         month = trail_month_of(at_ms);
         month -= month > 0 && at_ms < trail_due_ms(month - 1);
     }
@@ -24,35 +24,35 @@ lower_month(void *ctx, uint64_t index, struct view entry, const struct hash *lea
     return STATUS_OK;
 }
 
-/* Lower c->from to the first entry index in the log's exported files from the month c->since
- * on.  Returns false if one of these files is unreadable, or if such files should exist but
- * none does. */
+/* Lower change->from to the first entry index in the log's exported files from the month
+ * change->since on.  Returns false if one of these files is unreadable, or if such files should
+ * exist but none does. */
 static bool
 find_first_row(const struct export_files *files, const struct export_head *head,
-               struct export_change *c)
+               struct export_change *change)
 {
     static const char key[] = "/month=";
     char since[8], last[8];
-    trail_month_name(c->since, since);
+    trail_month_name(change->since, since);
     trail_month_name(trail_month_of(head->last_ms), last);
     for (size_t i = 0; i < files->count; i++) {
-        const struct export_file *f = &files->at[i];
+        const struct export_file *file = &files->at[i];
         const char *month =
-            f->entries && strcmp(f->log, head->log) == 0 ? strstr(f->name, key) : NULL;
+            file->entries && strcmp(file->log, head->log) == 0 ? strstr(file->name, key) : NULL;
         if (month == NULL || strcmp(month + strlen(key), since) < 0) {
             continue;
         }
         struct export_rows rows = {0};
         const bool readable =
-            export_rows_open(files, f->name, ROWS_ENTRIES, &rows) == STATUS_OK &&
+            export_rows_open(files, file->name, ROWS_ENTRIES, &rows) == STATUS_OK &&
             export_rows_next(&rows) && rows.index != UINT64_MAX;
-        c->from = readable && rows.index < c->from ? rows.index : c->from;
+        change->from = readable && rows.index < change->from ? rows.index : change->from;
         export_rows_close(&rows);
         if (!readable) {
             return false;
         }
     }
-    const bool was_removed = c->from == head->size && strcmp(last, since) >= 0;
+    const bool was_removed = change->from == head->size && strcmp(last, since) >= 0;
     return !was_removed;
 }
 
@@ -88,15 +88,16 @@ changes_find(struct store *store, const struct sources *sources,
     struct charter *charter = NULL;
     for (size_t i = 0; i < sources->count; i++) {
         const struct export_head *head = heads_find(heads, sources->at[i].origin);
-        struct export_change *c = &out[i];
-        c->since = MONTHS_NONE;
+        struct export_change *change = &out[i];
+        change->since = MONTHS_NONE;
         const bool continues =
             head != NULL && files->has_duties == files->has_offers && head->month[0] == '\0' &&
-            tail_open(store, head->log, &charter, &c->held, &c->root) == STATUS_OK &&
-            tail_continues(&c->held, head->size, &head->root) &&
-            tail_read(&c->held, head->size, &c->root, lower_month, &c->since) == STATUS_OK;
-        c->since = continues ? c->since : MONTHS_ALL;
-        c->from = continues ? head->size : 0;
+            tail_open(store, head->log, &charter, &change->held, &change->root) == STATUS_OK &&
+            tail_continues(&change->held, head->size, &head->root) &&
+            tail_read(&change->held, head->size, &change->root, lower_month, &change->since) ==
+                STATUS_OK;
+        change->since = continues ? change->since : MONTHS_ALL;
+        change->from = continues ? head->size : 0;
     }
     charter_free(charter);
     share_months(sources, out);

@@ -12,7 +12,7 @@
 /* Return the list of hashes for an export that is about to be written.  If parts.json does not
  * match logs.csv, as after an earlier release or an interrupted run, all files are listed anew
  * and *continues is false. */
-json_t *export_parts_begin(const struct export_files *f, bool *continues);
+json_t *export_parts_begin(const struct export_files *files, bool *continues);
 MUST_USE enum status export_parts_write(const char *folder, json_t *parts, char *error);
 
 /* Read parts.json.  Returns NULL if the file is missing, and an empty object if it is
@@ -21,6 +21,6 @@ json_t *export_parts_read(const char *folder);
 
 /* Report the missing, altered and unlisted files of an export, except those in the set `told`,
  * which were reported already. */
-void export_parts_check(const struct export_files *f, json_t *parts, const json_t *told);
+void export_parts_check(const struct export_files *files, json_t *parts, const json_t *told);
 
 #endif

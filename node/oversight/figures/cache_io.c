@@ -50,11 +50,11 @@ cache_month_path(char out[FILE_PATH_CHARS_MAX], const char *home, const char *ne
 }
 
 static uint32_t
-sum_of(const struct cache_file *f)
+sum_of(const struct cache_file *file)
 {
-    uLong sum = crc32_z(0, (const Bytef *)&f->stamp, sizeof f->stamp);
-    sum = f->item_bytes == 0 ? sum : crc32_z(sum, f->items, f->item_bytes);
-    return (uint32_t)(f->rest_bytes == 0 ? sum : crc32_z(sum, f->rest, f->rest_bytes));
+    uLong sum = crc32_z(0, (const Bytef *)&file->stamp, sizeof file->stamp);
+    sum = file->item_bytes == 0 ? sum : crc32_z(sum, file->items, file->item_bytes);
+    return (uint32_t)(file->rest_bytes == 0 ? sum : crc32_z(sum, file->rest, file->rest_bytes));
 }
 
 /* Transpose a matrix of bytes, in bands that fit the processor's cache. */
@@ -122,23 +122,23 @@ cache_open(char *path, int flags)
 }
 
 enum status
-cache_write(char *path, const struct cache_file *f, char error[FILE_ERROR_CHARS])
+cache_write(char *path, const struct cache_file *file, char error[FILE_ERROR_CHARS])
 {
     uint8_t *packed;
     size_t packed_bytes;
-    if (f->item_bytes + f->rest_bytes > CACHE_BYTES_MAX) {
+    if (file->item_bytes + file->rest_bytes > CACHE_BYTES_MAX) {
         return file_trouble(EFBIG, "writing", path, error);
     }
-    TRY(cache_pack((struct view){f->items, f->item_bytes}, width_of(f->item_bytes), &packed,
-                   &packed_bytes));
-    const struct header h = {CACHE_VERSION, sum_of(f),     f->stamp,
-                             f->item_bytes, f->rest_bytes, packed_bytes};
+    TRY(cache_pack((struct view){file->items, file->item_bytes}, width_of(file->item_bytes),
+                   &packed, &packed_bytes));
+    const struct header header = {CACHE_VERSION,    sum_of(file),     file->stamp,
+                                  file->item_bytes, file->rest_bytes, packed_bytes};
     char draft[FILE_PATH_CHARS_MAX + 4];
     snprintf(draft, sizeof draft, "%s.new", path);
     const int fd = cache_open(draft, O_WRONLY | O_TRUNC);
-    bool ok = fd >= 0 && file_put(fd, (struct view){(const uint8_t *)&h, sizeof h}) &&
+    bool ok = fd >= 0 && file_put(fd, (struct view){(const uint8_t *)&header, sizeof header}) &&
               file_put(fd, (struct view){packed, packed_bytes}) &&
-              file_put(fd, (struct view){f->rest, f->rest_bytes});
+              file_put(fd, (struct view){file->rest, file->rest_bytes});
     free(packed);
     ok = (fd < 0 || close(fd) == 0) && ok && rename(draft, path) == 0;
     if (ok) {
@@ -154,26 +154,29 @@ cache_read(const char *path, struct cache_file *out, char error[FILE_ERROR_CHARS
 {
     uint8_t *bytes = NULL;
     size_t count = 0;
-    struct header h = {0};
+    struct header header = {0};
     *out = (struct cache_file){0};
     const enum status st =
         file_read_own(path, 2 * (size_t)CACHE_BYTES_MAX, &bytes, &count, error);
     /* cache_write never writes an oversized file, so such a file is discarded below as
      * damaged. */
     TRY(st == STATUS_TOO_BIG ? STATUS_OK : st);
-    if (st == STATUS_OK && count >= sizeof h) {
-        memcpy(&h, bytes, sizeof h);
+    if (st == STATUS_OK && count >= sizeof header) {
+        memcpy(&header, bytes, sizeof header);
     }
-    if (h.version == CACHE_VERSION && h.packed_bytes <= count - sizeof h &&
-        h.rest_bytes == count - sizeof h - h.packed_bytes && h.item_bytes <= CACHE_BYTES_MAX &&
-        ZSTD_getFrameContentSize(bytes + sizeof h, h.packed_bytes) == h.item_bytes) {
-        const struct view packed = {bytes + sizeof h, h.packed_bytes};
-        uint8_t *plain = xcalloc(1, h.item_bytes + h.rest_bytes + 1);
-        *out = (struct cache_file){h.stamp,      plain, h.item_bytes, plain + h.item_bytes,
-                                   h.rest_bytes, plain};
-        memcpy(out->rest, packed.bytes + packed.count, h.rest_bytes);
-        if (cache_unpack(packed, width_of(h.item_bytes), plain, h.item_bytes) &&
-            sum_of(out) == h.sum) {
+    if (header.version == CACHE_VERSION && header.packed_bytes <= count - sizeof header &&
+        header.rest_bytes == count - sizeof header - header.packed_bytes &&
+        header.item_bytes <= CACHE_BYTES_MAX &&
+        ZSTD_getFrameContentSize(bytes + sizeof header, header.packed_bytes) ==
+            header.item_bytes) {
+        const struct view packed = {bytes + sizeof header, header.packed_bytes};
+        uint8_t *plain = xcalloc(1, header.item_bytes + header.rest_bytes + 1);
+        *out = (struct cache_file){header.stamp,      plain,
+                                   header.item_bytes, plain + header.item_bytes,
+                                   header.rest_bytes, plain};
+        memcpy(out->rest, packed.bytes + packed.count, header.rest_bytes);
+        if (cache_unpack(packed, width_of(header.item_bytes), plain, header.item_bytes) &&
+            sum_of(out) == header.sum) {
             free(bytes);
             return STATUS_OK;
         }
@@ -183,10 +186,10 @@ cache_read(const char *path, struct cache_file *out, char error[FILE_ERROR_CHARS
 }
 
 enum status
-cache_discard(const char *path, struct cache_file *f, char error[FILE_ERROR_CHARS])
+cache_discard(const char *path, struct cache_file *file, char error[FILE_ERROR_CHARS])
 {
-    free(f->memory);
-    *f = (struct cache_file){0};
+    free(file->memory);
+    *file = (struct cache_file){0};
     (void)unlink(path);
     snprintf(error, FILE_ERROR_CHARS, _("%.300s was damaged; the next update rebuilds it"),
              path);
@@ -196,12 +199,13 @@ cache_discard(const char *path, struct cache_file *f, char error[FILE_ERROR_CHAR
 bool
 cache_is_current(const char *path, uint64_t stamp)
 {
-    struct header h;
-    struct stat s;
+    struct header header;
+    struct stat info;
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    const bool is = fd >= 0 && read(fd, &h, sizeof h) == sizeof h && fstat(fd, &s) == 0 &&
-                    h.version == CACHE_VERSION && h.stamp == stamp &&
-                    (uint64_t)s.st_size == sizeof h + h.packed_bytes + h.rest_bytes;
+    const bool is =
+        fd >= 0 && read(fd, &header, sizeof header) == sizeof header && fstat(fd, &info) == 0 &&
+        header.version == CACHE_VERSION && header.stamp == stamp &&
+        (uint64_t)info.st_size == sizeof header + header.packed_bytes + header.rest_bytes;
     if (fd >= 0) {
         (void)close(fd);
     }
@@ -212,9 +216,9 @@ enum status
 cache_lock(const char *home, int *fd, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
-    struct stat s;
+    struct stat info;
     *fd = -1;
-    if (stat(home, &s) == 0 && s.st_uid != geteuid()) {
+    if (stat(home, &info) == 0 && info.st_uid != geteuid()) {
         snprintf(error, FILE_ERROR_CHARS, _("run this as the owner of %.300s"), home);
         return STATUS_REFUSED;
     }

@@ -77,7 +77,7 @@ MUST_USE bool cache_unpack(struct view packed, size_t width, void *out, size_t c
 int cache_open(char *path, int flags);
 /* Replace a cache file by renaming a new one over it, and create its folders if necessary.
  * Fails with a status such as STATUS_NO_SPACE or STATUS_IO. */
-MUST_USE enum status cache_write(char *path, const struct cache_file *f,
+MUST_USE enum status cache_write(char *path, const struct cache_file *file,
                                  char error[FILE_ERROR_CHARS]);
 /* Read and verify a cache file; a zero byte follows out->rest.  A damaged file gives
  * STATUS_CORRUPT and is removed, so that the next update rebuilds it.  Other failures include
@@ -85,7 +85,7 @@ MUST_USE enum status cache_write(char *path, const struct cache_file *f,
 MUST_USE enum status cache_read(const char *path, struct cache_file *out,
                                 char error[FILE_ERROR_CHARS]);
 /* Remove a damaged file, free and empty what was read of it, and return STATUS_CORRUPT. */
-MUST_USE enum status cache_discard(const char *path, struct cache_file *f,
+MUST_USE enum status cache_discard(const char *path, struct cache_file *file,
                                    char error[FILE_ERROR_CHARS]);
 /* Whether the file has this stamp, CACHE_VERSION and the right size.  Only its header is
  * read. */

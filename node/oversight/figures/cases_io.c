@@ -23,14 +23,14 @@ cases_add(struct cases *list, const struct cache_record *records, size_t count)
 static int
 time_order(const void *left, const void *right)
 {
-    const struct cache_record *a = left, *b = right;
-    if (a->at_ms != b->at_ms) {
-        return a->at_ms < b->at_ms ? -1 : 1;
+    const struct cache_record *one = left, *other = right;
+    if (one->at_ms != other->at_ms) {
+        return one->at_ms < other->at_ms ? -1 : 1;
     }
-    if (a->entry != b->entry) {
-        return a->entry < b->entry ? -1 : 1;
+    if (one->entry != other->entry) {
+        return one->entry < other->entry ? -1 : 1;
     }
-    return memcmp(a, b, offsetof(struct cache_record, count));
+    return memcmp(one, other, offsetof(struct cache_record, count));
 }
 
 void
@@ -75,23 +75,23 @@ cases_write(char *path, const struct cache_file *latest, struct pieces_mark olde
     struct pieces file;
     const int lock = lock_older(path, LOCK_EX, &file);
     const size_t count = latest->item_bytes / file.width;
-    struct cache_file f = *latest;
+    struct cache_file cache_file = *latest;
     enum status st = STATUS_OK;
 
     file.end = older;
     if (count > LATEST_MAX) {
         st = pieces_append(&file, latest->items, count - LATEST_KEPT, error);
-        f.items = (struct cache_record *)latest->items + (count - LATEST_KEPT);
-        f.item_bytes = LATEST_KEPT * file.width;
+        cache_file.items = (struct cache_record *)latest->items + (count - LATEST_KEPT);
+        cache_file.item_bytes = LATEST_KEPT * file.width;
     }
 
-    f.rest_bytes += sizeof file.end;
-    f.rest = xmalloc(f.rest_bytes);
-    memcpy(f.rest, &file.end, sizeof file.end);
-    memcpy((char *)f.rest + sizeof file.end, latest->rest, latest->rest_bytes);
-    THEN(st, cache_write(path, &f, error));
+    cache_file.rest_bytes += sizeof file.end;
+    cache_file.rest = xmalloc(cache_file.rest_bytes);
+    memcpy(cache_file.rest, &file.end, sizeof file.end);
+    memcpy((char *)cache_file.rest + sizeof file.end, latest->rest, latest->rest_bytes);
+    THEN(st, cache_write(path, &cache_file, error));
 
-    free(f.rest);
+    free(cache_file.rest);
     if (lock >= 0) {
         (void)close(lock);
     }
@@ -120,19 +120,20 @@ take_piece(void *list, const struct piece *piece)
     return STATUS_OK;
 }
 
-/* Merge the latest records in `f` with the older ones in `all`.  Afterwards `f` holds all
+/* Merge the latest records in `file` with the older ones in `all`.  Afterwards `file` holds all
  * records, and owns the memory of `all`. */
 static void
-join_latest(struct cases *all, struct cache_file *f)
+join_latest(struct cases *all, struct cache_file *file)
 {
-    cases_add(all, f->items, f->item_bytes / sizeof *all->at);
+    cases_add(all, file->items, file->item_bytes / sizeof *all->at);
     cases_merge(all);
 
-    f->item_bytes = all->count * sizeof *all->at;
-    f->items = xrealloc(all->at, f->item_bytes + f->rest_bytes + 1);
-    f->rest = memcpy((char *)f->items + f->item_bytes, f->rest, f->rest_bytes + 1);
-    free(f->memory);
-    f->memory = f->items;
+    file->item_bytes = all->count * sizeof *all->at;
+    file->items = xrealloc(all->at, file->item_bytes + file->rest_bytes + 1);
+    file->rest =
+        memcpy((char *)file->items + file->item_bytes, file->rest, file->rest_bytes + 1);
+    free(file->memory);
+    file->memory = file->items;
 }
 
 enum status

@@ -20,6 +20,7 @@ struct figures_check {
 };
 /* Update the cache, and compare it with the audit's records.  Does nothing if the network has
  * no cached figures.  Like update_figures, it must run outside the daemon's process. */
-MUST_USE enum status figures_check(const struct figures_check *c, char error[FILE_ERROR_CHARS]);
+MUST_USE enum status figures_check(const struct figures_check *check,
+                                   char error[FILE_ERROR_CHARS]);
 
 #endif

@@ -19,7 +19,8 @@ struct count_hospital {
 
 /* Count the month and write its files, unless they are current. *counted tells whether they
  * were out of date.  With from->audit, an open month is always counted in full. */
-MUST_USE enum status count_month(struct facts_source *from, const struct count_hospital *h,
-                                 int32_t month, bool *counted);
+MUST_USE enum status count_month(struct facts_source *from,
+                                 const struct count_hospital *hospital, int32_t month,
+                                 bool *counted);
 
 #endif

@@ -14,86 +14,90 @@ struct selection {
     size_t count;
     const struct trail_answers *answers; /* used instead of `records` for an .asked file */
 };
-typedef enum status take_selection(void *ctx, const struct selection *s);
+typedef enum status take_selection(void *ctx, const struct selection *selection);
 
 static void
-write_key(const struct selection *s, const struct cache_record *r, enum figures_key key,
-          char out[FIGURES_KEY_CHARS])
+write_key(const struct selection *selection, const struct cache_record *record,
+          enum figures_key key, char out[FIGURES_KEY_CHARS])
 {
     static const char *const kinds[TRAIL_KINDS] = {"dr", "mr", "ct", "lab", "other"};
     memset(out, 0, FIGURES_KEY_CHARS);
     if (key == FIGURES_DEPARTMENT) {
-        put_be64((uint8_t *)out, r->department);
-    } else if (key == FIGURES_PERSON && r->person != 0) {
-        snprintf(out, FIGURES_KEY_CHARS, "%016" PRIx64, r->person);
+        put_be64((uint8_t *)out, record->department);
+    } else if (key == FIGURES_PERSON && record->person != 0) {
+        snprintf(out, FIGURES_KEY_CHARS, "%016" PRIx64, record->person);
     } else if (key != FIGURES_PERSON) {
-        const char *const texts[FIGURES_KEYS] = {[FIGURES_HOSPITAL] = s->institution,
-                                                 [FIGURES_CITY] = s->city,
-                                                 [FIGURES_KIND] = kinds[r->kind],
-                                                 [FIGURES_ITEM] = s->texts + r->item,
-                                                 [FIGURES_REASON] = s->texts + r->reason};
+        const char *const texts[FIGURES_KEYS] = {
+            [FIGURES_HOSPITAL] = selection->institution,
+            [FIGURES_CITY] = selection->city,
+            [FIGURES_KIND] = kinds[record->kind],
+            [FIGURES_ITEM] = selection->texts + record->item,
+            [FIGURES_REASON] = selection->texts + record->reason};
         memcpy(out, texts[key], strnlen(texts[key], FIGURES_KEY_CHARS - 1));
     }
 }
 
 static bool
-matches(const struct figures_query *q, const struct selection *s, const struct cache_record *r)
+matches(const struct figures_query *query, const struct selection *selection,
+        const struct cache_record *record)
 {
     char value[FIGURES_KEY_CHARS];
     for (enum figures_key key = FIGURES_DEPARTMENT; key < FIGURES_KEYS; key++) {
-        if (q->is[key] != NULL) {
-            write_key(s, r, key, value);
-            if (strcmp(value, q->is[key]) != 0) {
+        if (query->is[key] != NULL) {
+            write_key(selection, record, key, value);
+            if (strcmp(value, query->is[key]) != 0) {
                 return false;
             }
         }
     }
-    return (r->duties & q->duty) == q->duty;
+    return (record->duties & query->duty) == query->duty;
 }
 
 static enum status
-select_hospital(const struct figures_query *q, const char *institution, const char *ending,
+select_hospital(const struct figures_query *query, const char *institution, const char *ending,
                 take_selection *take, void *ctx, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
-    struct cache_file f;
-    cache_month_path(path, q->home, q->network, q->month, institution, ending);
-    enum status st = strcmp(ending, "cases") == 0 ? cases_read(path, &f, error)
-                                                  : cache_read(path, &f, error);
+    struct cache_file file;
+    cache_month_path(path, query->home, query->network, query->month, institution, ending);
+    enum status st = strcmp(ending, "cases") == 0 ? cases_read(path, &file, error)
+                                                  : cache_read(path, &file, error);
     /* The index lists this file, so its absence is damage and does not mean "no cases". */
     if (st == STATUS_NOT_FOUND) {
         snprintf(error, FILE_ERROR_CHARS, _("%.300s is missing; the next update rebuilds it"),
                  path);
         return STATUS_CORRUPT;
     }
-    const struct overview_hospital *h =
-        q->overview == NULL ? NULL : overview_hospital(q->overview, institution);
-    struct selection s = {.institution = institution,
-                          .city = h == NULL ? "" : h->city,
-                          .texts = f.rest,
-                          .records = f.items};
+    const struct overview_hospital *hospital =
+        query->overview == NULL ? NULL : overview_hospital(query->overview, institution);
+    struct selection selection = {.institution = institution,
+                                  .city = hospital == NULL ? "" : hospital->city,
+                                  .texts = file.rest,
+                                  .records = file.items};
     if (strcmp(ending, "asked") == 0) {
-        s = (struct selection){.answers = f.items, .count = f.item_bytes / sizeof *s.answers};
+        selection = (struct selection){.answers = file.items,
+                                       .count = file.item_bytes / sizeof *selection.answers};
     }
-    for (size_t i = 0; s.records != NULL && i < f.item_bytes / sizeof *s.records; i++) {
-        if (matches(q, &s, &s.records[i])) {
-            s.records[s.count++] = s.records[i];
+    for (size_t i = 0;
+         selection.records != NULL && i < file.item_bytes / sizeof *selection.records; i++) {
+        if (matches(query, &selection, &selection.records[i])) {
+            selection.records[selection.count++] = selection.records[i];
         }
     }
-    st = st == STATUS_OK && s.count > 0 ? take(ctx, &s) : st;
-    free(f.memory);
+    st = st == STATUS_OK && selection.count > 0 ? take(ctx, &selection) : st;
+    free(file.memory);
     return st;
 }
 
 static enum status
-select_all(const struct figures_query *q, const char *ending, take_selection *take, void *ctx,
-           char error[FILE_ERROR_CHARS])
+select_all(const struct figures_query *query, const char *ending, take_selection *take,
+           void *ctx, char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX];
     struct cache_file index;
-    const size_t slot = cache_slot(q->month);
-    const char *wanted = q->is[FIGURES_HOSPITAL];
-    cache_path(path, q->home, "months/%s/index", q->network);
+    const size_t slot = cache_slot(query->month);
+    const char *wanted = query->is[FIGURES_HOSPITAL];
+    cache_path(path, query->home, "months/%s/index", query->network);
     enum status st = cache_read(path, &index, error);
     if (st == STATUS_NOT_FOUND) {
         snprintf(error, FILE_ERROR_CHARS, "%s", _("the figures have not been computed yet"));
@@ -102,7 +106,7 @@ select_all(const struct figures_query *q, const char *ending, take_selection *ta
     for (size_t i = 0; st == STATUS_OK && i < index.item_bytes / sizeof *all; i++) {
         if (slot < CACHE_MONTHS && all[i].has[slot] &&
             (wanted == NULL || strcmp(wanted, all[i].institution) == 0)) {
-            st = select_hospital(q, all[i].institution, ending, take, ctx, error);
+            st = select_hospital(query, all[i].institution, ending, take, ctx, error);
         }
     }
     free(index.memory);
@@ -121,9 +125,9 @@ struct grouping {
 };
 
 static bool
-is_by(const struct grouping *g, enum figures_key key)
+is_by(const struct grouping *grouping, enum figures_key key)
 {
-    return (g->by >> key & 1) != 0;
+    return (grouping->by >> key & 1) != 0;
 }
 
 static int
@@ -137,62 +141,63 @@ group_order(const struct cache_record *a, const struct cache_record *b)
 static int
 record_order(const void *left, const void *right)
 {
-    const struct cache_record *a = left, *b = right;
-    const int d = group_order(a, b);
-    return d != 0 ? d : (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
+    const struct cache_record *one = left, *other = right;
+    const int order = group_order(one, other);
+    return order != 0 ? order : (one->at_ms > other->at_ms) - (one->at_ms < other->at_ms);
 }
 
 static bool
-is_grey(const struct cache_record *r)
+is_grey(const struct cache_record *record)
 {
-    return r->excused && r->state == FIGURES_UNRECORDED;
+    return record->excused && record->state == FIGURES_UNRECORDED;
 }
 
 static void
-add_visits(const struct grouping *g, struct figures_row *row, const struct cache_record *r)
+add_visits(const struct grouping *grouping, struct figures_row *row,
+           const struct cache_record *record)
 {
-    uint64_t eligible = r->eligible_weight, accepted = r->accepted_weight;
-    if (g->is_of_one_item) {
-        eligible = eligible > 0 ? (uint64_t)r->count * VISIT_WEIGHT : 0;
-        accepted = accepted > 0 ? (uint64_t)r->count * VISIT_WEIGHT : 0;
+    uint64_t eligible = record->eligible_weight, accepted = record->accepted_weight;
+    if (grouping->is_of_one_item) {
+        eligible = eligible > 0 ? (uint64_t)record->count * VISIT_WEIGHT : 0;
+        accepted = accepted > 0 ? (uint64_t)record->count * VISIT_WEIGHT : 0;
     }
 
     row->visits[VISITS_ELIGIBLE] += eligible;
-    row->visits[VISITS_NOT_RECOGNIZED] += r->state != FIGURES_RECOGNIZED ? eligible : 0;
-    row->visits[VISITS_IMPROPER] += r->state == FIGURES_VIOLATION ? eligible : 0;
+    row->visits[VISITS_NOT_RECOGNIZED] += record->state != FIGURES_RECOGNIZED ? eligible : 0;
+    row->visits[VISITS_IMPROPER] += record->state == FIGURES_VIOLATION ? eligible : 0;
     row->visits[VISITS_ACCEPTED] += accepted;
-    row->visits[VISITS_REORDERED] += r->reordered ? accepted : 0;
+    row->visits[VISITS_REORDERED] += record->reordered ? accepted : 0;
 }
 
 static void
-add_record(struct figures_row *row, const struct cache_record *r,
+add_record(struct figures_row *row, const struct cache_record *record,
            const struct price_list *prices)
 {
-    const bool unprompted = r->state == FIGURES_UNPROMPTED;
-    row->count[r->state] += r->count;
-    row->advised += r->advised ? r->count : 0;
-    row->reordered += r->reordered ? r->count : 0;
-    row->advised_by_network += r->excused && r->advised ? r->count : 0;
-    row->grey += is_grey(r) ? r->count : 0;
-    row->not_explained += (r->duties & TRAIL_UNEXPLAINED) != 0 ? r->count : 0;
-    row->not_signed += (r->duties & TRAIL_UNSIGNED) != 0 ? r->count : 0;
-    row->prompts += unprompted ? 0 : r->count;
+    const bool unprompted = record->state == FIGURES_UNPROMPTED;
+    row->count[record->state] += record->count;
+    row->advised += record->advised ? record->count : 0;
+    row->reordered += record->reordered ? record->count : 0;
+    row->advised_by_network += record->excused && record->advised ? record->count : 0;
+    row->grey += is_grey(record) ? record->count : 0;
+    row->not_explained += (record->duties & TRAIL_UNEXPLAINED) != 0 ? record->count : 0;
+    row->not_signed += (record->duties & TRAIL_UNSIGNED) != 0 ? record->count : 0;
+    row->prompts += unprompted ? 0 : record->count;
 
-    const bool is_accepted = unprompted || r->state == FIGURES_RECOGNIZED;
-    if (is_accepted && !r->inpatient) {
-        row->cross_checked.whole += r->count;
-        row->cross_checked.part += r->reordered ? r->count : 0;
+    const bool is_accepted = unprompted || record->state == FIGURES_RECOGNIZED;
+    if (is_accepted && !record->inpatient) {
+        row->cross_checked.whole += record->count;
+        row->cross_checked.part += record->reordered ? record->count : 0;
     }
-    if (r->monitored || (r->inpatient && r->reordered)) {
-        row->inpatient_repeats += r->count;
+    if (record->monitored || (record->inpatient && record->reordered)) {
+        row->inpatient_repeats += record->count;
     }
 
     if (prices != NULL && is_accepted) {
-        const int64_t fen = trail_price(prices, r->priced, r->at_ms);
+        const int64_t fen = trail_price(prices, record->priced, record->at_ms);
         if (fen < 0) {
-            *(unprompted ? &row->unprompted_unpriced : &row->unpriced) += r->count;
+            *(unprompted ? &row->unprompted_unpriced : &row->unpriced) += record->count;
         } else {
-            *(unprompted ? &row->unprompted_fen : &row->fen) += (uint64_t)fen * r->count;
+            *(unprompted ? &row->unprompted_fen : &row->fen) += (uint64_t)fen * record->count;
         }
     }
 }
@@ -224,51 +229,53 @@ add_row(struct figures_row *to, const struct figures_row *row)
 
 /* Append a row that sums the records [from, to) to the table, and add it to the total. */
 static void
-add_group(struct grouping *g, const struct selection *s, size_t from, size_t to)
+add_group(struct grouping *grouping, const struct selection *selection, size_t from, size_t to)
 {
-    struct figures_table *t = g->table;
-    const struct cache_record *last = &s->records[to - 1];
-    list_grow(&t->rows, &g->room, t->count + 1, sizeof *t->rows);
-    struct figures_row *row = memset(&t->rows[t->count++], 0, sizeof *row);
+    struct figures_table *table = grouping->table;
+    const struct cache_record *last = &selection->records[to - 1];
+    list_grow(&table->rows, &grouping->room, table->count + 1, sizeof *table->rows);
+    struct figures_row *row = memset(&table->rows[table->count++], 0, sizeof *row);
     for (enum figures_key key = FIGURES_HOSPITAL; key < FIGURES_KEYS; key++) {
-        if (is_by(g, key)) {
-            write_key(s, last, key, row->key[key]);
+        if (is_by(grouping, key)) {
+            write_key(selection, last, key, row->key[key]);
         }
     }
     if (last->person != 0) {
-        snprintf(row->log, sizeof row->log, "%s", s->texts + last->log);
+        snprintf(row->log, sizeof row->log, "%s", selection->texts + last->log);
         row->entry = last->person_entry;
     }
     for (size_t i = to; i-- > from;) {
-        const struct cache_record *r = &s->records[i];
-        row->oldest_entry =
-            r->person != 0 && r->log == last->log ? r->person_entry : row->oldest_entry;
-        add_record(row, r, g->prices);
-        add_visits(g, row, r);
+        const struct cache_record *record = &selection->records[i];
+        row->oldest_entry = record->person != 0 && record->log == last->log
+                                ? record->person_entry
+                                : row->oldest_entry;
+        add_record(row, record, grouping->prices);
+        add_visits(grouping, row, record);
     }
-    add_row(&t->total, row);
+    add_row(&table->total, row);
 }
 
 static enum status
-group(void *ctx, const struct selection *s)
+group(void *ctx, const struct selection *selection)
 {
-    struct grouping *g = ctx;
-    for (size_t i = 0; i < s->count; i++) {
-        struct cache_record *r = &s->records[i];
-        r->department = is_by(g, FIGURES_DEPARTMENT) ? r->department : 0;
-        r->person = is_by(g, FIGURES_PERSON) ? r->person : 0;
-        r->item = is_by(g, FIGURES_ITEM) ? r->item : 0;
-        r->kind = is_by(g, FIGURES_KIND) ? r->kind : 0;
-        r->reason = is_by(g, FIGURES_REASON) ? r->reason : 0;
+    struct grouping *grouping = ctx;
+    for (size_t i = 0; i < selection->count; i++) {
+        struct cache_record *record = &selection->records[i];
+        record->department = is_by(grouping, FIGURES_DEPARTMENT) ? record->department : 0;
+        record->person = is_by(grouping, FIGURES_PERSON) ? record->person : 0;
+        record->item = is_by(grouping, FIGURES_ITEM) ? record->item : 0;
+        record->kind = is_by(grouping, FIGURES_KIND) ? record->kind : 0;
+        record->reason = is_by(grouping, FIGURES_REASON) ? record->reason : 0;
     }
-    if (g->by >> FIGURES_DEPARTMENT != 0) {
-        qsort(s->records, s->count, sizeof *s->records, record_order);
+    if (grouping->by >> FIGURES_DEPARTMENT != 0) {
+        qsort(selection->records, selection->count, sizeof *selection->records, record_order);
     }
-    for (size_t from = 0, to = 0; from < s->count; from = to) {
-        while (to < s->count && group_order(&s->records[from], &s->records[to]) == 0) {
+    for (size_t from = 0, to = 0; from < selection->count; from = to) {
+        while (to < selection->count &&
+               group_order(&selection->records[from], &selection->records[to]) == 0) {
             to++;
         }
-        add_group(g, s, from, to);
+        add_group(grouping, selection, from, to);
     }
     return STATUS_OK;
 }
@@ -276,21 +283,22 @@ group(void *ctx, const struct selection *s)
 static int
 row_order(const void *left, const void *right)
 {
-    const struct figures_row *a = left, *b = right;
-    return memcmp(a->key, b->key, sizeof a->key);
+    const struct figures_row *one = left, *other = right;
+    return memcmp(one->key, other->key, sizeof one->key);
 }
 
 enum status
-figures_table(const struct figures_query *q, unsigned by, struct figures_table *out,
+figures_table(const struct figures_query *query, unsigned by, struct figures_table *out,
               char error[FILE_ERROR_CHARS])
 {
-    struct grouping g = {.prices = q->prices, .by = by, .table = out};
-    g.is_of_one_item = is_by(&g, FIGURES_ITEM) || q->is[FIGURES_ITEM] != NULL;
-    const bool sums = !is_by(&g, FIGURES_DEPARTMENT) && !is_by(&g, FIGURES_PERSON) &&
-                      q->is[FIGURES_DEPARTMENT] == NULL && q->is[FIGURES_PERSON] == NULL;
+    struct grouping grouping = {.prices = query->prices, .by = by, .table = out};
+    grouping.is_of_one_item = is_by(&grouping, FIGURES_ITEM) || query->is[FIGURES_ITEM] != NULL;
+    const bool sums =
+        !is_by(&grouping, FIGURES_DEPARTMENT) && !is_by(&grouping, FIGURES_PERSON) &&
+        query->is[FIGURES_DEPARTMENT] == NULL && query->is[FIGURES_PERSON] == NULL;
     size_t kept = 0;
     memset(out, 0, sizeof *out);
-    const enum status st = select_all(q, sums ? "sums" : "cases", group, &g, error);
+    const enum status st = select_all(query, sums ? "sums" : "cases", group, &grouping, error);
     list_sort(out->rows, out->count, sizeof *out->rows, row_order);
     /* Merge the rows that have equal keys but come from different hospitals. */
     for (size_t i = 0; by != 0 && i < out->count; i++) {
@@ -305,11 +313,11 @@ figures_table(const struct figures_query *q, unsigned by, struct figures_table *
 }
 
 void
-figures_table_free(struct figures_table *t)
+figures_table_free(struct figures_table *table)
 {
-    free(t->rows);
-    t->rows = NULL;
-    t->count = 0;
+    free(table->rows);
+    table->rows = NULL;
+    table->count = 0;
 }
 
 /* ---- answers ---- */
@@ -320,20 +328,20 @@ struct answering {
 };
 
 static enum status
-give_answers(void *ctx, const struct selection *s)
+give_answers(void *ctx, const struct selection *selection)
 {
-    const struct answering *a = ctx;
-    for (size_t i = 0; i < s->count; i++) {
-        TRY(a->take(a->ctx, &s->answers[i]));
+    const struct answering *answering = ctx;
+    for (size_t i = 0; i < selection->count; i++) {
+        TRY(answering->take(answering->ctx, &selection->answers[i]));
     }
     return STATUS_OK;
 }
 
 enum status
-figures_answers(const struct figures_query *q, figures_take_answers *take, void *ctx,
+figures_answers(const struct figures_query *query, figures_take_answers *take, void *ctx,
                 char error[FILE_ERROR_CHARS])
 {
-    return select_all(q, "asked", give_answers, &(struct answering){take, ctx}, error);
+    return select_all(query, "asked", give_answers, &(struct answering){take, ctx}, error);
 }
 
 /* ---- cases ---- */
@@ -345,39 +353,41 @@ struct listing {
 };
 
 static enum status
-list(void *ctx, const struct selection *s)
+list(void *ctx, const struct selection *selection)
 {
-    struct listing *l = ctx;
-    for (size_t i = 0; i < s->count; i++) {
-        const struct cache_record *r = &s->records[i];
-        const unsigned state = is_grey(r) ? FIGURES_GREY : r->state;
-        const unsigned states = 1U << state | (r->reordered ? 1U << FIGURES_REORDERED : 0);
-        if ((l->states & states) == 0 || l->total++ < l->from || l->count == l->room) {
+    struct listing *listing = ctx;
+    for (size_t i = 0; i < selection->count; i++) {
+        const struct cache_record *record = &selection->records[i];
+        const unsigned state = is_grey(record) ? FIGURES_GREY : record->state;
+        const unsigned states = 1U << state | (record->reordered ? 1U << FIGURES_REORDERED : 0);
+        if ((listing->states & states) == 0 || listing->total++ < listing->from ||
+            listing->count == listing->room) {
             continue;
         }
-        struct figures_case *c = &l->out[l->count++];
-        *c = (struct figures_case){.state = (enum figures_state)r->state,
-                                   .grey = is_grey(r),
-                                   .at_ms = r->at_ms,
-                                   .entry = r->entry,
-                                   .person_entry = r->person_entry,
-                                   .fen = -1};
-        snprintf(c->log, sizeof c->log, "%s", s->texts + r->log);
+        struct figures_case *figures_case = &listing->out[listing->count++];
+        *figures_case = (struct figures_case){.state = (enum figures_state)record->state,
+                                              .grey = is_grey(record),
+                                              .at_ms = record->at_ms,
+                                              .entry = record->entry,
+                                              .person_entry = record->person_entry,
+                                              .fen = -1};
+        snprintf(figures_case->log, sizeof figures_case->log, "%s",
+                 selection->texts + record->log);
         for (enum figures_key key = FIGURES_HOSPITAL; key < FIGURES_KEYS; key++) {
-            write_key(s, r, key, c->key[key]);
+            write_key(selection, record, key, figures_case->key[key]);
         }
     }
     return STATUS_OK;
 }
 
 enum status
-figures_cases(const struct figures_query *q, unsigned states, size_t from,
+figures_cases(const struct figures_query *query, unsigned states, size_t from,
               struct figures_case *out, size_t room, size_t *count, size_t *total,
               char error[FILE_ERROR_CHARS])
 {
-    struct listing l = {.states = states, .from = from, .room = room, .out = out};
-    const enum status st = select_all(q, "cases", list, &l, error);
-    *count = l.count;
-    *total = l.total;
+    struct listing listing = {.states = states, .from = from, .room = room, .out = out};
+    const enum status st = select_all(query, "cases", list, &listing, error);
+    *count = listing.count;
+    *total = listing.total;
     return st;
 }

@@ -109,16 +109,17 @@ struct figures_table {
  * STATUS_NOT_FOUND  the cache has not been built yet.
  * STATUS_CORRUPT    a file of the cache is damaged; the next update rebuilds it.
  * STATUS_IO */
-MUST_USE enum status figures_table(const struct figures_query *q, unsigned by,
+MUST_USE enum status figures_table(const struct figures_query *query, unsigned by,
                                    struct figures_table *out, char error[FILE_ERROR_CHARS]);
-void figures_table_free(struct figures_table *t);
+void figures_table_free(struct figures_table *table);
 
 /* figures_answers calls `take` for each hospital and each issuer that it asked in the query's
  * month, with the numbers of requests and of unanswered ones.  It returns a failure of `take`,
  * or a status as figures_table does. */
-typedef enum status figures_take_answers(void *ctx, const struct trail_answers *a);
-MUST_USE enum status figures_answers(const struct figures_query *q, figures_take_answers *take,
-                                     void *ctx, char error[FILE_ERROR_CHARS]);
+typedef enum status figures_take_answers(void *ctx, const struct trail_answers *answers);
+MUST_USE enum status figures_answers(const struct figures_query *query,
+                                     figures_take_answers *take, void *ctx,
+                                     char error[FILE_ERROR_CHARS]);
 
 struct figures_case {
     char key[FIGURES_KEYS][FIGURES_KEY_CHARS];
@@ -141,8 +142,8 @@ struct figures_case {
 /* List the cases of a query whose state is in `states` (a sum of 1 << enum figures_state), by
  * hospital and time.  Skip the first `from` cases, and write at most `room`. *count is the
  * number written, and *total the number that match.  Returns the statuses of figures_table. */
-MUST_USE enum status figures_cases(const struct figures_query *q, unsigned states, size_t from,
-                                   struct figures_case *out, size_t room, size_t *count,
-                                   size_t *total, char error[FILE_ERROR_CHARS]);
+MUST_USE enum status figures_cases(const struct figures_query *query, unsigned states,
+                                   size_t from, struct figures_case *out, size_t room,
+                                   size_t *count, size_t *total, char error[FILE_ERROR_CHARS]);
 
 #endif

@@ -15,27 +15,29 @@ static struct step
 read_step(const char *home)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
-    struct cache_file f;
+    struct cache_file file;
     struct step step = {0};
     cache_path(path, home, "heartbeat");
-    if (cache_read(path, &f, error) == STATUS_OK && f.rest_bytes == sizeof step) {
-        memcpy(&step, f.rest, sizeof step);
+    if (cache_read(path, &file, error) == STATUS_OK && file.rest_bytes == sizeof step) {
+        memcpy(&step, file.rest, sizeof step);
     }
-    free(f.memory);
+    free(file.memory);
     return step;
 }
 
 /* Write the time and `hospital` to the heartbeat file.  A failure needs no report, because it
  * shows as a lack of progress. */
 static enum status
-write_step(const struct heartbeat *p, uint64_t hospital)
+write_step(const struct heartbeat *heartbeat, uint64_t hospital)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
-    const uint64_t read = p->finished + p->in_log; /* The logs grow during an update. */
-    struct step step = {time(NULL) + p->offset_s,
-                        hospital,
-                        {read < p->entries ? read : p->entries, p->entries}};
-    cache_path(path, p->home, "heartbeat");
+    const uint64_t read =
+        heartbeat->finished + heartbeat->in_log; /* The logs grow during an update. */
+    struct step step = {
+        time(NULL) + heartbeat->offset_s,
+        hospital,
+        {read < heartbeat->entries ? read : heartbeat->entries, heartbeat->entries}};
+    cache_path(path, heartbeat->home, "heartbeat");
     return cache_write(path, &(struct cache_file){.rest = &step, .rest_bytes = sizeof step},
                        error);
 }
@@ -48,17 +50,17 @@ heartbeat_begin(const char *home, int64_t offset_s)
 }
 
 void
-heartbeat_note(const struct heartbeat *p)
+heartbeat_note(const struct heartbeat *heartbeat)
 {
-    if (p->hospital > p->ended_at) {
-        (void)write_step(p, p->hospital);
+    if (heartbeat->hospital > heartbeat->ended_at) {
+        (void)write_step(heartbeat, heartbeat->hospital);
     }
 }
 
 void
-heartbeat_finish(const struct heartbeat *p)
+heartbeat_finish(const struct heartbeat *heartbeat)
 {
-    (void)write_step(p, 0);
+    (void)write_step(heartbeat, 0);
 }
 
 bool

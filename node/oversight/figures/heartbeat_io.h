@@ -24,8 +24,8 @@ struct heartbeat {
 struct heartbeat heartbeat_begin(const char *home, int64_t offset_s);
 /* Record progress, if the update is past the hospital `ended_at`.  A zeroed struct records
  * nothing. */
-void heartbeat_note(const struct heartbeat *p);
-void heartbeat_finish(const struct heartbeat *p);
+void heartbeat_note(const struct heartbeat *heartbeat);
+void heartbeat_finish(const struct heartbeat *heartbeat);
 
 /* Whether an update has made progress in the last twenty minutes. */
 bool heartbeat_is_recent(const char *home, int64_t now_s);

@@ -56,20 +56,20 @@ row_sum(uint64_t row, uint64_t place, uint64_t row_count)
 }
 
 static uint64_t
-read_row(struct index *x, uint64_t place)
+read_row(struct index *index, uint64_t place)
 {
-    const struct row *stored = (const struct row *)(x->map + 1) + place;
+    const struct row *stored = (const struct row *)(index->map + 1) + place;
     const uint64_t row = (uint64_t)stored->hash << 32 | stored->offset;
-    x->is_damaged |= stored->sum != row_sum(row, place, x->header.row_count);
+    index->is_damaged |= stored->sum != row_sum(row, place, index->header.row_count);
     return row;
 }
 
 /* ---- the file ---- */
 
 static uint64_t
-header_sum(const struct header *h)
+header_sum(const struct header *header)
 {
-    return crc32_z(CACHE_VERSION, (const Bytef *)h, offsetof(struct header, sum));
+    return crc32_z(CACHE_VERSION, (const Bytef *)header, offsetof(struct header, sum));
 }
 
 static off_t
@@ -81,30 +81,31 @@ row_offset(uint64_t place)
 static struct index
 index_of(const struct pieces *facts)
 {
-    struct index x = {.map = MAP_FAILED};
-    snprintf(x.path, sizeof x.path, "%s.links", facts->path);
-    return x;
+    struct index index = {.map = MAP_FAILED};
+    snprintf(index.path, sizeof index.path, "%s.links", facts->path);
+    return index;
 }
 
 /* Open and map the index file, creating it if necessary.  A file without a valid header counts
  * as empty.  Call close_index whatever the status. */
 static enum status
-open_index(struct index *x, char error[FILE_ERROR_CHARS])
+open_index(struct index *index, char error[FILE_ERROR_CHARS])
 {
-    struct header h;
-    x->fd = cache_open(x->path, O_RDWR);
-    if (x->fd < 0) {
-        return file_trouble(errno, "writing", x->path, error);
+    struct header header;
+    index->fd = cache_open(index->path, O_RDWR);
+    if (index->fd < 0) {
+        return file_trouble(errno, "writing", index->path, error);
     }
 
-    if (read(x->fd, &h, sizeof h) == sizeof h && h.sum == header_sum(&h) &&
-        lseek(x->fd, 0, SEEK_END) >= row_offset(h.row_count)) {
-        x->header = h;
+    if (read(index->fd, &header, sizeof header) == sizeof header &&
+        header.sum == header_sum(&header) &&
+        lseek(index->fd, 0, SEEK_END) >= row_offset(header.row_count)) {
+        index->header = header;
     }
-    x->map_bytes = (size_t)row_offset(x->header.row_count);
-    x->map = mmap(NULL, x->map_bytes, PROT_READ, MAP_SHARED, x->fd, 0);
-    if (x->map == MAP_FAILED) {
-        return file_trouble(errno, "reading", x->path, error);
+    index->map_bytes = (size_t)row_offset(index->header.row_count);
+    index->map = mmap(NULL, index->map_bytes, PROT_READ, MAP_SHARED, index->fd, 0);
+    if (index->map == MAP_FAILED) {
+        return file_trouble(errno, "reading", index->path, error);
     }
     return STATUS_OK;
 }
@@ -112,24 +113,24 @@ open_index(struct index *x, char error[FILE_ERROR_CHARS])
 /* Unmap and close the index.  A damaged one is also removed, so that the next update rebuilds
  * it. */
 static void
-close_index(const struct index *x)
+close_index(const struct index *index)
 {
-    if (x->is_damaged) {
-        (void)unlink(x->path);
+    if (index->is_damaged) {
+        (void)unlink(index->path);
     }
-    if (x->map != MAP_FAILED) {
-        (void)munmap(x->map, x->map_bytes);
+    if (index->map != MAP_FAILED) {
+        (void)munmap(index->map, index->map_bytes);
     }
-    if (x->fd >= 0) {
-        (void)close(x->fd);
+    if (index->fd >= 0) {
+        (void)close(index->fd);
     }
 }
 
 void
 link_index_remove(const struct pieces *facts)
 {
-    const struct index x = index_of(facts);
-    (void)unlink(x.path);
+    const struct index index = index_of(facts);
+    (void)unlink(index.path);
 }
 
 /* ---- adding ---- */
@@ -155,18 +156,18 @@ collect_rows(void *rows, const struct piece *piece)
 
 /* Merge sorted new rows with the runs that they displace, and then write the header. */
 static enum status
-write_rows(struct index *x, struct number_set *rows, struct pieces_mark indexed,
+write_rows(struct index *index, struct number_set *rows, struct pieces_mark indexed,
            char error[FILE_ERROR_CHARS])
 {
-    const uint64_t old_count = x->header.row_count;
-    struct header h = {.indexed = indexed, .row_count = old_count + rows->count};
-    h.sum = header_sum(&h);
+    const uint64_t old_count = index->header.row_count;
+    struct header header = {.indexed = indexed, .row_count = old_count + rows->count};
+    header.sum = header_sum(&header);
 
-    const uint64_t first = old_count - old_count % run_length(old_count, h.row_count);
+    const uint64_t first = old_count - old_count % run_length(old_count, header.row_count);
     for (uint64_t place = first; place < old_count; place++) {
-        number_set_add(rows, read_row(x, place));
+        number_set_add(rows, read_row(index, place));
     }
-    if (x->is_damaged) {
+    if (index->is_damaged) {
         return STATUS_CORRUPT;
     }
     if (first < old_count) {
@@ -177,45 +178,45 @@ write_rows(struct index *x, struct number_set *rows, struct pieces_mark indexed,
     for (size_t i = 0; i < rows->count; i++) {
         const uint64_t row = rows->at[i];
         stored[i] = (struct row){(uint32_t)(row >> 32), (uint32_t)row,
-                                 row_sum(row, first + i, h.row_count)};
+                                 row_sum(row, first + i, header.row_count)};
     }
-    const bool ok =
-        lseek(x->fd, row_offset(first), SEEK_SET) >= 0 &&
-        file_put(x->fd, (struct view){(const uint8_t *)stored, rows->count * sizeof *stored}) &&
-        lseek(x->fd, 0, SEEK_SET) == 0 &&
-        file_put(x->fd, (struct view){(const uint8_t *)&h, sizeof h});
+    const bool ok = lseek(index->fd, row_offset(first), SEEK_SET) >= 0 &&
+                    file_put(index->fd, (struct view){(const uint8_t *)stored,
+                                                      rows->count * sizeof *stored}) &&
+                    lseek(index->fd, 0, SEEK_SET) == 0 &&
+                    file_put(index->fd, (struct view){(const uint8_t *)&header, sizeof header});
     free(stored);
-    return ok ? STATUS_OK : file_trouble(errno, "writing", x->path, error);
+    return ok ? STATUS_OK : file_trouble(errno, "writing", index->path, error);
 }
 
 enum status
 link_index_update(const struct pieces *facts, char error[FILE_ERROR_CHARS])
 {
-    struct index x = index_of(facts);
+    struct index index = index_of(facts);
     struct number_set rows = {0};
-    enum status st = open_index(&x, error);
-    THEN(st, pieces_read(facts, x.header.indexed, collect_rows, &rows));
+    enum status st = open_index(&index, error);
+    THEN(st, pieces_read(facts, index.header.indexed, collect_rows, &rows));
     if (st == STATUS_OK && rows.count > 0) {
         number_set_sort(&rows);
-        st = write_rows(&x, &rows, facts->end, error);
+        st = write_rows(&index, &rows, facts->end, error);
     }
 
     free(rows.at);
-    close_index(&x);
+    close_index(&index);
     return st;
 }
 
 /* ---- searching ---- */
 
 static void
-find_hash(struct index *x, uint32_t hash, struct number_set *offsets)
+find_hash(struct index *index, uint32_t hash, struct number_set *offsets)
 {
-    for (uint64_t run = 0, length; run < x->header.row_count; run += length) {
+    for (uint64_t run = 0, length; run < index->header.row_count; run += length) {
         size_t at;
-        length = run_length(run, x->header.row_count);
-        LIST_PLACE(at, length, read_row(x, run + at) >> 32 < hash);
-        for (; at < length && read_row(x, run + at) >> 32 == hash; at++) {
-            number_set_add(offsets, (uint32_t)read_row(x, run + at));
+        length = run_length(run, index->header.row_count);
+        LIST_PLACE(at, length, read_row(index, run + at) >> 32 < hash);
+        for (; at < length && read_row(index, run + at) >> 32 == hash; at++) {
+            number_set_add(offsets, (uint32_t)read_row(index, run + at));
         }
     }
 }
@@ -226,16 +227,16 @@ link_index_find(const struct pieces *facts, const struct number_set *links,
 {
     TRY(link_index_update(facts, error));
 
-    struct index x = index_of(facts);
-    const enum status st = open_index(&x, error);
+    struct index index = index_of(facts);
+    const enum status st = open_index(&index, error);
     for (size_t i = 0; st == STATUS_OK && i < links->count; i++) {
-        find_hash(&x, hash_of(links->at[i]), offsets);
+        find_hash(&index, hash_of(links->at[i]), offsets);
     }
-    close_index(&x);
+    close_index(&index);
     TRY(st);
 
     /* A row's offset has 32 bits, which suffice for two million orders in a month. */
     const bool is_complete =
-        x.header.indexed.bytes == facts->end.bytes && facts->end.bytes <= UINT32_MAX;
-    return is_complete && !x.is_damaged ? STATUS_OK : STATUS_CORRUPT;
+        index.header.indexed.bytes == facts->end.bytes && facts->end.bytes <= UINT32_MAX;
+    return is_complete && !index.is_damaged ? STATUS_OK : STATUS_CORRUPT;
 }

@@ -56,10 +56,11 @@ struct overview_lookups {
     bool is_known;
     uint64_t looked_up, not_looked_up;
 };
-struct overview_lookups overview_lookups(const struct overview_hospital *h, int32_t month);
+struct overview_lookups overview_lookups(const struct overview_hospital *hospital,
+                                         int32_t month);
 
 /* The number of misdated entries that concern this month. */
-uint64_t overview_misdated(const struct overview_hospital *h, int32_t month);
+uint64_t overview_misdated(const struct overview_hospital *hospital, int32_t month);
 
 struct overview_document {
     uint64_t version;  /* 0 if the network has no such document */
@@ -88,10 +89,11 @@ struct overview {
  * other failures include STATUS_CORRUPT and STATUS_IO. */
 MUST_USE enum status overview_read(const char *home, const char *network, struct overview *out,
                                    char error[FILE_ERROR_CHARS]);
-void overview_free(struct overview *o);
+void overview_free(struct overview *overview);
 
 /* The hospital with this code, or NULL. */
-const struct overview_hospital *overview_hospital(const struct overview *o, const char *code);
+const struct overview_hospital *overview_hospital(const struct overview *overview,
+                                                  const char *code);
 
 /* The one network whose figures, form, ledger and log an office sees. */
 struct overview_choice {

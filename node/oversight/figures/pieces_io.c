@@ -15,11 +15,11 @@ struct header {
 };
 
 static void
-advance(struct pieces_mark *mark, const struct header *h, size_t width)
+advance(struct pieces_mark *mark, const struct header *header, size_t width)
 {
-    mark->count += h->count;
-    mark->sum = crc32_combine(mark->sum, h->sum, (z_off_t)(h->count * width));
-    mark->bytes += sizeof *h + h->packed_bytes;
+    mark->count += header->count;
+    mark->sum = crc32_combine(mark->sum, header->sum, (z_off_t)(header->count * width));
+    mark->bytes += sizeof *header + header->packed_bytes;
 }
 
 static enum status
@@ -28,13 +28,13 @@ append_piece(struct pieces *file, struct view plain, char error[FILE_ERROR_CHARS
     uint8_t *packed;
     size_t packed_bytes;
     TRY(cache_pack(plain, file->width, &packed, &packed_bytes));
-    const struct header h = {.count = (uint32_t)(plain.count / file->width),
-                             .sum = (uint32_t)crc32_z(0, plain.bytes, plain.count),
-                             .packed_bytes = (uint32_t)packed_bytes};
+    const struct header header = {.count = (uint32_t)(plain.count / file->width),
+                                  .sum = (uint32_t)crc32_z(0, plain.bytes, plain.count),
+                                  .packed_bytes = (uint32_t)packed_bytes};
 
     const int fd = cache_open(file->path, O_WRONLY | O_APPEND);
     bool ok = fd >= 0 && ftruncate(fd, (off_t)file->end.bytes) == 0 &&
-              file_put(fd, (struct view){(const uint8_t *)&h, sizeof h}) &&
+              file_put(fd, (struct view){(const uint8_t *)&header, sizeof header}) &&
               file_put(fd, (struct view){packed, packed_bytes});
     free(packed);
     ok = (fd < 0 || close(fd) == 0) && ok;
@@ -42,7 +42,7 @@ append_piece(struct pieces *file, struct view plain, char error[FILE_ERROR_CHARS
         return file_trouble(errno, "writing", file->path, error);
     }
 
-    advance(&file->end, &h, file->width);
+    advance(&file->end, &header, file->width);
     return STATUS_OK;
 }
 
@@ -63,28 +63,30 @@ pieces_append(struct pieces *file, const void *items, size_t count,
 static enum status
 read_piece(const struct pieces *file, struct pieces_mark *at, pieces_take *take, void *ctx)
 {
-    struct header h;
+    struct header header;
     const int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
     if (fd < 0) {
         return STATUS_CORRUPT;
     }
-    if (pread(fd, &h, sizeof h, (off_t)at->bytes) != sizeof h || h.count == 0 ||
-        h.count > PIECE_ITEMS_MAX || h.packed_bytes > 2 * file->width * PIECE_ITEMS_MAX) {
+    if (pread(fd, &header, sizeof header, (off_t)at->bytes) != sizeof header ||
+        header.count == 0 || header.count > PIECE_ITEMS_MAX ||
+        header.packed_bytes > 2 * file->width * PIECE_ITEMS_MAX) {
         (void)close(fd);
         return STATUS_CORRUPT;
     }
 
-    const size_t plain_bytes = h.count * file->width;
-    uint8_t *plain = xmalloc(plain_bytes + h.packed_bytes), *packed = plain + plain_bytes;
-    const bool is_whole =
-        pread(fd, packed, h.packed_bytes, (off_t)(at->bytes + sizeof h)) == h.packed_bytes &&
-        cache_unpack((struct view){packed, h.packed_bytes}, file->width, plain, plain_bytes) &&
-        crc32_z(0, plain, plain_bytes) == h.sum;
+    const size_t plain_bytes = header.count * file->width;
+    uint8_t *plain = xmalloc(plain_bytes + header.packed_bytes), *packed = plain + plain_bytes;
+    const bool is_whole = pread(fd, packed, header.packed_bytes,
+                                (off_t)(at->bytes + sizeof header)) == header.packed_bytes &&
+                          cache_unpack((struct view){packed, header.packed_bytes}, file->width,
+                                       plain, plain_bytes) &&
+                          crc32_z(0, plain, plain_bytes) == header.sum;
     (void)close(fd);
 
     enum status st = is_whole ? STATUS_OK : STATUS_CORRUPT;
-    THEN(st, take(ctx, &(struct piece){at->bytes, plain, h.count}));
-    advance(at, &h, file->width);
+    THEN(st, take(ctx, &(struct piece){at->bytes, plain, header.count}));
+    advance(at, &header, file->width);
     free(plain);
     return st;
 }

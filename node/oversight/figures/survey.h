@@ -20,7 +20,7 @@ struct survey_logs {
 
 /* Build the JSON of one network's overview; *out is a new reference.  `logs` has one element
  * per member, in the charter's order. */
-MUST_USE enum status survey_network(struct store_txn *txn, const struct charter *c,
+MUST_USE enum status survey_network(struct store_txn *txn, const struct charter *charter,
                                     const struct hr_catalog *catalog,
                                     const struct survey_logs *logs, int64_t now_s,
                                     json_t **out);

@@ -9,7 +9,7 @@ enum { ROUNDS_MAX = 8 };
 
 /* A breadth-first search over links. */
 struct search {
-    const struct touched *t;
+    const struct touched *touched;
     uint32_t log;
 
     /* The links that earlier rounds have followed, that this round follows, and that the next
@@ -18,10 +18,10 @@ struct search {
 };
 
 static bool
-has_link_in(const struct trail_fact *f, const struct number_set *set)
+has_link_in(const struct trail_fact *fact, const struct number_set *set)
 {
     uint64_t links[TRAIL_LINKS_MAX];
-    for (size_t k = trail_links(f, links); k-- > 0;) {
+    for (size_t k = trail_links(fact, links); k-- > 0;) {
         if (number_set_has(set, links[k])) {
             return true;
         }
@@ -30,32 +30,34 @@ has_link_in(const struct trail_fact *f, const struct number_set *set)
 }
 
 static enum status
-select_fact(struct search *s, struct trail_fact *f, bool is_new)
+select_fact(struct search *search, struct trail_fact *fact, bool is_new)
 {
     uint64_t links[TRAIL_LINKS_MAX];
-    for (size_t k = trail_links(f, links); k-- > 0;) {
-        if (!number_set_has(&s->wanted, links[k])) {
-            number_set_add(&s->next, links[k]);
+    for (size_t k = trail_links(fact, links); k-- > 0;) {
+        if (!number_set_has(&search->wanted, links[k])) {
+            number_set_add(&search->next, links[k]);
         }
     }
 
-    f->log = s->log;
+    fact->log = search->log;
     if (!is_new) {
-        TRY(sorter_add(s->t->before, f));
+        TRY(sorter_add(search->touched->before, fact));
     }
-    return sorter_add(s->t->after, f);
+    return sorter_add(search->touched->after, fact);
 }
 
 static enum status
 take_piece(void *ctx, const struct piece *piece)
 {
-    struct search *s = ctx;
+    struct search *search = ctx;
     struct trail_fact *facts = piece->items;
-    const bool is_new = piece->offset >= s->t->counted[s->log].bytes;
-    for (struct trail_fact *f = facts; f < facts + piece->count; f++) {
-        const bool is_first_reached = has_link_in(f, &s->wanted) && !has_link_in(f, &s->done);
-        if ((is_new || is_first_reached) && facts_include(&s->t->logs[s->log], f)) {
-            TRY(select_fact(s, f, is_new));
+    const bool is_new = piece->offset >= search->touched->counted[search->log].bytes;
+    for (struct trail_fact *fact = facts; fact < facts + piece->count; fact++) {
+        const bool is_first_reached =
+            has_link_in(fact, &search->wanted) && !has_link_in(fact, &search->done);
+        if ((is_new || is_first_reached) &&
+            facts_include(&search->touched->logs[search->log], fact)) {
+            TRY(select_fact(search, fact, is_new));
         }
     }
     return STATUS_OK;
@@ -63,57 +65,58 @@ take_piece(void *ctx, const struct piece *piece)
 
 /* Select the earlier facts of one log that have a wanted link. */
 static enum status
-search_log(struct facts_source *from, struct search *s)
+search_log(struct facts_source *from, struct search *search)
 {
-    const struct pieces file = facts_file(from, &s->t->logs[s->log], s->t->month);
-    const uint64_t counted_bytes = s->t->counted[s->log].bytes;
+    const struct pieces file =
+        facts_file(from, &search->touched->logs[search->log], search->touched->month);
+    const uint64_t counted_bytes = search->touched->counted[search->log].bytes;
     struct number_set offsets = {0};
     if (counted_bytes == 0) {
         return STATUS_OK;
     }
 
-    enum status st = link_index_find(&file, &s->wanted, &offsets, from->error);
+    enum status st = link_index_find(&file, &search->wanted, &offsets, from->error);
     number_set_sort(&offsets);
     for (size_t i = 0; i < offsets.count && offsets.at[i] < counted_bytes; i++) {
-        THEN(st, pieces_read_one(&file, offsets.at[i], take_piece, s));
+        THEN(st, pieces_read_one(&file, offsets.at[i], take_piece, search));
     }
     free(offsets.at);
     return st;
 }
 
 static enum status
-run_round(struct facts_source *from, struct search *s)
+run_round(struct facts_source *from, struct search *search)
 {
-    for (size_t i = 0; i < s->wanted.count; i++) {
-        number_set_add(&s->done, s->wanted.at[i]);
+    for (size_t i = 0; i < search->wanted.count; i++) {
+        number_set_add(&search->done, search->wanted.at[i]);
     }
-    free(s->wanted.at);
-    s->wanted = s->next;
-    s->next = (struct number_set){0};
-    number_set_sort(&s->done);
-    number_set_sort(&s->wanted);
+    free(search->wanted.at);
+    search->wanted = search->next;
+    search->next = (struct number_set){0};
+    number_set_sort(&search->done);
+    number_set_sort(&search->wanted);
 
-    for (s->log = 0; s->log < s->t->log_count; s->log++) {
-        TRY(search_log(from, s));
+    for (search->log = 0; search->log < search->touched->log_count; search->log++) {
+        TRY(search_log(from, search));
     }
     return STATUS_OK;
 }
 
 enum status
-touched_select(struct facts_source *from, const struct touched *t)
+touched_select(struct facts_source *from, const struct touched *touched)
 {
-    struct search s = {.t = t};
+    struct search search = {.touched = touched};
     enum status st = STATUS_OK;
-    for (; st == STATUS_OK && s.log < t->log_count; s.log++) {
-        const struct pieces file = facts_file(from, &t->logs[s.log], t->month);
-        st = pieces_read(&file, t->counted[s.log], take_piece, &s);
+    for (; st == STATUS_OK && search.log < touched->log_count; search.log++) {
+        const struct pieces file = facts_file(from, &touched->logs[search.log], touched->month);
+        st = pieces_read(&file, touched->counted[search.log], take_piece, &search);
     }
-    for (unsigned round = 0; st == STATUS_OK && s.next.count > 0; round++) {
-        st = round < ROUNDS_MAX ? run_round(from, &s) : STATUS_TOO_BIG;
+    for (unsigned round = 0; st == STATUS_OK && search.next.count > 0; round++) {
+        st = round < ROUNDS_MAX ? run_round(from, &search) : STATUS_TOO_BIG;
     }
 
-    free(s.done.at);
-    free(s.wanted.at);
-    free(s.next.at);
+    free(search.done.at);
+    free(search.wanted.at);
+    free(search.next.at);
     return st;
 }

@@ -19,9 +19,9 @@ struct touched {
     struct sorter *before, *after;
 };
 
-/* Fill t->before and t->after.  Returns STATUS_CORRUPT if a file is damaged or a log no longer
- * begins with what was counted, and STATUS_TOO_BIG if the chain of links is implausibly long.
- * Updating an index may fail with STATUS_NO_SPACE or STATUS_IO. */
-MUST_USE enum status touched_select(struct facts_source *from, const struct touched *t);
+/* Fill touched->before and touched->after.  Returns STATUS_CORRUPT if a file is damaged or a
+ * log no longer begins with what was counted, and STATUS_TOO_BIG if the chain of links is
+ * implausibly long. Updating an index may fail with STATUS_NO_SPACE or STATUS_IO. */
+MUST_USE enum status touched_select(struct facts_source *from, const struct touched *touched);
 
 #endif

@@ -14,15 +14,15 @@ const char *office_standard_name(const struct office_table *table);
 
 /* List the names of the rows that are marked as low, at most `most` of them.
  * Returns how many such rows there are. */
-size_t office_list_low(struct page *p, const struct office_table *t, size_t most);
+size_t office_list_low(struct page *page, const struct office_table *table, size_t most);
 
 /* Return the most frequent state among the row's eligible items that were not recognized. */
-enum office_state office_main_loss(const struct office_row *r);
+enum office_state office_main_loss(const struct office_row *row);
 
 /* Draft the monthly notice, with one paragraph per line.  `to` names the hospital, department
  * or physician by which the view is filtered, or is NULL.  The view must have the tables by
  * reason and by office_unit(commission). */
-void office_draft_notice(struct page *p, const struct office_view *v, bool commission,
+void office_draft_notice(struct page *page, const struct office_view *view, bool commission,
                          const char *to);
 
 #endif

@@ -7,8 +7,9 @@
 
 #include "node/oversight/office/view.h"
 
-/* Add a group of findings to v->problems, if this office may see it.  Fails if a text is not
+/* Add a group of findings to view->problems, if this office may see it.  Fails if a text is not
  * valid UTF-8. */
-MUST_USE enum status findings_add(struct office_view *v, bool commission, const json_t *group);
+MUST_USE enum status findings_add(struct office_view *view, bool commission,
+                                  const json_t *group);
 
 #endif

@@ -51,14 +51,14 @@ office_level(const char *level)
 }
 
 static void
-name_hospital(const struct overview *o, struct office_row *r)
+name_hospital(const struct overview *overview, struct office_row *row)
 {
-    const struct overview_hospital *h = overview_hospital(o, r->key);
-    if (h != NULL && h->name[0] != '\0') {
-        set(r->name, h->name);
-        set(r->aside, office_level(h->level));
-    } else if (json_has_text(o->elsewhere, r->key)) {
-        set(r->name, json_text(o->elsewhere, r->key));
+    const struct overview_hospital *hospital = overview_hospital(overview, row->key);
+    if (hospital != NULL && hospital->name[0] != '\0') {
+        set(row->name, hospital->name);
+        set(row->aside, office_level(hospital->level));
+    } else if (json_has_text(overview->elsewhere, row->key)) {
+        set(row->name, json_text(overview->elsewhere, row->key));
     }
 }
 
@@ -66,66 +66,68 @@ name_hospital(const struct overview *o, struct office_row *r)
  * otherwise, the emergency department (code 20) is not ranked, because the rules allow most of
  * its repeats. */
 static void
-name_department(const json_t *table, struct office_row *r)
+name_department(const json_t *table, struct office_row *office_row)
 {
-    const json_t *row = office_list_find(table, r->key);
+    const json_t *row = office_list_find(table, office_row->key);
     const char *ranked = office_list_cell(row, OFFICE_EXTRA);
-    r->exempt = ranked[0] != '\0' ? strcmp(ranked, "no") == 0 : strncmp(r->key, "20", 2) == 0;
-    r->unnamed = row == NULL;
+    office_row->exempt =
+        ranked[0] != '\0' ? strcmp(ranked, "no") == 0 : strncmp(office_row->key, "20", 2) == 0;
+    office_row->unnamed = row == NULL;
     if (row != NULL) {
-        set(r->name, office_list_cell(row, OFFICE_VALUE));
-    } else if (form_field(r->key)[0] != '\0') {
-        snprintf(r->name, sizeof r->name, "%s %s", form_field(r->key), r->key);
+        set(office_row->name, office_list_cell(row, OFFICE_VALUE));
+    } else if (form_field(office_row->key)[0] != '\0') {
+        snprintf(office_row->name, sizeof office_row->name, "%s %s",
+                 form_field(office_row->key), office_row->key);
     }
 }
 
 static void
-name_person(const json_t *table, const char *staff, struct office_row *r)
+name_person(const json_t *table, const char *staff, struct office_row *office_row)
 {
     const json_t *row = staff[0] == '\0' ? NULL : office_list_find(table, staff);
-    text_show(text_view(staff), r->code, sizeof r->code);
-    r->unnamed = row == NULL && staff[0] != '\0';
+    text_show(text_view(staff), office_row->code, sizeof office_row->code);
+    office_row->unnamed = row == NULL && staff[0] != '\0';
     const char *number = staff[0] != '\0' ? staff : _("Staff number not known");
-    set(r->name, row != NULL ? office_list_cell(row, OFFICE_VALUE) : number);
-    set(r->aside, office_list_cell(row, OFFICE_EXTRA));
+    set(office_row->name, row != NULL ? office_list_cell(row, OFFICE_VALUE) : number);
+    set(office_row->aside, office_list_cell(row, OFFICE_EXTRA));
 }
 
 static void
-name_item(const struct policy_set *policy, struct office_row *r)
+name_item(const struct policy_set *policy, struct office_row *row)
 {
-    const struct hr_item *item = policy_set_item(policy, r->key);
+    const struct hr_item *item = policy_set_item(policy, row->key);
     if (item != NULL) {
         const struct hr_text name =
             words_english() && item->name_en.size > 0 ? item->name_en : item->name_zh;
-        text_show((struct view){(const uint8_t *)name.bytes, name.size}, r->name,
-                  sizeof r->name);
+        text_show((struct view){(const uint8_t *)name.bytes, name.size}, row->name,
+                  sizeof row->name);
     }
 }
 
 void
-office_name(const struct office_names *n, enum office_key key, const char *value,
-            const char *staff, struct office_row *r)
+office_name(const struct office_names *names, enum office_key key, const char *value,
+            const char *staff, struct office_row *row)
 {
-    snprintf(r->key, sizeof r->key, "%s", value);
-    snprintf(r->code, sizeof r->code, "%s", value);
-    set(r->name, value);
-    r->aside[0] = '\0';
+    snprintf(row->key, sizeof row->key, "%s", value);
+    snprintf(row->code, sizeof row->code, "%s", value);
+    set(row->name, value);
+    row->aside[0] = '\0';
     if (value[0] == '\0') {
-        set(r->name, key == OFFICE_REASON ? _("Not repeated") : _("Not stated"));
-        r->exempt = true;
+        set(row->name, key == OFFICE_REASON ? _("Not repeated") : _("Not stated"));
+        row->exempt = true;
     } else if (key == OFFICE_HOSPITAL) {
-        name_hospital(n->overview, r);
+        name_hospital(names->overview, row);
     } else if (key == OFFICE_CITY) {
-        snprintf(r->name, sizeof r->name, _("City %s"), value);
-        set(r->aside, json_text(n->overview->auditors, value));
+        snprintf(row->name, sizeof row->name, _("City %s"), value);
+        set(row->aside, json_text(names->overview->auditors, value));
     } else if (key == OFFICE_DEPARTMENT) {
-        name_department(n->view->lists[OFFICE_DEPARTMENTS], r);
+        name_department(names->view->lists[OFFICE_DEPARTMENTS], row);
     } else if (key == OFFICE_PERSON) {
-        name_person(n->view->lists[OFFICE_PHYSICIANS], staff, r);
+        name_person(names->view->lists[OFFICE_PHYSICIANS], staff, row);
     } else if (key == OFFICE_ITEM) {
-        name_item(n->policy, r);
+        name_item(names->policy, row);
     } else {
-        r->exempt = true;
-        set(r->name, list_label(words, sizeof words / sizeof *words, value, value));
+        row->exempt = true;
+        set(row->name, list_label(words, sizeof words / sizeof *words, value, value));
     }
 }

@@ -17,8 +17,8 @@ struct office_names {
 /* Set the row's `key`, `code`, `name` and `aside` for this `value` of a key and, where they
  * apply, `exempt` and `unnamed`.  `staff` is a person's staff number, or "" if it is
  * unknown. */
-void office_name(const struct office_names *n, enum office_key key, const char *value,
-                 const char *staff, struct office_row *r);
+void office_name(const struct office_names *names, enum office_key key, const char *value,
+                 const char *staff, struct office_row *row);
 
 /* Return the translated label of a hospital level such as "tertiary", or "" if it has none.
  * The string is static. */

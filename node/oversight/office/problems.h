@@ -41,21 +41,21 @@ struct problem_edit {
     const char *state, *who, *text, *measure, *due;
 };
 /* Add a changed copy of problem `id` to `changes`, or a new problem if `id` is "".  A NULL
- * field of `e` keeps its value, but `state` must be set.  An edit that changes nothing adds
+ * field of `edit` keeps its value, but `state` must be set.  An edit that changes nothing adds
  * nothing.  Returns an error message, or NULL on success. */
-const char *problems_edit(const json_t *problems, const char *id, const struct problem_edit *e,
-                          int64_t now_s, json_t *changes);
+const char *problems_edit(const json_t *problems, const char *id,
+                          const struct problem_edit *edit, int64_t now_s, json_t *changes);
 
 /* Return a new object that maps fresh IDs to the problems which the month's figures suggest and
  * the ledger lacks.  The view must have the table by office_unit(commission). */
-json_t *problems_suggested(const struct office_view *v, bool commission, int64_t now_s);
+json_t *problems_suggested(const struct office_view *view, bool commission, int64_t now_s);
 
 /* problems_csv writes the ledger as CSV. problems_read reads an edited copy into `changes`; a
  * row without an ID is a new problem.  On failure it returns false with the error in `said`; on
  * success, `said` tells what was skipped. */
-void problems_csv(struct page *p, const json_t *problems);
+void problems_csv(struct page *page, const json_t *problems);
 bool problems_is_heading(struct view heading);
-MUST_USE bool problems_read(const json_t *problems, const struct sheet *s, int64_t now_s,
+MUST_USE bool problems_read(const json_t *problems, const struct sheet *sheet, int64_t now_s,
                             json_t *changes, size_t *rows, char said[OFFICE_ERROR_CHARS]);
 
 #endif

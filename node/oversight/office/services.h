@@ -12,11 +12,12 @@ struct office_view;
 
 int office_physicians(struct cli *cli, json_t **table);
 /* Gather what a page of medical affairs or the commission shows (office/view.h). */
-int office_load(struct cli *cli, const struct office_query *q, struct office_view *v);
+int office_load(struct cli *cli, const struct office_query *query, struct office_view *view);
 /* Replace an uploaded table by `changes` or, for an enum office_file, store the records that
  * `changes` has by name.  Returns CLI_NO and saves nothing if a record's "revision" differs
  * from the stored one. */
-int office_keep(struct cli *cli, const struct office_query *q, unsigned file, json_t *changes);
+int office_keep(struct cli *cli, const struct office_query *query, unsigned file,
+                json_t *changes);
 /* These three write to cli->bytes. office_decode writes an uploaded table as text, and
  * office_workbook a workbook. office_evidence writes a finding's proof file `number` (1 or 2),
  * or the evidence of an improper repeat. */

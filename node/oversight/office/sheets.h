@@ -13,13 +13,13 @@ struct office_sheet {
 };
 
 /* Append a row of texts, which stay text even if they look like formulas. */
-#define OFFICE_CSV_ROW(p, ...) office_csv_row(p, (const char *const[]){__VA_ARGS__, NULL})
-void office_csv_row(struct page *p, const char *const *cells);
+#define OFFICE_CSV_ROW(page, ...) office_csv_row(page, (const char *const[]){__VA_ARGS__, NULL})
+void office_csv_row(struct page *page, const char *const *cells);
 
-void office_csv_table(struct page *p, const struct office_view *v, enum office_key key);
-void office_csv_cases(struct page *p, const struct office_view *v, bool commission);
+void office_csv_table(struct page *page, const struct office_view *view, enum office_key key);
+void office_csv_cases(struct page *page, const struct office_view *view, bool commission);
 /* Write an uploaded table as CSV that can be uploaded again.  If `table` is NULL, write only
  * the headings. */
-void office_csv_list(struct page *p, enum office_list list, const json_t *table);
+void office_csv_list(struct page *page, enum office_list list, const json_t *table);
 
 #endif

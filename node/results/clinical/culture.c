@@ -218,10 +218,10 @@ culture_is_result(const Hr__Report *report, const Hr__Item *item)
 const char *
 culture_bottle_named(const char *text)
 {
-    const struct view v = text_view(text);
+    const struct view view = text_view(text);
     const bool is_aerobic =
-        text_has_any(v, "需氧| aerobic|(aerobic") || text_begins_any(v, "aerobic") > 0;
-    if (is_aerobic == text_has_any(v, "厌氧|anaerobic")) {
+        text_has_any(view, "需氧| aerobic|(aerobic") || text_begins_any(view, "aerobic") > 0;
+    if (is_aerobic == text_has_any(view, "厌氧|anaerobic")) {
         return "";
     }
     return is_aerobic ? "需氧" : "厌氧";

@@ -261,13 +261,14 @@ clinical_is_positive(const char *value)
 bool
 clinical_is_growth(const char *text)
 {
-    const struct view v = text_view(text);
-    if (v.count == 0 || text_is_decimal(v) || text_is_made_of(v, "-|—|/|(|)|N/A|null|NG") ||
-        text_has_any(v, "正常|杂菌|flora")) {
+    const struct view view = text_view(text);
+    if (view.count == 0 || text_is_decimal(view) ||
+        text_is_made_of(view, "-|—|/|(|)|N/A|null|NG") ||
+        text_has_any(view, "正常|杂菌|flora")) {
         return false;
     }
     return clinical_is_positive(text) ||
-           !text_has_any(v, "阴性|未|无|待|培养中|见|neg|no |not |none|pending|sterile");
+           !text_has_any(view, "阴性|未|无|待|培养中|见|neg|no |not |none|pending|sterile");
 }
 
 bool
@@ -515,11 +516,11 @@ clinical_has_own_limits(const struct clinical_table *table, const char *code)
         own.count == 0 ? own : clinical_rows_of(clinical_built_in_rows, code);
     bool differs = false;
     while (own.count > 0 || built_in.count > 0) {
-        struct clinical_row a = {0}, b = {0};
-        clinical_next_row(&own, &a);
-        clinical_next_row(&built_in, &b);
+        struct clinical_row one = {0}, other = {0};
+        clinical_next_row(&own, &one);
+        clinical_next_row(&built_in, &other);
         for (size_t i = CLINICAL_UNTIL_AGE_DAYS; i <= CLINICAL_CRITICAL_HIGH; i++) {
-            differs |= !view_equal(a.cells[i], b.cells[i]);
+            differs |= !view_equal(one.cells[i], other.cells[i]);
         }
     }
     return differs;

@@ -11,34 +11,35 @@ notation_plain(const char *text, char out[NOTATION_CHARS])
         {"⁶", "6"},  {"⁷", "7"},  {"⁸", "8"}, {"⁹", "9"}, {"∧", "^"}, {" ", ""}};
     enum { FIRST_RAISED = 6, LAST_RAISED = 15 };
     uint8_t narrow[NOTATION_CHARS / 2 + 8];
-    struct view v = text_view(text);
-    size_t n = 0;
+    struct view view = text_view(text);
+    size_t length = 0;
     bool was_raised = false;
-    if (v.count > sizeof narrow) {
+    if (view.count > sizeof narrow) {
         return false;
     }
-    v = (struct view){narrow, text_narrow(v, narrow)};
+    view = (struct view){narrow, text_narrow(view, narrow)};
     /* No replacement in `signs` is longer than the sign that it replaces. */
-    while (v.count > 0) {
-        size_t k = v.bytes[0] > ' ' && v.bytes[0] < 0x80 ? sizeof signs / sizeof *signs : 0;
-        while (k < sizeof signs / sizeof *signs && !text_begins(v, signs[k][0])) {
+    while (view.count > 0) {
+        size_t k =
+            view.bytes[0] > ' ' && view.bytes[0] < 0x80 ? sizeof signs / sizeof *signs : 0;
+        while (k < sizeof signs / sizeof *signs && !text_begins(view, signs[k][0])) {
             k++;
         }
         bool raised = k >= FIRST_RAISED && k <= LAST_RAISED;
         if (raised && !was_raised) {
-            out[n++] = '^';
+            out[length++] = '^';
         }
         was_raised = raised;
         if (k == sizeof signs / sizeof *signs) {
-            out[n++] = (char)v.bytes[0];
-            v = view_from(v, 1);
+            out[length++] = (char)view.bytes[0];
+            view = view_from(view, 1);
         } else {
-            memcpy(out + n, signs[k][1], strlen(signs[k][1]));
-            n += strlen(signs[k][1]);
-            v = view_from(v, strlen(signs[k][0]));
+            memcpy(out + length, signs[k][1], strlen(signs[k][1]));
+            length += strlen(signs[k][1]);
+            view = view_from(view, strlen(signs[k][0]));
         }
     }
-    out[n] = '\0';
+    out[length] = '\0';
     return true;
 }
 

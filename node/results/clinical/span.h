@@ -4,13 +4,13 @@
 
 #include "proto/text.h"
 
-/* Return the number of bytes before the first of the "|"-separated `words`, or v.count if the
- * text has none of them. */
+/* Return the number of bytes before the first of the "|"-separated `words`, or text.count if
+ * the text has none of them. */
 static inline size_t
-span_before_any(struct view v, const char *words)
+span_before_any(struct view text, const char *words)
 {
     size_t at = 0;
-    while (at < v.count && text_begins_any(view_from(v, at), words) == 0) {
+    while (at < text.count && text_begins_any(view_from(text, at), words) == 0) {
         at++;
     }
     return at;
@@ -30,12 +30,12 @@ span_cut(struct view *rest, const char *ends)
 
 /* Return the number of bytes up to and including the last `sign`, or 0 if there is none. */
 static inline size_t
-span_through_last(struct view v, char sign)
+span_through_last(struct view text, char sign)
 {
-    while (v.count > 0 && v.bytes[v.count - 1] != (uint8_t)sign) {
-        v.count--;
+    while (text.count > 0 && text.bytes[text.count - 1] != (uint8_t)sign) {
+        text.count--;
     }
-    return v.count;
+    return text.count;
 }
 
 #endif

@@ -53,8 +53,8 @@ find_built_in(const char *code, struct clinical_item *out)
     if (code[0] == '\0') {
         return false;
     }
-    for (const char *c = code; *c != '\0'; c++) {
-        slot = slot * 31 + (uint8_t)*c;
+    for (const char *at = code; *at != '\0'; at++) {
+        slot = slot * 31 + (uint8_t)*at;
     }
     slot %= SLOTS;
     for (size_t i = 1;

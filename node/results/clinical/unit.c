@@ -122,12 +122,12 @@ remove_brackets(char *text)
 {
     char *to = text;
     bool in_annotation = false;
-    for (const char *c = text; *c != '\0'; c++) {
-        in_annotation = in_annotation || *c == '{';
-        if (!in_annotation && strchr("[]()", *c) == NULL) {
-            *to++ = *c;
+    for (const char *at = text; *at != '\0'; at++) {
+        in_annotation = in_annotation || *at == '{';
+        if (!in_annotation && strchr("[]()", *at) == NULL) {
+            *to++ = *at;
         }
-        in_annotation = in_annotation && *c != '}';
+        in_annotation = in_annotation && *at != '}';
     }
     *to = '\0';
 }
@@ -229,11 +229,11 @@ converts(const struct unit *a, const struct unit *b, int *power)
     }
     *power = 0;
     for (size_t i = 0; i < a->count; i++) {
-        const struct term *x = &a->terms[i], *y = &b->terms[i];
-        if (!text_is_nocase(text_view(meaning_of(x->base)), meaning_of(y->base))) {
+        const struct term *one = &a->terms[i], *other = &b->terms[i];
+        if (!text_is_nocase(text_view(meaning_of(one->base)), meaning_of(other->base))) {
             return false;
         }
-        *power += i == 0 ? x->power - y->power : y->power - x->power;
+        *power += i == 0 ? one->power - other->power : other->power - one->power;
     }
     return true;
 }
@@ -241,10 +241,10 @@ converts(const struct unit *a, const struct unit *b, int *power)
 bool
 unit_converts(const char *a, const char *b, int *power)
 {
-    struct unit x, y;
+    struct unit one, other;
     *power = 0;
     return strcmp(a, b) == 0 ||
-           (read_unit(a, &x) && read_unit(b, &y) && converts(&x, &y, power));
+           (read_unit(a, &one) && read_unit(b, &other) && converts(&one, &other, power));
 }
 
 bool

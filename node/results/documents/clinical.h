@@ -20,12 +20,12 @@ bool clinical_is_report(const struct tree *document, char name[CLINICAL_NAME_CHA
  * document was; *why then gets an untranslated reason.  With `wants_refused`, write only a
  * document that has negated results (including them), or the header of an oversized one.  Such
  * a message only serves to announce a waiting report, and must not be published. */
-size_t clinical_write(const struct tree *document, bool wants_refused, struct message_writer *w,
-                      const char **why);
+size_t clinical_write(const struct tree *document, bool wants_refused,
+                      struct message_writer *writer, const char **why);
 
 /* Write a message from the document's header alone, to announce a report that cannot be read.
  * It is marked confidential, since its tests are unknown.  Nothing is written unless the header
  * has exactly one complete patient element. */
-void clinical_write_unread(const struct tree *document, struct message_writer *w);
+void clinical_write_unread(const struct tree *document, struct message_writer *writer);
 
 #endif

@@ -4,8 +4,8 @@
 
 #include "node/results/documents/clinical_node.h"
 
-/* Fill in the service, section, results, texts and notes of c->o.  `addendum`: the texts add to
- * those of an earlier document. */
-void clinical_read_body(struct clinical *c, bool addendum);
+/* Fill in the service, section, results, texts and notes of clinical->outline.  `addendum`: the
+ * texts add to those of an earlier document. */
+void clinical_read_body(struct clinical *clinical, bool addendum);
 
 #endif

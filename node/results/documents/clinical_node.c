@@ -28,30 +28,31 @@ mark(const bool *flag)
 }
 
 static const char *
-trimmed(struct clinical *c, const char *text)
+trimmed(struct clinical *clinical, const char *text)
 {
-    return report_text(c->o.arena, text_trim(text_view(text)));
+    return report_text(clinical->outline.arena, text_trim(text_view(text)));
 }
 
 const char *
-node_attribute(struct clinical *c, const struct tree *t, const char *path, const char *name)
+node_attribute(struct clinical *clinical, const struct tree *tree, const char *path,
+               const char *name)
 {
-    t = tree_at(t, path);
-    for (const struct tree_attribute *a = t == NULL ? NULL : t->attributes;
-         a != NULL && a->name != NULL; a++) {
-        if (strcmp(a->name, name) == 0) {
-            mark(&a->read);
-            return trimmed(c, a->value);
+    tree = tree_at(tree, path);
+    for (const struct tree_attribute *attribute = tree == NULL ? NULL : tree->attributes;
+         attribute != NULL && attribute->name != NULL; attribute++) {
+        if (strcmp(attribute->name, name) == 0) {
+            mark(&attribute->read);
+            return trimmed(clinical, attribute->value);
         }
     }
     return "";
 }
 
 void
-node_skip(const struct tree *t)
+node_skip(const struct tree *tree)
 {
-    if (t != NULL) {
-        mark(&t->read);
+    if (tree != NULL) {
+        mark(&tree->read);
     }
 }
 
@@ -66,50 +67,52 @@ separator_after(struct view element)
 
 /* The text as a browser would show it.  The parser limits how deep elements are nested. */
 static const char *
-narrative(struct clinical *c, const struct tree *t)
+narrative(struct clinical *clinical, const struct tree *tree)
 {
-    if (attachment_is_encoded(text_view(t->text))) {
+    if (attachment_is_encoded(text_view(tree->text))) {
         return "";
     }
     const char *text = "";
-    for (const struct tree *k = t->first; k != NULL && !c->o.too_large; k = k->next) {
-        struct view name = text_view(k->name);
-        const char *inner =
-            strcmp(tree_attribute(k, "revised"), "delete") == 0 ? "" : narrative(c, k);
-        const char *parts[] = {k->before, text_is(name, "sup") ? "^" : "", inner,
+    for (const struct tree *child = tree->first; child != NULL && !clinical->outline.too_large;
+         child = child->next) {
+        struct view name = text_view(child->name);
+        const char *inner = strcmp(tree_attribute(child, "revised"), "delete") == 0
+                                ? ""
+                                : narrative(clinical, child);
+        const char *parts[] = {child->before, text_is(name, "sup") ? "^" : "", inner,
                                separator_after(name)};
         for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-            text = outline_join(&c->o, text, "", parts[i]);
+            text = outline_join(&clinical->outline, text, "", parts[i]);
         }
     }
-    return outline_join(&c->o, text, "", t->text);
+    return outline_join(&clinical->outline, text, "", tree->text);
 }
 
 const char *
-node_text(struct clinical *c, const struct tree *t)
+node_text(struct clinical *clinical, const struct tree *tree)
 {
-    if (t == NULL) {
+    if (tree == NULL) {
         return "";
     }
-    const char *text = trimmed(c, narrative(c, t));
-    const char *id = tree_attribute(tree_child(t, "reference", NULL), "value");
+    const char *text = trimmed(clinical, narrative(clinical, tree));
+    const char *id = tree_attribute(tree_child(tree, "reference", NULL), "value");
     const struct tree *target = (const struct tree *)(uintptr_t)json_integer_value(
-        json_object_get(c->ids, id + (id[0] == '#')));
+        json_object_get(clinical->ids, id + (id[0] == '#')));
     if (text[0] == '\0' && target != NULL) {
-        text = trimmed(c, narrative(c, target));
+        text = trimmed(clinical, narrative(clinical, target));
         node_skip(target);
     }
-    mark(&t->shown);
+    mark(&tree->shown);
     return text;
 }
 
 /* Read one end of an interval or one side of a ratio.  The first unit that is seen becomes
  * *unit, and a different one is written beside its number. */
 static const char *
-end_of(struct clinical *c, const struct tree *v, const char *name, const char **unit)
+end_of(struct clinical *clinical, const struct tree *value, const char *name, const char **unit)
 {
-    const char *number = node_attribute(c, v, name, "value"),
-               *own = node_attribute(c, v, name, "unit");
+    const char *number = node_attribute(clinical, value, name, "value"),
+               *own = node_attribute(clinical, value, name, "unit");
     if (strcmp(own, "1") == 0 || number[0] == '\0') {
         own = "";
     }
@@ -117,55 +120,58 @@ end_of(struct clinical *c, const struct tree *v, const char *name, const char **
     if (own[0] == '\0' || strcmp(own, *unit) == 0) {
         return number;
     }
-    return outline_join(&c->o, number, " ", own);
+    return outline_join(&clinical->outline, number, " ", own);
 }
 
 /* Write a ratio as "1:80", and an interval as "3-5" or ">=3".  Any other value gives "". */
 static const char *
-pair_of(struct clinical *c, const struct tree *v, const char **unit)
+pair_of(struct clinical *clinical, const struct tree *value, const char **unit)
 {
-    const char *part = end_of(c, v, "numerator", unit),
-               *whole = end_of(c, v, "denominator", unit);
-    const char *low = end_of(c, v, "low", unit), *high = end_of(c, v, "high", unit);
-    bool from = strcmp(node_attribute(c, v, "low", "inclusive"), "true") == 0;
-    bool to = strcmp(node_attribute(c, v, "high", "inclusive"), "true") == 0;
+    const char *part = end_of(clinical, value, "numerator", unit),
+               *whole = end_of(clinical, value, "denominator", unit);
+    const char *low = end_of(clinical, value, "low", unit),
+               *high = end_of(clinical, value, "high", unit);
+    bool from = strcmp(node_attribute(clinical, value, "low", "inclusive"), "true") == 0;
+    bool to = strcmp(node_attribute(clinical, value, "high", "inclusive"), "true") == 0;
     if (part[0] != '\0' || whole[0] != '\0') {
-        return outline_join(&c->o, outline_or(part, "?"), ":", outline_or(whole, "?"));
+        return outline_join(&clinical->outline, outline_or(part, "?"), ":",
+                            outline_or(whole, "?"));
     }
     if (low[0] != '\0' && high[0] != '\0') {
-        return outline_join(&c->o, low, "-", high);
+        return outline_join(&clinical->outline, low, "-", high);
     }
     if (low[0] != '\0') {
-        return outline_join(&c->o, from ? ">=" : ">", "", low);
+        return outline_join(&clinical->outline, from ? ">=" : ">", "", low);
     }
     if (high[0] != '\0') {
-        return outline_join(&c->o, to ? "<=" : "<", "", high);
+        return outline_join(&clinical->outline, to ? "<=" : "<", "", high);
     }
     return "";
 }
 
 const char *
-node_value(struct clinical *c, const struct tree *v, const char **unit)
+node_value(struct clinical *clinical, const struct tree *value, const char **unit)
 {
-    const char *own = node_attribute(c, v, "", "unit"),
-               *number = node_attribute(c, v, "", "value");
-    const char *code = node_attribute(c, v, "", "code"),
-               *words = node_attribute(c, v, "", "displayName");
-    const char *original = node_text(c, tree_child(v, "originalText", NULL));
-    const struct tree *other = tree_child(v, "translation", NULL);
+    const char *own = node_attribute(clinical, value, "", "unit"),
+               *number = node_attribute(clinical, value, "", "value");
+    const char *code = node_attribute(clinical, value, "", "code"),
+               *words = node_attribute(clinical, value, "", "displayName");
+    const char *original = node_text(clinical, tree_child(value, "originalText", NULL));
+    const struct tree *other = tree_child(value, "translation", NULL);
     own = strcmp(own, "1") == 0 ? "" : own;
-    if (tree_attribute(v, "nullFlavor")[0] != '\0') {
+    if (tree_attribute(value, "nullFlavor")[0] != '\0') {
         number = code = ""; /* A value beside a nullFlavor is only a placeholder. */
     }
     if (other != NULL && number[0] == '\0') {
         number = tree_attribute(other, "value");
         words = outline_or(words, tree_attribute(other, "displayName"));
-        own = outline_or(own, node_text(c, tree_child(other, "originalText", NULL)));
+        own = outline_or(own, node_text(clinical, tree_child(other, "originalText", NULL)));
     }
-    const char *pair = pair_of(c, v, &own);
+    const char *pair = pair_of(clinical, value, &own);
     bool structured = original[0] != '\0' || other != NULL || pair[0] != '\0';
-    const char *said[] = {number, pair, structured ? trimmed(c, v->text) : node_text(c, v),
-                          words, original};
+    const char *said[] = {
+        number, pair, structured ? trimmed(clinical, value->text) : node_text(clinical, value),
+        words, original};
     const char *text = "";
     /* Every wording of the value is kept, unless another one contains it.  Only the display
      * name gives way to an original text that does not contradict it. */
@@ -175,11 +181,12 @@ node_value(struct clinical *c, const struct tree *v, const char **unit)
         } else if (strstr(text, said[i]) == NULL) {
             const bool replaces_name =
                 said[i] == original && text == words && !outline_contradict(text, original);
-            text = replaces_name ? original : outline_join(&c->o, text, " ", said[i]);
+            text =
+                replaces_name ? original : outline_join(&clinical->outline, text, " ", said[i]);
         }
     }
-    if (v != NULL && v->text[0] != '\0') {
-        mark(&v->shown);
+    if (value != NULL && value->text[0] != '\0') {
+        mark(&value->shown);
     }
     if (unit != NULL) {
         *unit = outline_or(own, *unit);
@@ -188,32 +195,33 @@ node_value(struct clinical *c, const struct tree *v, const char **unit)
 }
 
 const char *
-node_name(struct clinical *c, const struct tree *at)
+node_name(struct clinical *clinical, const struct tree *at)
 {
     const struct tree *name = tree_child(at, "name", NULL);
-    const char *parts = node_text(c, tree_child(name, "family", NULL));
-    for (const struct tree *t = NULL; (t = tree_child(name, "given", t)) != NULL;) {
-        parts = outline_join(&c->o, parts, "", node_text(c, t));
+    const char *parts = node_text(clinical, tree_child(name, "family", NULL));
+    for (const struct tree *tree = NULL; (tree = tree_child(name, "given", tree)) != NULL;) {
+        parts = outline_join(&clinical->outline, parts, "", node_text(clinical, tree));
     }
-    return outline_or(parts, node_text(c, name));
+    return outline_or(parts, node_text(clinical, name));
 }
 
 const char *
-node_time(struct clinical *c, const struct tree *time)
+node_time(struct clinical *clinical, const struct tree *time)
 {
     node_skip(time);
-    return outline_or(node_attribute(c, time, "low", "value"),
-                      outline_or(node_attribute(c, time, "", "value"),
-                                 node_attribute(c, time, "center", "value")));
+    return outline_or(node_attribute(clinical, time, "low", "value"),
+                      outline_or(node_attribute(clinical, time, "", "value"),
+                                 node_attribute(clinical, time, "center", "value")));
 }
 
 /* Vendors and platforms add elements for devices, staff, serial numbers and workflow times. */
 static bool
-is_bookkeeping(const struct tree *t)
+is_bookkeeping(const struct tree *tree)
 {
-    struct view name = text_view(t->name);
-    struct view text = text_trim(text_view(outline_or(t->text, tree_attribute(t, "value"))));
-    if (t->first != NULL || text.count == 0 || remark_is_warning(text) ||
+    struct view name = text_view(tree->name);
+    struct view text =
+        text_trim(text_view(outline_or(tree->text, tree_attribute(tree, "value"))));
+    if (tree->first != NULL || text.count == 0 || remark_is_warning(text) ||
         text_has_any(name, "cancel|delet|revok|reject|void|critical")) {
         return false;
     }
@@ -230,35 +238,44 @@ is_bookkeeping(const struct tree *t)
 /* Collect the attributes and texts of a subtree that no reader has used, and mark it as read.
  * `shown` means that an ancestor's text, which includes these texts, is already displayed. */
 static const char *
-unread_below(struct clinical *c, const struct tree *t, bool shown)
+unread_below(struct clinical *clinical, const struct tree *tree, bool shown)
 {
     const char *words = "";
-    if (t->read || text_is_any(text_view(t->name), irrelevant_elements) || is_bookkeeping(t)) {
+    if (tree->read || text_is_any(text_view(tree->name), irrelevant_elements) ||
+        is_bookkeeping(tree)) {
         return "";
     }
-    shown = shown || t->shown;
-    bool named = tree_attribute(t, "displayName")[0] != '\0';
-    for (const struct tree_attribute *a = t->attributes; a->name != NULL; a++) {
-        struct view name = text_view(a->name);
-        if (a->read || a->value[0] == '\0' || text_is_any(name, irrelevant_attributes) ||
-            strstr(a->value, "://") != NULL || strncmp(a->value, "urn:", 4) == 0 ||
-            (named && text_is(name, "code"))) {
+    shown = shown || tree->shown;
+    bool named = tree_attribute(tree, "displayName")[0] != '\0';
+    for (const struct tree_attribute *attribute = tree->attributes; attribute->name != NULL;
+         attribute++) {
+        struct view name = text_view(attribute->name);
+        if (attribute->read || attribute->value[0] == '\0' ||
+            text_is_any(name, irrelevant_attributes) ||
+            strstr(attribute->value, "://") != NULL ||
+            strncmp(attribute->value, "urn:", 4) == 0 || (named && text_is(name, "code"))) {
             continue;
         }
         bool plain = text_is_any(name, "value|displayName|code|unit");
-        words = outline_join(&c->o, words, " ",
-                             plain ? a->value : outline_join(&c->o, a->name, "=", a->value));
+        words = outline_join(
+            &clinical->outline, words, " ",
+            plain ? attribute->value
+                  : outline_join(&clinical->outline, attribute->name, "=", attribute->value));
     }
-    for (const struct tree *k = t->first; k != NULL && !c->o.too_large; k = k->next) {
-        words = outline_join(&c->o, words, " ", shown ? "" : trimmed(c, k->before));
-        words = outline_join(&c->o, words, " ", unread_below(c, k, shown));
+    for (const struct tree *child = tree->first; child != NULL && !clinical->outline.too_large;
+         child = child->next) {
+        words = outline_join(&clinical->outline, words, " ",
+                             shown ? "" : trimmed(clinical, child->before));
+        words =
+            outline_join(&clinical->outline, words, " ", unread_below(clinical, child, shown));
     }
-    node_skip(t);
-    return outline_join(&c->o, words, " ", shown ? "" : trimmed(c, t->text));
+    node_skip(tree);
+    return outline_join(&clinical->outline, words, " ",
+                        shown ? "" : trimmed(clinical, tree->text));
 }
 
 const char *
-node_unread(struct clinical *c, const struct tree *t)
+node_unread(struct clinical *clinical, const struct tree *tree)
 {
-    return t == NULL ? "" : unread_below(c, t, false);
+    return tree == NULL ? "" : unread_below(clinical, tree, false);
 }

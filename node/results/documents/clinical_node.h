@@ -13,7 +13,7 @@
 
 struct clinical {
     const struct tree *document;
-    struct outline o;
+    struct outline outline;
     json_t *ids;         /* maps each ID attribute to the address of its element */
     const char *sex;     /* the patient's sex: "男", "女" or "" */
     const char *refusal; /* the untranslated reason why the document is refused, or NULL */
@@ -24,28 +24,28 @@ struct clinical {
     bool wants_refused, has_negation;
 };
 
-/* An attribute of `t`, or of the element at `path` below it; "" if there is none. */
-const char *node_attribute(struct clinical *c, const struct tree *t, const char *path,
+/* An attribute of `tree`, or of the element at `path` below it; "" if there is none. */
+const char *node_attribute(struct clinical *clinical, const struct tree *tree, const char *path,
                            const char *name);
 
 /* All text of an element, or of the narrative to which it refers. */
-const char *node_text(struct clinical *c, const struct tree *t);
+const char *node_text(struct clinical *clinical, const struct tree *tree);
 
 /* What a value says: a quantity, a range, a ratio, text, or the meaning of a code.  `unit` may
  * be NULL. */
-const char *node_value(struct clinical *c, const struct tree *value, const char **unit);
+const char *node_value(struct clinical *clinical, const struct tree *value, const char **unit);
 
 /* The `name` of a person or an institution, which may have parts. */
-const char *node_name(struct clinical *c, const struct tree *at);
+const char *node_name(struct clinical *clinical, const struct tree *at);
 
 /* The value of a time, or the beginning of a period. */
-const char *node_time(struct clinical *c, const struct tree *time);
+const char *node_time(struct clinical *clinical, const struct tree *time);
 
-/* Mark an element as irrelevant, with all that is inside it.  `t` may be NULL. */
-void node_skip(const struct tree *t);
+/* Mark an element as irrelevant, with all that is inside it.  `tree` may be NULL. */
+void node_skip(const struct tree *tree);
 
 /* Return the unread attributes and texts of a subtree as one text, except the irrelevant ones,
  * and mark them as read. */
-const char *node_unread(struct clinical *c, const struct tree *t);
+const char *node_unread(struct clinical *clinical, const struct tree *tree);
 
 #endif

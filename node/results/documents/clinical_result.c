@@ -3,27 +3,29 @@
 /* ---- the context of a result ---- */
 
 bool
-clinical_is_confidential(struct clinical *c, const struct tree *at)
+clinical_is_confidential(struct clinical *clinical, const struct tree *at)
 {
     bool held = false;
-    for (const struct tree *t = NULL; (t = tree_child(at, "confidentialityCode", t)) != NULL;) {
-        struct view code = text_view(node_attribute(c, t, "", "code"));
+    for (const struct tree *tree = NULL;
+         (tree = tree_child(at, "confidentialityCode", tree)) != NULL;) {
+        struct view code = text_view(node_attribute(clinical, tree, "", "code"));
         held = held || (code.count > 0 && !text_is_any(code, "N|U|L|M"));
-        node_skip(t);
+        node_skip(tree);
     }
     return held;
 }
 
 const char *
-clinical_exclusion(struct clinical *c, const struct tree *element)
+clinical_exclusion(struct clinical *clinical, const struct tree *element)
 {
     struct view mood = text_view(tree_attribute(element, "moodCode"));
-    struct view negation = text_view(node_attribute(c, element, "", "negationInd"));
-    struct view value_negation = text_view(node_attribute(c, element, "", "valueNegationInd"));
+    struct view negation = text_view(node_attribute(clinical, element, "", "negationInd"));
+    struct view value_negation =
+        text_view(node_attribute(clinical, element, "", "valueNegationInd"));
     bool negated = negation.count > 0 && !text_is_any(negation, "false|0");
     negated = negated || text_is_any(value_negation, "true|1");
-    c->has_negation = c->has_negation || negated;
-    if (negated && !c->wants_refused) {
+    clinical->has_negation = clinical->has_negation || negated;
+    if (negated && !clinical->wants_refused) {
         return N_("a result is negated (negationInd); write what was found as its value");
     }
     /* EVN marks an event that has happened.  ENV is accepted as a misspelling of it. */
@@ -39,48 +41,58 @@ clinical_exclusion(struct clinical *c, const struct tree *element)
 
 /* An unknown status code is read as free text, and is also shown to the physician. */
 static void
-read_status(struct clinical *c, struct outline_result *r, const struct tree *element)
+read_status(struct clinical *clinical, struct outline_result *result,
+            const struct tree *element)
 {
-    const char *code = node_attribute(c, element, "statusCode", "code");
+    const char *code = node_attribute(clinical, element, "statusCode", "code");
     const char *status = term_status_of_code(code);
     if (status == NULL) {
         status = term_status_of_letter(status_of_field(text_view(code)));
-        outline_list(&c->o, &r->notes, outline_join(&c->o, "statusCode", ": ", code));
+        outline_list(&clinical->outline, &result->notes,
+                     outline_join(&clinical->outline, "statusCode", ": ", code));
     }
-    r->status = term_worse_status(r->status, status);
+    result->status = term_worse_status(result->status, status);
 }
 
 /* The innermost element that states a time, specimen or panel decides it.  Any ancestor can
  * exclude or restrict the result, or make its status worse. */
 void
-assembly_read_context(struct clinical *c, struct assembly *a, const struct tree *observation)
+assembly_read_context(struct clinical *clinical, struct assembly *assembly,
+                      const struct tree *observation)
 {
-    struct outline_result *r = &a->result;
-    for (const struct tree *t = observation; t->parent != NULL; t = t->parent) {
-        read_status(c, r, t);
-        const char *exclusion = clinical_exclusion(c, t);
+    struct outline_result *result = &assembly->result;
+    for (const struct tree *tree = observation; tree->parent != NULL; tree = tree->parent) {
+        read_status(clinical, result, tree);
+        const char *exclusion = clinical_exclusion(clinical, tree);
         if (exclusion != NULL) {
-            a->exclusion = exclusion;
+            assembly->exclusion = exclusion;
         }
-        node_skip(tree_child(t, "subject", NULL));
-        if (clinical_is_confidential(c, t)) {
-            r->confidential = true;
+        node_skip(tree_child(tree, "subject", NULL));
+        if (clinical_is_confidential(clinical, tree)) {
+            result->confidential = true;
         }
-        a->time = outline_or(a->time, node_time(c, tree_child(t, "effectiveTime", NULL)));
+        assembly->time = outline_or(
+            assembly->time, node_time(clinical, tree_child(tree, "effectiveTime", NULL)));
 
-        const struct tree *specimen = tree_at(t, "specimen/specimenRole/specimenPlayingEntity");
-        const char *kind = outline_or(node_value(c, tree_child(specimen, "code", NULL), NULL),
-                                      node_name(c, specimen));
-        r->specimen.kind = outline_or(r->specimen.kind, kind);
-        for (const struct tree *p = NULL; (p = tree_child(t, "performer", p)) != NULL;) {
-            outline_list(&c->o, &r->performers,
-                         node_name(c, tree_at(p, "assignedEntity/representedOrganization")));
+        const struct tree *specimen =
+            tree_at(tree, "specimen/specimenRole/specimenPlayingEntity");
+        const char *kind =
+            outline_or(node_value(clinical, tree_child(specimen, "code", NULL), NULL),
+                       node_name(clinical, specimen));
+        result->specimen.kind = outline_or(result->specimen.kind, kind);
+        for (const struct tree *performer = NULL;
+             (performer = tree_child(tree, "performer", performer)) != NULL;) {
+            outline_list(
+                &clinical->outline, &result->performers,
+                node_name(clinical,
+                          tree_at(performer, "assignedEntity/representedOrganization")));
         }
-        if (strcmp(t->name, "organizer") == 0) {
-            const char *name = outline_or(node_attribute(c, t, "code", "displayName"),
-                                          node_text(c, tree_at(t, "code/originalText")));
-            r->panel = outline_or(r->panel, name);
-            node_skip(tree_child(t, "code", NULL));
+        if (strcmp(tree->name, "organizer") == 0) {
+            const char *name =
+                outline_or(node_attribute(clinical, tree, "code", "displayName"),
+                           node_text(clinical, tree_at(tree, "code/originalText")));
+            result->panel = outline_or(result->panel, name);
+            node_skip(tree_child(tree, "code", NULL));
         }
     }
 }
@@ -96,34 +108,36 @@ struct range {
 };
 
 static struct range
-read_range(struct clinical *c, const struct tree *element, const char *result_unit)
+read_range(struct clinical *clinical, const struct tree *element, const char *result_unit)
 {
     const struct tree *inner = tree_child(element, "observationRange", NULL);
     const char *unit = NULL;
-    struct range range = {.limits = node_value(c, tree_child(inner, "value", NULL), &unit)};
+    struct range range = {.limits =
+                              node_value(clinical, tree_child(inner, "value", NULL), &unit)};
     range.has_limits = outline_has(range.limits);
     if (outline_has(unit) && outline_has(result_unit) &&
         !text_is_nocase(text_view(unit), result_unit)) {
-        range.limits = outline_join(&c->o, range.limits, " ", unit);
+        range.limits = outline_join(&clinical->outline, range.limits, " ", unit);
     }
-    const char *text = node_text(c, tree_child(inner, "text", NULL));
-    range.kind = node_attribute(c, inner, "interpretationCode", "code");
+    const char *text = node_text(clinical, tree_child(inner, "text", NULL));
+    range.kind = node_attribute(clinical, inner, "interpretationCode", "code");
     node_skip(tree_child(inner, "interpretationCode", NULL));
-    range.condition = node_unread(c, element);
-    range.wording = outline_join(&c->o, text, " ", range.condition);
+    range.condition = node_unread(clinical, element);
+    range.wording = outline_join(&clinical->outline, text, " ", range.condition);
 
     const struct tree *criterion = tree_at(inner, "precondition/criterion/value");
     struct view sex = text_view(tree_attribute(criterion, "code"));
     bool male = strstr(range.wording, "男") != NULL || text_is(sex, "M");
     bool female = strstr(range.wording, "女") != NULL || text_is(sex, "F");
     range.for_one_sex = male != female;
-    range.for_patients_sex = range.for_one_sex && strcmp(c->sex, male ? "男" : "女") == 0;
+    range.for_patients_sex =
+        range.for_one_sex && strcmp(clinical->sex, male ? "男" : "女") == 0;
     return range;
 }
 
 /* The limits suffice unless the physician has to choose among several ranges. */
 static const char *
-range_text(struct outline *o, const struct range *range, bool is_only_range)
+range_text(struct outline *outline, const struct range *range, bool is_only_range)
 {
     if (outline_has(range->limits) && (is_only_range || range->for_patients_sex)) {
         return range->limits;
@@ -131,41 +145,44 @@ range_text(struct outline *o, const struct range *range, bool is_only_range)
     if (strstr(range->wording, range->limits) != NULL) {
         return range->wording;
     }
-    return outline_join(o, range->limits, " ", range->wording);
+    return outline_join(outline, range->limits, " ", range->wording);
 }
 
 /* Every normal range that may apply to the patient becomes part of the reference interval.  If
  * none applies, the others are shown in a note. */
 static void
-read_ranges(struct clinical *c, struct outline_result *r, const struct tree *observation)
+read_ranges(struct clinical *clinical, struct outline_result *result,
+            const struct tree *observation)
 {
-    struct outline *o = &c->o;
+    struct outline *outline = &clinical->outline;
     const struct tree *first = tree_child(observation, "referenceRange", NULL);
     bool is_only_range = tree_child(observation, "referenceRange", first) == NULL;
     const char *applicable = "", *others = "";
-    for (const struct tree *t = first; t != NULL;
-         t = tree_child(observation, "referenceRange", t)) {
-        struct range range = read_range(c, t, r->unit);
-        const char *text = range_text(o, &range, is_only_range);
+    for (const struct tree *tree = first; tree != NULL;
+         tree = tree_child(observation, "referenceRange", tree)) {
+        struct range range = read_range(clinical, tree, result->unit);
+        const char *text = range_text(outline, &range, is_only_range);
         bool marked_normal = strcmp(range.kind, "N") == 0;
         bool marked_otherwise = outline_has(range.kind) && !marked_normal;
         bool for_other_sex =
-            range.for_one_sex && !range.for_patients_sex && outline_has(c->sex);
+            range.for_one_sex && !range.for_patients_sex && outline_has(clinical->sex);
         /* If only the limits will be shown, keep the range's condition as a note. */
         if (range.has_limits && !range.for_patients_sex && (is_only_range || marked_normal)) {
-            outline_list(o, &r->notes, range.condition);
+            outline_list(outline, &result->notes, range.condition);
         }
         if (marked_otherwise || for_other_sex) {
-            others = outline_join(o, others, "; ", outline_join(o, range.kind, " ", text));
+            others = outline_join(outline, others, "; ",
+                                  outline_join(outline, range.kind, " ", text));
         } else if (marked_normal && !range.for_one_sex && !outline_has(applicable)) {
             applicable = outline_or(range.limits, text);
         } else {
-            applicable = outline_join(o, applicable, "; ", text);
+            applicable = outline_join(outline, applicable, "; ", text);
         }
     }
-    r->reference = outline_join(o, r->reference, "; ", applicable);
+    result->reference = outline_join(outline, result->reference, "; ", applicable);
     if (!outline_has(applicable) && outline_has(others)) {
-        outline_list(o, &r->notes, outline_join(o, "参考区间（未确定是否适用）", "：", others));
+        outline_list(outline, &result->notes,
+                     outline_join(outline, "参考区间（未确定是否适用）", "：", others));
     }
 }
 
@@ -184,24 +201,24 @@ is_flag(const char *words)
 /* The standard allows 1 (normal), 2 (abnormal) and 3 (uncertain) as a result code.  Hospitals
  * also put a flag there, or the result itself, such as 阴性 (negative). */
 static void
-read_judgement(struct outline *o, struct assembly *a, const char *words)
+read_judgement(struct outline *outline, struct assembly *assembly, const char *words)
 {
     struct view code = text_view(words);
     if (text_is_any(code, "1|正常")) {
-        a->judgement = outline_join(o, a->judgement, " ", "正常");
-        outline_list(o, &a->result.flags, "N");
+        assembly->judgement = outline_join(outline, assembly->judgement, " ", "正常");
+        outline_list(outline, &assembly->result.flags, "N");
     } else if (text_is_any(code, "2|异常")) {
-        a->judgement = outline_join(o, a->judgement, " ", "异常");
-        outline_list(o, &a->result.flags, "A");
+        assembly->judgement = outline_join(outline, assembly->judgement, " ", "异常");
+        outline_list(outline, &assembly->result.flags, "A");
     } else if (text_is_any(code, "3|不确定")) {
-        a->judgement = outline_join(o, a->judgement, " ", "不确定");
-        if (outline_has(a->quantity)) {
-            outline_list(o, &a->result.notes, "不确定");
+        assembly->judgement = outline_join(outline, assembly->judgement, " ", "不确定");
+        if (outline_has(assembly->quantity)) {
+            outline_list(outline, &assembly->result.notes, "不确定");
         }
     } else if (is_flag(words)) {
-        outline_list(o, &a->result.flags, words);
+        outline_list(outline, &assembly->result.flags, words);
     } else {
-        outline_list(o, &a->words, words);
+        outline_list(outline, &assembly->words, words);
     }
 }
 
@@ -214,19 +231,20 @@ is_loinc(const struct tree *coded)
 /* Hospitals put a test's name or code into either of the two data elements.  An ASCII text is
  * taken as the code, unless the test has one already. */
 static void
-read_test(struct clinical *c, struct outline_code *test, const struct tree *observation)
+read_test(struct clinical *clinical, struct outline_code *test, const struct tree *observation)
 {
     const struct tree *value = tree_child(observation, "value", NULL);
-    const char *text = outline_or(node_text(c, value), node_attribute(c, value, "", "value"));
-    const char *code = node_attribute(c, value, "", "code");
-    const char *name = node_attribute(c, value, "", "displayName");
+    const char *text =
+        outline_or(node_text(clinical, value), node_attribute(clinical, value, "", "value"));
+    const char *code = node_attribute(clinical, value, "", "code");
+    const char *name = node_attribute(clinical, value, "", "displayName");
     if (text_is_ascii(text_view(text)) && !outline_has(test->code)) {
         code = outline_or(code, text);
     } else {
         name = outline_or(name, text);
     }
-    name =
-        outline_or(name, node_attribute(c, observation, "code/qualifier/name", "displayName"));
+    name = outline_or(
+        name, node_attribute(clinical, observation, "code/qualifier/name", "displayName"));
     test->code = outline_or(test->code, code);
     test->name = outline_or(test->name, name);
     if (is_loinc(value)) {
@@ -236,13 +254,14 @@ read_test(struct clinical *c, struct outline_code *test, const struct tree *obse
 
 /* A plain CDA observation names its test by its own code. */
 static void
-read_plain_test(struct clinical *c, struct outline_code *test, const struct tree *observation)
+read_plain_test(struct clinical *clinical, struct outline_code *test,
+                const struct tree *observation)
 {
     const struct tree *code = tree_child(observation, "code", NULL);
-    test->code = node_attribute(c, code, "", "code");
-    test->name = outline_or(node_attribute(c, code, "", "displayName"),
-                            node_text(c, tree_child(code, "originalText", NULL)));
-    test->system = is_loinc(code) ? "LN" : node_attribute(c, code, "", "codeSystemName");
+    test->code = node_attribute(clinical, code, "", "code");
+    test->name = outline_or(node_attribute(clinical, code, "", "displayName"),
+                            node_text(clinical, tree_child(code, "originalText", NULL)));
+    test->system = is_loinc(code) ? "LN" : node_attribute(clinical, code, "", "codeSystemName");
     bool text_points_to_narrative = tree_at(observation, "text/reference") != NULL;
     if (text_points_to_narrative) {
         node_skip(tree_child(observation, "text", NULL));
@@ -252,92 +271,99 @@ read_plain_test(struct clinical *c, struct outline_code *test, const struct tree
 /* Read a separate unit element.  It overrides the quantity's own unit, which goes into a note
  * if it differs. */
 static void
-read_unit(struct clinical *c, struct outline_result *r, const struct tree *value)
+read_unit(struct clinical *clinical, struct outline_result *result, const struct tree *value)
 {
     const char *attribute = NULL;
-    const char *text = node_value(c, value, &attribute);
+    const char *text = node_value(clinical, value, &attribute);
     const char *unit = outline_or(attribute, text);
-    if (outline_has(r->unit) && outline_has(unit) &&
-        !text_is_nocase(text_view(unit), r->unit)) {
-        outline_list(&c->o, &r->notes, outline_join(&c->o, "另一单位", "：", r->unit));
+    if (outline_has(result->unit) && outline_has(unit) &&
+        !text_is_nocase(text_view(unit), result->unit)) {
+        outline_list(&clinical->outline, &result->notes,
+                     outline_join(&clinical->outline, "另一单位", "：", result->unit));
     }
-    r->unit = outline_or(unit, r->unit);
+    result->unit = outline_or(unit, result->unit);
 }
 
 bool
-assembly_accepts(const struct assembly *a, enum clinical_part part)
+assembly_accepts(const struct assembly *assembly, enum clinical_part part)
 {
-    bool has_value = a->has_quantity_part || outline_has(a->words) || outline_has(a->judgement);
+    bool has_value = assembly->has_quantity_part || outline_has(assembly->words) ||
+                     outline_has(assembly->judgement);
     if (part == PART_CODE) {
-        return !has_value && !a->has_code_part && !outline_has(a->result.test.code);
+        return !has_value && !assembly->has_code_part &&
+               !outline_has(assembly->result.test.code);
     }
     if (part == PART_NAME) {
-        return !has_value && !outline_has(a->result.test.name);
+        return !has_value && !outline_has(assembly->result.test.name);
     }
     if (part == PART_QUANTITY) {
-        return !outline_has(a->quantity);
+        return !outline_has(assembly->quantity);
     }
     return part != PART_RESULT;
 }
 
 void
-assembly_read_part(struct clinical *c, struct assembly *a, const struct tree *observation,
-                   enum clinical_part part)
+assembly_read_part(struct clinical *clinical, struct assembly *assembly,
+                   const struct tree *observation, enum clinical_part part)
 {
     const struct tree *value = tree_child(observation, "value", NULL);
-    struct outline_result *r = &a->result;
-    struct outline *o = &c->o;
+    struct outline_result *result = &assembly->result;
+    struct outline *outline = &clinical->outline;
     if (part == PART_RESULT) {
-        read_plain_test(c, &r->test, observation);
+        read_plain_test(clinical, &result->test, observation);
     }
     if (part == PART_CODE || part == PART_NAME) {
-        read_test(c, &r->test, observation);
-        a->has_code_part = a->has_code_part || part == PART_CODE;
+        read_test(clinical, &result->test, observation);
+        assembly->has_code_part = assembly->has_code_part || part == PART_CODE;
     } else if (part == PART_QUANTITY || part == PART_RESULT) {
-        a->quantity = node_value(c, value, &r->unit);
-        a->has_quantity_part = true;
+        assembly->quantity = node_value(clinical, value, &result->unit);
+        assembly->has_quantity_part = true;
     } else if (part == PART_UNIT) {
-        read_unit(c, r, value);
+        read_unit(clinical, result, value);
     } else if (part == PART_JUDGEMENT) {
-        read_judgement(o, a, node_value(c, value, NULL));
+        read_judgement(outline, assembly, node_value(clinical, value, NULL));
     } else if (part == PART_WORDS) {
-        outline_list(o, &a->words, node_value(c, value, &r->unit));
+        outline_list(outline, &assembly->words, node_value(clinical, value, &result->unit));
     } else {
         assert(part == PART_REFERENCE);
-        r->reference = outline_join(o, r->reference, "; ", node_value(c, value, NULL));
+        result->reference =
+            outline_join(outline, result->reference, "; ", node_value(clinical, value, NULL));
     }
-    for (const struct tree *t = NULL;
-         (t = tree_child(observation, "interpretationCode", t)) != NULL;) {
-        outline_list(o, &r->flags,
-                     outline_or(node_attribute(c, t, "", "code"), node_value(c, t, NULL)));
-        node_skip(t);
+    for (const struct tree *tree = NULL;
+         (tree = tree_child(observation, "interpretationCode", tree)) != NULL;) {
+        outline_list(outline, &result->flags,
+                     outline_or(node_attribute(clinical, tree, "", "code"),
+                                node_value(clinical, tree, NULL)));
+        node_skip(tree);
     }
-    r->method =
-        outline_or(r->method, node_value(c, tree_child(observation, "methodCode", NULL), NULL));
-    read_ranges(c, r, observation);
-    assembly_read_context(c, a, observation);
+    result->method =
+        outline_or(result->method,
+                   node_value(clinical, tree_child(observation, "methodCode", NULL), NULL));
+    read_ranges(clinical, result, observation);
+    assembly_read_context(clinical, assembly, observation);
 }
 
 /* The template demands a quantity, so hospitals write 0 for a non-numeric result.  Words
  * therefore win over a bare zero. */
 void
-assembly_choose_value(struct outline *o, struct assembly *a)
+assembly_choose_value(struct outline *outline, struct assembly *assembly)
 {
-    struct outline_result *r = &a->result;
-    const char *number = outline_or(a->quantity, ""), *words = outline_or(a->words, "");
-    bool has_number = outline_has(number), has_unit = outline_has(r->unit);
+    struct outline_result *result = &assembly->result;
+    const char *number = outline_or(assembly->quantity, ""),
+               *words = outline_or(assembly->words, "");
+    bool has_number = outline_has(number), has_unit = outline_has(result->unit);
     bool bare_zero = has_number && number[strspn(number, "0.")] == '\0' && !has_unit;
     bool words_include_number = strstr(words, number) != NULL && strchr(words, '\n') == NULL;
     if (outline_has(words) && (!has_number || bare_zero || words_include_number)) {
-        r->value = words;
+        result->value = words;
         return;
     }
-    bool abnormal = strcmp(outline_or(a->judgement, ""), "异常") == 0;
-    if (!has_number || (bare_zero && abnormal && !outline_has(r->reference))) {
+    bool abnormal = strcmp(outline_or(assembly->judgement, ""), "异常") == 0;
+    if (!has_number || (bare_zero && abnormal && !outline_has(result->reference))) {
         /* A unit shows that a quantity is missing, and "normal" cannot replace that. */
-        r->value = has_unit ? "" : a->judgement;
+        result->value = has_unit ? "" : assembly->judgement;
         return;
     }
-    r->value = number;
-    outline_list(o, &r->notes, words);
+    result->value = number;
+    outline_list(outline, &result->notes, words);
 }

@@ -16,25 +16,25 @@ struct assembly {
 };
 
 /* Can this part still belong to the result?  If not, it begins the next one. */
-bool assembly_accepts(const struct assembly *a, enum clinical_part part);
+bool assembly_accepts(const struct assembly *assembly, enum clinical_part part);
 
 /* Read an observation that holds a part from PART_CODE to PART_REFERENCE, or PART_RESULT. */
-void assembly_read_part(struct clinical *c, struct assembly *a, const struct tree *observation,
-                        enum clinical_part part);
+void assembly_read_part(struct clinical *clinical, struct assembly *assembly,
+                        const struct tree *observation, enum clinical_part part);
 
 /* Read only the status, time, specimen, performers, panel and confidentiality that an
  * observation and its ancestors state. */
-void assembly_read_context(struct clinical *c, struct assembly *a,
+void assembly_read_context(struct clinical *clinical, struct assembly *assembly,
                            const struct tree *observation);
 
 /* Choose the value, once all parts are read. */
-void assembly_choose_value(struct outline *o, struct assembly *a);
+void assembly_choose_value(struct outline *outline, struct assembly *assembly);
 
 /* Return why an element does not state a fact about the patient, or NULL.  With
- * c->wants_refused, a negation is only noted. */
-const char *clinical_exclusion(struct clinical *c, const struct tree *element);
+ * clinical->wants_refused, a negation is only noted. */
+const char *clinical_exclusion(struct clinical *clinical, const struct tree *element);
 
 /* Does the `confidentialityCode` of a document or section forbid showing it to others? */
-bool clinical_is_confidential(struct clinical *c, const struct tree *at);
+bool clinical_is_confidential(struct clinical *clinical, const struct tree *at);
 
 #endif

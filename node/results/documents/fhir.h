@@ -24,7 +24,7 @@ struct fhir_reading {
 
 /* Add a message for each report in `root`, which resources_parse read.  The lists belong to the
  * caller.  STATUS_NO_MEMORY: a report exceeds its budget. */
-MUST_USE enum status fhir_write(json_t *root, struct message_writer *w,
+MUST_USE enum status fhir_write(json_t *root, struct message_writer *writer,
                                 const struct fhir_reading *reading);
 
 /* Count the Observations in `root` that are skipped because their category is exam or

@@ -14,17 +14,17 @@ struct walk {
 };
 
 static const json_t *
-find(const struct walk *w, const json_t *owner, const json_t *reference)
+find(const struct walk *walk, const json_t *owner, const json_t *reference)
 {
-    return resources_find_in(w->all, w->report, owner, reference);
+    return resources_find_in(walk->all, walk->report, owner, reference);
 }
 
 static void
-refuse(struct walk *w, const char *code, const char *text)
+refuse(struct walk *walk, const char *code, const char *text)
 {
-    if (w->found.text == NULL) {
-        w->found.code = code;
-        w->found.text = text;
+    if (walk->found.text == NULL) {
+        walk->found.code = code;
+        walk->found.text = text;
     }
 }
 
@@ -62,13 +62,13 @@ has_modifier(const json_t *value)
 
 /* ---- comparing subjects ---- */
 
-/* Return identifier `i` of a subject.  Index 0 is the Reference's own, which may be NULL, and
- * the Patient's follow. */
+/* Return identifier `index` of a subject.  Index 0 is the Reference's own, which may be NULL,
+ * and the Patient's follow. */
 static const json_t *
-identifier_at(const json_t *subject, const json_t *patient, size_t i)
+identifier_at(const json_t *subject, const json_t *patient, size_t index)
 {
-    return i == 0 ? json_object_get(subject, "identifier")
-                  : json_array_get(json_object_get(patient, "identifier"), i - 1);
+    return index == 0 ? json_object_get(subject, "identifier")
+                      : json_array_get(json_object_get(patient, "identifier"), index - 1);
 }
 
 static size_t
@@ -81,31 +81,36 @@ identifier_count(const json_t *patient)
 
 /* Is this resource about the report's patient?  It must name the same subject, or none. */
 static bool
-is_same_subject(const struct walk *w, const json_t *part)
+is_same_subject(const struct walk *walk, const json_t *part)
 {
-    const json_t *ours = json_object_get(w->report, "subject"),
+    const json_t *ours = json_object_get(walk->report, "subject"),
                  *its = json_object_get(part, "subject");
-    const json_t *a = find(w, w->report, ours), *b = find(w, part, its);
+    const json_t *one = find(walk, walk->report, ours), *other = find(walk, part, its);
     const char *reference = resource_text(its, "reference");
-    if (its == NULL || (a != NULL && a == b && json_object_get(its, "identifier") == NULL)) {
+    if (its == NULL ||
+        (one != NULL && one == other && json_object_get(its, "identifier") == NULL)) {
         return true;
     }
     if (reference[0] == '\0' && json_object_get(its, "identifier") == NULL) {
         const char *name = resource_text(its, "display");
         return strcmp(name, resource_text(ours, "display")) == 0 ||
-               strcmp(name, resource_text(a, "name/text")) == 0;
+               strcmp(name, resource_text(one, "name/text")) == 0;
     }
-    bool same =
-        a == b && (a != NULL || (reference[0] != '\0' &&
+    bool same = one == other &&
+                (one != NULL || (reference[0] != '\0' &&
                                  strcmp(reference, resource_text(ours, "reference")) == 0));
-    for (size_t i = 0; i < identifier_count(a); i++) {
-        for (size_t k = 0; k < (a == b ? 1 : identifier_count(b)); k++) {
-            const json_t *x = identifier_at(ours, a, i), *y = identifier_at(its, b, k);
-            const char *xs = resource_text(x, "system"), *ys = resource_text(y, "system");
-            bool equal = strcmp(resource_text(x, "value"), resource_text(y, "value")) == 0;
-            if (resource_text(x, "value")[0] == '\0' || resource_text(y, "value")[0] == '\0' ||
-                strcmp(resource_text(x, "use"), "old") == 0 ||
-                strcmp(resource_text(y, "use"), "old") == 0) {
+    for (size_t i = 0; i < identifier_count(one); i++) {
+        for (size_t k = 0; k < (one == other ? 1 : identifier_count(other)); k++) {
+            const json_t *first = identifier_at(ours, one, i),
+                         *second = identifier_at(its, other, k);
+            const char *xs = resource_text(first, "system"),
+                       *ys = resource_text(second, "system");
+            bool equal =
+                strcmp(resource_text(first, "value"), resource_text(second, "value")) == 0;
+            if (resource_text(first, "value")[0] == '\0' ||
+                resource_text(second, "value")[0] == '\0' ||
+                strcmp(resource_text(first, "use"), "old") == 0 ||
+                strcmp(resource_text(second, "use"), "old") == 0) {
                 continue;
             }
             if (!equal && strcmp(xs, ys) == 0 && (xs[0] != '\0' || i + k == 0)) {
@@ -120,34 +125,34 @@ is_same_subject(const struct walk *w, const json_t *part)
 /* ---- all parts ---- */
 
 static void
-visit(struct walk *w, const json_t *part, int depth)
+visit(struct walk *walk, const json_t *part, int depth)
 {
     static const char *const members[] = {"result",  "hasMember", "specimen", "imagingStudy",
                                           "basedOn", "subject",   "parent"};
     char key[24];
     snprintf(key, sizeof key, "%p", (const void *)part);
-    if (json_object_get(w->seen, key) != NULL) {
+    if (json_object_get(walk->seen, key) != NULL) {
         return;
     }
-    json_object_set_new(w->seen, key, json_true());
-    w->found.confidential =
-        w->found.confidential || (!resource_is(part, "Observation") &&
-                                  !resource_is(part, "Specimen") && fhir_is_confidential(part));
+    json_object_set_new(walk->seen, key, json_true());
+    walk->found.confidential = walk->found.confidential ||
+                               (!resource_is(part, "Observation") &&
+                                !resource_is(part, "Specimen") && fhir_is_confidential(part));
     if (has_modifier(part)) {
-        refuse(w, "extension", modifier_refusal);
+        refuse(walk, "extension", modifier_refusal);
     }
     /* A withdrawal skips the remaining checks, so that a report published by mistake can be
      * withdrawn as it was sent. */
-    if (text_is_any(text_view(resource_text(w->report, "status")),
+    if (text_is_any(text_view(resource_text(walk->report, "status")),
                     "entered-in-error|cancelled")) {
         return;
     }
     if (json_object_get(part, "focus") != NULL) {
-        refuse(w, "not-supported",
+        refuse(walk, "not-supported",
                N_("a result has a focus, so it is not about the patient but, for example, a "
                   "fetus or a donor"));
-    } else if (part != w->report && !is_same_subject(w, part)) {
-        refuse(w, "business-rule",
+    } else if (part != walk->report && !is_same_subject(walk, part)) {
+        refuse(walk, "business-rule",
                N_("a result, specimen, study or order of this report names another subject "
                   "than the report"));
     }
@@ -156,13 +161,13 @@ visit(struct walk *w, const json_t *part, int depth)
         size_t count = json_is_array(list) ? json_array_size(list) : list != NULL;
         for (size_t i = 0; i < count; i++) {
             const json_t *one =
-                find(w, part, json_is_array(list) ? json_array_get(list, i) : list);
+                find(walk, part, json_is_array(list) ? json_array_get(list, i) : list);
             if (one != NULL && depth < FHIR_PARTS_DEPTH_MAX + 2) {
-                visit(w, one, depth + 1);
+                visit(walk, one, depth + 1);
             }
             if (strcmp(members[m], "hasMember") == 0 &&
                 (one == NULL || depth >= FHIR_PARTS_DEPTH_MAX)) {
-                refuse(w, "not-found",
+                refuse(walk, "not-found",
                        N_("a member of a result (hasMember) is not sent with it, or is nested "
                           "too deeply"));
             }
@@ -173,13 +178,13 @@ visit(struct walk *w, const json_t *part, int depth)
 struct fhir_parts
 fhir_parts_check(const struct resources *all, const json_t *entry, const json_t *report)
 {
-    struct walk w = {.all = all, .report = report, .seen = json_object()};
-    w.found.confidential = fhir_is_confidential(all->root);
+    struct walk walk = {.all = all, .report = report, .seen = json_object()};
+    walk.found.confidential = fhir_is_confidential(all->root);
     if (has_modifier(entry) || json_object_get(all->root, "implicitRules") != NULL ||
         json_object_get(all->root, "modifierExtension") != NULL) {
-        refuse(&w, "extension", modifier_refusal);
+        refuse(&walk, "extension", modifier_refusal);
     }
-    visit(&w, report, 0);
-    json_decref(w.seen);
-    return w.found;
+    visit(&walk, report, 0);
+    json_decref(walk.seen);
+    return walk.found;
 }

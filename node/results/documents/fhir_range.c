@@ -13,12 +13,12 @@ enum fit { FIT_NO, FIT_UNKNOWN, FIT_YES };
 static bool
 day_of(const char *time, int32_t *out)
 {
-    struct civil t;
-    if (time == NULL || civil_parse(text_view(time), &t) != STATUS_OK ||
-        t.precision < CIVIL_DAY) {
+    struct civil civil;
+    if (time == NULL || civil_parse(text_view(time), &civil) != STATUS_OK ||
+        civil.precision < CIVIL_DAY) {
         return false;
     }
-    *out = civil_days(t.year, t.month, t.day);
+    *out = civil_days(civil.year, civil.month, civil.day);
     return true;
 }
 

@@ -17,9 +17,9 @@ fhir_key(const json_t *resource, char out[FHIR_KEY_CHARS])
 }
 
 const json_t *
-fhir_find(const struct fhir_report *r, const json_t *owner, const json_t *reference)
+fhir_find(const struct fhir_report *report, const json_t *owner, const json_t *reference)
 {
-    return resources_find_in(r->all, r->resource, owner, reference);
+    return resources_find_in(report->all, report->resource, owner, reference);
 }
 
 /* ---- status and time ---- */
@@ -55,32 +55,33 @@ fhir_status_within(const char *above, const char *own)
 }
 
 const char *
-fhir_time(struct outline *o, const char *time)
+fhir_time(struct outline *outline, const char *time)
 {
     char out[CIVIL_CHARS_MAX];
-    size_t n = 0;
+    size_t length = 0;
     bool fraction = false, zone = false;
-    for (; *time != '\0' && n + 6 < sizeof out; time++) {
-        zone = zone || *time == '+' || (*time == '-' && n > 8);
+    for (; *time != '\0' && length + 6 < sizeof out; time++) {
+        zone = zone || *time == '+' || (*time == '-' && length > 8);
         fraction = !zone && (fraction || *time == '.');
         if (*time == 'Z') {
-            memcpy(out + n, "+0000", 5);
-            n += 5;
+            memcpy(out + length, "+0000", 5);
+            length += 5;
         } else if (!fraction && (strchr("-:T ", *time) == NULL || (*time == '-' && zone))) {
-            out[n++] = *time;
+            out[length++] = *time;
         }
     }
-    return report_text(o->arena, (struct view){(const uint8_t *)out, n});
+    return report_text(outline->arena, (struct view){(const uint8_t *)out, length});
 }
 
 const char *
 fhir_later(const char *a, const char *b)
 {
-    struct civil x, y;
+    struct civil one, other;
     bool comparable = outline_has(a) && outline_has(b) &&
-                      civil_parse(text_view(a), &x) == STATUS_OK &&
-                      civil_parse(text_view(b), &y) == STATUS_OK;
-    if (comparable && civil_unix_ms(&y, CIVIL_CHINA_MIN) > civil_unix_ms(&x, CIVIL_CHINA_MIN)) {
+                      civil_parse(text_view(a), &one) == STATUS_OK &&
+                      civil_parse(text_view(b), &other) == STATUS_OK;
+    if (comparable &&
+        civil_unix_ms(&other, CIVIL_CHINA_MIN) > civil_unix_ms(&one, CIVIL_CHINA_MIN)) {
         return b;
     }
     return outline_or(a, b);
@@ -88,21 +89,21 @@ fhir_later(const char *a, const char *b)
 
 /* Consume the first of `paths` that `rest` has, and return it as an HL7 v2 time. */
 static const char *
-take_time(struct outline *o, json_t *rest, const char *const *paths)
+take_time(struct outline *outline, json_t *rest, const char *const *paths)
 {
     const char *time = "";
     for (; time[0] == '\0' && *paths != NULL; paths++) {
-        time = unread_take(o, rest, *paths);
+        time = unread_take(outline, rest, *paths);
     }
-    return fhir_time(o, time);
+    return fhir_time(outline, time);
 }
 
 /* ---- performers ---- */
 
 const char *
-fhir_name(const struct fhir_report *r, const json_t *owner, const json_t *reference)
+fhir_name(const struct fhir_report *report, const json_t *owner, const json_t *reference)
 {
-    const json_t *who = fhir_find(r, owner, reference);
+    const json_t *who = fhir_find(report, owner, reference);
     const char *name =
         outline_or(resource_text(reference, "display"), resource_text(who, "name/text"));
     return outline_or(
@@ -110,13 +111,13 @@ fhir_name(const struct fhir_report *r, const json_t *owner, const json_t *refere
 }
 
 const char *
-fhir_performers(struct fhir_report *r, const json_t *resource, bool institutions)
+fhir_performers(struct fhir_report *report, const json_t *resource, bool institutions)
 {
     const char *names = "";
     JSON_EACH (one, json_object_get(resource, "performer")) {
         one = json_object_get(one, "actor") != NULL ? json_object_get(one, "actor") : one;
-        const json_t *who = fhir_find(r, resource, one);
-        const char *name = fhir_name(r, resource, one),
+        const json_t *who = fhir_find(report, resource, one);
+        const char *name = fhir_name(report, resource, one),
                    *address = resource_text(one, "reference");
         bool is = resource_is(who, "Organization") || strstr(address, "Organization") != NULL ||
                   strcmp(resource_text(one, "type"), "Organization") == 0 ||
@@ -124,27 +125,27 @@ fhir_performers(struct fhir_report *r, const json_t *resource, bool institutions
                    text_has_any(text_view(name),
                                 "医院|检验|检测|实验室|中心|公司|卫生院|laborator|hospital"));
         if (is == institutions) {
-            outline_list(&r->o, &names,
+            outline_list(&report->outline, &names,
                          is ? outline_or(name, resource_text(one, "identifier/value")) : name);
         } else if (institutions && resource_is(who, "PractitionerRole")) {
-            outline_list(&r->o, &names,
-                         fhir_name(r, who, json_object_get(who, "organization")));
+            outline_list(&report->outline, &names,
+                         fhir_name(report, who, json_object_get(who, "organization")));
         }
     }
     return names;
 }
 
 const char *
-fhir_issuer_aliases(struct fhir_report *r)
+fhir_issuer_aliases(struct fhir_report *report)
 {
     const char *aliases = "";
-    JSON_EACH (performer, json_object_get(r->resource, "performer")) {
+    JSON_EACH (performer, json_object_get(report->resource, "performer")) {
         const json_t *actor = json_object_get(performer, "actor");
         const json_t *one = actor != NULL ? actor : performer;
-        const json_t *who = fhir_find(r, r->resource, one);
+        const json_t *who = fhir_find(report, report->resource, one);
         if (resource_is(who, "PractitionerRole")) {
             one = json_object_get(who, "organization");
-            who = fhir_find(r, who, one);
+            who = fhir_find(report, who, one);
         }
         const char *address = resource_text(one, "reference"),
                    *id = strstr(address, "Organization/");
@@ -154,11 +155,12 @@ fhir_issuer_aliases(struct fhir_report *r)
             continue;
         }
         JSON_EACH (identifier, json_object_get(who, "identifier")) {
-            outline_list(&r->o, &aliases, resource_text(identifier, "value"));
+            outline_list(&report->outline, &aliases, resource_text(identifier, "value"));
         }
-        outline_list(&r->o, &aliases, resource_text(one, "identifier/value"));
-        outline_list(&r->o, &aliases, resource_text(who, "name"));
-        outline_list(&r->o, &aliases, id == NULL ? "" : id + strlen("Organization/"));
+        outline_list(&report->outline, &aliases, resource_text(one, "identifier/value"));
+        outline_list(&report->outline, &aliases, resource_text(who, "name"));
+        outline_list(&report->outline, &aliases,
+                     id == NULL ? "" : id + strlen("Organization/"));
         if (aliases[0] != '\0' && !is_untyped) {
             break;
         }
@@ -169,7 +171,7 @@ fhir_issuer_aliases(struct fhir_report *r)
 /* ---- codes and notes ---- */
 
 void
-fhir_take_code(struct outline *o, json_t *concept, struct outline_code *first,
+fhir_take_code(struct outline *outline, json_t *concept, struct outline_code *first,
                struct outline_code *other)
 {
     json_t *codings = json_object_get(concept, "coding");
@@ -177,16 +179,17 @@ fhir_take_code(struct outline *o, json_t *concept, struct outline_code *first,
     for (size_t i = 0; i < json_array_size(codings); i++) {
         json_t *one = json_array_get(codings, i);
         bool loinc = strcmp(resource_text(one, "system"), "http://loinc.org") == 0;
-        struct outline_code c = {unread_take(o, one, "code"), unread_take(o, one, "display"),
-                                 loinc ? "LN" : ""};
+        struct outline_code outline_code = {unread_take(outline, one, "code"),
+                                            unread_take(outline, one, "display"),
+                                            loinc ? "LN" : ""};
         if (first->code == NULL || (loinc && !outline_has(first->system))) {
             *other = *first;
-            *first = c;
+            *first = outline_code;
         } else if (other->code == NULL) {
-            *other = c;
+            *other = outline_code;
         }
     }
-    const char *text = unread_take(o, concept, "text");
+    const char *text = unread_take(outline, concept, "text");
     if (outline_has(text) && other->code == NULL && outline_has(first->name) &&
         strcmp(text, first->name) != 0) {
         other->name = first->name;
@@ -195,24 +198,24 @@ fhir_take_code(struct outline *o, json_t *concept, struct outline_code *first,
 }
 
 void
-fhir_take_notes(struct outline *o, json_t *rest, const char **notes)
+fhir_take_notes(struct outline *outline, json_t *rest, const char **notes)
 {
     json_t *list = json_object_get(rest, "note");
     for (size_t i = 0; i < json_array_size(list); i++) {
-        outline_list(o, notes, unread_take(o, json_array_get(list, i), "text"));
+        outline_list(outline, notes, unread_take(outline, json_array_get(list, i), "text"));
     }
 }
 
 /* ---- specimens ---- */
 
 static const char *
-kind_of(struct outline *o, json_t *concept)
+kind_of(struct outline *outline, json_t *concept)
 {
     static const char *const snomed[][2] = {
         {"119364003", "血清"},   {"119361006", "血浆"},   {"119297000", "血液"},
         {"122555007", "静脉血"}, {"122552005", "动脉血"}, {"122575003", "尿液"},
         {"258450006", "脑脊液"}, {"119339001", "粪便"},   {"119334006", "痰"}};
-    const char *kind = unread_concept(o, concept);
+    const char *kind = unread_concept(outline, concept);
     for (size_t i = 0; i < sizeof snomed / sizeof *snomed; i++) {
         kind = strcmp(kind, snomed[i][0]) == 0 ? snomed[i][1] : kind;
     }
@@ -222,25 +225,29 @@ kind_of(struct outline *o, json_t *concept)
 /* Read a Specimen into `to`.  An aliquot inherits from its parent whatever it does not state.
  */
 static void
-read_specimen(struct fhir_report *r, const json_t *specimen, struct outline_result *to,
+read_specimen(struct fhir_report *report, const json_t *specimen, struct outline_result *to,
               int depth)
 {
     static const char *const times[] = {"collection/collectedDateTime",
                                         "collection/collectedPeriod/start", NULL};
-    struct outline *o = &r->o;
-    struct outline_specimen *s = &to->specimen;
+    struct outline *outline = &report->outline;
+    struct outline_specimen *outline_specimen = &to->specimen;
     const json_t *parent =
-        fhir_find(r, specimen, json_array_get(json_object_get(specimen, "parent"), 0));
+        fhir_find(report, specimen, json_array_get(json_object_get(specimen, "parent"), 0));
     if (parent != NULL && depth < FHIR_PARTS_DEPTH_MAX) {
-        read_specimen(r, parent, to, depth + 1);
+        read_specimen(report, parent, to, depth + 1);
     }
     json_t *rest = unread_copy(specimen), *collection = json_object_get(rest, "collection");
-    s->kind = outline_or(kind_of(o, json_object_get(rest, "type")), s->kind);
-    s->number = outline_or(resource_text(specimen, "accessionIdentifier/value"),
-                           resource_text(specimen, "identifier/value"));
-    s->site = outline_or(unread_concept(o, json_object_get(collection, "bodySite")), s->site);
-    s->collected = outline_or(take_time(o, rest, times), s->collected);
-    unread_concepts(o, json_object_get(rest, "condition"), &s->states);
+    outline_specimen->kind =
+        outline_or(kind_of(outline, json_object_get(rest, "type")), outline_specimen->kind);
+    outline_specimen->number = outline_or(resource_text(specimen, "accessionIdentifier/value"),
+                                          resource_text(specimen, "identifier/value"));
+    outline_specimen->site =
+        outline_or(unread_concept(outline, json_object_get(collection, "bodySite")),
+                   outline_specimen->site);
+    outline_specimen->collected =
+        outline_or(take_time(outline, rest, times), outline_specimen->collected);
+    unread_concepts(outline, json_object_get(rest, "condition"), &outline_specimen->states);
     json_t *fasting = json_object_get(collection, "fastingStatusCodeableConcept");
     if (text_is_any(text_view(resource_text(fasting, "coding/code")), "F|NG") ||
         (json_object_get(fasting, "coding") == NULL &&
@@ -249,14 +256,15 @@ read_specimen(struct fhir_report *r, const json_t *specimen, struct outline_resu
         json_object_del(collection, "fastingStatusCodeableConcept");
     }
     json_object_del(collection, "fastingStatusDuration");
-    const char *status = unread_take(o, rest, "status");
+    const char *status = unread_take(outline, rest, "status");
     if (strcmp(status, "entered-in-error") == 0) {
         to->status = "W";
     } else if (status[0] != '\0' && !text_is_any(text_view(status), "available|unavailable")) {
-        outline_list(o, &s->states, strcmp(status, "unsatisfactory") == 0 ? "不合格" : status);
+        outline_list(outline, &outline_specimen->states,
+                     strcmp(status, "unsatisfactory") == 0 ? "不合格" : status);
     }
-    fhir_take_notes(o, rest, &to->notes);
-    unread_remarks(o, rest, "Specimen", &to->notes);
+    fhir_take_notes(outline, rest, &to->notes);
+    unread_remarks(outline, rest, "Specimen", &to->notes);
     to->confidential = to->confidential || fhir_is_confidential(specimen);
     json_decref(rest);
 }
@@ -264,88 +272,94 @@ read_specimen(struct fhir_report *r, const json_t *specimen, struct outline_resu
 /* Read the specimen of a Reference.  Return false if it points to a Specimen that is neither
  * sent nor named. */
 static bool
-read_reference(struct fhir_report *r, const json_t *owner, const json_t *reference,
+read_reference(struct fhir_report *report, const json_t *owner, const json_t *reference,
                struct outline_result *to)
 {
-    const json_t *specimen = fhir_find(r, owner, reference);
+    const json_t *specimen = fhir_find(report, owner, reference);
     if (specimen != NULL) {
-        read_specimen(r, specimen, to, 0);
+        read_specimen(report, specimen, to, 0);
     }
-    struct outline_specimen *s = &to->specimen;
-    s->kind = outline_or(s->kind, resource_text(reference, "display"));
-    s->number = outline_or(s->number, resource_text(reference, "identifier/value"));
-    return specimen != NULL || outline_has(s->kind) ||
+    struct outline_specimen *outline_specimen = &to->specimen;
+    outline_specimen->kind =
+        outline_or(outline_specimen->kind, resource_text(reference, "display"));
+    outline_specimen->number =
+        outline_or(outline_specimen->number, resource_text(reference, "identifier/value"));
+    return specimen != NULL || outline_has(outline_specimen->kind) ||
            json_object_get(reference, "reference") == NULL;
 }
 
 /* Merge the specimens that a resource names.  If their kinds differ, the specimen of each
  * result is ambiguous. */
 static void
-take_specimens(struct fhir_report *r, const json_t *resource, struct fhir_context *c)
+take_specimens(struct fhir_report *report, const json_t *resource, struct fhir_context *context)
 {
     const json_t *list = json_object_get(resource, "specimen");
     size_t count = json_is_array(list) ? json_array_size(list) : list != NULL;
-    struct outline_specimen *all = &c->common.specimen;
+    struct outline_specimen *all = &context->common.specimen;
     const char *inherited = all->collected, *received = "";
     for (size_t i = 0; i < count; i++) {
         const json_t *reference = json_is_array(list) ? json_array_get(list, i) : list;
         struct outline_result one = {.notes = NULL};
-        bool known = read_reference(r, resource, reference, &one);
-        const struct outline_specimen *s = &one.specimen;
-        received = outline_or(received,
-                              resource_text(fhir_find(r, resource, reference), "receivedTime"));
+        bool known = read_reference(report, resource, reference, &one);
+        const struct outline_specimen *specimen = &one.specimen;
+        received = outline_or(
+            received, resource_text(fhir_find(report, resource, reference), "receivedTime"));
         if (i == 0) {
-            c->ambiguous = !known;
-            c->specimen_notes = NULL;
-            *all = *s;
+            context->ambiguous = !known;
+            context->specimen_notes = NULL;
+            *all = *specimen;
         } else {
-            bool other = strstr(all->kind, s->kind) == NULL;
-            c->ambiguous = c->ambiguous || !known || other;
-            all->kind = other ? outline_join(&r->o, all->kind, "、", s->kind) : all->kind;
+            bool other = strstr(all->kind, specimen->kind) == NULL;
+            context->ambiguous = context->ambiguous || !known || other;
+            all->kind = other ? outline_join(&report->outline, all->kind, "、", specimen->kind)
+                              : all->kind;
             all->number = all->site = NULL;
-            if (strcmp(outline_or(all->collected, ""), outline_or(s->collected, "")) != 0) {
+            if (strcmp(outline_or(all->collected, ""), outline_or(specimen->collected, "")) !=
+                0) {
                 all->collected = NULL;
             }
-            outline_list(&r->o, &all->states, s->states);
+            outline_list(&report->outline, &all->states, specimen->states);
         }
-        outline_list(&r->o, &c->specimen_notes, one.notes);
-        c->common.confidential = c->common.confidential || one.confidential;
-        c->common.status = count == 1 && one.status != NULL ? one.status : c->common.status;
+        outline_list(&report->outline, &context->specimen_notes, one.notes);
+        context->common.confidential = context->common.confidential || one.confidential;
+        context->common.status =
+            count == 1 && one.status != NULL ? one.status : context->common.status;
     }
     if (count > 0) {
         all->substitute_time =
             count == 1 && !outline_has(all->collected) && received[0] != '\0';
         if (all->substitute_time) {
-            all->collected = fhir_time(&r->o, received);
+            all->collected = fhir_time(&report->outline, received);
         }
-        c->sampled = outline_has(all->collected);
+        context->sampled = outline_has(all->collected);
         all->collected = outline_or(all->collected, inherited);
     }
 }
 
 void
-fhir_take_sampling(struct fhir_report *r, const json_t *resource, json_t *rest,
-                   struct fhir_context *c)
+fhir_take_sampling(struct fhir_report *report, const json_t *resource, json_t *rest,
+                   struct fhir_context *context)
 {
     enum { DAY_CHARS = 8 };
     static const char *const times[] = {"effectiveDateTime", "effectiveInstant",
                                         "effectivePeriod/start", "started", NULL};
-    const char *own = take_time(&r->o, rest, times);
-    take_specimens(r, resource, c);
+    const char *own = take_time(&report->outline, rest, times);
+    take_specimens(report, resource, context);
     json_object_del(rest, "specimen");
-    const char **at = &c->common.specimen.collected;
+    const char **at = &context->common.specimen.collected;
     bool only_repeats_day =
         strlen(own) == DAY_CHARS && strncmp(own, outline_or(*at, ""), DAY_CHARS) == 0;
-    bool own_specimen_has_time = c->sampled && json_object_get(resource, "specimen") != NULL;
+    bool own_specimen_has_time =
+        context->sampled && json_object_get(resource, "specimen") != NULL;
     /* The collection time of the resource's own specimen always wins.  An inherited specimen's
      * time is replaced by an effective time on an earlier day (see outline_collected). */
-    if (!c->sampled && !only_repeats_day) {
+    if (!context->sampled && !only_repeats_day) {
         *at = outline_or(own, *at);
     } else if (!own_specimen_has_time) {
         *at = outline_collected(*at, own);
     }
-    c->common.observed =
-        resource_is(resource, "Observation") ? outline_or(own, c->common.observed) : NULL;
+    context->common.observed =
+        resource_is(resource, "Observation") ? outline_or(own, context->common.observed) : NULL;
 }
 
 /* ---- values ---- */
@@ -353,14 +367,15 @@ fhir_take_sampling(struct fhir_report *r, const json_t *resource, json_t *rest,
 /* Consume a Quantity, and return its comparator and number.  `unit` gets the printed and the
  * coded unit. */
 static const char *
-take_quantity(struct outline *o, json_t *quantity, struct outline_code *unit)
+take_quantity(struct outline *outline, json_t *quantity, struct outline_code *unit)
 {
-    const char *number = unread_take(o, quantity, "value");
-    unit->code = unread_take(o, quantity, "code");
-    unit->name = outline_or(unread_take(o, quantity, "unit"), unit->code);
+    const char *number = unread_take(outline, quantity, "value");
+    unit->code = unread_take(outline, quantity, "code");
+    unit->name = outline_or(unread_take(outline, quantity, "unit"), unit->code);
     return number[0] == '\0'
                ? ""
-               : outline_join(o, unread_take(o, quantity, "comparator"), "", number);
+               : outline_join(outline, unread_take(outline, quantity, "comparator"), "",
+                              number);
 }
 
 static bool
@@ -375,89 +390,91 @@ is_other_unit(const struct outline_code *a, const struct outline_code *b)
 
 /* Return a range as "3-5", or as ">=3" or "<=5" if one end is empty. */
 static const char *
-range_text(struct outline *o, const char *low, const char *high)
+range_text(struct outline *outline, const char *low, const char *high)
 {
     if (outline_has(low) && outline_has(high)) {
-        return outline_join(o, low, "-", high);
+        return outline_join(outline, low, "-", high);
     }
     const char *end = outline_or(low, high);
     bool has_comparator = end[0] == '<' || end[0] == '>';
     if (!outline_has(end) || has_comparator) {
         return end;
     }
-    return outline_join(o, outline_has(low) ? ">=" : "<=", "", end);
+    return outline_join(outline, outline_has(low) ? ">=" : "<=", "", end);
 }
 
 /* Consume the two quantities of a Range or Ratio, and return them as one text.  Different units
  * are written beside their numbers. */
 static const char *
-take_pair(struct outline *o, json_t *at, bool ratio, struct outline_code *unit)
+take_pair(struct outline *outline, json_t *at, bool ratio, struct outline_code *unit)
 {
     struct outline_code second;
-    const char *a = take_quantity(o, json_object_get(at, ratio ? "numerator" : "low"), unit);
-    const char *b =
-        take_quantity(o, json_object_get(at, ratio ? "denominator" : "high"), &second);
-    if (is_other_unit(unit, &second) && a[0] != '\0' && b[0] != '\0') {
-        a = outline_join(o, a, " ", unit->name);
-        b = outline_join(o, b, " ", second.name);
+    const char *one =
+        take_quantity(outline, json_object_get(at, ratio ? "numerator" : "low"), unit);
+    const char *other =
+        take_quantity(outline, json_object_get(at, ratio ? "denominator" : "high"), &second);
+    if (is_other_unit(unit, &second) && one[0] != '\0' && other[0] != '\0') {
+        one = outline_join(outline, one, " ", unit->name);
+        other = outline_join(outline, other, " ", second.name);
         *unit = second = (struct outline_code){.name = ""};
     }
     *unit = outline_has(unit->name) ? *unit : second;
-    if (ratio && (outline_has(a) || outline_has(b))) {
-        return outline_join(o, outline_or(a, "?"), ":", outline_or(b, "?"));
+    if (ratio && (outline_has(one) || outline_has(other))) {
+        return outline_join(outline, outline_or(one, "?"), ":", outline_or(other, "?"));
     }
-    return range_text(o, a, b);
+    return range_text(outline, one, other);
 }
 
 /* Consume and return an Observation's value[x].  A second value is left in `rest`, and becomes
  * a remark. */
 static const char *
-take_value(struct outline *o, json_t *rest, struct outline_code *unit)
+take_value(struct outline *outline, json_t *rest, struct outline_code *unit)
 {
     static const char *const plain[] = {"valueString", "valueInteger", "valueDecimal",
                                         "valueTime", "valueDateTime"};
-    const char *value = take_quantity(o, json_object_get(rest, "valueQuantity"), unit);
+    const char *value = take_quantity(outline, json_object_get(rest, "valueQuantity"), unit);
     for (size_t i = 0; i < 2 && value[0] == '\0'; i++) {
         json_t *pair = json_object_get(rest, i == 0 ? "valueRange" : "valueRatio");
-        value = pair == NULL ? "" : take_pair(o, pair, i == 1, unit);
+        value = pair == NULL ? "" : take_pair(outline, pair, i == 1, unit);
     }
     for (size_t i = 0; value[0] == '\0' && i < sizeof plain / sizeof *plain; i++) {
-        value = unread_take(o, rest, plain[i]);
+        value = unread_take(outline, rest, plain[i]);
     }
     if (value[0] == '\0' && json_is_boolean(json_object_get(rest, "valueBoolean"))) {
         value = json_is_true(json_object_get(rest, "valueBoolean")) ? "true" : "false";
         json_object_del(rest, "valueBoolean");
     }
-    return value[0] != '\0' ? value
-                            : unread_concept(o, json_object_get(rest, "valueCodeableConcept"));
+    return value[0] != '\0'
+               ? value
+               : unread_concept(outline, json_object_get(rest, "valueCodeableConcept"));
 }
 
 /* Consume the limits and text of a reference range, and return its printed form. */
 static const char *
-take_range(struct outline *o, json_t *range, const struct outline_code *of_value)
+take_range(struct outline *outline, json_t *range, const struct outline_code *of_value)
 {
     struct outline_code unit;
-    const char *ends = take_pair(o, range, false, &unit);
+    const char *ends = take_pair(outline, range, false, &unit);
     if (ends[0] != '\0' && is_other_unit(&unit, of_value)) {
-        ends = outline_join(o, ends, " ", unit.name);
+        ends = outline_join(outline, ends, " ", unit.name);
     }
     bool printed =
         ends[0] == '\0' || strpbrk(resource_text(range, "text"), "0123456789") != NULL;
-    return printed ? outline_or(unread_take(o, range, "text"), ends) : ends;
+    return printed ? outline_or(unread_take(outline, range, "text"), ends) : ends;
 }
 
 /* Read the patient's reference range.  If none is known to apply, list them all in the
  * notes. */
 static void
-take_ranges(struct fhir_report *r, json_t *rest, const struct outline_code *unit,
+take_ranges(struct fhir_report *report, json_t *rest, const struct outline_code *unit,
             struct outline_result *to)
 {
-    struct outline *o = &r->o;
+    struct outline *outline = &report->outline;
     json_t *ranges = json_object_get(rest, "referenceRange");
-    const json_t *chosen = fhir_range_choose(ranges, r->patient, to->specimen.collected);
+    const json_t *chosen = fhir_range_choose(ranges, report->patient, to->specimen.collected);
     for (size_t i = 0; i < json_array_size(ranges); i++) {
         json_t *one = json_array_get(ranges, i);
-        const char *text = take_range(o, one, unit), *whose = "";
+        const char *text = take_range(outline, one, unit), *whose = "";
         if (one == chosen) {
             to->reference = text;
             json_object_del(one, "age");
@@ -468,18 +485,18 @@ take_ranges(struct fhir_report *r, json_t *rest, const struct outline_code *unit
             continue;
         }
         if (chosen == NULL) {
-            unread_remarks(o, one, "Observation.referenceRange", &whose);
-            text = outline_join(o, text, "\n", whose);
-            outline_list(
-                o, &to->notes,
-                outline_join(o, "参考区间（未确定是否适用）", "：", outline_or(text, "?")));
+            unread_remarks(outline, one, "Observation.referenceRange", &whose);
+            text = outline_join(outline, text, "\n", whose);
+            outline_list(outline, &to->notes,
+                         outline_join(outline, "参考区间（未确定是否适用）", "：",
+                                      outline_or(text, "?")));
         }
         json_object_clear(one);
     }
 }
 
 static void
-take_flags(struct outline *o, json_t *list, struct outline_result *to)
+take_flags(struct outline *outline, json_t *list, struct outline_result *to)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
         json_t *concept = json_array_get(list, i),
@@ -489,13 +506,13 @@ take_flags(struct outline *o, json_t *list, struct outline_result *to)
             json_t *one = json_array_get(codings, k);
             bool standard =
                 text_has_any(text_view(resource_text(one, "system")), "Interpretation|0078");
-            code = standard ? outline_or(unread_take(o, one, "code"), code)
-                            : outline_or(code, unread_take(o, one, "code"));
+            code = standard ? outline_or(unread_take(outline, one, "code"), code)
+                            : outline_or(code, unread_take(outline, one, "code"));
         }
-        const char *words = unread_concept(o, concept);
-        outline_list(o, &to->flags, outline_or(code, words));
+        const char *words = unread_concept(outline, concept);
+        outline_list(outline, &to->flags, outline_or(code, words));
         if (text_has(text_view(words), "危急")) {
-            outline_list(o, &to->flags, "危急");
+            outline_list(outline, &to->flags, "危急");
         }
     }
 }
@@ -523,84 +540,91 @@ is_printed_otherwise(const struct outline_code *unit)
 /* Consume the elements that an Observation and a component both have: code, value, ranges and
  * flags. */
 static void
-take_result(struct fhir_report *r, json_t *rest, struct outline_result *to)
+take_result(struct fhir_report *report, json_t *rest, struct outline_result *to)
 {
     static const char *const parts[][2] = {
         {"59776-5", "检查所见"}, {"18782-3", "检查所见"}, {"19005-8", "检查结论"}};
     struct outline_code unit;
-    fhir_take_code(&r->o, json_object_get(rest, "code"), &to->test, &to->other);
+    fhir_take_code(&report->outline, json_object_get(rest, "code"), &to->test, &to->other);
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (strcmp(outline_or(to->test.code, ""), parts[i][0]) == 0) {
             to->test = (struct outline_code){.name = parts[i][1]};
             to->text = true;
         }
     }
-    to->value = take_value(&r->o, rest, &unit);
+    to->value = take_value(&report->outline, rest, &unit);
     to->unit = unit.name;
     if (is_printed_otherwise(&unit)) {
-        outline_list(&r->o, &to->notes, outline_join(&r->o, "另一单位", "：", unit.code));
+        outline_list(&report->outline, &to->notes,
+                     outline_join(&report->outline, "另一单位", "：", unit.code));
     }
-    take_ranges(r, rest, &unit, to);
-    take_flags(&r->o, json_object_get(rest, "interpretation"), to);
+    take_ranges(report, rest, &unit, to);
+    take_flags(&report->outline, json_object_get(rest, "interpretation"), to);
 }
 
 /* ---- an Observation ---- */
 
 /* Consume the elements of an Observation that its components and members inherit. */
 static void
-take_context(struct fhir_report *r, const json_t *observation, json_t *rest,
-             struct fhir_context *c)
+take_context(struct fhir_report *report, const json_t *observation, json_t *rest,
+             struct fhir_context *context)
 {
-    struct outline *o = &r->o;
-    struct outline_result *to = &c->common;
-    const char *status = unread_take(o, rest, "status"), *letter = fhir_status(status);
+    struct outline *outline = &report->outline;
+    struct outline_result *to = &context->common;
+    const char *status = unread_take(outline, rest, "status"), *letter = fhir_status(status);
     if (letter == NULL && status[0] != '\0') {
-        r->odd_status = N_("the status of a result is not a FHIR R4 status: final, corrected, "
-                           "entered-in-error ...");
+        report->odd_status =
+            N_("the status of a result is not a FHIR R4 status: final, corrected, "
+               "entered-in-error ...");
     }
     to->status = letter == NULL ? to->status : fhir_status_within(to->status, letter);
-    fhir_take_sampling(r, observation, rest, c);
-    const char *issued = fhir_time(o, resource_text(observation, "issued"));
-    r->issued = fhir_later(r->issued, issued);
+    fhir_take_sampling(report, observation, rest, context);
+    const char *issued = fhir_time(outline, resource_text(observation, "issued"));
+    report->issued = fhir_later(report->issued, issued);
     if (text_is_any(text_view(to->status), "A|C|W|X")) {
-        r->corrected = fhir_later(r->corrected, issued);
+        report->corrected = fhir_later(report->corrected, issued);
     }
-    to->performers = outline_or(fhir_performers(r, observation, true), to->performers);
-    to->method = outline_or(unread_concept(o, json_object_get(rest, "method")), to->method);
-    to->device = outline_or(unread_take(o, rest, "device/display"), to->device);
+    to->performers = outline_or(fhir_performers(report, observation, true), to->performers);
+    to->method =
+        outline_or(unread_concept(outline, json_object_get(rest, "method")), to->method);
+    to->device = outline_or(unread_take(outline, rest, "device/display"), to->device);
     to->confidential = to->confidential || fhir_is_confidential(observation);
-    if (!o->examination) { /* The body site of an examination becomes a remark instead. */
-        to->specimen.site =
-            outline_or(unread_concept(o, json_object_get(rest, "bodySite")), to->specimen.site);
+    if (!outline->examination) { /* The body site of an examination becomes a remark instead. */
+        to->specimen.site = outline_or(
+            unread_concept(outline, json_object_get(rest, "bodySite")), to->specimen.site);
     }
-    fhir_take_notes(o, rest, &to->notes);
+    fhir_take_notes(outline, rest, &to->notes);
 }
 
 static void
-add(struct fhir_report *r, const struct fhir_context *c, struct outline_result *result)
+add(struct fhir_report *report, const struct fhir_context *context,
+    struct outline_result *result)
 {
-    outline_list(&r->o, &result->notes, c->specimen_notes);
+    outline_list(&report->outline, &result->notes, context->specimen_notes);
     /* A LOINC code implies its specimen, so it needs no "specimen uncertain" note. */
-    if (c->ambiguous && !outline_has(result->test.system) && !r->o.examination) {
-        outline_list(&r->o, &result->notes, "未能确定此结果所用的标本");
+    if (context->ambiguous && !outline_has(result->test.system) &&
+        !report->outline.examination) {
+        outline_list(&report->outline, &result->notes, "未能确定此结果所用的标本");
     }
-    outline_add(&r->o, result);
+    outline_add(&report->outline, result);
 }
 
 static void
-take_parts(struct fhir_report *r, const json_t *observation, json_t *components,
-           const struct fhir_context *c)
+take_parts(struct fhir_report *report, const json_t *observation, json_t *components,
+           const struct fhir_context *context)
 {
     const json_t *members = json_object_get(observation, "hasMember");
     for (size_t i = 0; i < json_array_size(components); i++) {
-        struct outline_result one = c->common;
+        struct outline_result one = context->common;
         json_t *component = json_array_get(components, i);
-        take_result(r, component, &one);
-        unread_remarks(&r->o, component, "Observation.component", &one.notes);
-        add(r, c, &one);
+        take_result(report, component, &one);
+        unread_remarks(&report->outline, component, "Observation.component", &one.notes);
+        add(report, context, &one);
     }
-    for (size_t i = 0; c->depth <= FHIR_PARTS_DEPTH_MAX && i < json_array_size(members); i++) {
-        fhir_take_observation(r, fhir_find(r, observation, json_array_get(members, i)), c);
+    for (size_t i = 0; context->depth <= FHIR_PARTS_DEPTH_MAX && i < json_array_size(members);
+         i++) {
+        fhir_take_observation(
+            report, fhir_find(report, observation, json_array_get(members, i)), context);
     }
 }
 
@@ -618,47 +642,48 @@ take_list(json_t *rest, const char *name)
 }
 
 void
-fhir_take_observation(struct fhir_report *r, const json_t *observation,
+fhir_take_observation(struct fhir_report *report, const json_t *observation,
                       const struct fhir_context *above)
 {
     char key[FHIR_KEY_CHARS];
     if (observation != NULL && !resource_is(observation, "Observation")) {
-        r->refusal = N_("a result or a member of one (hasMember) is not an Observation");
+        report->refusal = N_("a result or a member of one (hasMember) is not an Observation");
     }
-    if (!resource_is(observation, "Observation") || r->o.too_large ||
-        json_object_get(r->seen, fhir_key(observation, key)) != NULL) {
+    if (!resource_is(observation, "Observation") || report->outline.too_large ||
+        json_object_get(report->seen, fhir_key(observation, key)) != NULL) {
         return;
     }
-    json_object_set_new(r->seen, key, json_true());
-    struct fhir_context c = *above;
+    json_object_set_new(report->seen, key, json_true());
+    struct fhir_context context = *above;
     json_t *rest = unread_copy(observation);
     json_t *components = take_list(rest, "component"), *members = take_list(rest, "hasMember");
     bool panel = json_array_size(components) + json_array_size(members) > 0;
-    c.depth++;
-    take_context(r, observation, rest, &c);
-    struct outline_result own = c.common;
-    take_result(r, rest, &own);
-    unread_remarks(&r->o, rest, "Observation", &own.notes);
-    c.common.notes = own.notes;
+    context.depth++;
+    take_context(report, observation, rest, &context);
+    struct outline_result own = context.common;
+    take_result(report, rest, &own);
+    unread_remarks(&report->outline, rest, "Observation", &own.notes);
+    context.common.notes = own.notes;
     if (panel) {
-        own.panel = c.common.panel = observation == r->resource
-                                         ? NULL
-                                         : outline_join(&r->o, own.panel, " ", own.test.name);
+        own.panel = context.common.panel =
+            observation == report->resource
+                ? NULL
+                : outline_join(&report->outline, own.panel, " ", own.test.name);
     }
     if (panel && isolate_is_identified(outline_or(own.value, "")) &&
         !text_has_any(text_view(outline_or(own.test.name, "")), vocabulary_stain)) {
-        c.organism = own.value;
-        own.organism = c.common.organism = NULL;
+        context.organism = own.value;
+        own.organism = context.common.organism = NULL;
     } else if (panel) {
-        own.organism = c.common.organism = c.organism;
+        own.organism = context.common.organism = context.organism;
     }
     if (!panel || outline_has(own.value)) {
-        add(r, &c, &own);
+        add(report, &context, &own);
     } else if (outline_has(own.flags) && strcmp(own.flags, "N") != 0) {
-        outline_list(&r->o, &c.common.notes,
-                     outline_join(&r->o, own.test.name, ": ", own.flags));
+        outline_list(&report->outline, &context.common.notes,
+                     outline_join(&report->outline, own.test.name, ": ", own.flags));
     }
-    take_parts(r, observation, components, &c);
+    take_parts(report, observation, components, &context);
     json_decref(components);
     json_decref(members);
     json_decref(rest);

@@ -9,7 +9,7 @@
 struct fhir_report {
     const struct resources *all;
     const json_t *resource, *patient; /* the report and its Patient, which may be NULL */
-    struct outline o;
+    struct outline outline;
     json_t *seen;       /* the set of Observations already read, keyed by fhir_key */
     const char *issued; /* the latest time at which one of the Observations was issued */
     const char *corrected;
@@ -33,7 +33,7 @@ enum { FHIR_KEY_CHARS = 24 };
 const char *fhir_key(const json_t *resource, char out[FHIR_KEY_CHARS]);
 
 /* What a Reference in `owner`, a part of the report, refers to; or NULL. */
-const json_t *fhir_find(const struct fhir_report *r, const json_t *owner,
+const json_t *fhir_find(const struct fhir_report *report, const json_t *owner,
                         const json_t *reference);
 
 /* Convert a FHIR status to its letter in HL7 table 0085.  Return "" for "unknown", and NULL if
@@ -41,33 +41,34 @@ const json_t *fhir_find(const struct fhir_report *r, const json_t *owner,
 const char *fhir_status(const char *status);
 
 /* Convert a FHIR date or time to the HL7 v2 format. */
-const char *fhir_time(struct outline *o, const char *time);
+const char *fhir_time(struct outline *outline, const char *time);
 const char *fhir_later(const char *a, const char *b);
 
 /* The name of a person or institution that a Reference means. */
-const char *fhir_name(const struct fhir_report *r, const json_t *owner,
+const char *fhir_name(const struct fhir_report *report, const json_t *owner,
                       const json_t *reference);
 
 /* List, one per line, the resource's performers that are institutions, or the others if
  * `institutions` is false. */
-const char *fhir_performers(struct fhir_report *r, const json_t *resource, bool institutions);
+const char *fhir_performers(struct fhir_report *report, const json_t *resource,
+                            bool institutions);
 /* The identifiers and names of the first institution among the report's performers, one a line.
  */
-const char *fhir_issuer_aliases(struct fhir_report *r);
+const char *fhir_issuer_aliases(struct fhir_report *report);
 
 /* Consume a CodeableConcept (fhir_unread.h) into two codings.  A LOINC coding becomes
  * `first`. */
-void fhir_take_code(struct outline *o, json_t *concept, struct outline_code *first,
+void fhir_take_code(struct outline *outline, json_t *concept, struct outline_code *first,
                     struct outline_code *other);
-void fhir_take_notes(struct outline *o, json_t *rest, const char **notes);
+void fhir_take_notes(struct outline *outline, json_t *rest, const char **notes);
 
-/* Read the time and specimens of `resource` into `c`, and delete them from `rest`, its working
- * copy. */
-void fhir_take_sampling(struct fhir_report *r, const json_t *resource, json_t *rest,
-                        struct fhir_context *c);
+/* Read the time and specimens of `resource` into `context`, and delete them from `rest`, its
+ * working copy. */
+void fhir_take_sampling(struct fhir_report *report, const json_t *resource, json_t *rest,
+                        struct fhir_context *context);
 
 /* Add an Observation with its components and members. */
-void fhir_take_observation(struct fhir_report *r, const json_t *observation,
+void fhir_take_observation(struct fhir_report *report, const json_t *observation,
                            const struct fhir_context *above);
 
 #endif

@@ -68,7 +68,7 @@ append(char *to, const char *text, size_t max)
 }
 
 const char *
-unread_take(struct outline *o, json_t *at, const char *path)
+unread_take(struct outline *outline, json_t *at, const char *path)
 {
     char parent[PATH_CHARS];
     const char *stroke = strrchr(path, '/'), *name = stroke == NULL ? path : stroke + 1;
@@ -79,31 +79,32 @@ unread_take(struct outline *o, json_t *at, const char *path)
     if (text == NULL) { /* A non-string value is left in place, and later becomes a remark. */
         return "";
     }
-    text = report_text(o->arena, text_trim(text_view(text)));
+    text = report_text(outline->arena, text_trim(text_view(text)));
     json_object_del(owner, name);
     return text;
 }
 
 const char *
-unread_concept(struct outline *o, json_t *concept)
+unread_concept(struct outline *outline, json_t *concept)
 {
-    const char *words = unread_take(o, concept, "text"), *code = "";
+    const char *words = unread_take(outline, concept, "text"), *code = "";
     json_t *codings = json_object_get(concept, "coding");
     for (size_t i = 0; i < json_array_size(codings); i++) {
-        const char *display = unread_take(o, json_array_get(codings, i), "display");
-        code = outline_or(code, unread_take(o, json_array_get(codings, i), "code"));
+        const char *display = unread_take(outline, json_array_get(codings, i), "display");
+        code = outline_or(code, unread_take(outline, json_array_get(codings, i), "code"));
         json_object_del(json_array_get(codings, i), "code");
-        words = outline_contradict(words, display) ? outline_join(o, words, " / ", display)
-                                                   : outline_or(words, display);
+        words = outline_contradict(words, display)
+                    ? outline_join(outline, words, " / ", display)
+                    : outline_or(words, display);
     }
     return outline_or(words, code);
 }
 
 void
-unread_concepts(struct outline *o, json_t *list, const char **lines)
+unread_concepts(struct outline *outline, json_t *list, const char **lines)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
-        outline_list(o, lines, unread_concept(o, json_array_get(list, i)));
+        outline_list(outline, lines, unread_concept(outline, json_array_get(list, i)));
     }
 }
 
@@ -121,7 +122,7 @@ is_irrelevant(const char *path, const char *name)
 /* An extension cannot change the meaning (FHIR R4, 2.5.0.2), but a sender's own may hold a
  * sentence for the reader.  Those of HL7 and of ReportStream hold bookkeeping. */
 static const char *
-words_of_extensions(struct outline *o, const json_t *list)
+words_of_extensions(struct outline *outline, const json_t *list)
 {
     static const char *const texts[] = {
         "valueString",          "valueMarkdown",
@@ -134,10 +135,10 @@ words_of_extensions(struct outline *o, const json_t *list)
             continue;
         }
         for (size_t k = 0; k < sizeof texts / sizeof *texts; k++) {
-            words = outline_join(o, words, " ", resource_text(one, texts[k]));
+            words = outline_join(outline, words, " ", resource_text(one, texts[k]));
         }
-        words = outline_join(o, words, " ",
-                             words_of_extensions(o, json_object_get(one, "extension")));
+        words = outline_join(outline, words, " ",
+                             words_of_extensions(outline, json_object_get(one, "extension")));
     }
     return words;
 }
@@ -145,7 +146,7 @@ words_of_extensions(struct outline *o, const json_t *list)
 /* Return the unread content of a JSON member as text.  The JSON parser bounds the depth of this
  * recursion. */
 static const char *
-words_of(struct outline *o, const char *path, const char *name, json_t *value)
+words_of(struct outline *outline, const char *path, const char *name, json_t *value)
 {
     char below[PATH_CHARS];
     const char *words = "", *key;
@@ -154,17 +155,18 @@ words_of(struct outline *o, const char *path, const char *name, json_t *value)
         return "";
     }
     if (strcmp(name, "extension") == 0 && json_is_array(value)) {
-        return words_of_extensions(o, value);
+        return words_of_extensions(outline, value);
     }
     for (size_t i = 0; i < json_array_size(value); i++) {
-        words = outline_join(o, words, " ", words_of(o, path, name, json_array_get(value, i)));
+        words = outline_join(outline, words, " ",
+                             words_of(outline, path, name, json_array_get(value, i)));
     }
     if (json_object_size(value) > 0) {
         (void)append(append(append(below, path, 150), ".", 1), name, 40);
     }
     json_object_foreach(value, key, member)
     {
-        words = outline_join(o, words, " ", words_of(o, below, key, member));
+        words = outline_join(outline, words, " ", words_of(outline, below, key, member));
     }
     if (json_is_boolean(value)) {
         return json_is_true(value) ? "true" : "false";
@@ -173,15 +175,16 @@ words_of(struct outline *o, const char *path, const char *name, json_t *value)
 }
 
 void
-unread_remarks(struct outline *o, json_t *rest, const char *type, const char **notes)
+unread_remarks(struct outline *outline, json_t *rest, const char *type, const char **notes)
 {
     const char *name;
     json_t *member;
     json_object_foreach(rest, name, member)
     {
-        const char *words = words_of(o, type, name, member);
+        const char *words = words_of(outline, type, name, member);
         if (outline_has(words)) {
-            outline_list(o, notes, outline_join(o, outline_or(name, "?"), ": ", words));
+            outline_list(outline, notes,
+                         outline_join(outline, outline_or(name, "?"), ": ", words));
         }
     }
 }

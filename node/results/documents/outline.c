@@ -7,59 +7,60 @@
 #include "proto/civil.h"
 
 const char *
-outline_join(struct outline *o, const char *a, const char *between, const char *b)
+outline_join(struct outline *outline, const char *a, const char *between, const char *b)
 {
     if (!outline_has(a) || !outline_has(b)) {
         return outline_or(a, b);
     }
-    o->too_large = o->too_large || strlen(a) + strlen(b) > REPORT_BYTES_MAX;
-    return o->too_large
-               ? a
-               : report_join(o->arena, (char *)(uintptr_t)a, between, (char *)(uintptr_t)b);
+    outline->too_large = outline->too_large || strlen(a) + strlen(b) > REPORT_BYTES_MAX;
+    return outline->too_large ? a
+                              : report_join(outline->arena, (char *)(uintptr_t)a, between,
+                                            (char *)(uintptr_t)b);
 }
 
 void
-outline_list(struct outline *o, const char **list, const char *line)
+outline_list(struct outline *outline, const char **list, const char *line)
 {
-    if (!outline_has(line) || o->too_large) {
+    if (!outline_has(line) || outline->too_large) {
         return;
     }
-    size_t n = strlen(line);
+    size_t length = strlen(line);
     for (const char *at = *list; at != NULL && (at = strstr(at, line)) != NULL; at++) {
-        if ((at == *list || at[-1] == '\n') && (at[n] == '\0' || at[n] == '\n')) {
+        if ((at == *list || at[-1] == '\n') && (at[length] == '\0' || at[length] == '\n')) {
             return;
         }
     }
-    *list = outline_join(o, *list, "\n", line);
+    *list = outline_join(outline, *list, "\n", line);
 }
 
 void
-outline_add(struct outline *o, const struct outline_result *r)
+outline_add(struct outline *outline, const struct outline_result *result)
 {
-    o->too_large = o->too_large || o->count == REPORT_ITEMS_MAX;
-    struct outline_result *all =
-        o->too_large ? NULL
-                     : report_grow(o->arena, o->results, o->count, &o->room, sizeof *all);
+    outline->too_large = outline->too_large || outline->count == REPORT_ITEMS_MAX;
+    struct outline_result *all = outline->too_large
+                                     ? NULL
+                                     : report_grow(outline->arena, outline->results,
+                                                   outline->count, &outline->room, sizeof *all);
     if (all != NULL) {
-        o->results = all;
-        o->results[o->count++] = *r;
+        outline->results = all;
+        outline->results[outline->count++] = *result;
     }
 }
 
 bool
-outline_has_values(const struct outline *o)
+outline_has_values(const struct outline *outline)
 {
     bool has = false;
-    for (size_t i = 0; !has && !o->examination && i < o->count; i++) {
-        const struct outline_result *r = &o->results[i];
-        has = outline_has(r->value) && !r->text &&
-              !text_is_any(text_view(outline_or(r->test.name, "")), vocabulary_findings);
+    for (size_t i = 0; !has && !outline->examination && i < outline->count; i++) {
+        const struct outline_result *result = &outline->results[i];
+        has = outline_has(result->value) && !result->text &&
+              !text_is_any(text_view(outline_or(result->test.name, "")), vocabulary_findings);
     }
     return has;
 }
 
 void
-outline_add_text(struct outline *o, const struct outline_result *like, const char *name,
+outline_add_text(struct outline *outline, const struct outline_result *like, const char *name,
                  const char *text)
 {
     struct outline_result row = {.test.name = name,
@@ -68,33 +69,33 @@ outline_add_text(struct outline *o, const struct outline_result *like, const cha
                                  .status = like->status,
                                  .flags = like->flags,
                                  .performers = like->performers};
-    if (outline_has(text) && o->examination) {
-        outline_add(o, &row);
+    if (outline_has(text) && outline->examination) {
+        outline_add(outline, &row);
     } else if (outline_has(text)) {
-        assert(o->text_count < sizeof o->texts / sizeof *o->texts);
+        assert(outline->text_count < sizeof outline->texts / sizeof *outline->texts);
         row.test.system = VOCABULARY_REPORT_TEXT;
-        o->texts[o->text_count++] = row;
-        o->confidential = o->confidential || like->confidential;
+        outline->texts[outline->text_count++] = row;
+        outline->confidential = outline->confidential || like->confidential;
     }
 }
 
 bool
-outline_attach(struct outline *o, const char *encoded)
+outline_attach(struct outline *outline, const char *encoded)
 {
     if (!attachment_is_encoded(text_view(encoded))) {
         return false;
     }
-    for (size_t i = 0; i < o->file_count; i++) {
-        if (o->files[i] == encoded || i == ATTACHMENTS_MAX) {
+    for (size_t i = 0; i < outline->file_count; i++) {
+        if (outline->files[i] == encoded || i == ATTACHMENTS_MAX) {
             /* One file over the limit is kept, so that the importer warns about it. */
             return true;
         }
     }
-    const char **files =
-        report_grow(o->arena, (void *)o->files, o->file_count, &o->file_room, sizeof *files);
+    const char **files = report_grow(outline->arena, (void *)outline->files,
+                                     outline->file_count, &outline->file_room, sizeof *files);
     if (files != NULL) {
-        o->files = files;
-        files[o->file_count++] = encoded;
+        outline->files = files;
+        files[outline->file_count++] = encoded;
     }
     return true;
 }
@@ -102,20 +103,20 @@ outline_attach(struct outline *o, const char *encoded)
 /* Files that do not fit into one message are cut short.  The importer then leaves them out with
  * a warning, and the results still pass. */
 static void
-write_files(const struct outline *o, struct message_writer *w)
+write_files(const struct outline *outline, struct message_writer *writer)
 {
     enum { STUB_CHARS = 8 };
     size_t room = HL7_MESSAGE_BYTES_MAX - 8 * REPORT_BYTES_MAX;
-    for (size_t i = 0; i < o->file_count; i++) {
-        struct view rest = text_trim(text_view(o->files[i])), line;
+    for (size_t i = 0; i < outline->file_count; i++) {
+        struct view rest = text_trim(text_view(outline->files[i])), line;
         if (rest.count <= room) {
             room -= rest.count;
         } else if (rest.count > STUB_CHARS) {
             rest.count = STUB_CHARS;
         }
-        message_segment(w, ATTACHMENT_SEGMENT);
+        message_segment(writer, ATTACHMENT_SEGMENT);
         while (text_next_line(&rest, &line)) {
-            message_put(w, 1, 1, line);
+            message_put(writer, 1, 1, line);
         }
     }
 }
@@ -126,10 +127,11 @@ static int64_t
 day_of(const char *time)
 {
     enum { MINUTE_MS = 60000, DAY_MS = 86400000 };
-    struct civil t;
-    return outline_has(time) && civil_parse(text_view(time), &t) == STATUS_OK &&
-                   t.precision >= CIVIL_DAY
-               ? (civil_unix_ms(&t, CIVIL_CHINA_MIN) + (int64_t)CIVIL_CHINA_MIN * MINUTE_MS) /
+    struct civil civil;
+    return outline_has(time) && civil_parse(text_view(time), &civil) == STATUS_OK &&
+                   civil.precision >= CIVIL_DAY
+               ? (civil_unix_ms(&civil, CIVIL_CHINA_MIN) +
+                  (int64_t)CIVIL_CHINA_MIN * MINUTE_MS) /
                      DAY_MS
                : INT64_MAX;
 }
@@ -144,11 +146,11 @@ outline_collected(const char *of_specimen, const char *own)
 static int
 polarity(const char *text)
 {
-    struct view v = text_view(outline_or(text, ""));
-    if (text_has_any(v, "阴性|未检出|negative|not detected|non-reactive|nonreactive")) {
+    struct view view = text_view(outline_or(text, ""));
+    if (text_has_any(view, "阴性|未检出|negative|not detected|non-reactive|nonreactive")) {
         return -1;
     }
-    return text_has_any(v, "阳性|检出|positive|detected|reactive") ? 1 : 0;
+    return text_has_any(view, "阳性|检出|positive|detected|reactive") ? 1 : 0;
 }
 
 bool
@@ -158,11 +160,11 @@ outline_contradict(const char *a, const char *b)
 }
 
 const char *
-outline_excess(const struct outline *o)
+outline_excess(const struct outline *outline)
 {
     _Static_assert(REPORT_ITEMS_MAX == 2000 && REPORT_BYTES_MAX == 160 * 1024,
                    "the text below");
-    return o->too_large || report_arena_failed(o->arena)
+    return outline->too_large || report_arena_failed(outline->arena)
                ? N_("a report has more than 2,000 results, or more than 160 KiB of text: split "
                     "it")
                : NULL;
@@ -172,103 +174,107 @@ outline_excess(const struct outline *o)
 
 /* Write each line as a repetition. */
 static void
-put_list(struct message_writer *w, uint32_t field, uint32_t component, const char *list)
+put_list(struct message_writer *writer, uint32_t field, uint32_t component, const char *list)
 {
     struct view rest = text_view(outline_or(list, "")), line;
     while (text_next_line(&rest, &line)) {
-        if (w->field == field) {
-            message_repeat(w);
+        if (writer->field == field) {
+            message_repeat(writer);
         }
-        message_put(w, field, component, line);
+        message_put(writer, field, component, line);
     }
 }
 
 static void
-put_code(struct message_writer *w, uint32_t field, uint32_t first, const struct outline_code *c)
+put_code(struct message_writer *writer, uint32_t field, uint32_t first,
+         const struct outline_code *outline_code)
 {
-    message_put_text(w, field, first, c->code);
-    message_put_text(w, field, first + 1, c->name);
-    message_put_text(w, field, first + 2, c->system);
+    message_put_text(writer, field, first, outline_code->code);
+    message_put_text(writer, field, first + 1, outline_code->name);
+    message_put_text(writer, field, first + 2, outline_code->system);
 }
 
 static void
-write_notes(struct message_writer *w, const char *notes)
+write_notes(struct message_writer *writer, const char *notes)
 {
     struct view rest = text_view(outline_or(notes, "")), line;
     while (text_next_line(&rest, &line)) {
-        message_segment(w, "NTE");
-        message_put(w, 3, 1, line);
+        message_segment(writer, "NTE");
+        message_put(writer, 3, 1, line);
     }
 }
 
 static void
-write_order(struct outline *o, const struct outline_result *r, struct message_writer *w)
+write_order(struct outline *outline, const struct outline_result *result,
+            struct message_writer *writer)
 {
-    const struct outline_specimen *s = &r->specimen;
-    struct outline_code service = o->service;
-    if (o->confidential || r->confidential) {
-        message_segment(w, "ORC");
-        message_put_text(w, 1, 1, "RE");
-        message_put_text(w, 28, 1, "R");
+    const struct outline_specimen *specimen = &result->specimen;
+    struct outline_code service = outline->service;
+    if (outline->confidential || result->confidential) {
+        message_segment(writer, "ORC");
+        message_put_text(writer, 1, 1, "RE");
+        message_put_text(writer, 28, 1, "R");
     }
     /* Append the panel's name, which may state the specimen or a sensitive test.  The service
      * code keeps the order's identity unchanged. */
-    if (outline_has(r->panel) && strcmp(r->panel, outline_or(service.name, "")) != 0) {
+    if (outline_has(result->panel) &&
+        strcmp(result->panel, outline_or(service.name, "")) != 0) {
         service.code = outline_or(service.code, service.name);
-        service.name = outline_join(o, service.name, " ", r->panel);
+        service.name = outline_join(outline, service.name, " ", result->panel);
     }
-    message_segment(w, "OBR");
-    message_put_text(w, 2, 1, o->placer);
-    message_put_text(w, 3, 1, o->number);
-    put_code(w, 4, 1, &service);
+    message_segment(writer, "OBR");
+    message_put_text(writer, 2, 1, outline->placer);
+    message_put_text(writer, 3, 1, outline->number);
+    put_code(writer, 4, 1, &service);
     /* A substitute time goes to OBR-14, unless the importer needs it in OBR-7 to derive a
      * missing report number. */
-    const bool is_numbered = outline_has(o->number) || outline_has(o->placer);
-    message_put_text(w, s->substitute_time && is_numbered ? 14 : 7, 1, s->collected);
-    message_put_text(w, 18, 1, o->accession);
-    message_put_text(w, 22, 1, o->reported);
-    message_put_text(w, 24, 1, o->section);
-    message_put_text(w, 25, 1, o->status);
-    message_put_text(w, 26, 3, r->organism);
-    message_put_text(w, 29, 2, o->corrects);
-    message_put_text(w, 32, 1, o->reviewer);
-    message_put_text(w, 33, 1, o->author);
-    write_notes(w, o->notes);
-    if (outline_has(s->kind) || outline_has(s->number) || outline_has(s->site) ||
-        outline_has(s->states)) {
-        message_segment(w, "SPM");
-        message_put_text(w, 2, 2, s->number);
-        message_put_text(w, 4, 2, s->kind);
-        message_put_text(w, 8, 2, s->site);
-        put_list(w, 24, 2, s->states);
+    const bool is_numbered = outline_has(outline->number) || outline_has(outline->placer);
+    message_put_text(writer, specimen->substitute_time && is_numbered ? 14 : 7, 1,
+                     specimen->collected);
+    message_put_text(writer, 18, 1, outline->accession);
+    message_put_text(writer, 22, 1, outline->reported);
+    message_put_text(writer, 24, 1, outline->section);
+    message_put_text(writer, 25, 1, outline->status);
+    message_put_text(writer, 26, 3, result->organism);
+    message_put_text(writer, 29, 2, outline->corrects);
+    message_put_text(writer, 32, 1, outline->reviewer);
+    message_put_text(writer, 33, 1, outline->author);
+    write_notes(writer, outline->notes);
+    if (outline_has(specimen->kind) || outline_has(specimen->number) ||
+        outline_has(specimen->site) || outline_has(specimen->states)) {
+        message_segment(writer, "SPM");
+        message_put_text(writer, 2, 2, specimen->number);
+        message_put_text(writer, 4, 2, specimen->kind);
+        message_put_text(writer, 8, 2, specimen->site);
+        put_list(writer, 24, 2, specimen->states);
     }
 }
 
 static void
-write_result(const struct outline_result *r, struct message_writer *w)
+write_result(const struct outline_result *result, struct message_writer *writer)
 {
-    const char *type = text_is_decimal(text_view(outline_or(r->value, ""))) ? "NM" : "ST";
-    message_segment(w, "OBX");
-    message_put_text(w, 2, 1, r->text ? "TX" : type);
-    put_code(w, 3, 1, &r->test);
-    put_code(w, 3, 4, &r->other);
-    message_put_text(w, 5, 1, r->value);
-    message_put_text(w, 6, 1, r->unit);
-    message_put_text(w, 7, 1, r->reference);
-    put_list(w, 8, 1, r->flags);
-    message_put_text(w, 11, 1, r->status);
-    message_put_text(w, 14, 1, r->observed);
-    message_put_text(w, 17, 2, r->method);
-    message_put_text(w, 18, 1, r->device);
-    put_list(w, 23, 1, r->performers);
-    write_notes(w, r->notes);
+    const char *type = text_is_decimal(text_view(outline_or(result->value, ""))) ? "NM" : "ST";
+    message_segment(writer, "OBX");
+    message_put_text(writer, 2, 1, result->text ? "TX" : type);
+    put_code(writer, 3, 1, &result->test);
+    put_code(writer, 3, 4, &result->other);
+    message_put_text(writer, 5, 1, result->value);
+    message_put_text(writer, 6, 1, result->unit);
+    message_put_text(writer, 7, 1, result->reference);
+    put_list(writer, 8, 1, result->flags);
+    message_put_text(writer, 11, 1, result->status);
+    message_put_text(writer, 14, 1, result->observed);
+    message_put_text(writer, 17, 2, result->method);
+    message_put_text(writer, 18, 1, result->device);
+    put_list(writer, 23, 1, result->performers);
+    write_notes(writer, result->notes);
 }
 
 static void
-write_texts(const struct outline *o, struct message_writer *w)
+write_texts(const struct outline *outline, struct message_writer *writer)
 {
-    for (size_t i = 0; i < o->text_count; i++) {
-        write_result(&o->texts[i], w);
+    for (size_t i = 0; i < outline->text_count; i++) {
+        write_result(&outline->texts[i], writer);
     }
 }
 
@@ -281,42 +287,49 @@ same(const char *a, const char *b)
 static bool
 share_order(const struct outline_result *a, const struct outline_result *b)
 {
-    const struct outline_specimen *s = &a->specimen, *t = &b->specimen;
+    const struct outline_specimen *specimen = &a->specimen, *outline_specimen = &b->specimen;
     return a->confidential == b->confidential && same(a->panel, b->panel) &&
-           same(a->organism, b->organism) && same(s->kind, t->kind) &&
-           same(s->number, t->number) && same(s->site, t->site) &&
-           same(s->collected, t->collected) && same(s->states, t->states);
+           same(a->organism, b->organism) && same(specimen->kind, outline_specimen->kind) &&
+           same(specimen->number, outline_specimen->number) &&
+           same(specimen->site, outline_specimen->site) &&
+           same(specimen->collected, outline_specimen->collected) &&
+           same(specimen->states, outline_specimen->states);
 }
 
 void
-outline_write(struct outline *o, struct message_writer *w)
+outline_write(struct outline *outline, struct message_writer *writer)
 {
     bool kinds = false;
-    const bool has_texts = o->text_count > 0 || outline_has(o->notes) || !outline_has_values(o);
-    for (size_t i = 0; i < o->count; i++) {
-        kinds = kinds || outline_has(o->results[i].specimen.kind);
+    const bool has_texts =
+        outline->text_count > 0 || outline_has(outline->notes) || !outline_has_values(outline);
+    for (size_t i = 0; i < outline->count; i++) {
+        kinds = kinds || outline_has(outline->results[i].specimen.kind);
         /* Texts about the whole report may mention the confidential result. */
-        o->confidential = o->confidential || (o->results[i].confidential && has_texts);
+        outline->confidential =
+            outline->confidential || (outline->results[i].confidential && has_texts);
     }
     /* Mark a missing specimen as "not stated", so that the result does not inherit
      * another's. */
-    for (size_t i = 0; kinds && i < o->count; i++) {
-        o->results[i].specimen.kind = outline_or(o->results[i].specimen.kind, "未注明");
+    for (size_t i = 0; kinds && i < outline->count; i++) {
+        outline->results[i].specimen.kind =
+            outline_or(outline->results[i].specimen.kind, "未注明");
     }
-    if (o->examination || o->count == 0) {
-        write_order(o, &(struct outline_result){.specimen = o->specimen}, w);
-        write_texts(o, w);
+    if (outline->examination || outline->count == 0) {
+        write_order(outline, &(struct outline_result){.specimen = outline->specimen}, writer);
+        write_texts(outline, writer);
     }
-    for (size_t i = 0; i < o->count; i++) {
-        if (!o->examination && (i == 0 || !share_order(&o->results[i - 1], &o->results[i]))) {
-            write_order(o, &o->results[i], w);
+    for (size_t i = 0; i < outline->count; i++) {
+        if (!outline->examination &&
+            (i == 0 || !share_order(&outline->results[i - 1], &outline->results[i]))) {
+            write_order(outline, &outline->results[i], writer);
         }
-        write_result(&o->results[i], w);
-        if (i + 1 == o->count || !share_order(&o->results[i], &o->results[i + 1])) {
-            write_texts(o, w);
+        write_result(&outline->results[i], writer);
+        if (i + 1 == outline->count ||
+            !share_order(&outline->results[i], &outline->results[i + 1])) {
+            write_texts(outline, writer);
         }
     }
-    write_files(o, w);
-    message_segment(w, ""); /* Terminate the last segment. */
-    w->failed = w->failed || report_arena_failed(o->arena);
+    write_files(outline, writer);
+    message_segment(writer, ""); /* Terminate the last segment. */
+    writer->failed = writer->failed || report_arena_failed(outline->arena);
 }

@@ -72,23 +72,24 @@ outline_or(const char *a, const char *b)
 
 /* Join two texts, with `between` as the separator if neither is empty.  Once the report is too
  * large, `b` is no longer appended. */
-const char *outline_join(struct outline *o, const char *a, const char *between, const char *b);
+const char *outline_join(struct outline *outline, const char *a, const char *between,
+                         const char *b);
 
 /* Add a line to a list that does not have it yet. */
-void outline_list(struct outline *o, const char **list, const char *line);
+void outline_list(struct outline *outline, const char **list, const char *line);
 
-void outline_add(struct outline *o, const struct outline_result *r);
+void outline_add(struct outline *outline, const struct outline_result *result);
 
 /* Is this a laboratory report with at least one non-narrative value? */
-bool outline_has_values(const struct outline *o);
+bool outline_has_values(const struct outline *outline);
 
 /* Add a text of the whole report, with the status, flags and performers of `like`. */
-void outline_add_text(struct outline *o, const struct outline_result *like, const char *name,
-                      const char *text);
+void outline_add_text(struct outline *outline, const struct outline_result *like,
+                      const char *name, const char *text);
 
 /* Add an attachment without copying it.  Return false if it is not a PDF, JPEG or PNG file in
  * Base64. */
-bool outline_attach(struct outline *o, const char *encoded);
+bool outline_attach(struct outline *outline, const char *encoded);
 
 /* Choose the collection time of a result that inherits its specimen.  If the specimen has a
  * date, the result's `own` time wins only if it is on an earlier day: a later one is the
@@ -100,9 +101,9 @@ bool outline_contradict(const char *a, const char *b);
 
 /* If the report exceeds a size limit, return the untranslated reason for refusing it.
  * Otherwise return NULL. */
-const char *outline_excess(const struct outline *o);
+const char *outline_excess(const struct outline *outline);
 
 /* Write the orders and results.  The caller has written the header and the patient. */
-void outline_write(struct outline *o, struct message_writer *w);
+void outline_write(struct outline *outline, struct message_writer *writer);
 
 #endif

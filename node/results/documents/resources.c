@@ -13,27 +13,28 @@ static char *
 quote_numbers(struct view text, size_t *count)
 {
     char *out = xmalloc(2 * text.count + 1);
-    size_t n = 0;
+    size_t length = 0;
     bool string = false, number = false;
     for (size_t i = 0; i < text.count; i++) {
-        char c = (char)text.bytes[i];
-        bool part = number && c != '\0' && strchr("0123456789+-.eE", c) != NULL;
-        bool begins = !string && !number && (c == '-' || (c >= '0' && c <= '9'));
+        char character = (char)text.bytes[i];
+        bool part = number && character != '\0' && strchr("0123456789+-.eE", character) != NULL;
+        bool begins =
+            !string && !number && (character == '-' || (character >= '0' && character <= '9'));
         if (begins || (number && !part)) {
-            out[n++] = '"';
+            out[length++] = '"';
             number = begins;
         }
-        out[n++] = c;
-        if (string && c == '\\' && i + 1 < text.count) {
-            out[n++] = (char)text.bytes[++i];
-        } else if (c == '"') {
+        out[length++] = character;
+        if (string && character == '\\' && i + 1 < text.count) {
+            out[length++] = (char)text.bytes[++i];
+        } else if (character == '"') {
             string = !string;
         }
     }
     if (number) {
-        out[n++] = '"';
+        out[length++] = '"';
     }
-    *count = n;
+    *count = length;
     return out;
 }
 
@@ -45,18 +46,18 @@ end_of(struct view text, size_t at, size_t *values)
     size_t depth = 0;
     bool string = false;
     for (; at < text.count; at++) {
-        uint8_t c = text.bytes[at];
+        uint8_t byte = text.bytes[at];
         if (string) {
-            at += c == '\\';
-            string = c != '"';
-        } else if (c == '"') {
+            at += byte == '\\';
+            string = byte != '"';
+        } else if (byte == '"') {
             string = true;
-        } else if (c == '{' || c == '[') {
+        } else if (byte == '{' || byte == '[') {
             depth++;
             ++*values;
-        } else if (c == ',') {
+        } else if (byte == ',') {
             ++*values;
-        } else if ((c == '}' || c == ']') && depth > 0 && --depth == 0) {
+        } else if ((byte == '}' || byte == ']') && depth > 0 && --depth == 0) {
             return at + 1;
         }
     }
@@ -114,29 +115,30 @@ resources_limits(void)
 /* ---- members ---- */
 
 const json_t *
-resource_get(const json_t *o, const char *path)
+resource_get(const json_t *resource, const char *path)
 {
-    while (o != NULL && path[0] != '\0') {
+    while (resource != NULL && path[0] != '\0') {
         const size_t count = strcspn(path, "/");
-        o = json_is_array(o) ? json_array_get(o, 0) : o;
-        o = json_object_getn(o, path, count);
+        resource = json_is_array(resource) ? json_array_get(resource, 0) : resource;
+        resource = json_object_getn(resource, path, count);
         path += count + (path[count] == '/');
     }
-    return o;
+    return resource;
 }
 
 const char *
-resource_text(const json_t *o, const char *path)
+resource_text(const json_t *resource, const char *path)
 {
-    const json_t *v = resource_get(o, path);
-    const char *text = json_string_value(json_is_array(v) ? json_array_get(v, 0) : v);
+    const json_t *value = resource_get(resource, path);
+    const char *text =
+        json_string_value(json_is_array(value) ? json_array_get(value, 0) : value);
     return text == NULL ? "" : text;
 }
 
 bool
-resource_is(const json_t *o, const char *type)
+resource_is(const json_t *resource, const char *type)
 {
-    return strcmp(resource_text(o, "resourceType"), type) == 0;
+    return strcmp(resource_text(resource, "resourceType"), type) == 0;
 }
 
 /* ---- references ---- */
@@ -173,11 +175,11 @@ is_copy(const json_t *a, const json_t *b)
 }
 
 static void
-add_address(struct resources *r, const char *address, const json_t *resource)
+add_address(struct resources *resources, const char *address, const json_t *resource)
 {
-    const json_t *known = json_object_get(r->index, address);
+    const json_t *known = json_object_get(resources->index, address);
     if (known == NULL || !is_copy(known, resource)) {
-        json_object_set(r->index, address,
+        json_object_set(resources->index, address,
                         known == NULL ? (json_t *)(uintptr_t)resource : json_null());
     }
 }
@@ -192,10 +194,10 @@ server_key(const json_t *resource, char out[NAME_CHARS])
 
 /* Return the base URL of a resource's server, with its final slash, or "" if it is unknown. */
 static const char *
-server_of(const struct resources *r, const json_t *resource)
+server_of(const struct resources *resources, const json_t *resource)
 {
     char key[NAME_CHARS];
-    return json_text(r->index, server_key(resource, key));
+    return json_text(resources->index, server_key(resource, key));
 }
 
 void
@@ -228,27 +230,28 @@ resources_open(json_t *root, struct resources *out)
 }
 
 void
-resources_close(struct resources *r)
+resources_close(struct resources *resources)
 {
-    json_decref(r->index);
-    r->index = NULL;
+    json_decref(resources->index);
+    resources->index = NULL;
 }
 
 const json_t *
-resources_at(const struct resources *r, size_t i, char place[RESOURCES_PLACE_CHARS])
+resources_at(const struct resources *resources, size_t index, char place[RESOURCES_PLACE_CHARS])
 {
-    if (!resource_is(r->root, "Bundle")) {
-        snprintf(place, RESOURCES_PLACE_CHARS, "%.60s", resource_text(r->root, "resourceType"));
-        return i == 0 ? r->root : NULL;
+    if (!resource_is(resources->root, "Bundle")) {
+        snprintf(place, RESOURCES_PLACE_CHARS, "%.60s",
+                 resource_text(resources->root, "resourceType"));
+        return index == 0 ? resources->root : NULL;
     }
-    const json_t *entry = json_array_get(json_object_get(r->root, "entry"), i);
+    const json_t *entry = json_array_get(json_object_get(resources->root, "entry"), index);
     const json_t *one = json_object_get(entry, "resource");
-    snprintf(place, RESOURCES_PLACE_CHARS, "Bundle.entry[%zu].resource", i);
+    snprintf(place, RESOURCES_PLACE_CHARS, "Bundle.entry[%zu].resource", index);
     return entry != NULL && one == NULL ? entry : one;
 }
 
 const json_t *
-resources_find(const struct resources *r, const json_t *owner, const json_t *reference)
+resources_find(const struct resources *resources, const json_t *owner, const json_t *reference)
 {
     char address[ADDRESS_CHARS];
     const char *text = json_is_string(reference) ? json_string_value(reference)
@@ -264,16 +267,17 @@ resources_find(const struct resources *r, const json_t *owner, const json_t *ref
     }
     const char *end = relative(text, address);
     if (end == NULL) {
-        const json_t *found = json_object_get(r->index, text);
+        const json_t *found = json_object_get(resources->index, text);
         return json_is_object(found) ? found : NULL;
     }
     char whole[2 * ADDRESS_CHARS];
-    snprintf(whole, sizeof whole, "%s%s", end == address ? server_of(r, owner) : "", address);
-    const json_t *found = json_object_get(r->index, whole);
+    snprintf(whole, sizeof whole, "%s%s", end == address ? server_of(resources, owner) : "",
+             address);
+    const json_t *found = json_object_get(resources->index, whole);
     /* Fall back to "Type/id", unless that resource is on another server. */
     if (found == NULL) {
-        found = json_object_get(r->index, end);
-        const char *server = server_of(r, found);
+        found = json_object_get(resources->index, end);
+        const char *server = server_of(resources, found);
         found = strcmp(whole, end) == 0 || strncmp(whole, server, strlen(server)) == 0 ? found
                                                                                        : NULL;
     }
@@ -281,13 +285,14 @@ resources_find(const struct resources *r, const json_t *owner, const json_t *ref
 }
 
 const json_t *
-resources_find_in(const struct resources *r, const json_t *container, const json_t *owner,
-                  const json_t *reference)
+resources_find_in(const struct resources *resources, const json_t *container,
+                  const json_t *owner, const json_t *reference)
 {
     bool local = resource_text(reference, "reference")[0] == '#';
-    const json_t *found =
-        local || server_of(r, owner)[0] != '\0' ? resources_find(r, owner, reference) : NULL;
-    return found != NULL || (!local && server_of(r, owner)[0] != '\0')
+    const json_t *found = local || server_of(resources, owner)[0] != '\0'
+                              ? resources_find(resources, owner, reference)
+                              : NULL;
+    return found != NULL || (!local && server_of(resources, owner)[0] != '\0')
                ? found
-               : resources_find(r, container, reference);
+               : resources_find(resources, container, reference);
 }

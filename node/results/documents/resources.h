@@ -21,29 +21,29 @@ struct resources {
 
 /* Index the resources in `root`, so that references can be resolved. */
 void resources_open(json_t *root, struct resources *out);
-void resources_close(struct resources *r);
+void resources_close(struct resources *resources);
 
-/* Return resource `i`, or NULL past the end, and write its path, such as
+/* Return resource `index`, or NULL past the end, and write its path, such as
  * "Bundle.entry[3].resource".  For an entry without a resource, the entry itself is
  * returned. */
-const json_t *resources_at(const struct resources *r, size_t i,
+const json_t *resources_at(const struct resources *resources, size_t index,
                            char place[RESOURCES_PLACE_CHARS]);
 
 /* Resolve a Reference in `owner` to a contained resource or one in the Bundle.  A relative
  * reference is resolved against the owner's server.  Return NULL if there is none, or if
  * different resources share the address. */
-const json_t *resources_find(const struct resources *r, const json_t *owner,
+const json_t *resources_find(const struct resources *resources, const json_t *owner,
                              const json_t *reference);
 
 /* Like resources_find, for an `owner` that may be contained in the resource `container`. */
-const json_t *resources_find_in(const struct resources *r, const json_t *container,
+const json_t *resources_find_in(const struct resources *resources, const json_t *container,
                                 const json_t *owner, const json_t *reference);
 
 /* Return the string at a path such as "code/text", or "".  In an array, the first element is
  * used. */
-const char *resource_text(const json_t *o, const char *path);
+const char *resource_text(const json_t *resource, const char *path);
 /* Return the JSON value at a path such as "code/text", or NULL. */
-const json_t *resource_get(const json_t *o, const char *path);
-bool resource_is(const json_t *o, const char *type);
+const json_t *resource_get(const json_t *resource, const char *path);
+bool resource_is(const json_t *resource, const char *type);
 
 #endif

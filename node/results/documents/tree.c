@@ -24,13 +24,13 @@ struct reading {
 };
 
 static void
-stop(struct reading *r, enum status st, const char *why)
+stop(struct reading *reading, enum status st, const char *why)
 {
-    if (r->st == STATUS_OK) {
-        r->st = st;
-        r->why = why;
+    if (reading->st == STATUS_OK) {
+        reading->st = st;
+        reading->why = why;
     }
-    (void)XML_StopParser(r->parser, XML_FALSE);
+    (void)XML_StopParser(reading->parser, XML_FALSE);
 }
 
 /* The name without its namespace's prefix. */
@@ -42,60 +42,63 @@ local(const char *name)
 }
 
 static char *
-keep(struct reading *r, const char *text)
+keep(struct reading *reading, const char *text)
 {
-    return report_text(r->arena, text_view(text));
+    return report_text(reading->arena, text_view(text));
 }
 
 /* Consume the text since the last tag.  Return "" if it is blank or outside a document. */
 static const char *
-take_text(struct reading *r)
+take_text(struct reading *reading)
 {
-    struct view text = {(const uint8_t *)r->text, r->count};
-    r->count = 0;
-    return r->at != NULL && text.count > 0 && text_trim(text).count > 0
-               ? report_text(r->arena, text)
+    struct view text = {(const uint8_t *)reading->text, reading->count};
+    reading->count = 0;
+    return reading->at != NULL && text.count > 0 && text_trim(text).count > 0
+               ? report_text(reading->arena, text)
                : "";
 }
 
 static void XMLCALL
 on_start(void *user, const XML_Char *name, const XML_Char **attributes)
 {
-    struct reading *r = user;
-    size_t n = 0;
-    const char *before = take_text(r);
-    if (++r->depth > TREE_DEPTH_MAX) {
-        stop(r, STATUS_TOO_BIG, _("has more elements within each other than a document may"));
+    struct reading *reading = user;
+    size_t attribute_count = 0;
+    const char *before = take_text(reading);
+    if (++reading->depth > TREE_DEPTH_MAX) {
+        stop(reading, STATUS_TOO_BIG,
+             _("has more elements within each other than a document may"));
         return;
     }
-    if (r->at == NULL && r->sink->root != NULL && strcmp(local(name), r->sink->root) != 0) {
+    if (reading->at == NULL && reading->sink->root != NULL &&
+        strcmp(local(name), reading->sink->root) != 0) {
         return;
     }
-    while (attributes[2 * n] != NULL) {
-        n++;
+    while (attributes[2 * attribute_count] != NULL) {
+        attribute_count++;
     }
-    struct tree *t = report_alloc(r->arena, sizeof *t);
-    struct tree_attribute *list = report_alloc(r->arena, (n + 1) * sizeof *list);
-    if (t == NULL || list == NULL) {
-        stop(r, STATUS_TOO_BIG, _("has a document that is larger than one may be"));
+    struct tree *tree = report_alloc(reading->arena, sizeof *tree);
+    struct tree_attribute *list =
+        report_alloc(reading->arena, (attribute_count + 1) * sizeof *list);
+    if (tree == NULL || list == NULL) {
+        stop(reading, STATUS_TOO_BIG, _("has a document that is larger than one may be"));
         return;
     }
-    for (size_t i = 0; i < n; i++) {
-        list[i] = (struct tree_attribute){.name = keep(r, local(attributes[2 * i])),
-                                          .value = keep(r, attributes[2 * i + 1])};
+    for (size_t i = 0; i < attribute_count; i++) {
+        list[i] = (struct tree_attribute){.name = keep(reading, local(attributes[2 * i])),
+                                          .value = keep(reading, attributes[2 * i + 1])};
         list[i].qualified =
             strchr(attributes[2 * i], ':') != NULL || strcmp(attributes[2 * i], "xmlns") == 0;
     }
-    *t = (struct tree){.name = keep(r, local(name)),
-                       .attributes = list,
-                       .parent = r->at,
-                       .before = before,
-                       .text = ""};
-    if (r->at != NULL) {
-        *(r->at->last == NULL ? &r->at->first : &r->at->last->next) = t;
-        r->at->last = t;
+    *tree = (struct tree){.name = keep(reading, local(name)),
+                          .attributes = list,
+                          .parent = reading->at,
+                          .before = before,
+                          .text = ""};
+    if (reading->at != NULL) {
+        *(reading->at->last == NULL ? &reading->at->first : &reading->at->last->next) = tree;
+        reading->at->last = tree;
     }
-    r->at = t;
+    reading->at = tree;
 }
 
 static enum status read_text(struct view text, const struct tree_sink *sink, bool within,
@@ -104,48 +107,49 @@ static enum status read_text(struct view text, const struct tree_sink *sink, boo
 /* Parse the text of an element outside any document, because an envelope may carry whole
  * documents as escaped text. */
 static void
-read_within(struct reading *r)
+read_within(struct reading *reading)
 {
-    struct view text = text_trim((struct view){(const uint8_t *)r->text, r->count});
+    struct view text = text_trim((struct view){(const uint8_t *)reading->text, reading->count});
     size_t line;
-    if (!r->within && r->sink->root != NULL && text_begins(text, "<") &&
-        text_has(text, r->sink->root)) {
-        enum status st = read_text(text, r->sink, true, r->salvages, &r->why, &line);
+    if (!reading->within && reading->sink->root != NULL && text_begins(text, "<") &&
+        text_has(text, reading->sink->root)) {
+        enum status st =
+            read_text(text, reading->sink, true, reading->salvages, &reading->why, &line);
         if (st != STATUS_OK) {
-            stop(r, st, r->why);
+            stop(reading, st, reading->why);
         }
     }
-    r->count = 0;
+    reading->count = 0;
 }
 
 static void XMLCALL
 on_end(void *user, const XML_Char *name)
 {
-    struct reading *r = user;
+    struct reading *reading = user;
     (void)name;
-    r->depth--;
-    if (r->at == NULL) {
-        read_within(r);
+    reading->depth--;
+    if (reading->at == NULL) {
+        read_within(reading);
         return;
     }
-    r->at->text = take_text(r);
-    const struct tree *t = r->at;
-    r->at = t->parent;
-    if (report_arena_failed(r->arena)) {
-        stop(r, STATUS_TOO_BIG, _("has a document that is larger than one may be"));
-    } else if (r->at == NULL) {
-        if (!r->sink->document(r->sink->user, t)) {
-            stop(r, STATUS_NO_MEMORY, NULL);
+    reading->at->text = take_text(reading);
+    const struct tree *tree = reading->at;
+    reading->at = tree->parent;
+    if (report_arena_failed(reading->arena)) {
+        stop(reading, STATUS_TOO_BIG, _("has a document that is larger than one may be"));
+    } else if (reading->at == NULL) {
+        if (!reading->sink->document(reading->sink->user, tree)) {
+            stop(reading, STATUS_NO_MEMORY, NULL);
         }
-        report_arena_reset(r->arena);
+        report_arena_reset(reading->arena);
     }
 }
 
 static void XMLCALL
 on_text(void *user, const XML_Char *text, int count)
 {
-    struct reading *r = user;
-    list_add_bytes(&r->text, &r->count, &r->room, text, (size_t)count);
+    struct reading *reading = user;
+    list_add_bytes(&reading->text, &reading->count, &reading->room, text, (size_t)count);
 }
 
 static void XMLCALL
@@ -153,9 +157,9 @@ on_type(void *user, const XML_Char *name, const XML_Char *system, const XML_Char
         int internal)
 {
     (void)name, (void)system, (void)public;
-    const struct reading *r = user;
+    const struct reading *reading = user;
     /* A DOCTYPE without an internal subset declares no entity, and Expat fetches nothing. */
-    if (r->salvages && !internal) {
+    if (reading->salvages && !internal) {
         return;
     }
     stop(user, STATUS_MALFORMED,
@@ -164,67 +168,67 @@ on_type(void *user, const XML_Char *name, const XML_Char *system, const XML_Char
 
 /* Parse one root element, and set *used to the number of bytes consumed. */
 static enum status
-read_one(struct reading *r, struct view text, size_t *used, size_t *line)
+read_one(struct reading *reading, struct view text, size_t *used, size_t *line)
 {
-    r->parser = XML_ParserCreate("UTF-8");
-    if (r->parser == NULL) {
+    reading->parser = XML_ParserCreate("UTF-8");
+    if (reading->parser == NULL) {
         return STATUS_NO_MEMORY;
     }
-    XML_SetUserData(r->parser, r);
-    XML_SetElementHandler(r->parser, on_start, on_end);
-    XML_SetCharacterDataHandler(r->parser, on_text);
-    XML_SetStartDoctypeDeclHandler(r->parser, on_type);
-    r->at = NULL;
-    r->depth = 0;
-    r->count = 0;
+    XML_SetUserData(reading->parser, reading);
+    XML_SetElementHandler(reading->parser, on_start, on_end);
+    XML_SetCharacterDataHandler(reading->parser, on_text);
+    XML_SetStartDoctypeDeclHandler(reading->parser, on_type);
+    reading->at = NULL;
+    reading->depth = 0;
+    reading->count = 0;
     /* Expat copies its input, so feed it pieces of doubling size instead of the whole rest of
      * the file. */
     bool whole = true;
     for (size_t at = 0, piece = 4096; whole && at < text.count; at += piece, piece *= 2) {
         piece = piece < text.count - at ? piece : text.count - at;
-        whole = XML_Parse(r->parser, (const char *)text.bytes + at, (int)piece,
+        whole = XML_Parse(reading->parser, (const char *)text.bytes + at, (int)piece,
                           at + piece == text.count) == XML_STATUS_OK;
     }
-    enum XML_Error error = XML_GetErrorCode(r->parser);
-    long at = XML_GetCurrentByteIndex(r->parser);
+    enum XML_Error error = XML_GetErrorCode(reading->parser);
+    long at = XML_GetCurrentByteIndex(reading->parser);
     *used = whole ? text.count : (size_t)(at > 0 ? at : 0);
-    *line = XML_GetCurrentLineNumber(r->parser);
-    XML_ParserFree(r->parser);
+    *line = XML_GetCurrentLineNumber(reading->parser);
+    XML_ParserFree(reading->parser);
     bool more =
         (error == XML_ERROR_JUNK_AFTER_DOC_ELEMENT || error == XML_ERROR_MISPLACED_XML_PI) &&
-        r->depth == 0 && *used > 0;
-    if (r->st == STATUS_OK && !whole && !more) {
-        r->st = error == XML_ERROR_NO_MEMORY ? STATUS_NO_MEMORY : STATUS_MALFORMED;
-        r->why = _("is not well-formed XML");
+        reading->depth == 0 && *used > 0;
+    if (reading->st == STATUS_OK && !whole && !more) {
+        reading->st = error == XML_ERROR_NO_MEMORY ? STATUS_NO_MEMORY : STATUS_MALFORMED;
+        reading->why = _("is not well-formed XML");
     }
-    return r->st;
+    return reading->st;
 }
 
 static enum status
 read_text(struct view text, const struct tree_sink *sink, bool within, bool salvages,
           const char **why, size_t *line)
 {
-    struct reading r = {.sink = sink,
-                        .within = within,
-                        .salvages = salvages,
-                        .arena = report_arena_new(TREE_BYTES_MAX)};
+    struct reading reading = {.sink = sink,
+                              .within = within,
+                              .salvages = salvages,
+                              .arena = report_arena_new(TREE_BYTES_MAX)};
     enum status st = STATUS_OK;
     size_t used = 0, lines = 0;
     *line = 0;
     for (text = text_trim(text); st == STATUS_OK && text.count > 0; text = text_trim(text)) {
-        st = read_one(&r, text, &used, line);
+        st = read_one(&reading, text, &used, line);
         *line += lines;
         lines = *line > 0 ? *line - 1 : 0;
         text = view_from(text, used);
     }
-    for (const struct tree *open = r.at; salvages && open != NULL; open = open->parent) {
+    for (const struct tree *open = reading.at; salvages && open != NULL; open = open->parent) {
         if (open->parent == NULL) {
             (void)sink->document(sink->user, open);
         }
     }
-    *why = r.why;
-    free(r.text);
-    report_arena_free(r.arena);
+    *why = reading.why;
+    free(reading.text);
+    report_arena_free(reading.arena);
     return st;
 }
 
@@ -245,26 +249,26 @@ tree_salvage(struct view text, const struct tree_sink *sink)
 /* ---- querying a tree ---- */
 
 const char *
-tree_attribute(const struct tree *t, const char *name)
+tree_attribute(const struct tree *tree, const char *name)
 {
-    for (const struct tree_attribute *a = t == NULL ? NULL : t->attributes;
-         a != NULL && a->name != NULL; a++) {
-        if (strcmp(a->name, name) == 0) {
-            return a->value;
+    for (const struct tree_attribute *attribute = tree == NULL ? NULL : tree->attributes;
+         attribute != NULL && attribute->name != NULL; attribute++) {
+        if (strcmp(attribute->name, name) == 0) {
+            return attribute->value;
         }
     }
     return "";
 }
 
 const struct tree *
-tree_child(const struct tree *t, const char *name, const struct tree *after)
+tree_child(const struct tree *tree, const char *name, const struct tree *after)
 {
-    const struct tree *first = t != NULL ? t->first : NULL;
-    const struct tree *c = after != NULL ? after->next : first;
-    while (c != NULL && strcmp(c->name, name) != 0) {
-        c = c->next;
+    const struct tree *first = tree != NULL ? tree->first : NULL;
+    const struct tree *child = after != NULL ? after->next : first;
+    while (child != NULL && strcmp(child->name, name) != 0) {
+        child = child->next;
     }
-    return c;
+    return child;
 }
 
 const struct tree *
@@ -280,16 +284,17 @@ tree_next(const struct tree *root, const struct tree *at)
 }
 
 const struct tree *
-tree_at(const struct tree *t, const char *path)
+tree_at(const struct tree *tree, const char *path)
 {
-    while (t != NULL && path[0] != '\0') {
-        size_t n = strcspn(path, "/");
-        const struct tree *c = t->first;
-        while (c != NULL && (strlen(c->name) != n || memcmp(c->name, path, n) != 0)) {
-            c = c->next;
+    while (tree != NULL && path[0] != '\0') {
+        size_t length = strcspn(path, "/");
+        const struct tree *child = tree->first;
+        while (child != NULL &&
+               (strlen(child->name) != length || memcmp(child->name, path, length) != 0)) {
+            child = child->next;
         }
-        t = c;
-        path += n + (path[n] == '/');
+        tree = child;
+        path += length + (path[length] == '/');
     }
-    return t;
+    return tree;
 }

@@ -47,16 +47,17 @@ MUST_USE enum status tree_read(struct view text, const struct tree_sink *sink, c
                                size_t *line);
 
 /* The value of an attribute; "" if there is none. */
-const char *tree_attribute(const struct tree *t, const char *name);
+const char *tree_attribute(const struct tree *tree, const char *name);
 
-/* The first child of this name, or the next one after `after`; NULL: there is none.  `t` and
+/* The first child of this name, or the next one after `after`; NULL: there is none.  `tree` and
  * `after` may be NULL. */
-const struct tree *tree_child(const struct tree *t, const char *name, const struct tree *after);
+const struct tree *tree_child(const struct tree *tree, const char *name,
+                              const struct tree *after);
 
 /* The element of `root` that follows `at` in the order of the document; NULL: there is none. */
 const struct tree *tree_next(const struct tree *root, const struct tree *at);
 
 /* Return the element at a path such as "author/time", or NULL. */
-const struct tree *tree_at(const struct tree *t, const char *path);
+const struct tree *tree_at(const struct tree *tree, const char *path);
 
 #endif

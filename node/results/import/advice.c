@@ -21,33 +21,33 @@ shell_word(const char *text)
 }
 
 static const char *
-sender_of(struct import_run *r)
+sender_of(struct import_run *run)
 {
-    const struct view name = r->sender.names[r->sender.names[0].count > 0 ? 0 : 2];
-    return name.count > 0 ? report_text(r->arena, name) : "*";
+    const struct view name = run->sender.names[run->sender.names[0].count > 0 ? 0 : 2];
+    return name.count > 0 ? report_text(run->arena, name) : "*";
 }
 
 const char *
-advice_command(struct import_run *r, struct advised_row row, bool retries)
+advice_command(struct import_run *run, struct advised_row row, bool retries)
 {
     char line[3 * sizeof(struct shell_word)];
     const bool looks_like_option = row.sent[0] == '-' || row.meaning[0] == '-';
     snprintf(line, sizeof line, "huren map %s--sender %s --system %s %s%s %s",
-             retries ? "--retry " : "", shell_word(sender_of(r)).text, row.field,
+             retries ? "--retry " : "", shell_word(sender_of(run)).text, row.field,
              looks_like_option ? "-- " : "", shell_word(row.sent).text, row.meaning);
-    return report_text(r->arena, text_view(line));
+    return report_text(run->arena, text_view(line));
 }
 
 const char *
-advice_row(struct import_run *r, const char *reason, struct advised_row row)
+advice_row(struct import_run *run, const char *reason, struct advised_row row)
 {
     char line[4 * sizeof(struct shell_word)], sender[60], sent[60];
-    text_show(text_view(sender_of(r)), sender, sizeof sender);
+    text_show(text_view(sender_of(run)), sender, sizeof sender);
     text_show(text_view(row.sent), sent, sizeof sent);
-    r->row_helps = true;
+    run->row_helps = true;
     snprintf(line, sizeof line, _("%s, the code map needs the row %s,%s,%s,%s, so run: %s"),
-             reason, sender, row.field, sent, row.meaning, advice_command(r, row, true));
-    return report_text(r->arena, text_view(line));
+             reason, sender, row.field, sent, row.meaning, advice_command(run, row, true));
+    return report_text(run->arena, text_view(line));
 }
 
 static bool

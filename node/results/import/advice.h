@@ -18,10 +18,10 @@ struct advised_row {
 };
 struct import_run;
 /* Return the command that adds the row.  The run's arena owns it. */
-const char *advice_command(struct import_run *r, struct advised_row row, bool retries);
+const char *advice_command(struct import_run *run, struct advised_row row, bool retries);
 /* Note that a row of the code map would help the current report.  Return `reason`, followed by
  * that row and the command that adds it. */
-const char *advice_row(struct import_run *r, const char *reason, struct advised_row row);
+const char *advice_row(struct import_run *run, const char *reason, struct advised_row row);
 
 /* Return the saved source that knows all these `headings` and reads no others, or NULL.  A
  * second source for the same files would publish their reports twice.  An import that names its

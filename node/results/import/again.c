@@ -12,44 +12,44 @@ struct parts {
 };
 
 static enum status
-keep_part(void *user, const struct imported *n)
+keep_part(void *user, const struct imported *imported)
 {
     struct parts *parts = user;
     assert(parts->count < 2);
-    parts->at[parts->count++] = *n;
+    parts->at[parts->count++] = *imported;
     return STATUS_OK;
 }
 
 static void
-pass_unmapped(void *user, const struct import_unmapped *u)
+pass_unmapped(void *user, const struct import_unmapped *unmapped)
 {
     const struct parts *parts = user;
-    parts->handler->unmapped(parts->handler->user, u);
+    parts->handler->unmapped(parts->handler->user, unmapped);
 }
 
 static enum status
-map_report(struct import_run *r, struct published *was, const struct parts *parts)
+map_report(struct import_run *run, struct published *was, const struct parts *parts)
 {
     Hr__Report *report = was->report;
-    struct draft d = {.report = report,
-                      .usable = {true},
-                      .doubtful = (uint32_t)json_number(was->reading, "unreadable")};
+    struct draft draft = {.report = report,
+                          .usable = {true},
+                          .doubtful = (uint32_t)json_number(was->reading, "unreadable")};
     const bool was_held = report->held;
     const size_t count = report->n_items;
-    const char **codes = report_alloc(r->arena, (report->n_items + 1) * sizeof *codes);
+    const char **codes = report_alloc(run->arena, (report->n_items + 1) * sizeof *codes);
     if (codes == NULL) {
         return STATUS_NO_MEMORY;
     }
     for (size_t i = 0; i < report->n_items; i++) {
         codes[i] = report->items[i]->code;
     }
-    r->sender.names[0] = text_view(report->sending_application);
-    r->sender.names[1] = text_view(json_text(was->reading, "facility"));
-    r->sender.names[2] = text_view(json_text(was->reading, "sender"));
-    issuer_find(r, import_profile(r), ISSUER_COLUMN, text_view(report->institution));
+    run->sender.names[0] = text_view(report->sending_application);
+    run->sender.names[1] = text_view(json_text(was->reading, "facility"));
+    run->sender.names[2] = text_view(json_text(was->reading, "sender"));
+    issuer_find(run, import_profile(run), ISSUER_COLUMN, text_view(report->institution));
     imaging_modality_of(report, was->modality);
-    mapping_again(r, &d);
-    TRY(import_hand_over(r, &d));
+    mapping_again(run, &draft);
+    TRY(import_hand_over(run, &draft));
     was->is_changed = parts->count > 1 || report->held != was_held || report->n_items != count;
     for (size_t i = 0; i < count && i < report->n_items; i++) {
         const Hr__Item *now = report->items[i];
@@ -64,20 +64,20 @@ map_report(struct import_run *r, struct published *was, const struct parts *part
 }
 
 enum status
-import_again(const struct import_options *o, struct published *was,
+import_again(const struct import_options *options, struct published *was,
              const struct import_handler *handler, struct import_counts *counts)
 {
     struct parts parts = {.handler = handler};
     const struct import_handler own = {&parts, keep_part, NULL,
                                        handler->unmapped == NULL ? NULL : pass_unmapped};
-    struct import_run r = {.o = o,
-                           .again = was,
-                           .file = _("published before"),
-                           .raw = text_view(""),
-                           .handler = &own,
-                           .counts = counts,
-                           .arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)};
-    const enum status st = map_report(&r, was, &parts);
-    report_arena_free(r.arena);
+    struct import_run run = {.o = options,
+                             .again = was,
+                             .file = _("published before"),
+                             .raw = text_view(""),
+                             .handler = &own,
+                             .counts = counts,
+                             .arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)};
+    const enum status st = map_report(&run, was, &parts);
+    report_arena_free(run.arena);
     return st;
 }

@@ -33,7 +33,7 @@ struct published {
 
 /* Map and finish `was->report` again, and pass it to `handler`.  Return STATUS_NO_MEMORY or the
  * handler's status. */
-MUST_USE enum status import_again(const struct import_options *o, struct published *was,
+MUST_USE enum status import_again(const struct import_options *options, struct published *was,
                                   const struct import_handler *handler,
                                   struct import_counts *counts);
 

@@ -67,19 +67,19 @@ is_complete(struct view content, const struct attachment_type *type)
 }
 
 static void
-append(struct report_arena *arena, struct draft *d, const Hr__Attachment *a,
+append(struct report_arena *arena, struct draft *draft, const Hr__Attachment *attachment,
        struct view content)
 {
-    Hr__Report *report = d->report;
-    if (d->files == NULL) {
-        d->files = report_alloc(arena, ATTACHMENTS_MAX * sizeof *d->files);
+    Hr__Report *report = draft->report;
+    if (draft->files == NULL) {
+        draft->files = report_alloc(arena, ATTACHMENTS_MAX * sizeof *draft->files);
         report->attachments = report_alloc(arena, ATTACHMENTS_MAX * sizeof(Hr__Attachment *));
     }
     Hr__Attachment *kept = report_alloc(arena, sizeof *kept);
     uint8_t *bytes = report_alloc(arena, content.count);
     if (!report_arena_failed(arena)) {
-        *kept = *a;
-        d->files[report->n_attachments] =
+        *kept = *attachment;
+        draft->files[report->n_attachments] =
             (struct view){memcpy(bytes, content.bytes, content.count), content.count};
         report->attachments[report->n_attachments++] = kept;
     }
@@ -87,7 +87,7 @@ append(struct report_arena *arena, struct draft *d, const Hr__Attachment *a,
 
 /* Attach `content` to the report.  Return NULL, or the reason why the file is left out. */
 static const char *
-keep(struct report_arena *arena, struct draft *d, struct view content)
+keep(struct report_arena *arena, struct draft *draft, struct view content)
 {
     static_assert(ATTACHMENT_BYTES_MAX == 10 << 20 && ATTACHMENTS_MAX == 32,
                   "see the messages");
@@ -100,37 +100,37 @@ keep(struct report_arena *arena, struct draft *d, struct view content)
         return _(losses[INCOMPLETE]);
     }
     attachment_hash(content, sha256);
-    if (attachment_is_listed(d->report, sha256)) {
+    if (attachment_is_listed(draft->report, sha256)) {
         return NULL;
     }
-    if (d->report->n_attachments == ATTACHMENTS_MAX) {
+    if (draft->report->n_attachments == ATTACHMENTS_MAX) {
         return _(losses[TOO_MANY]);
     }
-    Hr__Attachment a;
-    hr__attachment__init(&a);
-    a.sha256 = report_text(arena, text_view(sha256));
-    a.media_type = report_text(arena, text_view(type->media_type));
-    a.bytes = (uint32_t)content.count;
-    append(arena, d, &a, content);
+    Hr__Attachment attachment;
+    hr__attachment__init(&attachment);
+    attachment.sha256 = report_text(arena, text_view(sha256));
+    attachment.media_type = report_text(arena, text_view(type->media_type));
+    attachment.bytes = (uint32_t)content.count;
+    append(arena, draft, &attachment, content);
     return NULL;
 }
 
 void
-attachments_take(struct import_run *r, struct draft *d, struct place at, struct view text)
+attachments_take(struct import_run *run, struct draft *draft, struct place at, struct view text)
 {
     if (text.count == 0) {
         return;
     }
     if (text_is(text, ATTACHMENTS_TOO_LARGE)) {
-        import_warn(r, at, _(losses[NOT_FETCHED]), text_view(""));
+        import_warn(run, at, _(losses[NOT_FETCHED]), text_view(""));
         return;
     }
     /* Decode outside the arena, because each row of a table may repeat the file. */
     uint8_t *room = xmalloc(text.count);
-    const char *why = keep(r->arena, d, attachment_decode(text, room));
+    const char *why = keep(run->arena, draft, attachment_decode(text, room));
     free(room);
     if (why != NULL) {
-        import_warn(r, at, why, text_view(""));
+        import_warn(run, at, why, text_view(""));
     }
 }
 
@@ -145,22 +145,24 @@ struct pieces {
 
 /* The data of a value is its last component, because senders leave out the ones before it. */
 static struct view
-data_of(const struct message *m, struct view value)
+data_of(const struct message *message, struct view value)
 {
-    return text_trim(view_from(value, span_through_last(value, m->d.component)));
+    return text_trim(view_from(value, span_through_last(value, message->d.component)));
 }
 
 /* Append a piece without its line breaks.  False: it is not Base64, and nothing was added. */
 static bool
-add_piece(struct message *m, struct pieces *file, struct view data)
+add_piece(struct message *message, struct pieces *file, struct view data)
 {
     size_t count = file->count;
-    for (const char *c = message_text(m, data); *c != '\0' && count < file->room; c++) {
+    for (const char *at = message_text(message, data); *at != '\0' && count < file->room;
+         at++) {
         /* The first piece may begin with the prefix of a data URL. */
-        const bool is_prefix = file->count == 0 && strchr(":;,", *c) != NULL;
-        if (text_is_letter((uint8_t)*c) || strchr("0123456789+/=", *c) != NULL || is_prefix) {
-            file->digits[count++] = *c;
-        } else if (*c != '\n' && *c != m->d.repetition && (*c != ' ' || file->count > 0)) {
+        const bool is_prefix = file->count == 0 && strchr(":;,", *at) != NULL;
+        if (text_is_letter((uint8_t)*at) || strchr("0123456789+/=", *at) != NULL || is_prefix) {
+            file->digits[count++] = *at;
+        } else if (*at != '\n' && *at != message->d.repetition &&
+                   (*at != ' ' || file->count > 0)) {
             return false;
         }
     }
@@ -198,15 +200,17 @@ is_whole_file(struct view content)
 
 /* Return the data of the segment `next` if it may continue the file of the OBX `first`. */
 static struct view
-continuation(const struct message *m, uint32_t first, uint32_t next)
+continuation(const struct message *message, uint32_t first, uint32_t next)
 {
     enum { LONGER_THAN_A_RESULT = 40 };
-    if (next == m->count || strcmp(m->segments[next].name, "OBX") != 0) {
+    if (next == message->count || strcmp(message->segments[next].name, "OBX") != 0) {
         return text_view("");
     }
-    const struct hl7_segment *a = &m->segments[first], *b = &m->segments[next];
-    const struct view data = data_of(m, hl7_field(&m->d, b, 5));
-    const bool same_code = view_equal(hl7_value(&m->d, a, 3, 1), hl7_value(&m->d, b, 3, 1));
+    const struct hl7_segment *one = &message->segments[first],
+                             *other = &message->segments[next];
+    const struct view data = data_of(message, hl7_field(&message->d, other, 5));
+    const bool same_code =
+        view_equal(hl7_value(&message->d, one, 3, 1), hl7_value(&message->d, other, 3, 1));
     const bool fits =
         same_code || data.count >= LONGER_THAN_A_RESULT || text_ends_any(data, "=") > 0;
     return fits && !attachment_is_encoded(data) ? data : text_view("");
@@ -214,26 +218,26 @@ continuation(const struct message *m, uint32_t first, uint32_t next)
 
 /* Decode the file that begins with `data` in the OBX *at, and move *at to its last piece. */
 static struct view
-join_pieces(struct message *m, struct view data, uint32_t *at)
+join_pieces(struct message *message, struct view data, uint32_t *at)
 {
     const uint32_t first = *at;
     size_t room = data.count;
-    for (uint32_t i = first + 1; continuation(m, first, i).count > 0; i++) {
-        room += continuation(m, first, i).count;
+    for (uint32_t i = first + 1; continuation(message, first, i).count > 0; i++) {
+        room += continuation(message, first, i).count;
     }
     struct pieces file = {.room = room,
-                          .digits = report_alloc(m->run->arena, room),
-                          .content = report_alloc(m->run->arena, room)};
-    if (report_arena_failed(m->run->arena) || !add_piece(m, &file, data)) {
+                          .digits = report_alloc(message->run->arena, room),
+                          .content = report_alloc(message->run->arena, room)};
+    if (report_arena_failed(message->run->arena) || !add_piece(message, &file, data)) {
         return text_view("");
     }
     for (bool is_last = false; !is_last; ++*at) {
-        const struct view next = continuation(m, first, *at + 1);
+        const struct view next = continuation(message, first, *at + 1);
         /* A short word after a whole file is a finding, such as "Normal". */
         is_last = 2 * next.count < data.count;
         const bool is_word =
             is_last && text_ends_any(next, "=") == 0 && is_whole_file(decode_pieces(&file));
-        if (next.count == 0 || is_word || !add_piece(m, &file, next)) {
+        if (next.count == 0 || is_word || !add_piece(message, &file, next)) {
             break;
         }
     }
@@ -241,91 +245,94 @@ join_pieces(struct message *m, struct view data, uint32_t *at)
 }
 
 static void
-take_repetitions(struct message *m, struct draft *d, struct place at, struct view value)
+take_repetitions(struct message *message, struct draft *draft, struct place at,
+                 struct view value)
 {
     bool started = false;
-    for (struct view one; hl7_next_piece(&value, m->d.repetition, &started, &one);) {
+    for (struct view one; hl7_next_piece(&value, message->d.repetition, &started, &one);) {
         struct view data = one;
         /* Some senders leave out one of the four components before the data. */
         for (uint32_t component = 5; component > 1 && !attachment_is_encoded(data);
              component--) {
-            data = view_or(hl7_component(&m->d, one, component), data);
+            data = view_or(hl7_component(&message->d, one, component), data);
         }
         /* Analysers send histograms in formats of their own with every blood count. */
-        if (attachment_is_encoded(data) || strcmp(d->report->kind, "laboratory") != 0) {
-            attachments_take(m->run, d, at, text_view(message_text(m, data)));
+        if (attachment_is_encoded(data) || strcmp(draft->report->kind, "laboratory") != 0) {
+            attachments_take(message->run, draft, at, text_view(message_text(message, data)));
         }
     }
 }
 
 /* Replace the observation's value by an HL7 ED value that names only the file's type. */
 static void
-leave_notice(struct message *m, struct observation *o, struct view content)
+leave_notice(struct message *message, struct observation *observation, struct view content)
 {
     char value[16];
     const struct attachment_type *type = attachment_type_of(content);
-    snprintf(value, sizeof value, "%c%c%s", m->d.component, m->d.component,
+    snprintf(value, sizeof value, "%c%c%s", message->d.component, message->d.component,
              type == NULL ? "?" : type->extension);
-    o->type = text_view("ED");
-    o->value = text_view(report_text(m->run->arena, text_view(value)));
+    observation->type = text_view("ED");
+    observation->value = text_view(report_text(message->run->arena, text_view(value)));
 }
 
 uint32_t
-attachments_take_observation(struct message *m, struct draft *d, uint32_t at,
-                             struct observation *o)
+attachments_take_observation(struct message *message, struct draft *draft, uint32_t at,
+                             struct observation *observation)
 {
     enum { FILE_DIGITS_MIN = 16 };
-    const struct place place = message_place(&m->segments[at], 5);
-    const struct view data = data_of(m, o->value);
+    const struct place place = message_place(&message->segments[at], 5);
+    const struct view data = data_of(message, observation->value);
     const bool is_file = data.count >= FILE_DIGITS_MIN && attachment_is_encoded(data);
     char letter = '\0';
     bool doubtful;
-    const bool is_declared =
-        text_is_any(o->type, "ED") &&
-        attachment_is_notice(text_view(observation_value(m, o, "\n", &doubtful)));
+    const bool is_declared = text_is_any(observation->type, "ED") &&
+                             attachment_is_notice(text_view(
+                                 observation_value(message, observation, "\n", &doubtful)));
     if (!is_file && !is_declared) {
         return at;
     }
-    (void)item_status_word(import_code(m->run, COLUMN_STATUS, o->status), &letter);
+    (void)item_status_word(import_code(message->run, COLUMN_STATUS, observation->status),
+                           &letter);
     const bool is_void = letter != '\0' && strchr("DWXRI", letter) != NULL;
-    d->file_status = is_void ? d->file_status : letter;
-    const bool is_repeated = hl7_piece(o->value, m->d.repetition, 2).count > 0;
-    const bool has_pieces = is_file && !is_repeated && continuation(m, at, at + 1).count > 0 &&
-                            !is_whole_file(attachment_decode(data, m->scratch));
+    draft->file_status = is_void ? draft->file_status : letter;
+    const bool is_repeated = hl7_piece(observation->value, message->d.repetition, 2).count > 0;
+    const bool has_pieces = is_file && !is_repeated &&
+                            continuation(message, at, at + 1).count > 0 &&
+                            !is_whole_file(attachment_decode(data, message->scratch));
     if (is_declared && !has_pieces) {
         if (!is_void) {
-            take_repetitions(m, d, place, o->value);
+            take_repetitions(message, draft, place, observation->value);
         }
         return at;
     }
-    const struct view content = join_pieces(m, data, &at);
-    const char *why = is_void ? NULL : keep(m->run->arena, d, content);
+    const struct view content = join_pieces(message, data, &at);
+    const char *why = is_void ? NULL : keep(message->run->arena, draft, content);
     if (why != NULL) {
-        import_warn(m->run, place, why, text_view(""));
+        import_warn(message->run, place, why, text_view(""));
     }
-    leave_notice(m, o, content);
+    leave_notice(message, observation, content);
     return at;
 }
 
 void
-attachments_take_document(struct message *m, struct draft *d)
+attachments_take_document(struct message *message, struct draft *draft)
 {
-    uint32_t first = m->count;
-    while (first > 0 && strcmp(m->segments[first - 1].name, ATTACHMENT_SEGMENT) == 0) {
+    uint32_t first = message->count;
+    while (first > 0 && strcmp(message->segments[first - 1].name, ATTACHMENT_SEGMENT) == 0) {
         first--;
     }
-    for (uint32_t i = first; i < m->count; i++) {
-        attachments_take(m->run, d, (struct place){0},
-                         text_view(message_value(m, &m->segments[i], 1, 1)));
+    for (uint32_t i = first; i < message->count; i++) {
+        attachments_take(message->run, draft, (struct place){0},
+                         text_view(message_value(message, &message->segments[i], 1, 1)));
     }
 }
 
 void
-attachments_withhold(struct import_run *r, struct draft *d)
+attachments_withhold(struct import_run *run, struct draft *draft)
 {
-    if (d->report->n_attachments > 0 && !d->report->held) {
-        d->report->n_attachments = 0;
-        import_warn(r, (struct place){0},
+    if (draft->report->n_attachments > 0 && !draft->report->held) {
+        draft->report->n_attachments = 0;
+        import_warn(run, (struct place){0},
                     _("the attachments may show a restricted result and are left out of the "
                       "open report"),
                     text_view(""));

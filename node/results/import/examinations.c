@@ -6,34 +6,35 @@
 static const char *
 explain(const void *user, struct view word)
 {
-    const struct import_run *r = user;
-    return codemap_word(r->o->map, &r->sender, word);
+    const struct import_run *run = user;
+    return codemap_word(run->o->map, &run->sender, word);
 }
 
 struct examination_source
-examinations_source(const struct import_run *r, const Hr__Report *report, const Hr__Item *item)
+examinations_source(const struct import_run *run, const Hr__Report *report,
+                    const Hr__Item *item)
 {
     struct examination_source source = examination_source_of(report, item);
     /* The parser knows few English words, so replace an item's English name by its Chinese
      * one. */
     const struct view name = text_view(source.name);
     const struct catalog_item *named =
-        text_is_ascii(name) ? suggest_named(codemap_names(r->o->map), name, 0) : NULL;
+        text_is_ascii(name) ? suggest_named(codemap_names(run->o->map), name, 0) : NULL;
     if (named != NULL && strcmp(named->kind, "imaging") == 0 && !named->site_open) {
         source.name = named->name;
     }
     source.explain = explain;
-    source.user = r;
+    source.user = run;
     return source;
 }
 
 /* Parse a result's examinations.  If its texts lack a modality, take that from its item
  * code. */
 static struct examinations
-examinations_of_result(const struct import_run *r, const Hr__Report *report,
+examinations_of_result(const struct import_run *run, const Hr__Report *report,
                        const Hr__Item *item)
 {
-    struct examination_source source = examinations_source(r, report, item);
+    struct examination_source source = examinations_source(run, report, item);
     const struct examinations reading = examinations_read(&source);
     if (item->code[0] != '\0' && reading.lacks_modality) {
         source.modality = item->code;
@@ -52,28 +53,28 @@ names_examinations(const Hr__Report *report, const Hr__Item *item)
 }
 
 void
-examinations_note_modality(struct import_run *r, const Hr__Report *report, Hr__Item *item,
+examinations_note_modality(struct import_run *run, const Hr__Report *report, Hr__Item *item,
                            struct view modality)
 {
-    char *stated = report_text(r->arena, modality);
+    char *stated = report_text(run->arena, modality);
     if (!names_examinations(report, item) || item->code[0] != '\0' ||
         !examination_is_one_modality(examination_modalities(stated))) {
         return;
     }
-    const struct examinations reading = examinations_of_result(r, report, item);
+    const struct examinations reading = examinations_of_result(run, report, item);
     if (reading.lacks_modality) {
-        item->method = report_join(r->arena, stated, " ", item->method);
+        item->method = report_join(run->arena, stated, " ", item->method);
     }
 }
 
 bool
-examinations_need_no_answer(const struct import_run *r, const Hr__Report *report,
+examinations_need_no_answer(const struct import_run *run, const Hr__Report *report,
                             const Hr__Item *item)
 {
     if (!names_examinations(report, item)) {
         return false;
     }
-    const struct examinations reading = examinations_of_result(r, report, item);
+    const struct examinations reading = examinations_of_result(run, report, item);
     return reading.unknown[0] == '\0' && (reading.is_explained || examination_is_part(item));
 }
 
@@ -118,13 +119,13 @@ leave_to_mapping(struct examinations *reading, const struct catalog_item *mapped
 
 /* Return the items that the source or the code map gives a result. */
 static struct examination_items
-stated_items(const struct import_run *r, const struct codemap_key *key,
+stated_items(const struct import_run *run, const struct codemap_key *key,
              const struct catalog_item *own)
 {
-    const struct catalog *catalog = codemap_catalog(r->o->map);
+    const struct catalog *catalog = codemap_catalog(run->o->map);
     struct examination_items items = {.at = {own}, .count = 1};
-    const char *more = codemap_find(r->o->map, &r->sender, key) == own
-                           ? codemap_further_items(r->o->map, &r->sender, key)
+    const char *more = codemap_find(run->o->map, &run->sender, key) == own
+                           ? codemap_further_items(run->o->map, &run->sender, key)
                            : "";
     while (more[0] != '\0') {
         const size_t bytes = strcspn(more, " ");
@@ -144,15 +145,17 @@ names_region(const struct examinations *reading)
     return names;
 }
 
-/* Is `e` an organ within a body section that one of `items` covers?  The organs in 肝胆胰脾CT,
- * for example, only spell out the upper abdomen. */
+/* Is `examination` an organ within a body section that one of `items` covers?  The organs in
+ * 肝胆胰脾CT, for example, only spell out the upper abdomen. */
 static bool
-spells_out_block(const struct examination *e, const struct examination_items *items)
+spells_out_block(const struct examination *examination, const struct examination_items *items)
 {
     bool does = false;
-    for (size_t i = 0; i < items->count && region_role(e->region) == ROLE_REGION; i++) {
+    for (size_t i = 0; i < items->count && region_role(examination->region) == ROLE_REGION;
+         i++) {
         const uint16_t whole = examinations_named(items->at[i]->name).at->region;
-        does |= region_role(whole) == ROLE_BLOCK && region_is_within(e->region, whole);
+        does |=
+            region_role(whole) == ROLE_BLOCK && region_is_within(examination->region, whole);
     }
     return does;
 }
@@ -188,30 +191,30 @@ key_of(const Hr__Item *item)
 
 /* Find the items of a result.  Return false if the result is to be left unchanged. */
 static bool
-find_items(const struct import_run *r, const Hr__Report *report, const Hr__Item *item,
+find_items(const struct import_run *run, const Hr__Report *report, const Hr__Item *item,
            struct examination_items *out)
 {
-    const struct codemap *map = r->o->map;
+    const struct codemap *map = run->o->map;
     const struct codemap_key key = key_of(item);
-    const bool has_row = codemap_find(map, &r->sender, &key) != NULL;
+    const bool has_row = codemap_find(map, &run->sender, &key) != NULL;
     const struct catalog_item *own =
         catalog_by_code(codemap_catalog(map), text_view(item->code));
-    struct examinations reading = examinations_of_result(r, report, item);
+    struct examinations reading = examinations_of_result(run, report, item);
     const struct examination_items read = suggest_examinations(codemap_names(map), &reading);
     *out = read;
     add_named_parts(codemap_names(map), &reading, out);
     /* If only some examinations of the name have items, a "-" in the code map applies just to
      * the others. */
     if (own == NULL) {
-        const bool is_refused = read.missing == 0 && codemap_is_none(map, &r->sender, &key);
+        const bool is_refused = read.missing == 0 && codemap_is_none(map, &run->sender, &key);
         return item->code[0] == '\0' && !has_row && !is_refused;
     }
-    const bool rests_on_words = r->again != NULL && reading.is_explained && !has_row;
+    const bool rests_on_words = run->again != NULL && reading.is_explained && !has_row;
     if (rests_on_words || site_overrules(report, item, &reading, own)) {
         return true;
     }
     const bool is_one = reading.count == 1;
-    *out = stated_items(r, &key, own);
+    *out = stated_items(run, &key, own);
     for (size_t i = 0; i < out->count; i++) {
         if (!examination_items_have(&read, out->at[i])) {
             reading.count = is_one ? 0 : reading.count;
@@ -232,56 +235,56 @@ find_items(const struct import_run *r, const Hr__Report *report, const Hr__Item 
 }
 
 static void
-add_part(struct import_run *r, Hr__Report *report, const Hr__Item *whole, const char *code)
+add_part(struct import_run *run, Hr__Report *report, const Hr__Item *whole, const char *code)
 {
     for (size_t i = 0; code[0] != '\0' && i < report->n_items; i++) {
         if (strcmp(report->items[i]->code, code) == 0) {
             return;
         }
     }
-    Hr__Item *part = report_add_item(r->arena, report);
+    Hr__Item *part = report_add_item(run->arena, report);
     if (part != NULL) {
         *part = *whole;
-        part->code = report_text(r->arena, text_view(code));
-        part->sub_id = report_join(r->arena, report_text(r->arena, text_view(EXAMINATION_PART)),
-                                   "", part->code);
+        part->code = report_text(run->arena, text_view(code));
+        part->sub_id = report_join(
+            run->arena, report_text(run->arena, text_view(EXAMINATION_PART)), "", part->code);
     }
 }
 
 /* Should a retry keep the parts that the result already has?  Without an answer from the
  * operator, it removes no part that an earlier release read from the name. */
 static bool
-keeps_parts(const struct import_run *r, const Hr__Report *report, const Hr__Item *item)
+keeps_parts(const struct import_run *run, const Hr__Report *report, const Hr__Item *item)
 {
     const struct codemap_key key = key_of(item);
-    if (r->again == NULL || item->code[0] == '\0' ||
-        codemap_find(r->o->map, &r->sender, &key) != NULL) {
+    if (run->again == NULL || item->code[0] == '\0' ||
+        codemap_find(run->o->map, &run->sender, &key) != NULL) {
         return false;
     }
-    const struct examinations reading = examinations_of_result(r, report, item);
+    const struct examinations reading = examinations_of_result(run, report, item);
     return !reading.is_explained && reading.unknown[0] == '\0';
 }
 
 /* Fill in the report's site and side from the name, because the rules need them for the item
  * that covers all limbs. */
 static void
-state_limb(struct import_run *r, Hr__Report *report, const Hr__Item *item)
+state_limb(struct import_run *run, Hr__Report *report, const Hr__Item *item)
 {
     static const char *const sides[] = {"", "left", "right", "both"};
-    const struct examinations reading = examinations_of_result(r, report, item);
+    const struct examinations reading = examinations_of_result(run, report, item);
     const uint16_t region = reading.at->region;
     const bool is_site =
         region_is_within(region, REGION_SURFACE) && region_role(region) != ROLE_AREA;
     if (reading.count == 1 && is_site && report->body_site[0] == '\0') {
-        report->body_site = report_text(r->arena, region_name(region));
+        report->body_site = report_text(run->arena, region_name(region));
     }
     if (reading.count == 1 && report->side[0] == '\0') {
-        report->side = report_text(r->arena, text_view(sides[reading.at->sides]));
+        report->side = report_text(run->arena, text_view(sides[reading.at->sides]));
     }
 }
 
 void
-examinations_divide(struct import_run *r, Hr__Report *report)
+examinations_divide(struct import_run *run, Hr__Report *report)
 {
     /* Skip a stored report that holds only parts, because they cannot be derived again. */
     if (strcmp(report->kind, "imaging") != 0 ||
@@ -293,31 +296,32 @@ examinations_divide(struct import_run *r, Hr__Report *report)
     report->items = NULL; /* Build a new list, because a stored report's list cannot grow. */
     report->n_items = 0;
     for (size_t i = 0; i < sent_count; i++) {
-        if (!examination_is_part(sent[i]) && report_add_item(r->arena, report) != NULL) {
+        if (!examination_is_part(sent[i]) && report_add_item(run->arena, report) != NULL) {
             report->items[report->n_items - 1] = sent[i];
         }
     }
     for (size_t i = 0, count = report->n_items; i < count; i++) {
         Hr__Item *item = report->items[i];
         struct examination_items found;
-        if (!names_examinations(report, item) || !find_items(r, report, item, &found)) {
+        if (!names_examinations(report, item) || !find_items(run, report, item, &found)) {
             continue;
         }
-        for (size_t k = keeps_parts(r, report, item) ? count : sent_count; k < sent_count;
+        for (size_t k = keeps_parts(run, report, item) ? count : sent_count; k < sent_count;
              k++) {
             if (sent[k]->code[0] != '\0' && strcmp(sent[k]->name, item->name) == 0) {
-                add_part(r, report, sent[k], sent[k]->code);
+                add_part(run, report, sent[k], sent[k]->code);
             }
         }
         if (count == 1 && item->code[0] == '\0' && found.count == 1 && found.at[0]->site_open) {
-            state_limb(r, report, item);
+            state_limb(run, report, item);
         }
-        item->code = report_text(r->arena, text_view(found.count > 0 ? found.at[0]->code : ""));
+        item->code =
+            report_text(run->arena, text_view(found.count > 0 ? found.at[0]->code : ""));
         for (size_t k = 1; k < found.count; k++) {
-            add_part(r, report, item, found.at[k]->code);
+            add_part(run, report, item, found.at[k]->code);
         }
         if (found.count > 0 && found.missing != 0) {
-            add_part(r, report, item, "");
+            add_part(run, report, item, "");
         }
     }
 }

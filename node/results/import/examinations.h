@@ -11,22 +11,22 @@
 
 /* A report has no field for the modality that its source states in a column.  Put it before the
  * method of an unmapped result if the name cannot be read without it. */
-void examinations_note_modality(struct import_run *r, const Hr__Report *report, Hr__Item *item,
-                                struct view modality);
+void examinations_note_modality(struct import_run *run, const Hr__Report *report,
+                                Hr__Item *item, struct view modality);
 
 /* Split each imaging result into one result per examination, replacing the parts from an
  * earlier call.  A mapped result keeps its item, unless its name has no region (CT平扫) and its
  * site names a different one. */
-void examinations_divide(struct import_run *r, Hr__Report *report);
+void examinations_divide(struct import_run *run, Hr__Report *report);
 
 /* Return what a result says that it examined, with the words that the code map explains. */
-struct examination_source examinations_source(const struct import_run *r,
+struct examination_source examinations_source(const struct import_run *run,
                                               const Hr__Report *report, const Hr__Item *item);
 
 /* Return whether an unmapped imaging result needs no answer from the operator, because the
  * catalog simply has no item for it.  That holds if it has no unknown word, and either is a
  * part or has words that the operator explained. */
-bool examinations_need_no_answer(const struct import_run *r, const Hr__Report *report,
+bool examinations_need_no_answer(const struct import_run *run, const Hr__Report *report,
                                  const Hr__Item *item);
 
 #endif

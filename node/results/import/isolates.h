@@ -29,11 +29,11 @@ void isolates_uncode_drugs(Hr__Report *report);
 
 /* Return the culture item for this row's specimen, or else the item for bacterial
  * identification. */
-const struct catalog_item *isolate_item(const struct import_run *r, const Hr__Report *report,
+const struct catalog_item *isolate_item(const struct import_run *run, const Hr__Report *report,
                                         const Hr__Item *item);
 
 /* Give a culture's item to those of its rows that state growth or no growth.  Then add a result
  * for each organism that only other rows name, such as its susceptibilities. */
-void isolates_add(struct import_run *r, struct draft *d);
+void isolates_add(struct import_run *run, struct draft *draft);
 
 #endif

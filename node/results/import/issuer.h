@@ -17,21 +17,21 @@ enum issuer_naming {
     ISSUER_COLUMN    /* named in a column that the operator has confirmed */
 };
 
-bool issuer_hosts_clinics(const struct import_options *o);
+bool issuer_hosts_clinics(const struct import_options *options);
 /* The hosted clinic for which the caller acts, or NULL. */
-const char *issuer_acting_clinic(const struct import_options *o);
+const char *issuer_acting_clinic(const struct import_options *options);
 
 /* Does this heading usually stand above the issuing institution? */
 bool issuer_is_heading(struct view heading);
 
 /* Does the text mean a member, by itself or by the code map? */
-bool issuer_is_member(const struct import_run *r, struct view text);
+bool issuer_is_member(const struct import_run *run, struct view text);
 /* Would the text need a code map row to name a member?  True only at a node that hosts clinics,
  * if the caller names no member and the text is no member's code or name. */
-bool issuer_is_alias(const struct import_options *o, struct view text);
+bool issuer_is_alias(const struct import_options *options, struct view text);
 
-/* Set r->issuer, and the clinic of r->sender.  `source` may be NULL. */
-void issuer_find(struct import_run *r, const struct profile *source, enum issuer_naming naming,
-                 struct view text);
+/* Set run->issuer, and the clinic of run->sender.  `source` may be NULL. */
+void issuer_find(struct import_run *run, const struct profile *source,
+                 enum issuer_naming naming, struct view text);
 
 #endif

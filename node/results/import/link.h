@@ -16,21 +16,21 @@ bool link_is_written(struct view value);
 
 /* Store the link in `value`, and any password beside it, in the draft.  A report keeps only its
  * first link.  Warn and return false if other hospitals could not open the link. */
-bool link_take(struct import_run *r, struct place at, struct draft *d, struct view value);
+bool link_take(struct import_run *run, struct place at, struct draft *draft, struct view value);
 
 /* link_take_code remembers a password from a separate field, which may come before or after the
  * link. link_finish appends it to the link once the whole report is read. */
-void link_take_code(struct import_run *r, struct draft *d, struct view code);
-void link_finish(struct import_run *r, struct draft *d);
+void link_take_code(struct import_run *run, struct draft *draft, struct view code);
+void link_finish(struct import_run *run, struct draft *draft);
 
 /* Move a link to the images from the findings or impression `text` into the draft, so that it
  * is not printed, and return the remaining text.  Other addresses and informative words stay in
  * the text. */
-char *link_out_of(struct import_run *r, struct draft *d, char *text);
+char *link_out_of(struct import_run *run, struct draft *draft, char *text);
 
 /* Return the observation's text if it holds a web address, and its type (RP) or name shows it
  * to be a link to the images.  Otherwise, and for a pointer to a PDF file, return NULL. */
-char *link_of_observation(struct message *m, const struct observation *o);
+char *link_of_observation(struct message *message, const struct observation *observation);
 
 /* link_show writes a printable form of a link, without credentials, path or query. */
 enum { LINK_SHOWN_CHARS = 200 };

@@ -50,21 +50,21 @@ mapping_panel(const Hr__Report *report, const Hr__Item *item)
  * text gives SPECIMEN_OTHER and so is not taken for blood, unless it is a code that
  * unexplained_takes_default accepts. */
 static uint32_t
-stated_kinds(const struct pass *p, const char *specimen)
+stated_kinds(const struct pass *pass, const char *specimen)
 {
     const struct view text = text_view(specimen);
-    const uint32_t kinds = import_specimen(p->run, text);
+    const uint32_t kinds = import_specimen(pass->run, text);
     if (kinds != 0 || text.count == 0 || text_is(text, SPECIMEN_NOT_STATED) ||
         is_placeholder(text)) {
         return kinds;
     }
-    if (strcmp(p->report->kind, "laboratory") != 0) {
+    if (strcmp(pass->report->kind, "laboratory") != 0) {
         return 0;
     }
     const bool is_word = text_has_any(text, "other|unknown|tube|管") || text.bytes[0] >= 0x80 ||
                          specimen_is_tube(text);
-    return !is_word && unexplained_takes_default(p->run, import_profile(p->run), FACT_SPECIMEN,
-                                                 text)
+    return !is_word && unexplained_takes_default(pass->run, import_profile(pass->run),
+                                                 FACT_SPECIMEN, text)
                ? 0
                : SPECIMEN_OTHER;
 }
@@ -72,14 +72,14 @@ stated_kinds(const struct pass *p, const char *specimen)
 /* Return the specimen kinds of a result: from its own specimen if it has one, else from the
  * report's. */
 static uint32_t
-kinds_of_result(struct pass *p, const Hr__Item *item)
+kinds_of_result(struct pass *pass, const Hr__Item *item)
 {
-    if (!p->specimens_read) {
-        p->specimens = stated_kinds(p, p->report->specimen);
-        p->specimens_read = true;
+    if (!pass->specimens_read) {
+        pass->specimens = stated_kinds(pass, pass->report->specimen);
+        pass->specimens_read = true;
     }
     const uint32_t kinds =
-        item->specimen[0] != '\0' ? stated_kinds(p, item->specimen) : p->specimens;
+        item->specimen[0] != '\0' ? stated_kinds(pass, item->specimen) : pass->specimens;
     if (kinds != SPECIMEN_OTHER) {
         return kinds;
     }
@@ -87,18 +87,18 @@ kinds_of_result(struct pass *p, const Hr__Item *item)
     /* A word such as 需氧瓶 does not contradict the title of a blood culture. */
     Hr__Item unmapped = *item;
     unmapped.code = (char[]){""};
-    return setting_is_sterile_culture(p->report, &unmapped) ? 0 : kinds;
+    return setting_is_sterile_culture(pass->report, &unmapped) ? 0 : kinds;
 }
 
 static struct codemap_key
-key_of(struct pass *p, const Hr__Item *item)
+key_of(struct pass *pass, const Hr__Item *item)
 {
 
     bool own = item->specimen[0] != '\0';
-    uint32_t kinds = kinds_of_result(p, item);
+    uint32_t kinds = kinds_of_result(pass, item);
     /* Use the first order in the list, because a result of a later order names that order
      * itself. */
-    const char *panel = mapping_panel(p->report, item);
+    const char *panel = mapping_panel(pass->report, item);
     const char *end = strstr(panel, "; ");
     struct view order = text_view(panel);
     order.count = end == NULL ? order.count : (size_t)(end - panel);
@@ -115,20 +115,20 @@ key_of(struct pass *p, const Hr__Item *item)
 }
 
 static struct match_query
-query_of(struct pass *p, const Hr__Item *item, uint32_t specimens)
+query_of(struct pass *pass, const Hr__Item *item, uint32_t specimens)
 {
-    const Hr__Report *report = p->report;
-    if (!p->neighbours_read && (item->unit[0] == '\0' || item->code[0] == '\0')) {
-        p->neighbours = setting_neighbours(report);
-        p->neighbours_read = true;
+    const Hr__Report *report = pass->report;
+    if (!pass->neighbours_read && (item->unit[0] == '\0' || item->code[0] == '\0')) {
+        pass->neighbours = setting_neighbours(report);
+        pass->neighbours_read = true;
     }
     const bool is_imaging = strcmp(report->kind, "imaging") == 0;
     if (is_imaging) {
-        p->examined = examinations_source(p->run, report, item);
+        pass->examined = examinations_source(pass->run, report, item);
     }
     return (struct match_query){.name = name_of(item),
                                 .code = item->local_code,
-                                .examined = is_imaging ? &p->examined : NULL,
+                                .examined = is_imaging ? &pass->examined : NULL,
                                 .kind = report->kind,
                                 .value = item->value,
                                 .unit = item->unit,
@@ -137,18 +137,18 @@ query_of(struct pass *p, const Hr__Item *item, uint32_t specimens)
                                                                       : report->specimen,
                                 .panel = mapping_panel(report, item),
                                 .specimens = specimens,
-                                .neighbours = p->neighbours,
-                                .table = codemap_clinical(p->run->o->map)};
+                                .neighbours = pass->neighbours,
+                                .table = codemap_clinical(pass->run->o->map)};
 }
 
 /* Build a query as if the result were unmapped, so that it includes the neighbouring
  * results. */
 static struct match_query
-query_by_name(struct pass *p, const Hr__Item *item)
+query_by_name(struct pass *pass, const Hr__Item *item)
 {
     Hr__Item unmapped = *item;
     unmapped.code = (char[]){""};
-    return query_of(p, &unmapped, key_of(p, item).specimens);
+    return query_of(pass, &unmapped, key_of(pass, item).specimens);
 }
 
 static bool
@@ -160,14 +160,14 @@ has_standard_code(const Hr__Item *item, const char *code)
 /* Return `code`, or its blood gas or serum counterpart if the result's setting calls for
  * that. */
 static const char *
-in_setting(struct pass *p, const Hr__Item *item, const char *code)
+in_setting(struct pass *pass, const Hr__Item *item, const char *code)
 {
     if (has_standard_code(item, code) ||
         !match_has_twin(code, strcmp(code_of(item), item->name) == 0)) {
         return code;
     }
-    const struct match_query q = query_by_name(p, item);
-    return match_twin(codemap_names(p->run->o->map), &q, code);
+    const struct match_query query = query_by_name(pass, item);
+    return match_twin(codemap_names(pass->run->o->map), &query, code);
 }
 
 /* Can a look-up find this result?  It finds laboratory results with a value other than a file,
@@ -199,23 +199,23 @@ reason_of(enum contradiction found)
 }
 
 void
-mapping_check(struct import_run *r, Hr__Report *report)
+mapping_check(struct import_run *run, Hr__Report *report)
 {
-    struct pass p = {.run = r, .report = report};
+    struct pass pass = {.run = run, .report = report};
     for (size_t i = 0; i < report->n_items; i++) {
         Hr__Item *item = report->items[i];
         if (item->code[0] == '\0' || item->value[0] == '\0') {
             continue;
         }
-        const char *code = in_setting(&p, item, item->code);
+        const char *code = in_setting(&pass, item, item->code);
         if (code != item->code) {
-            item->code = report_text(r->arena, text_view(code));
+            item->code = report_text(run->arena, text_view(code));
         }
-        const struct match_query q = query_of(&p, item, 0);
-        enum contradiction found = match_check(&q, item->code);
-        if (kinds_of_result(&p, item) == SPECIMEN_OTHER) {
+        const struct match_query query = query_of(&pass, item, 0);
+        enum contradiction found = match_check(&query, item->code);
+        if (kinds_of_result(&pass, item) == SPECIMEN_OTHER) {
             const struct catalog_item *meant =
-                catalog_by_code(codemap_catalog(r->o->map), text_view(item->code));
+                catalog_by_code(codemap_catalog(run->o->map), text_view(item->code));
             found = meant != NULL && (meant->specimens & SPECIMEN_BLOOD) != 0
                         ? CONTRADICTION_SPECIMEN
                         : found;
@@ -226,23 +226,23 @@ mapping_check(struct import_run *r, Hr__Report *report)
                      _("the code means %s, but %s; the result is published under its own name "
                        "(see huren import --unmapped)"),
                      item->code, _(reason_of(found)));
-            import_warn(r, (struct place){0}, line, text_view(code_of(item)));
-            item->code = report_text(r->arena, text_view(""));
+            import_warn(run, (struct place){0}, line, text_view(code_of(item)));
+            item->code = report_text(run->arena, text_view(""));
         }
     }
 }
 
 /* Return the way in which a result contradicts `mapped`, the item that its code means. */
 static enum contradiction
-contradiction_of(const struct import_run *r, const struct codemap_key *key,
-                 const struct match_query *q, const struct catalog_item *mapped)
+contradiction_of(const struct import_run *run, const struct codemap_key *key,
+                 const struct match_query *query, const struct catalog_item *mapped)
 {
     if (!specimen_fits(key->specimens, mapped->specimens)) {
         return CONTRADICTION_SPECIMEN;
     }
-    enum contradiction found = match_check(q, mapped->code);
+    enum contradiction found = match_check(query, mapped->code);
     if (found == CONTRADICTION_NONE &&
-        name_check(r->o->map, &r->sender, key, q, mapped) != NULL) {
+        name_check(run->o->map, &run->sender, key, query, mapped) != NULL) {
         return CONTRADICTION_NAME;
     }
     return found;
@@ -265,18 +265,18 @@ has_name_of_panel(const Hr__Report *report, const Hr__Item *item)
 
 /* The item that a result's own code gives it, or "". */
 static const char *
-item_of(struct pass *p, const Hr__Item *item, const struct codemap_key *key)
+item_of(struct pass *pass, const Hr__Item *item, const struct codemap_key *key)
 {
-    const struct catalog_item *found = codemap_find(p->run->o->map, &p->run->sender, key);
+    const struct catalog_item *found = codemap_find(pass->run->o->map, &pass->run->sender, key);
     if (found == NULL) {
         return "";
     }
-    struct match_query q = query_of(p, item, key->specimens);
-    if (has_name_of_panel(p->report, item)) {
-        q.name = "";
+    struct match_query query = query_of(pass, item, key->specimens);
+    if (has_name_of_panel(pass->report, item)) {
+        query.name = "";
     }
-    const bool fits = contradiction_of(p->run, key, &q, found) == CONTRADICTION_NONE;
-    return fits ? in_setting(p, item, found->code) : "";
+    const bool fits = contradiction_of(pass->run, key, &query, found) == CONTRADICTION_NONE;
+    return fits ? in_setting(pass, item, found->code) : "";
 }
 
 /* ---- results without an item ---- */
@@ -304,155 +304,158 @@ has_loinc_name(const Hr__Item *item)
 }
 
 void
-mapping_match_names(struct import_run *r, Hr__Report *report)
+mapping_match_names(struct import_run *run, Hr__Report *report)
 {
-    const struct codemap *map = r->o->map;
-    struct pass p = {.run = r, .report = report};
+    const struct codemap *map = run->o->map;
+    struct pass pass = {.run = run, .report = report};
     for (size_t i = 0; i < report->n_items; i++) {
         Hr__Item *item = report->items[i];
         if (item->code[0] != '\0' || !is_searched(report, item) || has_loinc_name(item) ||
             is_of_antibiogram(report, item)) {
             continue;
         }
-        const struct codemap_key key = key_of(&p, item);
-        if (codemap_find(map, &r->sender, &key) != NULL ||
-            codemap_is_none(map, &r->sender, &key)) {
+        const struct codemap_key key = key_of(&pass, item);
+        if (codemap_find(map, &run->sender, &key) != NULL ||
+            codemap_is_none(map, &run->sender, &key)) {
             continue;
         }
-        const struct match_query q = query_of(&p, item, key.specimens);
-        const struct catalog_item *found = match_item(codemap_names(map), &q);
+        const struct match_query query = query_of(&pass, item, key.specimens);
+        const struct catalog_item *found = match_item(codemap_names(map), &query);
         if (found == NULL && isolate_is_result(report, item)) {
-            found = isolate_item(r, report, item);
+            found = isolate_item(run, report, item);
         }
         if (found != NULL && specimen_fits(key.specimens, found->specimens)) {
-            item->code = report_text(r->arena, text_view(found->code));
+            item->code = report_text(run->arena, text_view(found->code));
         }
     }
 }
 
 static void
 add_suggestion(const Hr__Report *report, const Hr__Item *item,
-               const struct catalog_item *gained, struct import_unmapped *u)
+               const struct catalog_item *gained, struct import_unmapped *unmapped)
 {
     if (gained == NULL && item->value[0] != '\0' && is_of_antibiogram(report, item)) {
-        u->suggestion = "LAB.BACT.AST";
+        unmapped->suggestion = "LAB.BACT.AST";
         return;
     }
     bool by_name = !has_loinc_name(item);
-    const struct catalog_item *meant = by_name ? match_item(u->names, u->query) : gained;
-    u->certain = meant != NULL;
+    const struct catalog_item *meant =
+        by_name ? match_item(unmapped->names, unmapped->query) : gained;
+    unmapped->certain = meant != NULL;
     if (meant == NULL && by_name) {
-        meant = gained != NULL ? gained : match_likely(u->names, u->query);
+        meant = gained != NULL ? gained : match_likely(unmapped->names, unmapped->query);
     }
-    u->suggestion = meant == NULL ? NULL : meant->code;
+    unmapped->suggestion = meant == NULL ? NULL : meant->code;
 }
 
 static void
-tell_unmapped(struct import_run *r, const Hr__Report *report, const Hr__Item *item,
-              const struct codemap_key *key, const struct match_query *q,
+tell_unmapped(struct import_run *run, const Hr__Report *report, const Hr__Item *item,
+              const struct codemap_key *key, const struct match_query *query,
               const struct catalog_item *gained)
 {
     char words[80];
-    bool laboratory = strcmp(q->kind, "laboratory") == 0;
-    bool specimen_implied = laboratory && q->specimen[0] == '\0' && key->specimens != 0;
-    const struct view sender = r->sender.names[r->sender.names[0].count > 0 ? 0 : 2];
-    struct import_unmapped u = {
-        .sender = r->sender.clinic != NULL ? text_view(r->sender.clinic) : sender,
+    bool laboratory = strcmp(query->kind, "laboratory") == 0;
+    bool specimen_implied = laboratory && query->specimen[0] == '\0' && key->specimens != 0;
+    const struct view sender = run->sender.names[run->sender.names[0].count > 0 ? 0 : 2];
+    struct import_unmapped unmapped = {
+        .sender = run->sender.clinic != NULL ? text_view(run->sender.clinic) : sender,
         .system = item->local_system,
         .code = code_of(item),
         .name = item->name,
         .unit = item->unit,
-        .specimen = specimen_implied ? specimen_words(key->specimens, words) : q->specimen,
+        .specimen = specimen_implied ? specimen_words(key->specimens, words) : query->specimen,
         .gained = gained != NULL,
-        .names = codemap_names(r->o->map),
-        .query = q};
-    add_suggestion(report, item, gained, &u);
-    const struct catalog_item *mapped = codemap_find(r->o->map, &r->sender, key);
+        .names = codemap_names(run->o->map),
+        .query = query};
+    add_suggestion(report, item, gained, &unmapped);
+    const struct catalog_item *mapped = codemap_find(run->o->map, &run->sender, key);
     enum contradiction found =
-        mapped == NULL ? CONTRADICTION_NONE : contradiction_of(r, key, q, mapped);
+        mapped == NULL ? CONTRADICTION_NONE : contradiction_of(run, key, query, mapped);
     bool wrong_specimen = mapped != NULL && !specimen_fits(key->specimens, mapped->specimens);
     bool has_namesakes =
-        suggest_candidates(u.names, text_view(q->name), key->specimens).count > 1;
-    u.other_specimen =
+        suggest_candidates(unmapped.names, text_view(query->name), key->specimens).count > 1;
+    unmapped.other_specimen =
         key->specimens != SPECIMEN_OTHER &&
         (wrong_specimen || (laboratory && !specimen_fits(key->specimens, SPECIMEN_BLOOD)));
-    u.by_unit = item->unit[0] != '\0' && (found == CONTRADICTION_UNIT || has_namesakes);
-    if (u.other_specimen && specimen_of_text(text_view(u.specimen)) == 0) {
+    unmapped.by_unit = item->unit[0] != '\0' && (found == CONTRADICTION_UNIT || has_namesakes);
+    if (unmapped.other_specimen && specimen_of_text(text_view(unmapped.specimen)) == 0) {
         /* Use a specimen word that the code map understands. */
-        u.specimen = specimen_words(key->specimens, words);
+        unmapped.specimen = specimen_words(key->specimens, words);
     }
     if (found != CONTRADICTION_NONE) {
-        u.refused = mapped->code;
-        u.reason = _(reason_of(found));
+        unmapped.refused = mapped->code;
+        unmapped.reason = _(reason_of(found));
         /* The suggestion stays certain only if a specimen or unit can restrict the new row.
          * Otherwise the row would also remap the code's other results. */
-        u.certain = u.certain && (wrong_specimen || found == CONTRADICTION_UNIT);
+        unmapped.certain = unmapped.certain && (wrong_specimen || found == CONTRADICTION_UNIT);
     }
-    r->handler->unmapped(r->handler->user, &u);
+    run->handler->unmapped(run->handler->user, &unmapped);
 }
 
 /* Tell the handler about a result without an item, unless it needs no answer from the operator.
  * Return whether it counts as unmapped. */
 static bool
-count_unmapped(struct pass *p, const Hr__Item *item)
+count_unmapped(struct pass *pass, const Hr__Item *item)
 {
-    struct import_run *r = p->run;
-    const struct codemap_key key = key_of(p, item);
+    struct import_run *run = pass->run;
+    const struct codemap_key key = key_of(pass, item);
     const struct catalog_item *gained =
-        codemap_gained(r->o->map, &r->sender, &key, text_view(item->name));
+        codemap_gained(run->o->map, &run->sender, &key, text_view(item->name));
     if (gained != NULL) {
-        const struct match_query q = query_of(p, item, key.specimens);
-        gained = match_check(&q, gained->code) == CONTRADICTION_NONE ? gained : NULL;
+        const struct match_query query = query_of(pass, item, key.specimens);
+        gained = match_check(&query, gained->code) == CONTRADICTION_NONE ? gained : NULL;
     }
-    if (gained == NULL && codemap_is_none(r->o->map, &r->sender, &key)) {
+    if (gained == NULL && codemap_is_none(run->o->map, &run->sender, &key)) {
         return false;
     }
-    if (examinations_need_no_answer(r, p->report, item)) {
+    if (examinations_need_no_answer(run, pass->report, item)) {
         return false;
     }
-    if (r->again != NULL && !r->again->is_unexplained && item_of(p, item, &key)[0] != '\0') {
+    if (run->again != NULL && !run->again->is_unexplained &&
+        item_of(pass, item, &key)[0] != '\0') {
         return false; /* The code was reassigned to another test after this report. */
     }
-    if (r->handler->unmapped != NULL) {
-        const struct match_query q = query_of(p, item, key.specimens);
-        tell_unmapped(r, p->report, item, &key, &q, gained);
+    if (run->handler->unmapped != NULL) {
+        const struct match_query query = query_of(pass, item, key.specimens);
+        tell_unmapped(run, pass->report, item, &key, &query, gained);
     }
     /* If the catalog has gained an item for a code mapped to "-", new results still follow the
      * "-", so that no import starts to fail. */
-    return gained == NULL || r->again != NULL;
+    return gained == NULL || run->again != NULL;
 }
 
 bool
-mapping_count(struct import_run *r, const Hr__Report *report)
+mapping_count(struct import_run *run, const Hr__Report *report)
 {
     char list[160] = "", line[200];
     size_t count = 0;
-    struct pass p = {.run = r, .report = report};
+    struct pass pass = {.run = run, .report = report};
     for (size_t i = 0; i < report->n_items; i++) {
         const Hr__Item *item = report->items[i];
         if (!is_searched(report, item) ||
             (item->code[0] == '\0' && isolate_is_detail(report, item))) {
             continue;
         }
-        r->counts->results++;
-        if (item->code[0] != '\0' || !count_unmapped(&p, item)) {
+        run->counts->results++;
+        if (item->code[0] != '\0' || !count_unmapped(&pass, item)) {
             continue;
         }
         if (++count <= CODES_LISTED_MAX && code_of(item)[0] != '\0') {
-            size_t n = strlen(list);
-            n += text_show(text_view(n == 0 ? "" : ", "), list + n, sizeof list - n);
-            text_show(text_view(code_of(item)), list + n, sizeof list - n);
+            size_t length = strlen(list);
+            length += text_show(text_view(length == 0 ? "" : ", "), list + length,
+                                sizeof list - length);
+            text_show(text_view(code_of(item)), list + length, sizeof list - length);
         }
     }
-    r->counts->unmapped += (uint32_t)count;
+    run->counts->unmapped += (uint32_t)count;
     if (count > 0) {
         snprintf(line, sizeof line,
                  _("%zu of %zu codes are not in the code map or the catalog"), count,
                  report->n_items);
-        import_warn(r, (struct place){0}, line, text_view(list));
+        import_warn(run, (struct place){0}, line, text_view(list));
     }
-    if (count > 0 && p.specimens == SPECIMEN_OTHER) {
-        import_warn(r, (struct place){0},
+    if (count > 0 && pass.specimens == SPECIMEN_OTHER) {
+        import_warn(run, (struct place){0},
                     _("an unknown specimen is not taken for blood; explain it with a row for "
                       "SPM-4 (huren help map)"),
                     text_view(""));
@@ -464,37 +467,39 @@ mapping_count(struct import_run *r, const Hr__Report *report)
 
 /* What a code map says of a code: an item, "-" for none, or "" if it does not know the code. */
 static const char *
-meaning_of(const struct import_run *r, const struct codemap *map, const struct codemap_key *key)
+meaning_of(const struct import_run *run, const struct codemap *map,
+           const struct codemap_key *key)
 {
-    const struct catalog_item *found = codemap_find(map, &r->sender, key);
+    const struct catalog_item *found = codemap_find(map, &run->sender, key);
     if (found != NULL) {
         return found->code;
     }
-    return codemap_is_none(map, &r->sender, key) ? "-" : "";
+    return codemap_is_none(map, &run->sender, key) ? "-" : "";
 }
 
 const char *
-mapping_reading(struct import_run *r, const struct draft *d)
+mapping_reading(struct import_run *run, const struct draft *draft)
 {
-    const Hr__Report *report = d->report;
-    const struct codemap *map = r->o->home_map != NULL ? r->o->home_map : r->o->map;
-    struct pass p = {.run = r, .report = report};
-    if (r->again != NULL && r->again->reading == NULL) {
+    const Hr__Report *report = draft->report;
+    const struct codemap *map = run->o->home_map != NULL ? run->o->home_map : run->o->map;
+    struct pass pass = {.run = run, .report = report};
+    if (run->again != NULL && run->again->reading == NULL) {
         return NULL;
     }
     json_auto_t *rows = json_object(), *unapplied = json_object();
-    json_auto_t *reading = r->again != NULL ? json_deep_copy(r->again->reading) : json_object();
+    json_auto_t *reading =
+        run->again != NULL ? json_deep_copy(run->again->reading) : json_object();
     int failed = 0;
     for (size_t i = 0; i < report->n_items; i++) {
         const Hr__Item *item = report->items[i];
         struct codemap_key key = {text_view(item->local_system), text_view(code_of(item)),
                                   text_view(item->unit), 0};
-        if (item->code[0] != '\0' && strcmp(meaning_of(r, map, &key), item->code) == 0) {
+        if (item->code[0] != '\0' && strcmp(meaning_of(run, map, &key), item->code) == 0) {
             continue; /* Most results end here, which avoids working out their specimen. */
         }
-        key = key_of(&p, item);
-        const char *meaning = meaning_of(r, map, &key);
-        if (strcmp(item->code[0] != '\0' ? meaning : item_of(&p, item, &key), item->code) !=
+        key = key_of(&pass, item);
+        const char *meaning = meaning_of(run, map, &key);
+        if (strcmp(item->code[0] != '\0' ? meaning : item_of(&pass, item, &key), item->code) !=
             0) {
             failed |= json_set_text(rows, code_of(item), meaning);
         } else if (strcmp(meaning, item->code) != 0) {
@@ -502,17 +507,17 @@ mapping_reading(struct import_run *r, const struct draft *d)
         }
     }
     for (size_t i = 1; i <= 2; i++) {
-        const struct view name = r->sender.names[i];
+        const struct view name = run->sender.names[i];
         if (name.count > 0) {
             failed |= json_object_set_new(reading, i == 1 ? "facility" : "sender",
                                           json_stringn((const char *)name.bytes, name.count));
         }
     }
-    if (d->specimen_names != NULL) {
-        failed |= json_set_text(reading, "specimens", d->specimen_names);
+    if (draft->specimen_names != NULL) {
+        failed |= json_set_text(reading, "specimens", draft->specimen_names);
     }
-    if (d->doubtful != 0) {
-        json_set_number(reading, "unreadable", d->doubtful);
+    if (draft->doubtful != 0) {
+        json_set_number(reading, "unreadable", draft->doubtful);
     }
     (void)json_object_del(reading, "rows");
     failed |= json_object_size(rows) > 0 ? json_object_set(reading, "rows", rows) : 0;
@@ -521,7 +526,7 @@ mapping_reading(struct import_run *r, const struct draft *d)
         failed |= json_object_set(reading, "unapplied", unapplied);
     }
     char *text = failed != 0 ? NULL : json_dumps(reading, JSON_COMPACT);
-    const char *kept = text == NULL ? NULL : report_text(r->arena, text_view(text));
+    const char *kept = text == NULL ? NULL : report_text(run->arena, text_view(text));
     free(text);
     return kept;
 }
@@ -546,40 +551,40 @@ is_like_newest(const struct published *was, const Hr__Item *item, const char *me
 
 /* Does a row for SPM-4 say that the result's item is not measured in its specimen? */
 static bool
-has_other_specimen(const struct pass *p, const Hr__Item *item, const struct codemap_key *key)
+has_other_specimen(const struct pass *pass, const Hr__Item *item, const struct codemap_key *key)
 {
-    const struct codemap *map = p->run->o->map;
+    const struct codemap *map = pass->run->o->map;
     const struct catalog_item *stored =
         catalog_by_code(codemap_catalog(map), text_view(item->code));
-    const char *specimen = item->specimen[0] != '\0' ? item->specimen : p->report->specimen;
+    const char *specimen = item->specimen[0] != '\0' ? item->specimen : pass->report->specimen;
     return stored != NULL && !specimen_fits(key->specimens, stored->specimens) &&
-           codemap_field(map, &p->run->sender, "SPM-4", text_view(specimen)) != NULL;
+           codemap_field(map, &pass->run->sender, "SPM-4", text_view(specimen)) != NULL;
 }
 
 /* Does a changed row of the code map certainly apply to this published result? */
 static bool
-is_covered(struct pass *p, const Hr__Item *item, const struct codemap_key *key)
+is_covered(struct pass *pass, const Hr__Item *item, const struct codemap_key *key)
 {
-    const struct import_run *r = p->run;
-    struct published *was = r->again;
-    const char *meaning = meaning_of(r, r->o->map, key);
+    const struct import_run *run = pass->run;
+    struct published *was = run->again;
+    const char *meaning = meaning_of(run, run->o->map, key);
     const char *before = json_string_value(
         json_object_get(json_object_get(was->reading, "rows"), code_of(item)));
     const bool is_newest = is_like_newest(was, item, meaning);
-    if (has_other_specimen(p, item, key)) {
+    if (has_other_specimen(pass, item, key)) {
         return true;
     }
     if (strcmp(meaning, item->code) == 0 || (before != NULL && strcmp(meaning, before) == 0)) {
         return false;
     }
-    const char *now = item_of(p, item, key);
+    const char *now = item_of(pass, item, key);
     if (item->code[0] == '\0' &&
         (was->is_unexplained || now[0] == '\0' || has_loinc_name(item) ||
          said_value(text_view(item->value), false) != SAID_VALUE)) {
         return true;
     }
-    const struct match_query q = query_of(p, item, key->specimens);
-    const struct catalog_item *named = match_item(codemap_names(r->o->map), &q);
+    const struct match_query query = query_of(pass, item, key->specimens);
+    const struct catalog_item *named = match_item(codemap_names(run->o->map), &query);
     if (named != NULL && strcmp(named->code, now) == 0 && item->code[0] == '\0') {
         return true;
     }
@@ -589,7 +594,7 @@ is_covered(struct pass *p, const Hr__Item *item, const struct codemap_key *key)
     if (was->reading ==
         NULL) { /* The item may come from a row under another name of the sender. */
         const enum codemap_others others =
-            codemap_others(r->o->map, &r->sender, key, item->code);
+            codemap_others(run->o->map, &run->sender, key, item->code);
         was->is_uncertain = was->is_uncertain ||
                             (meaning[0] == '\0' && others == OTHERS_DIFFER && named == NULL);
         if (meaning[0] == '\0' || others == OTHERS_AGREE) {
@@ -608,30 +613,30 @@ is_covered(struct pass *p, const Hr__Item *item, const struct codemap_key *key)
 }
 
 void
-mapping_again(struct import_run *r, struct draft *d)
+mapping_again(struct import_run *run, struct draft *draft)
 {
-    struct pass p = {.run = r, .report = d->report};
-    const struct view stored_name = r->sender.names[2];
-    for (size_t i = 0; i < d->report->n_items; i++) {
-        Hr__Item *item = d->report->items[i];
+    struct pass pass = {.run = run, .report = draft->report};
+    const struct view stored_name = run->sender.names[2];
+    for (size_t i = 0; i < draft->report->n_items; i++) {
+        Hr__Item *item = draft->report->items[i];
         const bool is_mapped = item->code[0] != '\0';
         if (examination_is_part(item) ||
-            (is_mapped ? r->again->newest == NULL : !is_searched(d->report, item))) {
+            (is_mapped ? run->again->newest == NULL : !is_searched(draft->report, item))) {
             continue;
         }
-        if (!is_mapped && r->o->sender != NULL) {
-            r->sender.names[2] = text_view(r->o->sender);
+        if (!is_mapped && run->o->sender != NULL) {
+            run->sender.names[2] = text_view(run->o->sender);
         }
-        const struct codemap_key key = key_of(&p, item);
-        if (is_covered(&p, item, &key)) {
-            draft_mark_sensitive(r, d, item, text_view(meaning_of(r, r->o->map, &key)),
-                                 text_view(""));
-            item->code = report_text(r->arena, text_view(item_of(&p, item, &key)));
-            conflicts_unflag(r, item);
+        const struct codemap_key key = key_of(&pass, item);
+        if (is_covered(&pass, item, &key)) {
+            draft_mark_sensitive(run, draft, item,
+                                 text_view(meaning_of(run, run->o->map, &key)), text_view(""));
+            item->code = report_text(run->arena, text_view(item_of(&pass, item, &key)));
+            conflicts_unflag(run, item);
         }
-        r->sender.names[2] = stored_name;
+        run->sender.names[2] = stored_name;
     }
-    examinations_divide(r, d->report);
+    examinations_divide(run, draft->report);
 }
 
 /* ---- the review ---- */
@@ -644,67 +649,70 @@ mapping_is_reviewed(const Hr__Report *report, const Hr__Item *item)
 }
 
 struct mapping_state
-mapping_state(struct import_run *r, const Hr__Report *report, const Hr__Item *item)
+mapping_state(struct import_run *run, const Hr__Report *report, const Hr__Item *item)
 {
-    struct pass p = {.run = r, .report = report};
-    const struct codemap_key key = key_of(&p, item);
-    return (struct mapping_state){key, meaning_of(r, r->o->map, &key), item_of(&p, item, &key)};
+    struct pass pass = {.run = run, .report = report};
+    const struct codemap_key key = key_of(&pass, item);
+    return (struct mapping_state){key, meaning_of(run, run->o->map, &key),
+                                  item_of(&pass, item, &key)};
 }
 
 bool
-mapping_is_refused(const struct mapping_state *s)
+mapping_is_refused(const struct mapping_state *state)
 {
-    return s->item[0] == '\0' && s->meaning[0] != '\0' && strcmp(s->meaning, "-") != 0;
+    return state->item[0] == '\0' && state->meaning[0] != '\0' &&
+           strcmp(state->meaning, "-") != 0;
 }
 
 const char *
-mapping_refusal(struct import_run *r, const Hr__Report *report, const Hr__Item *item)
+mapping_refusal(struct import_run *run, const Hr__Report *report, const Hr__Item *item)
 {
-    struct pass p = {.run = r, .report = report};
-    const struct codemap_key key = key_of(&p, item);
-    const struct match_query q = query_of(&p, item, key.specimens);
-    return reason_of(contradiction_of(r, &key, &q, codemap_find(r->o->map, &r->sender, &key)));
+    struct pass pass = {.run = run, .report = report};
+    const struct codemap_key key = key_of(&pass, item);
+    const struct match_query query = query_of(&pass, item, key.specimens);
+    return reason_of(
+        contradiction_of(run, &key, &query, codemap_find(run->o->map, &run->sender, &key)));
 }
 
 const char *
-mapping_suggestion(struct import_run *r, const Hr__Report *report, const Hr__Item *item,
+mapping_suggestion(struct import_run *run, const Hr__Report *report, const Hr__Item *item,
                    char **nearest)
 {
-    struct pass p = {.run = r, .report = report};
-    const struct match_query q = query_by_name(&p, item);
-    struct import_unmapped u = {.names = codemap_names(r->o->map), .query = &q};
-    add_suggestion(report, item, NULL, &u);
+    struct pass pass = {.run = run, .report = report};
+    const struct match_query query = query_by_name(&pass, item);
+    struct import_unmapped unmapped = {.names = codemap_names(run->o->map), .query = &query};
+    add_suggestion(report, item, NULL, &unmapped);
 
     /* An unknown word in its name may make an examination a different one. */
-    if (u.suggestion != NULL && (u.certain || q.examined == NULL)) {
-        return u.suggestion;
+    if (unmapped.suggestion != NULL && (unmapped.certain || query.examined == NULL)) {
+        return unmapped.suggestion;
     }
 
     const struct catalog_item *similar[MATCH_NEAREST_MAX];
-    for (size_t i = 0, count = match_nearest(u.names, &q, similar); i < count; i++) {
-        *nearest = report_join(r->arena, *nearest, " ",
-                               report_text(r->arena, text_view(similar[i]->code)));
+    for (size_t i = 0, count = match_nearest(unmapped.names, &query, similar); i < count; i++) {
+        *nearest = report_join(run->arena, *nearest, " ",
+                               report_text(run->arena, text_view(similar[i]->code)));
     }
     return "";
 }
 
 const char *
-mapping_rival(struct import_run *r, const Hr__Report *report, const Hr__Item *item)
+mapping_rival(struct import_run *run, const Hr__Report *report, const Hr__Item *item)
 {
-    struct pass p = {.run = r, .report = report};
-    const struct catalog *catalog = codemap_catalog(r->o->map);
+    struct pass pass = {.run = run, .report = report};
+    const struct catalog *catalog = codemap_catalog(run->o->map);
     const struct catalog_item *own = catalog_by_code(catalog, text_view(item->code));
     if (own == NULL || has_standard_code(item, item->code)) {
         return "";
     }
-    const struct match_query q = query_by_name(&p, item);
-    const struct catalog_item *named = match_item(codemap_names(r->o->map), &q);
+    const struct match_query query = query_by_name(&pass, item);
+    const struct catalog_item *named = match_item(codemap_names(run->o->map), &query);
     if (named == NULL || !catalog_covers(catalog, own, named)) {
-        named = suggest_by_method(codemap_names(r->o->map), item->name, own);
+        named = suggest_by_method(codemap_names(run->o->map), item->name, own);
     }
     if (named == NULL && !has_name_of_panel(report, item)) {
-        const struct codemap_key key = key_of(&p, item);
-        named = name_check(r->o->map, &r->sender, &key, &q, own);
+        const struct codemap_key key = key_of(&pass, item);
+        named = name_check(run->o->map, &run->sender, &key, &query, own);
     }
     return named == NULL ? "" : named->code;
 }

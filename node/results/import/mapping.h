@@ -7,15 +7,15 @@
 
 /* Give an item to each result that the code map does not mention and whose name is certain.
  * Results that no look-up finds, values with a LOINC code, and susceptibilities are skipped. */
-void mapping_match_names(struct import_run *r, Hr__Report *report);
+void mapping_match_names(struct import_run *run, Hr__Report *report);
 
 /* Unmap each result with a value that contradicts its item, and warn with the reason.  A result
  * may first move to its blood gas or serum counterpart. */
-void mapping_check(struct import_run *r, Hr__Report *report);
+void mapping_check(struct import_run *run, Hr__Report *report);
 
 /* Count the results that a look-up can find, and pass those that still need an item to the
  * `unmapped` callback.  Return whether any counts as unmapped. */
-bool mapping_count(struct import_run *r, const Hr__Report *report);
+bool mapping_count(struct import_run *run, const Hr__Report *report);
 
 /* Return, as JSON text in the run's arena, the facts that mapping_again needs and the record
  * lacks.  Return NULL on failure, or for a published report that has none stored. "facility"
@@ -23,11 +23,11 @@ bool mapping_count(struct import_run *r, const Hr__Report *report);
  * whose result got its item by name, by a second code or by --map. "unapplied" has that meaning
  * for results with a row but no item. "unreadable" is draft.doubtful, and "specimens" is
  * draft.specimen_names. */
-const char *mapping_reading(struct import_run *r, const struct draft *d);
+const char *mapping_reading(struct import_run *run, const struct draft *draft);
 
-/* Remap the results of the published report r->again where a changed code map row certainly
+/* Remap the results of the published report run->again where a changed code map row certainly
  * applies to them. */
-void mapping_again(struct import_run *r, struct draft *d);
+void mapping_again(struct import_run *run, struct draft *draft);
 
 /* mapping_is_reviewed tells whether the review (review/list.h) lists this result, and
  * mapping_panel under which panel. */
@@ -40,23 +40,24 @@ struct mapping_state {
     struct codemap_key key;
     const char *meaning, *item;
 };
-struct mapping_state mapping_state(struct import_run *r, const Hr__Report *report,
+struct mapping_state mapping_state(struct import_run *run, const Hr__Report *report,
                                    const Hr__Item *item);
 
 /* Does the result contradict the item that its code means? */
-bool mapping_is_refused(const struct mapping_state *s);
+bool mapping_is_refused(const struct mapping_state *state);
 
 /* Return the untranslated reason why a result contradicts the item that its code means. */
-const char *mapping_refusal(struct import_run *r, const Hr__Report *report,
+const char *mapping_refusal(struct import_run *run, const Hr__Report *report,
                             const Hr__Item *item);
 
 /* Return the item to suggest for a result that has none.  If that is "", *nearest gets the
  * codes of similar items, parted by blanks, in the run's arena. */
-const char *mapping_suggestion(struct import_run *r, const Hr__Report *report,
+const char *mapping_suggestion(struct import_run *run, const Hr__Report *report,
                                const Hr__Item *item, char **nearest);
 
 /* If a result was published under one item, but its setting or method points to another of the
  * same name, or its name to another test, return that other item.  Otherwise return "". */
-const char *mapping_rival(struct import_run *r, const Hr__Report *report, const Hr__Item *item);
+const char *mapping_rival(struct import_run *run, const Hr__Report *report,
+                          const Hr__Item *item);
 
 #endif

@@ -107,9 +107,9 @@ entity_at(const char *at, const char **end)
                  {"&deg;", 0xB0},    {"&plusmn;", 0xB1},  {"&le;", 0x2264},
                  {"&ge;", 0x2265},   {"&mu;", 0x3BC},     {"&hellip;", 0x2026}};
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
-        size_t n = strlen(known[i].name);
-        if (strncmp(at, known[i].name, n) == 0) {
-            *end = at + n;
+        size_t length = strlen(known[i].name);
+        if (strncmp(at, known[i].name, length) == 0) {
+            *end = at + length;
             return known[i].point;
         }
     }
@@ -124,15 +124,15 @@ entity_at(const char *at, const char **end)
 }
 
 static size_t
-put_break(char *out, size_t n)
+put_break(char *out, size_t length)
 {
-    while (n > 0 && (out[n - 1] == ' ' || out[n - 1] == '\t')) {
-        n--;
+    while (length > 0 && (out[length - 1] == ' ' || out[length - 1] == '\t')) {
+        length--;
     }
-    if (n > 0 && out[n - 1] != '\n') {
-        out[n++] = '\n';
+    if (length > 0 && out[length - 1] != '\n') {
+        out[length++] = '\n';
     }
-    return n;
+    return length;
 }
 
 /* Return the length of the unfilled placeholder, such as {{SIGN}} or ${SIGN}, or of the BBCode
@@ -140,18 +140,19 @@ put_break(char *out, size_t n)
 static size_t
 placeholder_length(const char *at)
 {
-    struct view v = {(const uint8_t *)at, strnlen(at, NAME_CHARS_MAX)};
-    size_t open = text_begins_any(v, "{{|${"), n = open;
-    while (n > 0 && n < v.count &&
-           (text_is_letter((uint8_t)at[n]) || strchr("_.0123456789", at[n]) != NULL)) {
-        n++;
+    struct view text = {(const uint8_t *)at, strnlen(at, NAME_CHARS_MAX)};
+    size_t open = text_begins_any(text, "{{|${"), length = open;
+    while (
+        length > 0 && length < text.count &&
+        (text_is_letter((uint8_t)at[length]) || strchr("_.0123456789", at[length]) != NULL)) {
+        length++;
     }
-    struct view rest = {v.bytes + n, v.count - n};
+    struct view rest = {text.bytes + length, text.count - length};
     const size_t close = text_begins_any(rest, at[0] == '$' ? "}" : "}}");
-    if (n > open && close > 0) {
-        return n + close;
+    if (length > open && close > 0) {
+        return length + close;
     }
-    return text_begins_any(v, "[b]|[/b]|[i]|[/i]|[u]|[/u]|[br]|[p]|[/p]");
+    return text_begins_any(text, "[b]|[/b]|[i]|[/i]|[u]|[/u]|[br]|[p]|[/p]");
 }
 
 /* Copy the text without its markup to `out`, which is as large as the text.  *changed is set if
@@ -159,7 +160,7 @@ placeholder_length(const char *at)
 static void
 without_tags(const char *text, char *out, bool *changed)
 {
-    size_t n = 0;
+    size_t used = 0;
     for (const char *at = text, *end = text; *at != '\0';) {
         enum tag tag = *at == '<' ? tag_at(text, at, &end) : NO_TAG;
         uint32_t point = *at == '&' ? entity_at(at, &end) : 0;
@@ -172,7 +173,7 @@ without_tags(const char *text, char *out, bool *changed)
             continue;
         }
         if (tag == NO_TAG && length == 0) {
-            out[n++] = *at++;
+            out[used++] = *at++;
             continue;
         }
         *changed = true;
@@ -181,15 +182,15 @@ without_tags(const char *text, char *out, bool *changed)
             const char *close = strstr(end, "</");
             end = close == NULL ? end : close;
         } else if (tag == LINE_TAG) {
-            n = put_break(out, n);
+            used = put_break(out, used);
         } else if (tag == CELL_TAG && at[1] == '/') {
-            out[n++] = ' ';
+            out[used++] = ' ';
         }
-        memcpy(out + n, bytes, length);
-        n += length;
+        memcpy(out + used, bytes, length);
+        used += length;
         at = end;
     }
-    out[n] = '\0';
+    out[used] = '\0';
 }
 
 /* ---- RTF ---- */
@@ -215,120 +216,122 @@ struct rtf {
 
 /* Decode the bytes that \'hh escapes have collected, and append them to the text. */
 static void
-flush(struct rtf *r)
+flush(struct rtf *rtf)
 {
-    size_t n = 0;
-    if (r->count > 0 && charset_decode_as(CHARSET_GB18030, (struct view){r->out, r->count},
-                                          (uint8_t *)r->text + r->length, &n)) {
-        r->length += n;
+    size_t length = 0;
+    if (rtf->count > 0 &&
+        charset_decode_as(CHARSET_GB18030, (struct view){rtf->out, rtf->count},
+                          (uint8_t *)rtf->text + rtf->length, &length)) {
+        rtf->length += length;
     }
-    r->count = 0;
+    rtf->count = 0;
 }
 
 static void
-put(struct rtf *r, const char *bytes, size_t count)
+put(struct rtf *rtf, const char *bytes, size_t count)
 {
-    if (r->hidden > 0 || count == 0) {
+    if (rtf->hidden > 0 || count == 0) {
         return;
     }
-    if (r->skip > 0) {
-        r->skip--;
+    if (rtf->skip > 0) {
+        rtf->skip--;
         return;
     }
-    flush(r);
-    memcpy(r->text + r->length, bytes, count);
-    r->length += count;
+    flush(rtf);
+    memcpy(rtf->text + rtf->length, bytes, count);
+    rtf->length += count;
 }
 
 /* Read the escape, control symbol or control word that begins at the current backslash. */
 static void
-read_control(struct rtf *r)
+read_control(struct rtf *rtf)
 {
-    const char *name = ++r->at;
+    const char *name = ++rtf->at;
     if (*name == '\'') {
         char hex[3] = {name[1], name[1] == '\0' ? '\0' : name[2], '\0'}, *end;
         uint8_t byte = (uint8_t)strtoul(hex, &end, 16);
-        r->at += 1 + (end - hex);
-        if (r->hidden == 0 && r->skip == 0 && end == hex + 2) {
-            r->out[r->count++] = byte;
+        rtf->at += 1 + (end - hex);
+        if (rtf->hidden == 0 && rtf->skip == 0 && end == hex + 2) {
+            rtf->out[rtf->count++] = byte;
         }
-        r->skip -= r->skip > 0;
+        rtf->skip -= rtf->skip > 0;
         return;
     }
     if (!text_is_letter((uint8_t)*name)) {
         if (*name == '~') {
-            put(r, " ", 1);
+            put(rtf, " ", 1);
         } else if (*name == '\\' || *name == '{' || *name == '}') {
-            put(r, name, 1);
+            put(rtf, name, 1);
         }
-        r->at += *name != '\0';
+        rtf->at += *name != '\0';
         return;
     }
-    while (text_is_letter((uint8_t)*r->at)) {
-        r->at++;
+    while (text_is_letter((uint8_t)*rtf->at)) {
+        rtf->at++;
     }
-    struct view word = part(name, r->at);
-    char *end = (char *)(uintptr_t)r->at;
-    const bool has_number = *r->at == '-' || (*r->at >= '0' && *r->at <= '9');
-    const long number = has_number ? strtol(r->at, &end, 10) : 0;
-    r->at = end + (*end == ' ');
+    struct view word = part(name, rtf->at);
+    char *end = (char *)(uintptr_t)rtf->at;
+    const bool has_number = *rtf->at == '-' || (*rtf->at >= '0' && *rtf->at <= '9');
+    const long number = has_number ? strtol(rtf->at, &end, 10) : 0;
+    rtf->at = end + (*end == ' ');
     if (text_is(word, "par") || text_is(word, "line") || text_is(word, "row")) {
-        put(r, "\n", 1);
+        put(rtf, "\n", 1);
     } else if (text_is(word, "tab") || text_is(word, "cell")) {
-        put(r, " ", 1);
+        put(rtf, " ", 1);
     } else if (text_is(word, "u")) {
         uint8_t bytes[4];
-        size_t n = text_put((uint32_t)(number < 0 ? number + 65536 : number), bytes);
-        put(r, (const char *)bytes, n);
-        r->skip = 1;
+        size_t width = text_put((uint32_t)(number < 0 ? number + 65536 : number), bytes);
+        put(rtf, (const char *)bytes, width);
+        rtf->skip = 1;
     }
 }
 
 static char *
-rtf_to_text(struct report_arena *a, const char *text)
+rtf_to_text(struct report_arena *arena, const char *text)
 {
     size_t count = strlen(text);
-    struct rtf r = {
-        .at = text, .out = report_alloc(a, count + 1), .text = report_alloc(a, 4 * count + 1)};
-    while (r.out != NULL && r.text != NULL && *r.at != '\0') {
-        if (*r.at == '\\') {
-            read_control(&r);
-        } else if (*r.at == '{' || *r.at == '}') {
-            r.depth += *r.at == '{' ? 1 : -1;
-            if (*r.at == '{' && r.hidden == 0 && is_hidden_group(r.at + 1)) {
-                r.hidden = r.depth;
-            } else if (r.depth < r.hidden) {
-                r.hidden = 0;
+    struct rtf rtf = {.at = text,
+                      .out = report_alloc(arena, count + 1),
+                      .text = report_alloc(arena, 4 * count + 1)};
+    while (rtf.out != NULL && rtf.text != NULL && *rtf.at != '\0') {
+        if (*rtf.at == '\\') {
+            read_control(&rtf);
+        } else if (*rtf.at == '{' || *rtf.at == '}') {
+            rtf.depth += *rtf.at == '{' ? 1 : -1;
+            if (*rtf.at == '{' && rtf.hidden == 0 && is_hidden_group(rtf.at + 1)) {
+                rtf.hidden = rtf.depth;
+            } else if (rtf.depth < rtf.hidden) {
+                rtf.hidden = 0;
             }
-            r.at++;
+            rtf.at++;
         } else {
-            put(&r, r.at, *r.at != '\n' && *r.at != '\r');
-            r.at++;
+            put(&rtf, rtf.at, *rtf.at != '\n' && *rtf.at != '\r');
+            rtf.at++;
         }
     }
-    if (r.text == NULL || r.out == NULL) {
-        return report_text(a, text_view(""));
+    if (rtf.text == NULL || rtf.out == NULL) {
+        return report_text(arena, text_view(""));
     }
-    flush(&r);
-    return report_text(a, text_trim((struct view){(uint8_t *)r.text, r.length}));
+    flush(&rtf);
+    return report_text(arena, text_trim((struct view){(uint8_t *)rtf.text, rtf.length}));
 }
 
 char *
-markup_to_text(struct report_arena *a, char *text)
+markup_to_text(struct report_arena *arena, char *text)
 {
     const char *first = strpbrk(text, "<&{$[");
     if (first == NULL) {
         return text;
     }
     if (strncmp(first, "{\\rtf", 5) == 0) {
-        return rtf_to_text(a, first);
+        return rtf_to_text(arena, first);
     }
     /* Senders escape their markup up to twice, as in &lt;p&gt;.  Each pass removes one layer.
      */
     char *plain = text;
     for (int pass = 0; pass < PASSES_MAX; pass++) {
         bool changed = false;
-        char *out = report_alloc(a, strlen(plain) + 1);
+        char *out = report_alloc(arena, strlen(plain) + 1);
         if (out == NULL) {
             return text;
         }
@@ -341,5 +344,5 @@ markup_to_text(struct report_arena *a, char *text)
             break;
         }
     }
-    return plain == text ? text : report_text(a, text_trim(text_view(plain)));
+    return plain == text ? text : report_text(arena, text_trim(text_view(plain)));
 }

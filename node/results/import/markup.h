@@ -7,6 +7,6 @@
 #include "proto/report.h"
 
 /* The text without markup; `text` itself if it has none. */
-char *markup_to_text(struct report_arena *a, char *text);
+char *markup_to_text(struct report_arena *arena, char *text);
 
 #endif

@@ -16,32 +16,32 @@ static enum said_value
 text_says(const char *text)
 {
     enum { PHRASE_BYTES = 36 };
-    struct view v = text_view(text);
-    v.count -= text_ends_any(v, "。|.");
-    const bool announces = text_ends_any(v, vocabulary_announcement) > 0;
-    const enum said_value said = announces ? SAID_NOT_YET : said_value(v, false);
+    struct view view = text_view(text);
+    view.count -= text_ends_any(view, "。|.");
+    const bool announces = text_ends_any(view, vocabulary_announcement) > 0;
+    const enum said_value said = announces ? SAID_NOT_YET : said_value(view, false);
     if (said != SAID_NOT_YET) {
         return said;
     }
-    if (isolate_begins(text) || text_has_any(v, "阳性|报阳|生长")) {
+    if (isolate_begins(text) || text_has_any(view, "阳性|报阳|生长")) {
         return clinical_is_positive(text) ? SAID_VALUE : SAID_ELSEWHERE;
     }
-    const bool is_diagnosis = text_has(v, "待查") && !text_is_any(v, "待查|结果待查");
-    return is_diagnosis || v.count > PHRASE_BYTES ? SAID_ELSEWHERE : SAID_NOT_YET;
+    const bool is_diagnosis = text_has(view, "待查") && !text_is_any(view, "待查|结果待查");
+    return is_diagnosis || view.count > PHRASE_BYTES ? SAID_ELSEWHERE : SAID_NOT_YET;
 }
 
 enum said_value
-narrative_says(const struct import_run *r, const Hr__Report *report, const Hr__Item *item)
+narrative_says(const struct import_run *run, const Hr__Report *report, const Hr__Item *item)
 {
     const enum said_value said = text_says(item->value);
     if (said != SAID_VALUE || item->value[0] == '\0') {
         return said;
     }
     const struct catalog_item *test =
-        catalog_by_code(codemap_catalog(r->o->map), text_view(item->code));
+        catalog_by_code(codemap_catalog(run->o->map), text_view(item->code));
     struct clinical_item known;
-    const bool is_numeric = quantity_belongs(r, item) ||
-                            (clinical_find(codemap_clinical(r->o->map), item->code, &known) &&
+    const bool is_numeric = quantity_belongs(run, item) ||
+                            (clinical_find(codemap_clinical(run->o->map), item->code, &known) &&
                              known.kind == CLINICAL_NUMBER);
     bool is_of_panel = test == NULL || test->is_panel;
     /* A text that several tests share is not the result of any one.  A text that names an
@@ -72,7 +72,7 @@ is_panel(struct view title)
 /* Is this a laboratory report?  The format readers classify a report with findings as imaging,
  * but its title or specimen may show otherwise. */
 static bool
-is_of_laboratory(struct import_run *r, const Hr__Report *report)
+is_of_laboratory(struct import_run *run, const Hr__Report *report)
 {
     if (strcmp(report->kind, "imaging") != 0 || report->n_items == 0) {
         return strcmp(report->kind, "laboratory") == 0;
@@ -85,8 +85,9 @@ is_of_laboratory(struct import_run *r, const Hr__Report *report)
         examination_modalities(first->method) != EXAMINATION_ANY_MODALITY) {
         return false;
     }
-    const uint32_t specimens = import_specimen(r, text_view(report->specimen));
-    const struct catalog_item *named = suggest_item(codemap_names(r->o->map), title, specimens);
+    const uint32_t specimens = import_specimen(run, text_view(report->specimen));
+    const struct catalog_item *named =
+        suggest_item(codemap_names(run->o->map), title, specimens);
     if (named != NULL) {
         return strcmp(named->kind, "laboratory") == 0;
     }
@@ -119,43 +120,43 @@ has_value(const Hr__Report *report)
 
 /* Add a row for the title.  `part` is NULL if the report has no row at all. */
 static void
-add_title(struct import_run *r, struct draft *d, const Hr__Item *part)
+add_title(struct import_run *run, struct draft *draft, const Hr__Item *part)
 {
-    Hr__Report *report = d->report;
-    Hr__Item *row = report_add_item(r->arena, report);
+    Hr__Report *report = draft->report;
+    Hr__Item *row = report_add_item(run->arena, report);
     if (row == NULL) {
         return;
     }
     if (part != NULL) {
         *row = *part;
     } else {
-        row->status =
-            report_text(r->arena, text_view(item_status(letter_of_order(d->order_status))));
+        row->status = report_text(run->arena,
+                                  text_view(item_status(letter_of_order(draft->order_status))));
     }
     if (report->service[0] == '\0' || row->code[0] != '\0') {
         return;
     }
     row->name = report->service;
     row->local_code = report->service_code;
-    row->local_system = row->sub_id = report_text(r->arena, text_view(""));
+    row->local_system = row->sub_id = report_text(run->arena, text_view(""));
     const struct codemap_key key = {
         text_view(""), view_or(text_view(row->local_code), text_view(row->name)), text_view(""),
-        import_specimen(r, text_view(report->specimen))};
+        import_specimen(run, text_view(report->specimen))};
     const struct catalog_item *found =
-        import_find_item(r, (struct place){0}, &key, text_view(row->name));
-    row->code = report_text(r->arena, text_view(found == NULL ? "" : found->code));
+        import_find_item(run, (struct place){0}, &key, text_view(row->name));
+    row->code = report_text(run->arena, text_view(found == NULL ? "" : found->code));
 }
 
 static void
-absorb_part(struct import_run *r, struct draft *d, Hr__Item *row, const Hr__Item *part)
+absorb_part(struct import_run *run, struct draft *draft, Hr__Item *row, const Hr__Item *part)
 {
-    hold_like(r, d, row, part);
+    hold_like(run, draft, row, part);
     row->critical = row->critical || part->critical;
     if (row->n_flags == 0 && part->n_flags > 0) {
-        (void)report_add_flag(r->arena, row, part->flags[0]);
+        (void)report_add_flag(run->arena, row, part->flags[0]);
     }
     if (strstr(row->note, part->note) == NULL) {
-        row->note = report_join(r->arena, row->note, "\n", part->note);
+        row->note = report_join(run->arena, row->note, "\n", part->note);
     }
     if (strcmp(row->status, "final") == 0 && !identity_is_withdrawn(part)) {
         row->status = part->status;
@@ -165,9 +166,9 @@ absorb_part(struct import_run *r, struct draft *d, Hr__Item *row, const Hr__Item
 /* Remove the rows that are only parts of the narrative.  If no test row remains, add one for
  * the title. */
 static void
-remove_parts(struct import_run *r, struct draft *d)
+remove_parts(struct import_run *run, struct draft *draft)
 {
-    Hr__Report *report = d->report;
+    Hr__Report *report = draft->report;
     const Hr__Report sent = *report;
     const Hr__Item *chief = NULL;
     report->items = NULL;
@@ -178,16 +179,16 @@ remove_parts(struct import_run *r, struct draft *d)
                             !narrative_is_file(sent.items[i])
                         ? sent.items[i]
                         : chief;
-        } else if (report_add_item(r->arena, report) != NULL) {
+        } else if (report_add_item(run->arena, report) != NULL) {
             report->items[report->n_items - 1] = sent.items[i];
         }
     }
     if (report->n_items == 0) {
-        add_title(r, d, chief);
+        add_title(run, draft, chief);
     }
     for (size_t i = 0; i < sent.n_items; i++) {
         for (size_t k = 0; narrative_is_part(sent.items[i]) && k < report->n_items; k++) {
-            absorb_part(r, d, report->items[k], sent.items[i]);
+            absorb_part(run, draft, report->items[k], sent.items[i]);
         }
     }
 }
@@ -212,12 +213,13 @@ result_text(struct narrative texts)
  * report has a value, or is void or pending, they become notes; a critical one also keeps its
  * row, which carries the flag. */
 static void
-place_document_texts(struct import_run *r, struct draft *d)
+place_document_texts(struct import_run *run, struct draft *draft)
 {
-    Hr__Report *report = d->report;
-    const bool is_void = d->order_status != '\0' && strchr("IWX", d->order_status) != NULL;
+    Hr__Report *report = draft->report;
+    const bool is_void =
+        draft->order_status != '\0' && strchr("IWX", draft->order_status) != NULL;
     const bool are_notes = is_void || has_value(report);
-    char *none = report_text(r->arena, text_view("")), *texts = none;
+    char *none = report_text(run->arena, text_view("")), *texts = none;
     bool is_repeat = false;
     size_t kept = 0;
     for (size_t i = 0; i < report->n_items; i++) {
@@ -226,7 +228,7 @@ place_document_texts(struct import_run *r, struct draft *d)
             is_repeat = texts[0] != '\0';
             report->items[kept++] = row;
         } else if (!is_repeat) {
-            texts = report_join(r->arena, texts, "\n", row->value);
+            texts = report_join(run->arena, texts, "\n", row->value);
             row->local_system = none;
             report->items[kept] = row;
             kept += !are_notes || row->critical;
@@ -234,34 +236,35 @@ place_document_texts(struct import_run *r, struct draft *d)
     }
     report->n_items = kept;
     if (are_notes) {
-        d->conclusion = texts;
-        report->note = report_join(r->arena, texts, "\n", report->note);
+        draft->conclusion = texts;
+        report->note = report_join(run->arena, texts, "\n", report->note);
     }
 }
 
 void
-narrative_take(struct import_run *r, struct draft *d)
+narrative_take(struct import_run *run, struct draft *draft)
 {
-    Hr__Report *report = d->report;
-    place_document_texts(r, d);
-    const bool is_issued = d->order_status != '\0' && strchr("FCMPA", d->order_status) != NULL;
+    Hr__Report *report = draft->report;
+    place_document_texts(run, draft);
+    const bool is_issued =
+        draft->order_status != '\0' && strchr("FCMPA", draft->order_status) != NULL;
     if ((report->n_items == 0 && !is_issued) || has_value(report) ||
-        !is_of_laboratory(r, report)) {
+        !is_of_laboratory(run, report)) {
         return;
     }
-    const struct narrative texts = narrative_of(r->arena, report);
+    const struct narrative texts = narrative_of(run->arena, report);
     const bool has_file = report->n_attachments + attachment_notices(report) > 0;
     if (result_text(texts)[0] == '\0' && !has_file) {
         return;
     }
-    report->kind = report_text(r->arena, text_view("laboratory"));
+    report->kind = report_text(run->arena, text_view("laboratory"));
     report->findings = texts.findings;
     report->impression = texts.impression;
-    remove_parts(r, d);
+    remove_parts(run, draft);
     for (size_t i = 0; i < report->n_items; i++) {
         Hr__Item *row = report->items[i];
-        const char *text =
-            result_text(d->row_texts != NULL && report->n_items > 1 ? d->row_texts[i] : texts);
+        const char *text = result_text(
+            draft->row_texts != NULL && report->n_items > 1 ? draft->row_texts[i] : texts);
         const bool is_blank = text[0] == '\0' || is_placeholder(text_view(text));
         if (is_blank && has_file) {
             const char *notice =
@@ -271,9 +274,9 @@ narrative_take(struct import_run *r, struct draft *d)
                    strcmp(row->status, "registered") == 0) {
             text = "";
         }
-        row->value = report_text(r->arena, text_view(text));
+        row->value = report_text(run->arena, text_view(text));
         row->value_type = report_text(
-            r->arena, text_view(is_blank && has_file ? NARRATIVE_FILE : NARRATIVE_TEXT));
+            run->arena, text_view(is_blank && has_file ? NARRATIVE_FILE : NARRATIVE_TEXT));
     }
     if (report->service[0] == '\0' && report->n_items == 1) {
         report->service = report->items[0]->name;

@@ -6,11 +6,11 @@
 
 /* Make the report's conclusion, findings or file the value of its tests, or else of its title.
  * A text that only announces a result leaves the value empty. */
-void narrative_take(struct import_run *r, struct draft *d);
+void narrative_take(struct import_run *run, struct draft *draft);
 
 /* Classify a result that narrative_take made.  SAID_ELSEWHERE means that it is shown, but
  * cannot satisfy an order. */
-enum said_value narrative_says(const struct import_run *r, const Hr__Report *report,
+enum said_value narrative_says(const struct import_run *run, const Hr__Report *report,
                                const Hr__Item *item);
 
 #endif

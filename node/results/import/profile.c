@@ -162,13 +162,13 @@ can_mean(size_t field, const char *meaning)
 
 /* Copy a text into the profile. */
 static enum status
-keep(struct profile *p, struct view text, const char **out)
+keep(struct profile *profile, struct view text, const char **out)
 {
     if (!text_is_utf8(text, NULL)) {
         return STATUS_MALFORMED;
     }
     json_t *copy = json_stringn(text.count == 0 ? "" : (const char *)text.bytes, text.count);
-    json_array_append_new(p->texts, copy);
+    json_array_append_new(profile->texts, copy);
     *out = json_string_value(copy);
     return STATUS_OK;
 }
@@ -176,113 +176,115 @@ keep(struct profile *p, struct view text, const char **out)
 struct profile *
 profile_new(const char *name, enum profile_kind kind)
 {
-    struct profile *p = xcalloc(1, sizeof *p);
-    p->kind = kind;
-    p->means = json_object();
-    p->notes = json_object();
-    p->wordings = json_object();
-    p->settings = json_object();
-    p->texts = json_array();
-    p->earlier = json_array();
-    p->guessed_flags = json_object();
-    if (keep(p, text_view(name), &p->name) != STATUS_OK) {
-        profile_free(p);
+    struct profile *profile = xcalloc(1, sizeof *profile);
+    profile->kind = kind;
+    profile->means = json_object();
+    profile->notes = json_object();
+    profile->wordings = json_object();
+    profile->settings = json_object();
+    profile->texts = json_array();
+    profile->earlier = json_array();
+    profile->guessed_flags = json_object();
+    if (keep(profile, text_view(name), &profile->name) != STATUS_OK) {
+        profile_free(profile);
         return NULL;
     }
-    return p;
+    return profile;
 }
 
 void
-profile_free(struct profile *p)
+profile_free(struct profile *profile)
 {
-    if (p == NULL) {
+    if (profile == NULL) {
         return;
     }
-    json_decref(p->means);
-    json_decref(p->notes);
-    json_decref(p->wordings);
-    json_decref(p->settings);
-    json_decref(p->texts);
-    json_decref(p->earlier);
-    json_decref(p->guessed_flags);
-    free(p);
+    json_decref(profile->means);
+    json_decref(profile->notes);
+    json_decref(profile->wordings);
+    json_decref(profile->settings);
+    json_decref(profile->texts);
+    json_decref(profile->earlier);
+    json_decref(profile->guessed_flags);
+    free(profile);
 }
 
 /* Return the index of the column with this heading, or column_count if there is none. */
 static size_t
-place_of(const struct profile *p, struct view heading)
+place_of(const struct profile *profile, struct view heading)
 {
     size_t i = 0;
-    while (i < p->column_count && !text_is_nocase(heading, p->columns[i].heading)) {
+    while (i < profile->column_count && !text_is_nocase(heading, profile->columns[i].heading)) {
         i++;
     }
     return i;
 }
 
 const struct profile_column *
-profile_column(const struct profile *p, struct view heading)
+profile_column(const struct profile *profile, struct view heading)
 {
-    size_t at = place_of(p, heading);
+    size_t at = place_of(profile, heading);
     for (size_t i = 0;
-         p->kind == PROFILE_DOCUMENT && at == p->column_count && i < heading.count; i++) {
+         profile->kind == PROFILE_DOCUMENT && at == profile->column_count && i < heading.count;
+         i++) {
         if (heading.bytes[i] == '/') {
-            at = place_of(p, view_from(heading, i + 1));
+            at = place_of(profile, view_from(heading, i + 1));
         }
     }
-    return at < p->column_count ? &p->columns[at] : NULL;
+    return at < profile->column_count ? &profile->columns[at] : NULL;
 }
 
 bool
-profile_has_field(const struct profile *p, size_t field)
+profile_has_field(const struct profile *profile, size_t field)
 {
-    for (size_t i = 0; i < p->column_count; i++) {
-        if (p->columns[i].field == field) {
+    for (size_t i = 0; i < profile->column_count; i++) {
+        if (profile->columns[i].field == field) {
             return true;
         }
     }
-    return field < FIELD_TEST && p->constants[field] != NULL;
+    return field < FIELD_TEST && profile->constants[field] != NULL;
 }
 
 enum status
-profile_set_column(struct profile *p, struct view heading, size_t field)
+profile_set_column(struct profile *profile, struct view heading, size_t field)
 {
     assert(field <= FIELD_OPEN);
-    const size_t at = place_of(p, heading);
+    const size_t at = place_of(profile, heading);
     if (at == CSV_COLUMNS_MAX) {
         return STATUS_TOO_BIG;
     }
-    if (at == p->column_count) {
-        p->columns[at] = (struct profile_column){.suggestion = FIELD_OPEN};
-        TRY(keep(p, heading, &p->columns[at].heading));
-        p->column_count++;
+    if (at == profile->column_count) {
+        profile->columns[at] = (struct profile_column){.suggestion = FIELD_OPEN};
+        TRY(keep(profile, heading, &profile->columns[at].heading));
+        profile->column_count++;
     }
-    p->columns[at].field = field;
+    profile->columns[at].field = field;
     return STATUS_OK;
 }
 
 enum status
-profile_set_usual(struct profile *p, size_t column, struct view text)
+profile_set_usual(struct profile *profile, size_t column, struct view text)
 {
-    assert(column < p->column_count);
-    return keep(p, text, &p->columns[column].usual);
+    assert(column < profile->column_count);
+    return keep(profile, text, &profile->columns[column].usual);
 }
 
 bool
-profile_ask_column(struct profile *p, struct view heading, enum time_event event)
+profile_ask_column(struct profile *profile, struct view heading, enum time_event event)
 {
-    if (profile_column(p, heading) == NULL &&
-        profile_set_column(p, heading, FIELD_OPEN) != STATUS_OK) {
+    if (profile_column(profile, heading) == NULL &&
+        profile_set_column(profile, heading, FIELD_OPEN) != STATUS_OK) {
         return false;
     }
-    struct profile_column *c = &p->columns[profile_column(p, heading) - p->columns];
-    if (c->field < FIELD_UNREAD || c->declined || c->doubt != DOUBT_NONE) {
+    struct profile_column *column =
+        &profile->columns[profile_column(profile, heading) - profile->columns];
+    if (column->field < FIELD_UNREAD || column->declined || column->doubt != DOUBT_NONE) {
         return false;
     }
-    c->field = FIELD_OPEN;
-    c->suggestion = COLUMN_NOTE;
-    c->doubt = DOUBT_CHANGED;
-    c->usual = c->usual == NULL ? "" : c->usual;
-    c->event = event;
+    column->field = FIELD_OPEN;
+    column->suggestion = COLUMN_NOTE;
+    column->doubt = DOUBT_CHANGED;
+    column->usual = column->usual == NULL ? "" : column->usual;
+    column->event = event;
     return true;
 }
 
@@ -290,52 +292,53 @@ profile_ask_column(struct profile *p, struct view heading, enum time_event event
  * its patient anyway.  A database needs no stable time, because it shows when a report's former
  * rows are gone. */
 static bool
-is_dispensable(const struct profile *p, const struct profile_column *c)
+is_dispensable(const struct profile *profile, const struct profile_column *column)
 {
-    return c->doubt == DOUBT_CARD || (c->doubt == DOUBT_TIME && p->kind == PROFILE_DATABASE);
+    return column->doubt == DOUBT_CARD ||
+           (column->doubt == DOUBT_TIME && profile->kind == PROFILE_DATABASE);
 }
 
 bool
-profile_doubt_blocks(const struct profile *p, const struct profile_column *c)
+profile_doubt_blocks(const struct profile *profile, const struct profile_column *column)
 {
-    return c->doubt != DOUBT_NONE && c->doubt != DOUBT_CRITICAL && c->doubt != DOUBT_DELETION &&
-           !is_dispensable(p, c);
+    return column->doubt != DOUBT_NONE && column->doubt != DOUBT_CRITICAL &&
+           column->doubt != DOUBT_DELETION && !is_dispensable(profile, column);
 }
 
 void
-profile_close_columns(struct profile *p)
+profile_close_columns(struct profile *profile)
 {
-    for (size_t i = 0; i < p->column_count; i++) {
-        if (is_dispensable(p, &p->columns[i])) {
-            p->columns[i].field = FIELD_UNREAD;
-            p->columns[i].doubt = DOUBT_NONE;
+    for (size_t i = 0; i < profile->column_count; i++) {
+        if (is_dispensable(profile, &profile->columns[i])) {
+            profile->columns[i].field = FIELD_UNREAD;
+            profile->columns[i].doubt = DOUBT_NONE;
         }
         /* A column that may be the status, value, unit or only collection time needs an
          * answer. */
-        const size_t suggestion = p->columns[i].suggestion;
+        const size_t suggestion = profile->columns[i].suggestion;
         const bool may_be_missing_time =
-            suggestion == COLUMN_EXAMINED_AT && !profile_has_field(p, COLUMN_EXAMINED_AT);
+            suggestion == COLUMN_EXAMINED_AT && !profile_has_field(profile, COLUMN_EXAMINED_AT);
         const bool needs_answer = suggestion == COLUMN_STATUS || suggestion == COLUMN_UNIT ||
                                   suggestion == COLUMN_VALUE || may_be_missing_time ||
-                                  p->columns[i].doubt != DOUBT_NONE;
-        if (p->columns[i].field == FIELD_OPEN && !needs_answer) {
-            p->columns[i].field = FIELD_UNREAD;
+                                  profile->columns[i].doubt != DOUBT_NONE;
+        if (profile->columns[i].field == FIELD_OPEN && !needs_answer) {
+            profile->columns[i].field = FIELD_UNREAD;
         }
     }
 }
 
 bool
-profile_serves(const struct profile *p, const char *clinic)
+profile_serves(const struct profile *profile, const char *clinic)
 {
-    const char *owner = p->constants[FIELD_INSTITUTION];
+    const char *owner = profile->constants[FIELD_INSTITUTION];
     if (owner != NULL) {
         return strcmp(owner, clinic) == 0;
     }
-    return profile_has_field(p, FIELD_INSTITUTION);
+    return profile_has_field(profile, FIELD_INSTITUTION);
 }
 
 enum status
-profile_set_constant(struct profile *p, size_t field, const char *text)
+profile_set_constant(struct profile *profile, size_t field, const char *text)
 {
     const bool names_patient = field == COLUMN_RESIDENT_CARD || field == COLUMN_IDENTIFIER ||
                                field == COLUMN_PATIENT_ID;
@@ -344,10 +347,10 @@ profile_set_constant(struct profile *p, size_t field, const char *text)
         return STATUS_MALFORMED;
     }
     if (text[0] == '\0') {
-        p->constants[field] = NULL;
+        profile->constants[field] = NULL;
         return STATUS_OK;
     }
-    return can_mean(field, text) ? keep(p, text_view(text), &p->constants[field])
+    return can_mean(field, text) ? keep(profile, text_view(text), &profile->constants[field])
                                  : STATUS_MALFORMED;
 }
 
@@ -374,34 +377,37 @@ get_member(const json_t *object, struct view name)
 }
 
 enum status
-profile_set_meaning(struct profile *p, size_t field, struct view text, const char *meaning)
+profile_set_meaning(struct profile *profile, size_t field, struct view text,
+                    const char *meaning)
 {
     if (!can_mean(field, meaning) || !text_is_utf8(text_view(meaning), NULL)) {
         return STATUS_MALFORMED;
     }
     if (field == COLUMN_FLAGS) {
-        (void)json_object_deln(p->guessed_flags, (const char *)text.bytes, text.count);
+        (void)json_object_deln(profile->guessed_flags, (const char *)text.bytes, text.count);
     }
-    return set_member(json_object_in(p->means, field_name(field)), text, json_string(meaning));
+    return set_member(json_object_in(profile->means, field_name(field)), text,
+                      json_string(meaning));
 }
 
 enum status
-profile_set_note(struct profile *p, struct view note, bool routine)
+profile_set_note(struct profile *profile, struct view note, bool routine)
 {
-    return set_member(p->notes, note, json_boolean(routine));
+    return set_member(profile->notes, note, json_boolean(routine));
 }
 
 const char *
-profile_meaning(const struct profile *p, size_t field, struct view text)
+profile_meaning(const struct profile *profile, size_t field, struct view text)
 {
-    const json_t *codes = p == NULL ? NULL : json_object_get(p->means, field_name(field));
+    const json_t *codes =
+        profile == NULL ? NULL : json_object_get(profile->means, field_name(field));
     return codes == NULL ? NULL : json_string_value(get_member(codes, text));
 }
 
 bool
-profile_is_routine(const struct profile *p, struct view note)
+profile_is_routine(const struct profile *profile, struct view note)
 {
-    return p != NULL && json_is_true(get_member(p->notes, note));
+    return profile != NULL && json_is_true(get_member(profile->notes, note));
 }
 
 void
@@ -433,114 +439,124 @@ static const char *const doubts[DOUBTS] = {
     "changed", "time",  "omitted", "panel", "card",     "critical", "deletion"};
 
 bool
-profile_asks_numbers(const struct profile *p)
+profile_asks_numbers(const struct profile *profile)
 {
-    const bool is_answered = p->own_numbers || p->numbers == NUMBERS_CONFIRMED ||
-                             json_has_text(p->settings, "patient_query");
-    return !is_answered && profile_has_field(p, COLUMN_PATIENT_ID) &&
-           !profile_has_field(p, COLUMN_NAME) && !profile_has_field(p, COLUMN_FAMILY_NAME);
+    const bool is_answered = profile->own_numbers || profile->numbers == NUMBERS_CONFIRMED ||
+                             json_has_text(profile->settings, "patient_query");
+    return !is_answered && profile_has_field(profile, COLUMN_PATIENT_ID) &&
+           !profile_has_field(profile, COLUMN_NAME) &&
+           !profile_has_field(profile, COLUMN_FAMILY_NAME);
 }
 
 json_t *
-profile_encode(const struct profile *p)
+profile_encode(const struct profile *profile)
 {
     json_auto_t *columns = json_array(), *constants = json_object();
-    for (size_t i = 0; i < p->column_count; i++) {
-        const struct profile_column *c = &p->columns[i];
+    for (size_t i = 0; i < profile->column_count; i++) {
+        const struct profile_column *described = &profile->columns[i];
         /* Release 0.7.0 refuses the age fields under "field", so they are stored under
          * "reads". */
-        const bool is_age = c->field == FIELD_AGE || c->field == FIELD_AGE_UNIT;
-        json_t *column = json_pack(
-            "{s:s,s:s?,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "heading", c->heading, "field",
-            field_name(is_age ? FIELD_UNREAD : c->field), "reads",
-            is_age ? field_name(c->field) : NULL, "event", events[c->event], "suggestion",
-            c->field == FIELD_OPEN ? field_name(c->suggestion) : NULL, "doubt",
-            doubts[c->doubt], "usual", c->usual, "declined", c->declined ? json_true() : NULL);
+        const bool is_age = described->field == FIELD_AGE || described->field == FIELD_AGE_UNIT;
+        json_t *column =
+            json_pack("{s:s,s:s?,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "heading", described->heading,
+                      "field", field_name(is_age ? FIELD_UNREAD : described->field), "reads",
+                      is_age ? field_name(described->field) : NULL, "event",
+                      events[described->event], "suggestion",
+                      described->field == FIELD_OPEN ? field_name(described->suggestion) : NULL,
+                      "doubt", doubts[described->doubt], "usual", described->usual, "declined",
+                      described->declined ? json_true() : NULL);
         json_array_append_new(columns, column);
     }
     for (size_t field = 0; field < FIELD_TEST; field++) {
-        json_set_stated(constants, field_name(field), p->constants[field]);
+        json_set_stated(constants, field_name(field), profile->constants[field]);
     }
     return json_pack(
-        "{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O,s:O*,s:O*,s:O*,s:o*}", "name", p->name, "kind",
-        kinds[p->kind], "fill_down", p->fill_down, "own_numbers", p->own_numbers, "columns",
-        columns, "constants", constants, "means", p->means, "notes", p->notes, "settings",
-        p->settings, "earlier", json_array_size(p->earlier) > 0 ? p->earlier : NULL,
-        "guessed_flags", json_object_get(p->means, "flags") != NULL ? p->guessed_flags : NULL,
-        "wordings", json_object_size(p->wordings) > 0 ? p->wordings : NULL, "hospital_numbers",
-        p->numbers == NUMBERS_ASSUMED ? NULL : json_boolean(p->numbers == NUMBERS_CONFIRMED));
+        "{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O,s:O*,s:O*,s:O*,s:o*}", "name", profile->name,
+        "kind", kinds[profile->kind], "fill_down", profile->fill_down, "own_numbers",
+        profile->own_numbers, "columns", columns, "constants", constants, "means",
+        profile->means, "notes", profile->notes, "settings", profile->settings, "earlier",
+        json_array_size(profile->earlier) > 0 ? profile->earlier : NULL, "guessed_flags",
+        json_object_get(profile->means, "flags") != NULL ? profile->guessed_flags : NULL,
+        "wordings", json_object_size(profile->wordings) > 0 ? profile->wordings : NULL,
+        "hospital_numbers",
+        profile->numbers == NUMBERS_ASSUMED
+            ? NULL
+            : json_boolean(profile->numbers == NUMBERS_CONFIRMED));
 }
 
 static enum status
-decode_column(struct profile *p, const json_t *stored)
+decode_column(struct profile *profile, const json_t *stored)
 {
     const size_t field = field_find(text_view(json_text(stored, "field")));
     if (field == FIELD_OPEN && json_has_text(stored, "field")) {
         return STATUS_MALFORMED;
     }
     const struct view heading = text_view(json_text(stored, "heading"));
-    TRY(profile_set_column(p, heading, field));
-    struct profile_column *c = &p->columns[place_of(p, heading)];
-    c->suggestion = field_find(text_view(json_text(stored, "suggestion")));
-    c->settled = field != FIELD_OPEN;
-    c->declined = json_flag(stored, "declined");
+    TRY(profile_set_column(profile, heading, field));
+    struct profile_column *column = &profile->columns[place_of(profile, heading)];
+    column->suggestion = field_find(text_view(json_text(stored, "suggestion")));
+    column->settled = field != FIELD_OPEN;
+    column->declined = json_flag(stored, "declined");
     if (json_has_text(stored, "reads")) {
-        c->field = field_find(text_view(json_text(stored, "reads")));
-    } else if (field >= FIELD_UNREAD && !c->declined && field_of_age(heading) != FIELD_OPEN) {
-        c->field = field_of_age(heading); /* Release 0.7.0 read the age by its heading. */
+        column->field = field_find(text_view(json_text(stored, "reads")));
+    } else if (field >= FIELD_UNREAD && !column->declined &&
+               field_of_age(heading) != FIELD_OPEN) {
+        column->field = field_of_age(heading); /* Release 0.7.0 read the age by its heading. */
     }
     for (enum time_event event = TIME_RECEIVED; event < TIME_EVENTS; event++) {
-        c->event = json_says(stored, "event", events[event]) ? event : c->event;
+        column->event = json_says(stored, "event", events[event]) ? event : column->event;
     }
     for (enum column_doubt doubt = DOUBT_NAMES; doubt < DOUBTS; doubt++) {
-        c->doubt = json_says(stored, "doubt", doubts[doubt]) ? doubt : c->doubt;
+        column->doubt = json_says(stored, "doubt", doubts[doubt]) ? doubt : column->doubt;
     }
     const char *usual = json_string_value(json_object_get(stored, "usual"));
-    return usual == NULL ? STATUS_OK : keep(p, text_view(usual), &c->usual);
+    return usual == NULL ? STATUS_OK : keep(profile, text_view(usual), &column->usual);
 }
 
 static enum status
-decode_answers(struct profile *p, const json_t *stored)
+decode_answers(struct profile *profile, const json_t *stored)
 {
     const char *name, *text;
     json_t *value, *meaning;
     JSON_EACH (column, json_object_get(stored, "columns")) {
-        TRY(decode_column(p, column));
+        TRY(decode_column(profile, column));
     }
 
     JSON_EACH (earlier, json_object_get(stored, "earlier")) {
-        json_array_append_new(p->earlier, json_deep_copy(earlier));
+        json_array_append_new(profile->earlier, json_deep_copy(earlier));
     }
     json_t *constants = json_object_get(stored, "constants");
     json_object_foreach(constants, name, value)
     {
-        TRY(profile_set_constant(p, field_find(text_view(name)), json_text(constants, name)));
+        TRY(profile_set_constant(profile, field_find(text_view(name)),
+                                 json_text(constants, name)));
     }
     json_object_foreach(json_object_get(stored, "means"), name, value)
     {
         json_object_foreach(value, text, meaning)
         {
-            TRY(profile_set_meaning(p, field_find(text_view(name)), text_view(text),
+            TRY(profile_set_meaning(profile, field_find(text_view(name)), text_view(text),
                                     json_text(value, text)));
         }
     }
     json_t *guessed = json_object_get(stored, "guessed_flags");
-    guessed = guessed != NULL ? guessed : json_object_get(p->means, "flags");
+    guessed = guessed != NULL ? guessed : json_object_get(profile->means, "flags");
     json_object_foreach(guessed, text, meaning)
     {
         const struct view side = text_view(json_text(guessed, text));
-        if (p->kind != PROFILE_MESSAGES && text_is_any(side, "H|L") && !text_is(side, text)) {
-            TRY(set_member(p->guessed_flags, text_view(text), json_incref(meaning)));
+        if (profile->kind != PROFILE_MESSAGES && text_is_any(side, "H|L") &&
+            !text_is(side, text)) {
+            TRY(set_member(profile->guessed_flags, text_view(text), json_incref(meaning)));
         }
     }
     json_object_foreach(json_object_get(stored, "notes"), text, value)
     {
-        TRY(profile_set_note(p, text_view(text), json_is_true(value)));
+        TRY(profile_set_note(profile, text_view(text), json_is_true(value)));
     }
-    (void)json_object_update(p->wordings, json_object_get(stored, "wordings"));
+    (void)json_object_update(profile->wordings, json_object_get(stored, "wordings"));
     json_object_foreach(json_object_get(stored, "settings"), name, value)
     {
-        TRY(set_member(p->settings, text_view(name), json_deep_copy(value)));
+        TRY(set_member(profile->settings, text_view(name), json_deep_copy(value)));
     }
     return STATUS_OK;
 }
@@ -555,29 +571,30 @@ profile_decode(const json_t *stored, struct profile **out)
     if (!json_says(stored, "kind", kinds[kind]) || !json_has_text(stored, "name")) {
         return STATUS_MALFORMED;
     }
-    struct profile *p = profile_new(json_text(stored, "name"), kind);
-    if (p == NULL) {
+    struct profile *profile = profile_new(json_text(stored, "name"), kind);
+    if (profile == NULL) {
         return STATUS_MALFORMED;
     }
-    p->fill_down = json_flag(stored, "fill_down");
-    p->own_numbers = json_flag(stored, "own_numbers");
+    profile->fill_down = json_flag(stored, "fill_down");
+    profile->own_numbers = json_flag(stored, "own_numbers");
     if (json_object_get(stored, "hospital_numbers") != NULL) {
-        p->numbers = json_flag(stored, "hospital_numbers") ? NUMBERS_CONFIRMED : NUMBERS_OPEN;
+        profile->numbers =
+            json_flag(stored, "hospital_numbers") ? NUMBERS_CONFIRMED : NUMBERS_OPEN;
     }
-    const enum status st = decode_answers(p, stored);
+    const enum status st = decode_answers(profile, stored);
     if (st != STATUS_OK) {
-        profile_free(p);
+        profile_free(profile);
         return st;
     }
-    *out = p;
+    *out = profile;
     return STATUS_OK;
 }
 
 struct profile *
-profile_copy(const struct profile *p)
+profile_copy(const struct profile *profile)
 {
     struct profile *copy = NULL;
-    json_auto_t *stored = profile_encode(p);
+    json_auto_t *stored = profile_encode(profile);
     return profile_decode(stored, &copy) == STATUS_OK ? copy : NULL;
 }
 

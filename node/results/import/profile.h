@@ -128,57 +128,60 @@ struct profile {
 
 /* Create an empty profile.  Return NULL if the name is not valid UTF-8. */
 MUST_USE struct profile *profile_new(const char *name, enum profile_kind kind);
-MUST_USE struct profile *profile_copy(const struct profile *p);
-void profile_free(struct profile *p);
+MUST_USE struct profile *profile_copy(const struct profile *profile);
+void profile_free(struct profile *profile);
 
 /* The column with this heading, or NULL.  Case does not count.  In a document, a path also
  * matches its own end: a/b/c matches b/c. */
-const struct profile_column *profile_column(const struct profile *p, struct view heading);
-bool profile_has_field(const struct profile *p, size_t field);
+const struct profile_column *profile_column(const struct profile *profile, struct view heading);
+bool profile_has_field(const struct profile *profile, size_t field);
 
 /* Must the operator say which system the source's patient numbers belong to?  That is asked,
  * until it is answered, if the source has numbers but neither patient names nor a patient
  * query. */
-bool profile_asks_numbers(const struct profile *p);
+bool profile_asks_numbers(const struct profile *profile);
 
 /* Return whether the source is this hosted clinic's own, or one that several share.  Another
  * clinic may read a file with it (issuer_find judges each report), but may not change it. */
-bool profile_serves(const struct profile *p, const char *clinic);
+bool profile_serves(const struct profile *profile, const char *clinic);
 
 /* Each setter replaces any earlier value.  It returns STATUS_MALFORMED if the field cannot have
  * this meaning or a constant, or if a text is invalid, and STATUS_TOO_BIG if there are too many
  * columns. */
-MUST_USE enum status profile_set_column(struct profile *p, struct view heading, size_t field);
-MUST_USE enum status profile_set_constant(struct profile *p, size_t field, const char *text);
-MUST_USE enum status profile_set_meaning(struct profile *p, size_t field, struct view text,
-                                         const char *meaning);
-MUST_USE enum status profile_set_note(struct profile *p, struct view note, bool routine);
+MUST_USE enum status profile_set_column(struct profile *profile, struct view heading,
+                                        size_t field);
+MUST_USE enum status profile_set_constant(struct profile *profile, size_t field,
+                                          const char *text);
+MUST_USE enum status profile_set_meaning(struct profile *profile, size_t field,
+                                         struct view text, const char *meaning);
+MUST_USE enum status profile_set_note(struct profile *profile, struct view note, bool routine);
 /* A line break in a wording counts as a blank, so that the operator can type it. */
 void profile_set_wording(struct profile *profile, const char *wording, bool routine);
 
-MUST_USE enum status profile_set_usual(struct profile *p, size_t column, struct view text);
+MUST_USE enum status profile_set_usual(struct profile *profile, size_t column,
+                                       struct view text);
 
 /* Raise a question for the operator about an unread column that holds a new value.  Return
  * false if the column already has a question or an answer, or cannot be added. */
-bool profile_ask_column(struct profile *p, struct view heading, enum time_event event);
+bool profile_ask_column(struct profile *profile, struct view heading, enum time_event event);
 
 /* Do all rows that fill this column wait until its doubt is answered? */
-bool profile_doubt_blocks(const struct profile *p, const struct profile_column *c);
+bool profile_doubt_blocks(const struct profile *profile, const struct profile_column *column);
 
 /* Mark the unassigned columns as not read.  One that may be the status, value, unit or only
  * collection time stays open; without a status, for example, unreviewed reports would count as
  * final.  A column with a doubt also stays open, unless the source works without it. */
-void profile_close_columns(struct profile *p);
+void profile_close_columns(struct profile *profile);
 
-/* The confirmed meaning of a code, or NULL.  `p` may be NULL. */
-const char *profile_meaning(const struct profile *p, size_t field, struct view text);
-/* Has the operator called this note routine?  `p` may be NULL. */
-bool profile_is_routine(const struct profile *p, struct view note);
+/* The confirmed meaning of a code, or NULL.  `profile` may be NULL. */
+const char *profile_meaning(const struct profile *profile, size_t field, struct view text);
+/* Has the operator called this note routine?  `profile` may be NULL. */
+bool profile_is_routine(const struct profile *profile, struct view note);
 /* Has the operator confirmed that this value means "nothing found"? */
 bool profile_confirms_wording(const struct profile *profile, const char *wording);
 
 /* Return the profile as the JSON that is stored. */
-MUST_USE json_t *profile_encode(const struct profile *p);
+MUST_USE json_t *profile_encode(const struct profile *profile);
 /* Build a profile from its stored JSON.  It may fail with STATUS_MALFORMED or
  * STATUS_TOO_BIG. */
 MUST_USE enum status profile_decode(const json_t *stored, struct profile **out);

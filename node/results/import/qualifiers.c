@@ -11,53 +11,57 @@
 
 /* Return the display text of a coded value, or its code if it has none. */
 static char *
-words_of(struct message *m, struct view coded, char separator)
+words_of(struct message *message, struct view coded, char separator)
 {
     struct view words = text_trim(hl7_piece(coded, separator, 2));
-    return message_text(
-        m, words.count > 0 && !hl7_is_null(words) ? words : hl7_piece(coded, separator, 1));
+    return message_text(message, words.count > 0 && !hl7_is_null(words)
+                                     ? words
+                                     : hl7_piece(coded, separator, 1));
 }
 
 /* Return the display texts of all repetitions of a coded field, joined by "; ". */
 static char *
-words_of_field(struct message *m, const struct hl7_segment *s, uint32_t n)
+words_of_field(struct message *message, const struct hl7_segment *segment, uint32_t field)
 {
-    struct view rest = hl7_field(&m->d, s, n), rep;
-    char *text = message_text(m, (struct view){rest.bytes, 0});
+    struct view rest = hl7_field(&message->d, segment, field), rep;
+    char *text = message_text(message, (struct view){rest.bytes, 0});
     bool started = false;
-    while (rest.count > 0 && hl7_next_piece(&rest, m->d.repetition, &started, &rep)) {
-        text = report_join(m->run->arena, text, "; ", words_of(m, rep, m->d.component));
+    while (rest.count > 0 && hl7_next_piece(&rest, message->d.repetition, &started, &rep)) {
+        text = report_join(message->run->arena, text, "; ",
+                           words_of(message, rep, message->d.component));
     }
     return text;
 }
 
 char *
-specimen_number(struct message *m, const struct hl7_segment *spm)
+specimen_number(struct message *message, const struct hl7_segment *spm)
 {
-    struct view pair = hl7_piece(hl7_field(&m->d, spm, 2), m->d.repetition, 1);
-    struct view filler = hl7_piece(hl7_component(&m->d, pair, 2), m->d.subcomponent, 1);
-    struct view placer = hl7_piece(hl7_component(&m->d, pair, 1), m->d.subcomponent, 1);
-    return message_text(m, text_trim(filler).count > 0 ? filler : placer);
+    struct view pair = hl7_piece(hl7_field(&message->d, spm, 2), message->d.repetition, 1);
+    struct view filler =
+        hl7_piece(hl7_component(&message->d, pair, 2), message->d.subcomponent, 1);
+    struct view placer =
+        hl7_piece(hl7_component(&message->d, pair, 1), message->d.subcomponent, 1);
+    return message_text(message, text_trim(filler).count > 0 ? filler : placer);
 }
 
 /* Describe the specimen's condition from SPM-24 (HL7 table 0493), the reason for its rejection
  * (SPM-21), and its description (SPM-14). */
 static char *
-specimen_state(struct message *m, const struct hl7_segment *spm)
+specimen_state(struct message *message, const struct hl7_segment *spm)
 {
     static const uint32_t fields[] = {24, 21, 14};
-    char *text = message_text(m, text_view(""));
+    char *text = message_text(message, text_view(""));
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        struct view rest = hl7_field(&m->d, spm, fields[i]), rep;
+        struct view rest = hl7_field(&message->d, spm, fields[i]), rep;
         bool started = false;
-        while (rest.count > 0 && hl7_next_piece(&rest, m->d.repetition, &started, &rep)) {
-            char *one = words_of(m, rep, m->d.component);
+        while (rest.count > 0 && hl7_next_piece(&rest, message->d.repetition, &started, &rep)) {
+            char *one = words_of(message, rep, message->d.component);
             const char *name = condition_of_code(text_view(one));
             if (name != NULL) {
-                one = report_text(m->run->arena, text_view(name));
+                one = report_text(message->run->arena, text_view(name));
             }
             if (strstr(text, one) == NULL) {
-                text = report_join(m->run->arena, text, "; ", one);
+                text = report_join(message->run->arena, text, "; ", one);
             }
         }
     }
@@ -67,18 +71,22 @@ specimen_state(struct message *m, const struct hl7_segment *spm)
 /* Return the collection site from SPM-8 and SPM-9, or else from OBR-15 as in older HL7
  * versions. */
 static char *
-specimen_site(struct message *m, const struct hl7_segment *obr, const struct hl7_segment *spm)
+specimen_site(struct message *message, const struct hl7_segment *obr,
+              const struct hl7_segment *spm)
 {
-    char *site = message_text(m, text_view(""));
+    char *site = message_text(message, text_view(""));
     if (spm != NULL) {
-        site = report_join(m->run->arena, words_of_field(m, spm, 8), " ",
-                           words_of_field(m, spm, 9));
+        site = report_join(message->run->arena, words_of_field(message, spm, 8), " ",
+                           words_of_field(message, spm, 9));
     }
     if (site[0] == '\0' && obr != NULL) {
-        struct view source = hl7_piece(hl7_field(&m->d, obr, 15), m->d.repetition, 1);
-        site = report_join(m->run->arena,
-                           words_of(m, hl7_component(&m->d, source, 4), m->d.subcomponent), " ",
-                           words_of(m, hl7_component(&m->d, source, 5), m->d.subcomponent));
+        struct view source =
+            hl7_piece(hl7_field(&message->d, obr, 15), message->d.repetition, 1);
+        site = report_join(
+            message->run->arena,
+            words_of(message, hl7_component(&message->d, source, 4), message->d.subcomponent),
+            " ",
+            words_of(message, hl7_component(&message->d, source, 5), message->d.subcomponent));
     }
     return site;
 }
@@ -155,9 +163,9 @@ is_other_organism(const char *a, const char *b)
 static bool
 leads_to(const char *sub_id, const char *organism)
 {
-    size_t n = strlen(organism);
-    return strncmp(sub_id, organism, n) == 0 &&
-           (sub_id[n] == '\0' || (n > 0 && strchr(".-&", sub_id[n]) != NULL));
+    size_t length = strlen(organism);
+    return strncmp(sub_id, organism, length) == 0 &&
+           (sub_id[length] == '\0' || (length > 0 && strchr(".-&", sub_id[length]) != NULL));
 }
 
 /* Return the organism for the susceptibility row `at`, searching the results from `first` on.
@@ -165,16 +173,16 @@ leads_to(const char *sub_id, const char *organism)
  * first one below.  Return NULL if there is none, or if different organisms are listed there
  * with no drug between them. */
 static char *
-organism_near(const Hr__Report *r, size_t first, size_t at)
+organism_near(const Hr__Report *report, size_t first, size_t at)
 {
-    const Hr__Item *item = r->items[at];
+    const Hr__Item *item = report->items[at];
     char *near = NULL;
     bool is_listing = false, is_unclear = false;
     if (text_has_any(text_view(item->sub_id), "菌|酵母")) {
         return item->sub_id;
     }
-    for (size_t i = first; i < r->n_items; i++) {
-        const Hr__Item *one = r->items[i];
+    for (size_t i = first; i < report->n_items; i++) {
+        const Hr__Item *one = report->items[i];
         char *organism = organism_reported(one);
         if (organism == NULL) {
             is_listing = is_listing && !isolate_is_susceptibility(one);
@@ -185,7 +193,7 @@ organism_near(const Hr__Report *r, size_t first, size_t at)
             return organism;
         }
         const bool is_settled = i > at && near != NULL && !is_listing;
-        if (!both_numbered && !is_settled && isolate_same_specimen(r, one, item)) {
+        if (!both_numbered && !is_settled && isolate_same_specimen(report, one, item)) {
             is_unclear = is_listing && (is_unclear || is_other_organism(near, organism));
             is_listing = true;
             near = organism;
@@ -195,15 +203,15 @@ organism_near(const Hr__Report *r, size_t first, size_t at)
 }
 
 char *
-parent_result(struct message *m, const struct order *o, const Hr__Report *r)
+parent_result(struct message *message, const struct order *order, const Hr__Report *report)
 {
-    const struct view named = obr_field(m, o->obr, 26);
+    const struct view named = obr_field(message, order->obr, 26);
     const struct view code =
-        text_trim(hl7_piece(hl7_component(&m->d, named, 1), m->d.subcomponent, 1));
-    const struct view sub_id = text_trim(hl7_component(&m->d, named, 2));
+        text_trim(hl7_piece(hl7_component(&message->d, named, 1), message->d.subcomponent, 1));
+    const struct view sub_id = text_trim(hl7_component(&message->d, named, 2));
     char *found = NULL;
-    for (size_t i = 0; r != NULL && i < r->n_items; i++) {
-        const Hr__Item *row = r->items[i];
+    for (size_t i = 0; report != NULL && i < report->n_items; i++) {
+        const Hr__Item *row = report->items[i];
         /* A colony count may share the organism's test and sub-ID. */
         const bool is_named = text_is(code, row->local_code) && text_is(sub_id, row->sub_id) &&
                               row->value[0] != '\0' && !culture_is_count(row->value);
@@ -223,15 +231,15 @@ parent_result(struct message *m, const struct order *o, const Hr__Report *r)
 
 /* Return the organism that OBR-26 names as test^sub-ID^value, or "". */
 static char *
-organism_of_parent(struct message *m, const struct order *o, const Hr__Report *parent)
+organism_of_parent(struct message *message, const struct order *order, const Hr__Report *parent)
 {
-    const struct view named = obr_field(m, o->obr, 26);
-    char *stated = message_text(m, hl7_component(&m->d, named, 3));
+    const struct view named = obr_field(message, order->obr, 26);
+    char *stated = message_text(message, hl7_component(&message->d, named, 3));
     if (named.count == 0 || (stated[0] != '\0' && !culture_is_count(stated))) {
         return stated;
     }
-    char *found = parent_result(m, o, parent);
-    return found != NULL ? found : message_text(m, text_view(""));
+    char *found = parent_result(message, order, parent);
+    return found != NULL ? found : message_text(message, text_view(""));
 }
 
 /* A document may group drugs under the name of their organism.  The order's name then lists the
@@ -257,7 +265,7 @@ organism_of_group(struct report_arena *arena, struct view service)
 /* Return a result's time point from its sub-ID, its name or its order.  In a tolerance test, a
  * numeric sub-ID often gives the minutes. */
 static char *
-moment(struct report_arena *a, const Hr__Item *item, struct view service,
+moment(struct report_arena *arena, const Hr__Item *item, struct view service,
        struct view of_service)
 {
     static const char series[] = "耐量|释放试验|OGTT|tolerance";
@@ -266,10 +274,10 @@ moment(struct report_arena *a, const Hr__Item *item, struct view service,
     if (found.count == 0 && text_to_u32(text_view(item->sub_id), &number) && number % 30 == 0 &&
         number <= 600 &&
         (text_has_any(service, series) || text_has_any(text_view(item->name), series))) {
-        return report_join(a, item->sub_id, "", report_text(a, text_view("min")));
+        return report_join(arena, item->sub_id, "", report_text(arena, text_view("min")));
     }
     found = found.count > 0 ? found : moment_of_text(text_view(item->name));
-    return report_text(a, found.count > 0 ? found : of_service);
+    return report_text(arena, found.count > 0 ? found : of_service);
 }
 
 /* ---- who did the work ---- */
@@ -277,7 +285,7 @@ moment(struct report_arena *a, const Hr__Item *item, struct view service,
 /* Does the name consist only of words for a hospital's own departments, as 急诊检验科 and LAB
  * do? The company name 金域检验 does not. */
 static bool
-is_department(struct view v)
+is_department(struct view text)
 {
     static const char words[] =
         "本院|我院|本室|检验|检测|化验|医学|临床|临检|实验|生化|免疫|微生物|细菌|血液|体液|"
@@ -287,29 +295,29 @@ is_department(struct view v)
         "楼|"
         "laboratory|clinical|biochemistry|chemistry|hematology|haematology|microbiology|"
         "immunology|department|dept|main|lab|lis| |(|)|（|）|-|_|.|0|1|2|3|4|5|6|7|8|9";
-    return text_is_made_of(v, words);
+    return text_is_made_of(text, words);
 }
 
 /* Is this laboratory the hospital's own?  A code map row decides.  Otherwise it is if it
  * matches the sender or the hospital's name, or is named like a department. */
 static bool
-is_own(const struct import_run *r, struct view code, struct view name)
+is_own(const struct import_run *run, struct view code, struct view name)
 {
     const char *hospital =
-        r->issuer.clinic != NULL ? json_text(r->issuer.member, "name") : r->o->hospital;
+        run->issuer.clinic != NULL ? json_text(run->issuer.member, "name") : run->o->hospital;
     const char *said =
-        codemap_field(r->o->map, &r->sender, "OBX-15", code.count > 0 ? code : name);
+        codemap_field(run->o->map, &run->sender, "OBX-15", code.count > 0 ? code : name);
     if (said == NULL && name.count > 0) {
-        said = codemap_field(r->o->map, &r->sender, "OBX-15", name);
+        said = codemap_field(run->o->map, &run->sender, "OBX-15", name);
     }
     if (said != NULL) {
         return text_is_nocase(text_view(said), "own");
     }
     /* Skip the facility of a FHIR report: it is taken from the performer, and would always
      * match. */
-    bool fhir = text_is(r->sender.names[0], "FHIR");
+    bool fhir = text_is(run->sender.names[0], "FHIR");
     for (size_t i = 0; i < 3; i++) {
-        struct view sender = r->sender.names[i];
+        struct view sender = run->sender.names[i];
         if (sender.count > 0 && !(fhir && i == 1) &&
             (view_equal(sender, code) || view_equal(sender, name))) {
             return true;
@@ -320,12 +328,12 @@ is_own(const struct import_run *r, struct view code, struct view name)
     return (hospital != NULL && hospital[0] != '\0' &&
             (text_has(name, hospital) ||
              (name.count >= NAME_BYTES &&
-              text_ends_any(text_view(hospital), report_text(r->arena, name)) > 0))) ||
+              text_ends_any(text_view(hospital), report_text(run->arena, name)) > 0))) ||
            is_department(name);
 }
 
 char *
-performer_named(const struct import_run *r, struct view code, struct view name)
+performer_named(const struct import_run *run, struct view code, struct view name)
 {
     /* The cell may be just yes or no, from a column "sent out?" (是否外送). */
     enum { YES = 1, NO = 2 };
@@ -333,39 +341,40 @@ performer_named(const struct import_run *r, struct view code, struct view name)
     if (yes_or_no(name) == YES) {
         name = text_view("外送");
     }
-    const bool done_here = name.count == 0 || yes_or_no(name) == NO || is_own(r, code, name);
-    return report_text(r->arena, done_here ? text_view("") : name);
+    const bool done_here = name.count == 0 || yes_or_no(name) == NO || is_own(run, code, name);
+    return report_text(run->arena, done_here ? text_view("") : name);
 }
 
 /* The performer is the organization in OBX-23, or else the producer in OBX-15.  It stays empty
  * for the hospital's own laboratory. */
 void
-add_performer(struct message *m, Hr__Item *item, const struct hl7_segment *obx)
+add_performer(struct message *message, Hr__Item *item, const struct hl7_segment *obx)
 {
     enum { BETWEEN = 8 };
-    const struct hl7_delimiters *d = &m->d;
-    struct view none = {m->scratch, 0}, producer = hl7_field(d, obx, 15);
+    const struct hl7_delimiters *delimiters = &message->d;
+    struct view none = {message->scratch, 0}, producer = hl7_field(delimiters, obx, 15);
     const uint8_t *end = obx->text.bytes + obx->text.count,
                   *at = producer.bytes + producer.count;
     struct view organization = none;
     if (at >= obx->text.bytes && at + BETWEEN < end) { /* Most segments end before OBX-23. */
         struct view rest =
-            hl7_piece((struct view){at, (size_t)(end - at)}, d->field, BETWEEN + 1);
+            hl7_piece((struct view){at, (size_t)(end - at)}, delimiters->field, BETWEEN + 1);
         bool started = false; /* Among several organizations, the first outside one counts. */
         while (rest.count > 0 &&
-               hl7_next_piece(&rest, d->repetition, &started, &organization) &&
-               is_own(m->run, text_trim(hl7_component(d, organization, 10)),
-                      text_trim(hl7_component(d, organization, 1)))) {
+               hl7_next_piece(&rest, delimiters->repetition, &started, &organization) &&
+               is_own(message->run, text_trim(hl7_component(delimiters, organization, 10)),
+                      text_trim(hl7_component(delimiters, organization, 1)))) {
         }
     }
-    struct view name = text_trim(hl7_component(d, organization, 1));
-    struct view code = text_trim(hl7_component(d, organization, 10));
+    struct view name = text_trim(hl7_component(delimiters, organization, 1));
+    struct view code = text_trim(hl7_component(delimiters, organization, 10));
     if (name.count == 0) {
-        producer = hl7_piece(producer, d->repetition, 1);
-        code = text_trim(hl7_component(d, producer, 1));
-        name = text_trim(hl7_component(d, producer, 2));
+        producer = hl7_piece(producer, delimiters->repetition, 1);
+        code = text_trim(hl7_component(delimiters, producer, 1));
+        name = text_trim(hl7_component(delimiters, producer, 2));
     }
-    item->performer = performer_named(m->run, code, text_view(message_text(m, name)));
+    item->performer =
+        performer_named(message->run, code, text_view(message_text(message, name)));
 }
 
 /* ---- qualifying the results of an order ---- */
@@ -386,21 +395,22 @@ outside_by_note(struct view note)
 }
 
 void
-qualify_items(struct import_run *run, Hr__Report *r, size_t first, struct view service,
+qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct view service,
               char *organism)
 {
     struct view of_service = moment_of_event(service);
-    struct view outside = outside_by_note(text_view(r->note));
-    for (size_t i = r->n_items; i > first && narrative_is_of_document(r->items[i - 1]); i--) {
-        outside = view_or(outside_by_note(text_view(r->items[i - 1]->value)), outside);
+    struct view outside = outside_by_note(text_view(report->note));
+    for (size_t i = report->n_items;
+         i > first && narrative_is_of_document(report->items[i - 1]); i--) {
+        outside = view_or(outside_by_note(text_view(report->items[i - 1]->value)), outside);
     }
-    for (size_t i = first; i < r->n_items; i++) {
-        Hr__Item *item = r->items[i];
+    for (size_t i = first; i < report->n_items; i++) {
+        Hr__Item *item = report->items[i];
         if (item->moment[0] == '\0') {
             item->moment = moment(run->arena, item, service, of_service);
         }
         if (item->organism[0] == '\0' && needs_organism(item)) {
-            char *near = organism[0] != '\0' ? organism : organism_near(r, first, i);
+            char *near = organism[0] != '\0' ? organism : organism_near(report, first, i);
             if (near != NULL) {
                 item->organism = near;
             }
@@ -410,7 +420,7 @@ qualify_items(struct import_run *run, Hr__Report *r, size_t first, struct view s
             item->performer = report_text(run->arena, said);
         }
         if (item->performer[0] != '\0' &&
-            (i == first || r->items[i - 1]->performer[0] == '\0')) {
+            (i == first || report->items[i - 1]->performer[0] == '\0')) {
             import_warn(
                 run, (struct place){"OBX", 0, 15},
                 _("done by another laboratory; if it is the hospital's own, the code map "
@@ -421,35 +431,37 @@ qualify_items(struct import_run *run, Hr__Report *r, size_t first, struct view s
 }
 
 void
-tell_apart(struct message *m, const struct order *o, Hr__Report *r, size_t first,
+tell_apart(struct message *message, const struct order *order, Hr__Report *report, size_t first,
            struct view service, const Hr__Report *parent)
 {
-    const struct hl7_segment *obr = segment_at(m, o->obr), *spm = segment_at(m, o->spm);
+    const struct hl7_segment *obr = segment_at(message, order->obr),
+                             *spm = segment_at(message, order->spm);
     Hr__Item about = HR__ITEM__INIT;
-    about.specimen_site = specimen_site(m, obr, spm);
+    about.specimen_site = specimen_site(message, obr, spm);
     if (spm != NULL) {
-        about.specimen_id = specimen_number(m, spm);
-        about.specimen_state = specimen_state(m, spm);
+        about.specimen_id = specimen_number(message, spm);
+        about.specimen_state = specimen_state(message, spm);
     }
     /* A report without results, such as a cancellation, names its specimen itself. */
-    if (r->n_items == 0 || narrative_is_of_document(r->items[0])) {
-        r->specimen_id = about.specimen_id;
+    if (report->n_items == 0 || narrative_is_of_document(report->items[0])) {
+        report->specimen_id = about.specimen_id;
     }
-    for (size_t i = first; i < r->n_items; i++) {
-        take_specimen_row(r->items[i], &about);
+    for (size_t i = first; i < report->n_items; i++) {
+        take_specimen_row(report->items[i], &about);
     }
-    for (size_t i = first; i < r->n_items; i++) {
-        r->items[i]->specimen_id = about.specimen_id;
-        r->items[i]->specimen_site = about.specimen_site;
-        r->items[i]->specimen_state = about.specimen_state;
+    for (size_t i = first; i < report->n_items; i++) {
+        report->items[i]->specimen_id = about.specimen_id;
+        report->items[i]->specimen_site = about.specimen_site;
+        report->items[i]->specimen_state = about.specimen_state;
     }
-    qualify_items(m->run, r, first, service, organism_of_parent(m, o, parent));
-    const bool is_document = text_is_any(m->run->sender.names[0], "FHIR|WST500");
-    for (size_t i = first; i < r->n_items; i++) {
-        Hr__Item *item = r->items[i];
+    qualify_items(message->run, report, first, service,
+                  organism_of_parent(message, order, parent));
+    const bool is_document = text_is_any(message->run->sender.names[0], "FHIR|WST500");
+    for (size_t i = first; i < report->n_items; i++) {
+        Hr__Item *item = report->items[i];
         if (item->organism[0] == '\0' && isolate_is_susceptibility(item)) {
-            char *named = is_document ? organism_of_group(m->run->arena, service) : NULL;
-            named = named != NULL ? named : parent_result(m, o, parent);
+            char *named = is_document ? organism_of_group(message->run->arena, service) : NULL;
+            named = named != NULL ? named : parent_result(message, order, parent);
             item->organism = named != NULL ? named : item->organism;
         }
     }

@@ -7,12 +7,12 @@
 
 /* Should this result be a number, according to the catalog or to its unit and reference?  If
  * not, a value of "-" means negative. */
-bool quantity_belongs(const struct import_run *r, const Hr__Item *item);
+bool quantity_belongs(const struct import_run *run, const Hr__Item *item);
 
 /* Write the result as a quantity, if one belongs there: 6.1↑ is 6.1 with the flag ↑, and
  * 6.9 ± 0.2 is 6.9 with a note; "—" and "***" are no result.  What is neither a number nor a
  * known word is marked as doubtful.  A reference in two parts (3.5^5.3) becomes a range. */
-void quantity_tidy(struct import_run *r, Hr__Item *item);
+void quantity_tidy(struct import_run *run, Hr__Item *item);
 
 /* Return whether the value is a number with a comparator or a decimal comma, or a titre. */
 bool quantity_is_ordinary(const char *value);

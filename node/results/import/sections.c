@@ -2,10 +2,10 @@
 
 #include "proto/base.h"
 
-/* Return the length of a section heading at the start of `v`, or 0, and set *part to its kind.
- * Examples are 检查所见：, 【影像诊断】, 二、诊断意见: and a heading on its own line. */
+/* Return the length of a section heading at the start of `text`, or 0, and set *part to its
+ * kind. Examples are 检查所见：, 【影像诊断】, 二、诊断意见: and a heading on its own line. */
 static size_t
-heading(struct view v, enum text_part *part)
+heading(struct view text, enum text_part *part)
 {
     enum { WORDS_BYTES_MAX = 40 };
     static const char words[] =
@@ -14,19 +14,20 @@ heading(struct view v, enum text_part *part)
         "意见|考虑|建议|补充|附加|追加|及|与|和|/| |FINDINGS|FINDING|IMPRESSIONS|IMPRESSION|"
         "CONCLUSIONS|CONCLUSION|DIAGNOSIS|OPINION|ADDENDUM";
     bool pathology;
-    size_t n = text_begins_any(v, "一、|二、|三、|四、|1、|2、|3、|4、|1.|2.|3.|4.");
-    size_t opened = text_begins_any(view_from(v, n), "【|[|［|<|〈|(|（|*|#");
-    size_t end = n += opened, closed = 0, colon = 0;
-    while (end < v.count && end - n < WORDS_BYTES_MAX && v.bytes[end] != '\n') {
-        colon = text_begins_any(view_from(v, end), ":|：");
-        closed = opened > 0 ? text_begins_any(view_from(v, end), "】|]|］|>|〉|)|）|*|#") : 0;
+    size_t length = text_begins_any(text, "一、|二、|三、|四、|1、|2、|3、|4、|1.|2.|3.|4.");
+    size_t opened = text_begins_any(view_from(text, length), "【|[|［|<|〈|(|（|*|#");
+    size_t end = length += opened, closed = 0, colon = 0;
+    while (end < text.count && end - length < WORDS_BYTES_MAX && text.bytes[end] != '\n') {
+        colon = text_begins_any(view_from(text, end), ":|：");
+        closed =
+            opened > 0 ? text_begins_any(view_from(text, end), "】|]|］|>|〉|)|）|*|#") : 0;
         if (colon + closed > 0) {
             break;
         }
         end++;
     }
-    struct view found = text_trim((struct view){v.bytes + n, end - n});
-    bool alone = end == v.count || v.bytes[end] == '\n';
+    struct view found = text_trim((struct view){text.bytes + length, end - length});
+    bool alone = end == text.count || text.bytes[end] == '\n';
     if (found.count == 0 || !(colon + closed > 0 || alone) || !text_is_made_of(found, words)) {
         return 0;
     }
@@ -36,28 +37,28 @@ heading(struct view v, enum text_part *part)
     }
     *part = is;
     end += colon + closed;
-    return end + (closed > 0 ? text_begins_any(view_from(v, end), ":|：| :| ：") : 0);
+    return end + (closed > 0 ? text_begins_any(view_from(text, end), ":|：| :| ：") : 0);
 }
 
 /* Can a heading begin at offset `at`?  It must start a line, or follow a space or the end of a
  * sentence. */
 static bool
-may_begin(struct view v, size_t at)
+may_begin(struct view text, size_t at)
 {
-    return at == 0 || text_ends_any((struct view){v.bytes, at}, "\n| |;|.|。|；|！|　") > 0;
+    return at == 0 || text_ends_any((struct view){text.bytes, at}, "\n| |;|.|。|；|！|　") > 0;
 }
 
 bool
 section_next(struct view *rest, enum text_part *part, struct view *piece)
 {
-    struct view v = text_trim(*rest);
-    size_t begin = heading(v, part), at = begin;
+    struct view text = text_trim(*rest);
+    size_t begin = heading(text, part), at = begin;
     enum text_part other = *part;
-    while (at < v.count && (v.bytes[at] >> 6 == 2 || !may_begin(v, at) ||
-                            heading(view_from(v, at), &other) == 0 || other == *part)) {
+    while (at < text.count && (text.bytes[at] >> 6 == 2 || !may_begin(text, at) ||
+                               heading(view_from(text, at), &other) == 0 || other == *part)) {
         at++;
     }
-    *piece = text_trim((struct view){v.bytes + begin, at - begin});
-    *rest = view_from(v, at);
-    return v.count > 0;
+    *piece = text_trim((struct view){text.bytes + begin, at - begin});
+    *rest = view_from(text, at);
+    return text.count > 0;
 }

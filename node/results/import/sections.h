@@ -14,6 +14,7 @@ bool section_next(struct view *rest, enum text_part *part, struct view *piece);
 
 /* Distribute a text over the report's fields according to its headings.  Text before any
  * heading goes to `part`.  Defined in import/texts.c. */
-void put_sections(struct report_arena *a, struct draft *d, enum text_part part, char *text);
+void put_sections(struct report_arena *arena, struct draft *draft, enum text_part part,
+                  char *text);
 
 #endif

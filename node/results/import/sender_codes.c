@@ -28,18 +28,19 @@ standard_meaning(size_t field, struct view code)
 }
 
 struct view
-import_code(const struct import_run *r, enum csv_column field, struct view sent)
+import_code(const struct import_run *run, enum csv_column field, struct view sent)
 {
     assert(field == COLUMN_STATUS || field == COLUMN_FLAGS || field == COLUMN_SEX);
-    const char *meaning = profile_meaning(import_profile(r), field, sent);
-    if (meaning == NULL && r->o->code_seen == NULL) {
+    const char *meaning = profile_meaning(import_profile(run), field, sent);
+    if (meaning == NULL && run->o->code_seen == NULL) {
         return sent;
     }
     const char *standard = standard_meaning(field, sent);
     const bool reads_as_sent =
         meaning == NULL && standard == NULL && field == COLUMN_FLAGS && is_flag(sent);
-    if (r->o->code_seen != NULL && sent.count > 0 && !reads_as_sent) {
-        r->o->code_seen(r->handler->user, field, sent, meaning != NULL ? meaning : standard);
+    if (run->o->code_seen != NULL && sent.count > 0 && !reads_as_sent) {
+        run->o->code_seen(run->handler->user, field, sent,
+                          meaning != NULL ? meaning : standard);
     }
     /* Keep the sent code if the profile agrees with the standard, because the code says more: W
      * means both "withdrawn" and "wrong patient". */
@@ -49,25 +50,25 @@ import_code(const struct import_run *r, enum csv_column field, struct view sent)
 }
 
 char *
-import_specimen_code(struct import_run *r, char *sent)
+import_specimen_code(struct import_run *run, char *sent)
 {
     const struct view text = text_view(sent);
-    const char *meaning = profile_meaning(import_profile(r), COLUMN_SPECIMEN, text);
-    if (r->o->code_seen != NULL && text.count > 0 && import_specimen(r, text) == 0 &&
+    const char *meaning = profile_meaning(import_profile(run), COLUMN_SPECIMEN, text);
+    if (run->o->code_seen != NULL && text.count > 0 && import_specimen(run, text) == 0 &&
         (text.bytes[0] < 0x80 || specimen_is_tube(text))) {
-        r->o->code_seen(r->handler->user, COLUMN_SPECIMEN, text, meaning);
+        run->o->code_seen(run->handler->user, COLUMN_SPECIMEN, text, meaning);
     }
-    return meaning == NULL ? sent : report_text(r->arena, text_view(meaning));
+    return meaning == NULL ? sent : report_text(run->arena, text_view(meaning));
 }
 
 struct view
-import_own_number(struct import_run *r, struct view number, bool is_unclear)
+import_own_number(struct import_run *run, struct view number, bool is_unclear)
 {
-    const struct profile *p = import_profile(r);
-    if (p == NULL || !(p->own_numbers || is_unclear) || text_is_made_of(number, "0") ||
-        number.count == 0) {
+    const struct profile *profile = import_profile(run);
+    if (profile == NULL || !(profile->own_numbers || is_unclear) ||
+        text_is_made_of(number, "0") || number.count == 0) {
         return number;
     }
-    char *source = report_text(r->arena, text_view(p->name));
-    return text_view(report_join(r->arena, source, "/", report_text(r->arena, number)));
+    char *source = report_text(run->arena, text_view(profile->name));
+    return text_view(report_join(run->arena, source, "/", report_text(run->arena, number)));
 }

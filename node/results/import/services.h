@@ -43,7 +43,7 @@ struct review_query {
 /* Select review rows. *shown gets "rows", the index "first", the number "found" and the size of
  * each list.  It also counts the "named" and "confirmed" rows, and the "results" and
  * "confirmed_results".  It is NULL after an error. */
-int review_show(struct cli *cli, const struct review_query *q, json_t **shown);
+int review_show(struct cli *cli, const struct review_query *query, json_t **shown);
 /* review_decide prints the effect of the operator's decisions, and applies them as far as
  * `mode` allows.  A decision has a row's "key", a "title" for messages, "confirm", and the
  * typed "items" unless the row was only ticked; a "fault" rejects it.  Decisions that are

@@ -11,9 +11,9 @@
 
 enum fact { FACT_PATIENT, FACT_ISSUER, FACT_SPECIMEN, FACT_ZONE };
 
-/* May the current record take the default for this fact?  If so, r->assumed notes `text`,
+/* May the current record take the default for this fact?  If so, run->assumed notes `text`,
  * except for FACT_PATIENT.  `profile` is that of its source, or NULL. */
-bool unexplained_takes_default(struct import_run *r, const struct profile *profile,
+bool unexplained_takes_default(struct import_run *run, const struct profile *profile,
                                enum fact fact, struct view text);
 
 #endif

@@ -19,15 +19,15 @@ enum admission {
 };
 
 static inline bool
-admit_bars(enum admission a)
+admit_bars(enum admission admission)
 {
-    return a >= ADMIT_ERASED;
+    return admission >= ADMIT_ERASED;
 }
 
-/* Decide whether the report of `m` may be published for the patient `named`.  `by_number` says
- * that local patient numbers identified the patient, so the erasure of anybody who had one of
- * those numbers applies too. */
-MUST_USE enum status admit(struct publisher *p, const struct publish_message *m,
+/* Decide whether the report of `message` may be published for the patient `named`.  `by_number`
+ * says that local patient numbers identified the patient, so the erasure of anybody who had one
+ * of those numbers applies too. */
+MUST_USE enum status admit(struct publisher *publisher, const struct publish_message *message,
                            const struct named *named, bool by_number, enum admission *out);
 
 #endif

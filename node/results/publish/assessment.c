@@ -383,59 +383,61 @@ reports_immature_cells(const Hr__Report *report, const Hr__Item *item)
 /* Return whether a critical value is so only for want of a plain denial. */
 static bool
 is_unclear(const struct clinical_table *table, const Hr__Report *report, const Hr__Item *item,
-           const struct assessment *a)
+           const struct assessment *assessment)
 {
-    const bool is_abnormal = a->side != SIDE_UNKNOWN && a->side != SIDE_INSIDE;
+    const bool is_abnormal =
+        assessment->side != SIDE_UNKNOWN && assessment->side != SIDE_INSIDE;
     const bool is_called_positive = is_abnormal || value_is_flagged(report, item) ||
                                     clinical_is_positive(item->value) ||
                                     clinical_is_growth(item->organism);
     return !is_called_positive &&
-           text_is(value_limits(table, report, item, a).high, "positive");
+           text_is(value_limits(table, report, item, assessment).high, "positive");
 }
 
 struct assessment
 value_assess(const struct clinical_table *table, const Hr__Report *report, const Hr__Item *item)
 {
-    struct assessment a = {.side = value_seen(item), .analyte = text_view(item->code)};
-    a.critical = value_critical(table, report, item);
+    struct assessment assessment = {.side = value_seen(item), .analyte = text_view(item->code)};
+    assessment.critical = value_critical(table, report, item);
     struct clinical_item known = {.kind = CLINICAL_EITHER};
     if (clinical_find(table, item->code, &known)) {
         enum clinical_fit fit = clinical_fit(&known, item->value, item->unit);
-        a.implausible = fit == CLINICAL_IMPLAUSIBLE;
-        a.other_test = is_other_test(fit, report, item);
-        a.beyond_limits =
-            !a.critical && !a.other_test && clinical_reaches_limit(&known, report, item);
-        a.days = known.days;
-        a.family = known.family;
-        a.analyte = a.other_test ? text_view("") : known.analyte;
+        assessment.implausible = fit == CLINICAL_IMPLAUSIBLE;
+        assessment.other_test = is_other_test(fit, report, item);
+        assessment.beyond_limits = !assessment.critical && !assessment.other_test &&
+                                   clinical_reaches_limit(&known, report, item);
+        assessment.days = known.days;
+        assessment.family = known.family;
+        assessment.analyte = assessment.other_test ? text_view("") : known.analyte;
     }
 
     struct clinical_item stand_in;
-    if (a.analyte.count == 0 && find_substitute_item(table, report, item, &stand_in)) {
-        a.analyte = stand_in.analyte;
-        a.family = stand_in.family;
+    if (assessment.analyte.count == 0 && find_substitute_item(table, report, item, &stand_in)) {
+        assessment.analyte = stand_in.analyte;
+        assessment.family = stand_in.family;
     }
-    if (a.other_test) {
+    if (assessment.other_test) {
         /* The item's usual intervals do not apply to a wrongly mapped result. */
         known.rows = text_view("");
     }
 
-    a.direction = a.side;
-    a.rating = rate_for_patient(&known, report, item, &a.direction);
+    assessment.direction = assessment.side;
+    assessment.rating = rate_for_patient(&known, report, item, &assessment.direction);
 
     /* A blood group is neither normal nor abnormal, whatever its flag or reference says. */
     if (known.kind != CLINICAL_NUMBER &&
         text_begins_any(text_view(item->code), "LAB.ABO|LAB.RHD|LAB.RH_") > 0) {
-        a.rating = RATING_UNRATED;
-        a.side = a.direction = SIDE_UNKNOWN;
+        assessment.rating = RATING_UNRATED;
+        assessment.side = assessment.direction = SIDE_UNKNOWN;
     }
 
-    bool may_be_blood_count = item->code[0] == '\0' || text_is(a.family, "blood_count");
-    a.questions_panel = remark_row_objects(report, item);
-    if (a.critical || a.questions_panel ||
+    bool may_be_blood_count =
+        item->code[0] == '\0' || text_is(assessment.family, "blood_count");
+    assessment.questions_panel = remark_row_objects(report, item);
+    if (assessment.critical || assessment.questions_panel ||
         (may_be_blood_count && reports_immature_cells(report, item))) {
-        a.rating = RATING_ABNORMAL;
+        assessment.rating = RATING_ABNORMAL;
     }
-    a.unclear = a.critical && is_unclear(table, report, item, &a);
-    return a;
+    assessment.unclear = assessment.critical && is_unclear(table, report, item, &assessment);
+    return assessment;
 }

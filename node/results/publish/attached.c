@@ -61,44 +61,45 @@ struct siblings {
     bool open;
 };
 
-/* Whether a later message changed results in `other` that the attachment of s->row may show:
- * those of the same order, or of any order if s->row is restricted.  Also true if the replacing
- * row cannot be read. */
+/* Whether a later message changed results in `other` that the attachment of siblings->row may
+ * show: those of the same order, or of any order if siblings->row is restricted.  Also true if
+ * the replacing row cannot be read. */
 static bool
-outdates_attachment(const struct siblings *s, const struct ledger_row *other)
+outdates_attachment(const struct siblings *siblings, const struct ledger_row *other)
 {
     struct ledger_row by;
-    if (other->replaced_by == NO_LEAF || other->replaced_by <= s->row->leaf) {
+    if (other->replaced_by == NO_LEAF || other->replaced_by <= siblings->row->leaf) {
         return false;
     }
-    if (ledger_get(s->txn, s->log, other->replaced_by, &by) != STATUS_OK) {
+    if (ledger_get(siblings->txn, siblings->log, other->replaced_by, &by) != STATUS_OK) {
         return true;
     }
     const bool same_message = by.what != PUBLISH_WITHDRAW &&
-                              by.version.sent_s == s->row->version.sent_s &&
-                              by.version.last_s == s->row->version.last_s;
-    const bool same_order =
-        s->row->held || memcmp(other->service, s->row->service, SERVICE_BYTES) == 0;
+                              by.version.sent_s == siblings->row->version.sent_s &&
+                              by.version.last_s == siblings->row->version.last_s;
+    const bool same_order = siblings->row->held ||
+                            memcmp(other->service, siblings->row->service, SERVICE_BYTES) == 0;
     return by.continues == NO_LEAF && !same_message && same_order;
 }
 
 static bool
 check_sibling(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct siblings *s = ctx;
+    struct siblings *siblings = ctx;
     struct ledger_row other;
-    if (log != s->log || leaf == s->row->leaf) {
+    if (log != siblings->log || leaf == siblings->row->leaf) {
         return true;
     }
-    if (ledger_get(s->txn, log, leaf, &other) != STATUS_OK) {
-        s->open = false;
-    } else if (memcmp(other.person, s->row->person, HANDLE_BYTES) == 0) {
+    if (ledger_get(siblings->txn, log, leaf, &other) != STATUS_OK) {
+        siblings->open = false;
+    } else if (memcmp(other.person, siblings->row->person, HANDLE_BYTES) == 0) {
         const bool stood_beside =
-            other.replaced_by == NO_LEAF || other.replaced_by > s->row->leaf;
-        const bool restricts = other.held && stood_beside && !s->may_read(s->ctx, s->txn, leaf);
-        s->open = !restricts && !outdates_attachment(s, &other);
+            other.replaced_by == NO_LEAF || other.replaced_by > siblings->row->leaf;
+        const bool restricts = other.held && stood_beside &&
+                               !siblings->may_read(siblings->ctx, siblings->txn, leaf);
+        siblings->open = !restricts && !outdates_attachment(siblings, &other);
     }
-    return s->open;
+    return siblings->open;
 }
 
 bool
@@ -106,6 +107,7 @@ attached_are_open(struct store_txn *txn, uint32_t log, const struct ledger_row *
                   bool (*may_read)(const void *ctx, struct store_txn *txn, uint64_t leaf),
                   const void *ctx)
 {
-    struct siblings s = {txn, log, row, may_read, ctx, true};
-    return store_index_find(txn, row->handle, check_sibling, &s) == STATUS_OK && s.open;
+    struct siblings siblings = {txn, log, row, may_read, ctx, true};
+    return store_index_find(txn, row->handle, check_sibling, &siblings) == STATUS_OK &&
+           siblings.open;
 }

@@ -14,12 +14,13 @@ enum {
 };
 
 bool
-backlog_matters(struct backlog b, int64_t age_s)
+backlog_matters(struct backlog backlog, int64_t age_s)
 {
-    const int64_t waiting = b.blocked + b.unnamed, all = waiting + b.published;
-    const bool is_most = waiting > b.published;
-    const bool is_large_part = (b.blocked >= MANY && 5 * b.blocked >= all) ||
-                               (b.blocked >= 5 * MANY && 20 * b.blocked >= all);
+    const int64_t waiting = backlog.blocked + backlog.unnamed,
+                  all = waiting + backlog.published;
+    const bool is_most = waiting > backlog.published;
+    const bool is_large_part = (backlog.blocked >= MANY && 5 * backlog.blocked >= all) ||
+                               (backlog.blocked >= 5 * MANY && 20 * backlog.blocked >= all);
     if (is_large_part || (is_most && waiting >= MANY)) {
         return age_s >= MANY_GRACE_S;
     }
@@ -112,16 +113,16 @@ backlog_find_gaps(struct store_txn *txn, const char *network, uint64_t log_size,
             if (name.count != NAME_BYTES || row.count < 10) {
                 return STATUS_CORRUPT;
             }
-            struct member_backlog *m = backlog_of(all, view_from(row, 10));
+            struct member_backlog *member_backlog = backlog_of(all, view_from(row, 10));
             const int64_t at_s = (int64_t)get_be64(name.bytes);
             const uint64_t size_then = get_be64(row.bytes);
-            m->backlog.published =
+            member_backlog->backlog.published =
                 (int64_t)(log_size >= size_then ? log_size - size_then : log_size);
-            if (sign < 0 && backlog_matters(m->backlog, now_s - at_s)) {
-                gaps_add(gaps, m->member, (struct gap){.since_s = at_s});
+            if (sign < 0 && backlog_matters(member_backlog->backlog, now_s - at_s)) {
+                gaps_add(gaps, member_backlog->member, (struct gap){.since_s = at_s});
             }
-            m->backlog.unnamed += sign * row.bytes[8];
-            m->backlog.blocked += sign * row.bytes[9];
+            member_backlog->backlog.unnamed += sign * row.bytes[8];
+            member_backlog->backlog.blocked += sign * row.bytes[9];
         }
         if (st != STATUS_NOT_FOUND) {
             return st;

@@ -20,7 +20,7 @@ struct backlog {
 };
 
 /* Does a backlog that has lasted for `age_s` make the results incomplete? */
-bool backlog_matters(struct backlog b, int64_t age_s);
+bool backlog_matters(struct backlog backlog, int64_t age_s);
 
 /* Add a quarantined record to SPACE_ARRIVALS, the quarantine's index by arrival time, or remove
  * it.  `description` describes the record `name`, and `log_size` is the current size of the

@@ -54,20 +54,20 @@ carried_next(struct store_txn *txn, const char *network, uint8_t person[HANDLE_B
 }
 
 static enum status
-put_carried_row(struct publisher *p, const uint8_t *person, struct view sealed)
+put_carried_row(struct publisher *publisher, const uint8_t *person, struct view sealed)
 {
     struct name name;
     uint8_t value[INSTITUTION_CHARS_MAX + 1 + PERSONS_SEALED_BYTES_MAX];
-    const size_t at = strlen(p->context->member) + 1;
+    const size_t at = strlen(publisher->context->member) + 1;
     TRY(at + sealed.count <= sizeof value ? STATUS_OK : STATUS_CORRUPT);
-    memcpy(value, p->context->member, at);
+    memcpy(value, publisher->context->member, at);
     memcpy(value + at, sealed.bytes, sealed.count);
-    return store_kv_put(p->txn, SPACE_HOME, text_view(p->context->network),
+    return store_kv_put(publisher->txn, SPACE_HOME, text_view(publisher->context->network),
                         carried_key(person, &name), (struct view){value, at + sealed.count});
 }
 
 enum status
-carried_apply(struct publisher *p, const Hr__OptOut *item)
+carried_apply(struct publisher *publisher, const Hr__OptOut *item)
 {
     const size_t count = item->n_persons;
     for (size_t i = 0; i < count; i++) {
@@ -78,26 +78,29 @@ carried_apply(struct publisher *p, const Hr__OptOut *item)
         memcmp(item->persons[0].data, item->persons[count - 1].data, HANDLE_BYTES) == 0;
     for (size_t i = 0; i < count; i++) {
         if (!is_carried) {
-            TRY(carried_drop(p->txn, p->context->network, item->persons[i].data));
-        } else if (carried_has(p->txn, p->context->network, item->persons[i].data) ==
-                   STATUS_OK) {
+            TRY(carried_drop(publisher->txn, publisher->context->network,
+                             item->persons[i].data));
+        } else if (carried_has(publisher->txn, publisher->context->network,
+                               item->persons[i].data) == STATUS_OK) {
             /* The opt-out is already listed; this item only adds an identity document. */
             return STATUS_OK;
         }
     }
-    return is_carried ? put_carried_row(p, item->persons[0].data, text_view("")) : STATUS_OK;
+    return is_carried ? put_carried_row(publisher, item->persons[0].data, text_view(""))
+                      : STATUS_OK;
 }
 
 enum status
-carried_identify(struct publisher *p, const Hr__PatientNumber *moved)
+carried_identify(struct publisher *publisher, const Hr__PatientNumber *moved)
 {
     const Hr__KnownPerson *owner =
         moved == NULL || moved->n_owner == 0 ? NULL : moved->owner[0];
     if (owner == NULL || owner->person.len != HANDLE_BYTES || owner->sealed.len == 0) {
         return STATUS_OK;
     }
-    enum status st = carried_has(p->txn, p->context->network, owner->person.data);
-    THEN(st, put_carried_row(p, owner->person.data,
+    enum status st =
+        carried_has(publisher->txn, publisher->context->network, owner->person.data);
+    THEN(st, put_carried_row(publisher, owner->person.data,
                              (struct view){owner->sealed.data, owner->sealed.len}));
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

@@ -24,10 +24,11 @@ MUST_USE enum status carried_drop(struct store_txn *txn, const char *network,
 
 /* Update the list for an OptOut journal item.  An item marks a carried-over opt-out by
  * repeating its first person at the end, which earlier releases ignore. */
-MUST_USE enum status carried_apply(struct publisher *p, const Hr__OptOut *item);
+MUST_USE enum status carried_apply(struct publisher *publisher, const Hr__OptOut *item);
 
 /* Add the sealed identifier to a carried-over opt-out.  It comes from the record of the move,
  * which follows the OptOut item in the journal. */
-MUST_USE enum status carried_identify(struct publisher *p, const Hr__PatientNumber *moved);
+MUST_USE enum status carried_identify(struct publisher *publisher,
+                                      const Hr__PatientNumber *moved);
 
 #endif

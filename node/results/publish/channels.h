@@ -13,7 +13,8 @@
 #include "node/results/publish/standing.h"
 
 /* Record the program and the document of a message, and which document it replaces. */
-MUST_USE enum status channels_note(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status channels_note(struct publisher *publisher,
+                                   const struct publish_message *message,
                                    const Hr__Identifier *id);
 
 /* Copy the names of the programs that have published to SPACE_SENDERS, each prefixed with "=".
@@ -22,32 +23,33 @@ MUST_USE enum status channels_note(struct publisher *p, const struct publish_mes
 MUST_USE enum status channels_keep_senders(struct store_txn *txn, const char *network);
 
 /* Apply a DocumentReplaced journal item. *changed tells whether the table lacked it. */
-MUST_USE enum status channels_apply(struct publisher *p, const Hr__DocumentReplaced *item,
-                                    bool *changed);
+MUST_USE enum status channels_apply(struct publisher *publisher,
+                                    const Hr__DocumentReplaced *item, bool *changed);
 
 /* Add the rows that other programs published under the number and day of this report. */
-MUST_USE enum status channels_rows(struct publisher *p, const Hr__Report *report,
+MUST_USE enum status channels_rows(struct publisher *publisher, const Hr__Report *report,
                                    struct rows *rows);
 
-/* Add to `f` the same report of this patient, as other programs published it. */
-MUST_USE enum status channels_join(struct publisher *p, const struct publish_message *m,
-                                   const Hr__Identifier *id, struct found *f);
+/* Add to `found` the same report of this patient, as other programs published it. */
+MUST_USE enum status channels_join(struct publisher *publisher,
+                                   const struct publish_message *message,
+                                   const Hr__Identifier *id, struct found *found);
 
 /* Add the rows of the document that this report replaces; none if its sender has used that id
  * for several patients. */
-MUST_USE enum status channels_parent_rows(struct publisher *p, const Hr__Report *report,
+MUST_USE enum status channels_parent_rows(struct publisher *publisher, const Hr__Report *report,
                                           struct rows *rows);
 
 /* Set *replaced if a document that replaces this report's document has already arrived.  That
  * does not count if the id was used for several patients, or if the report is undated or dated
  * after the replacement. */
-MUST_USE enum status channels_is_replaced(struct publisher *p, const Hr__Report *report,
+MUST_USE enum status channels_is_replaced(struct publisher *publisher, const Hr__Report *report,
                                           bool *replaced);
 
 /* Erase the document row `name` if none of its results is left.  With `persons`, only documents
  * of those persons are erased, and the time of a replacement is kept, as withdrawals are.  With
  * NULL, any document is erased that was not replaced since `older_s`. */
-MUST_USE enum status channels_erase(struct publisher *p, struct view name,
+MUST_USE enum status channels_erase(struct publisher *publisher, struct view name,
                                     const struct erased_persons *persons, int64_t older_s);
 
 #endif

@@ -14,9 +14,10 @@
 enum { CLAIM_HEAD_BYTES = 2 };
 
 /* Claim the results that a message from a polled database shares with other channels' reports
- * in `f`. */
-MUST_USE enum status claims_note(struct publisher *p, const struct publish_message *m,
-                                 const struct found *f);
+ * in `found`. */
+MUST_USE enum status claims_note(struct publisher *publisher,
+                                 const struct publish_message *message,
+                                 const struct found *found);
 
 /* Find the handle under which a database's report is published: the other channel's handle in
  * its first claim, or else `handle` itself. */
@@ -26,12 +27,13 @@ MUST_USE enum status claims_handle(struct store_txn *txn, const char *network,
 
 /* Append the current ledger rows that `handle` has a claim on, and delete the claims that have
  * no such row. */
-MUST_USE enum status claims_rows(struct publisher *p, const uint8_t handle[HANDLE_BYTES],
-                                 struct rows *rows);
+MUST_USE enum status claims_rows(struct publisher *publisher,
+                                 const uint8_t handle[HANDLE_BYTES], struct rows *rows);
 
 /* Add the steps that withdraw the results of `row` that `handle` has claimed, and that
  * republish its other results.  Afterwards the publisher acts for the row's member. */
-MUST_USE enum status claims_withdraw(struct publisher *p, const uint8_t handle[HANDLE_BYTES],
+MUST_USE enum status claims_withdraw(struct publisher *publisher,
+                                     const uint8_t handle[HANDLE_BYTES],
                                      const struct ledger_row *row, uint32_t reason);
 
 #endif

@@ -16,13 +16,13 @@ summary_may_include(const struct brief *brief, uint32_t number)
 }
 
 void
-codings_find(const struct publish_context *c, const Hr__Report *report,
+codings_find(const struct publish_context *context, const Hr__Report *report,
              const struct brief *brief, struct codings *out)
 {
     bool present[BRIEF_NUMBERS_MAX] = {false}, has_other_item = false;
     *out = (struct codings){.report = report, .brief = brief};
     for (size_t i = 0; i < report->n_items; i++) {
-        const uint32_t number = c->number(c->ctx, report->items[i]->code);
+        const uint32_t number = context->number(context->ctx, report->items[i]->code);
         for (uint32_t k = 0; k < brief->count; k++) {
             present[k] = present[k] || brief->numbers[k] == number;
         }
@@ -39,7 +39,7 @@ codings_find(const struct publish_context *c, const Hr__Report *report,
     }
 
     const bool agrees = out->absent_count == 0 && !has_other_item;
-    if (agrees || out->absent_count > out->free_count || c->code == NULL) {
+    if (agrees || out->absent_count > out->free_count || context->code == NULL) {
         return;
     }
 
@@ -51,7 +51,7 @@ codings_find(const struct publish_context *c, const Hr__Report *report,
 }
 
 enum status
-codings_make(const struct publish_context *c, const struct codings *all, size_t index,
+codings_make(const struct publish_context *context, const struct codings *all, size_t index,
              struct report_arena *arena, const Hr__Report **out)
 {
     static char unmapped[] = "";
@@ -66,7 +66,7 @@ codings_make(const struct publish_context *c, const struct codings *all, size_t 
     size_t free_count = 0;
     for (size_t i = 0; i < count; i++) {
         Hr__Item *item = report->items[i];
-        if (!summary_may_include(all->brief, c->number(c->ctx, item->code))) {
+        if (!summary_may_include(all->brief, context->number(context->ctx, item->code))) {
             item->code = unmapped;
             free_items[free_count++] = item;
         }
@@ -77,7 +77,8 @@ codings_make(const struct publish_context *c, const struct codings *all, size_t 
         assert(free_count > 0);
         const size_t pick = index % free_count;
         index /= free_count;
-        free_items[pick]->code = report_text(arena, c->code(c->ctx, all->absent[i]));
+        free_items[pick]->code =
+            report_text(arena, context->code(context->ctx, all->absent[i]));
         free_items[pick] = free_items[--free_count];
     }
     if (report_arena_failed(arena)) {
@@ -85,5 +86,5 @@ codings_make(const struct publish_context *c, const struct codings *all, size_t 
     }
 
     *out = report;
-    return c->mark == NULL ? STATUS_OK : c->mark(c->ctx, NULL, arena, report);
+    return context->mark == NULL ? STATUS_OK : context->mark(context->ctx, NULL, arena, report);
 }

@@ -26,13 +26,13 @@ struct codings {
 };
 
 /* Count the codings under which `report` would fit the summary `brief`. *out borrows both. */
-void codings_find(const struct publish_context *c, const Hr__Report *report,
+void codings_find(const struct publish_context *context, const Hr__Report *report,
                   const struct brief *brief, struct codings *out);
 
 /* Build the report with coding number `index` in `arena`.  Returns STATUS_OK or
  * STATUS_NO_MEMORY. */
-MUST_USE enum status codings_make(const struct publish_context *c, const struct codings *all,
-                                  size_t index, struct report_arena *arena,
-                                  const Hr__Report **out);
+MUST_USE enum status codings_make(const struct publish_context *context,
+                                  const struct codings *all, size_t index,
+                                  struct report_arena *arena, const Hr__Report **out);
 
 #endif

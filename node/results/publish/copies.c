@@ -24,23 +24,25 @@ struct conversion {
 };
 
 static enum status
-drop(struct conversion *c, struct view value)
+drop(struct conversion *conversion, struct view value)
 {
     (void)value;
-    return store_kv_drop(c->txn, c->space, text_view(c->network), c->name);
+    return store_kv_drop(conversion->txn, conversion->space, text_view(conversion->network),
+                         conversion->name);
 }
 
 /* Split a row's value into its identifier field and, for a claim, the hashes of its results. */
 static enum status
-split_row_value(const struct conversion *c, struct view value, struct view *identifier,
+split_row_value(const struct conversion *conversion, struct view value, struct view *identifier,
                 struct view *results)
 {
     *identifier = value;
     *results = text_view("");
-    if (c->space != SPACE_CLAIMS) {
-        return c->name.count == 8 ? STATUS_OK : STATUS_CORRUPT;
+    if (conversion->space != SPACE_CLAIMS) {
+        return conversion->name.count == 8 ? STATUS_OK : STATUS_CORRUPT;
     }
-    if (c->name.count != CLAIM_PERSON_AT + HANDLE_BYTES || value.count < CLAIM_HEAD_BYTES ||
+    if (conversion->name.count != CLAIM_PERSON_AT + HANDLE_BYTES ||
+        value.count < CLAIM_HEAD_BYTES ||
         get_be16(value.bytes) > value.count - CLAIM_HEAD_BYTES) {
         return STATUS_CORRUPT;
     }
@@ -50,17 +52,17 @@ split_row_value(const struct conversion *c, struct view value, struct view *iden
 }
 
 static enum status
-rewrite_row(const struct conversion *c, struct view identifier, struct view results)
+rewrite_row(const struct conversion *conversion, struct view identifier, struct view results)
 {
     const size_t count = CLAIM_HEAD_BYTES + identifier.count + results.count;
     uint8_t *bytes = xmalloc(count);
     put_be16(bytes, (uint16_t)identifier.count);
     memcpy(bytes + CLAIM_HEAD_BYTES, identifier.bytes, identifier.count);
     memcpy(bytes + count - results.count, results.bytes, results.count);
-    const enum status st =
-        store_kv_put(c->txn, c->space, text_view(c->network), c->name,
-                     view_from((struct view){bytes, count},
-                               c->space == SPACE_CLAIMS ? 0 : CLAIM_HEAD_BYTES));
+    const enum status st = store_kv_put(
+        conversion->txn, conversion->space, text_view(conversion->network), conversion->name,
+        view_from((struct view){bytes, count},
+                  conversion->space == SPACE_CLAIMS ? 0 : CLAIM_HEAD_BYTES));
     free(bytes);
     return st;
 }
@@ -68,75 +70,82 @@ rewrite_row(const struct conversion *c, struct view identifier, struct view resu
 static bool
 find_row(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct conversion *c = ctx;
+    struct conversion *conversion = ctx;
     struct ledger_row row;
-    if (log == c->log && ledger_get(c->txn, log, leaf, &row) == STATUS_OK &&
-        (c->space != SPACE_CLAIMS ||
-         memcmp(row.person, c->name.bytes + CLAIM_PERSON_AT, HANDLE_BYTES) == 0)) {
-        c->row = row;
+    if (log == conversion->log && ledger_get(conversion->txn, log, leaf, &row) == STATUS_OK &&
+        (conversion->space != SPACE_CLAIMS ||
+         memcmp(row.person, conversion->name.bytes + CLAIM_PERSON_AT, HANDLE_BYTES) == 0)) {
+        conversion->row = row;
     }
     return true;
 }
 
 static enum status
-move_identifier_to_persons(struct conversion *c, struct view value)
+move_identifier_to_persons(struct conversion *conversion, struct view value)
 {
     uint8_t copy[PERSONS_SEALED_BYTES_MAX];
     struct view sealed, results;
-    TRY(split_row_value(c, value, &sealed, &results));
+    TRY(split_row_value(conversion, value, &sealed, &results));
     if (sealed.count <= HANDLE_BYTES || sealed.count > sizeof copy) {
         return STATUS_OK;
     }
     sealed.bytes = memcpy(copy, sealed.bytes, sealed.count);
-    c->row.leaf = NO_LEAF;
-    if (c->space == SPACE_CLAIMS) {
-        TRY(store_index_find(c->txn, c->name.bytes + HANDLE_BYTES, find_row, c));
+    conversion->row.leaf = NO_LEAF;
+    if (conversion->space == SPACE_CLAIMS) {
+        TRY(store_index_find(conversion->txn, conversion->name.bytes + HANDLE_BYTES, find_row,
+                             conversion));
     } else {
-        (void)find_row(c, c->log, get_be64(c->name.bytes));
+        (void)find_row(conversion, conversion->log, get_be64(conversion->name.bytes));
     }
-    if (c->row.leaf == NO_LEAF) { /* No ledger row is left, so the patient was erased. */
-        return drop(c, value);
+    if (conversion->row.leaf ==
+        NO_LEAF) { /* No ledger row is left, so the patient was erased. */
+        return drop(conversion, value);
     }
-    TRY(rewrite_row(
-        c, (struct view){c->row.person, c->space == SPACE_CLAIMS ? 0 : HANDLE_BYTES}, results));
-    return persons_put(c->txn, c->network, &c->row, sealed);
+    TRY(rewrite_row(conversion,
+                    (struct view){conversion->row.person,
+                                  conversion->space == SPACE_CLAIMS ? 0 : HANDLE_BYTES},
+                    results));
+    return persons_put(conversion->txn, conversion->network, &conversion->row, sealed);
 }
 
 static enum status
-copy_identifier_into_row(struct conversion *c, struct view value)
+copy_identifier_into_row(struct conversion *conversion, struct view value)
 {
     struct view person, sealed, results;
-    TRY(split_row_value(c, value, &person, &results));
-    if (c->space == SPACE_CLAIMS && person.count == 0) {
-        person = view_from(c->name, CLAIM_PERSON_AT);
+    TRY(split_row_value(conversion, value, &person, &results));
+    if (conversion->space == SPACE_CLAIMS && person.count == 0) {
+        person = view_from(conversion->name, CLAIM_PERSON_AT);
     }
     if (person.count != HANDLE_BYTES) {
         return STATUS_OK;
     }
-    const enum status st = persons_get(c->txn, c->network, person.bytes, &sealed);
+    const enum status st =
+        persons_get(conversion->txn, conversion->network, person.bytes, &sealed);
     if (st == STATUS_NOT_FOUND) {
-        return drop(c, value);
+        return drop(conversion, value);
     }
-    return st == STATUS_OK ? rewrite_row(c, sealed, results) : st;
+    return st == STATUS_OK ? rewrite_row(conversion, sealed, results) : st;
 }
 
 static enum status
-convert_rows(struct store *store, struct conversion c,
-             enum status (*each)(struct conversion *c, struct view value))
+convert_rows(struct store *store, struct conversion conversion,
+             enum status (*each)(struct conversion *conversion, struct view value))
 {
     uint8_t after[STORE_KV_NAME_BYTES_MAX];
-    c.name = text_view("");
+    conversion.name = text_view("");
     for (enum status st = STATUS_OK; st == STATUS_OK;) {
-        TRY(store_begin_write(store, STORE_EXCHANGE, WRITE_BYTES, &c.txn));
+        TRY(store_begin_write(store, STORE_EXCHANGE, WRITE_BYTES, &conversion.txn));
         for (size_t i = 0; st == STATUS_OK && i < ROWS_AT_ONCE; i++) {
             struct view name, value;
-            st = store_kv_next(c.txn, c.space, text_view(c.network), c.name, &name, &value);
+            st = store_kv_next(conversion.txn, conversion.space, text_view(conversion.network),
+                               conversion.name, &name, &value);
             if (st == STATUS_OK) {
-                c.name = (struct view){memcpy(after, name.bytes, name.count), name.count};
-                st = each(&c, value);
+                conversion.name =
+                    (struct view){memcpy(after, name.bytes, name.count), name.count};
+                st = each(&conversion, value);
             }
         }
-        TRY(store_finish(c.txn, none_is_fine(st)));
+        TRY(store_finish(conversion.txn, none_is_fine(st)));
     }
     return STATUS_OK;
 }

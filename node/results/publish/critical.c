@@ -25,56 +25,59 @@ enum {
 static const uint64_t RETURNED_BIT = UINT64_C(1) << 63;
 
 enum status
-critical_next(struct store_txn *txn, const char *network, struct critical_correction *c)
+critical_next(struct store_txn *txn, const char *network,
+              struct critical_correction *correction)
 {
     struct view name;
     struct view value;
     TRY(store_kv_next(txn, SPACE_CRITICAL, text_view(network),
-                      (struct view){c->name, sizeof c->name}, &name, &value));
-    if (name.count != sizeof c->name || value.count < VALUE_BYTES ||
+                      (struct view){correction->name, sizeof correction->name}, &name, &value));
+    if (name.count != sizeof correction->name || value.count < VALUE_BYTES ||
         value.bytes[24] > CRITICAL_UNKNOWN) {
         return STATUS_CORRUPT;
     }
-    memcpy(c->name, name.bytes, name.count);
-    c->log = get_be32(name.bytes);
-    c->leaf = get_be64(value.bytes);
-    c->by = get_be64(value.bytes + 8);
-    c->at_s = (int64_t)get_be64(value.bytes + 16);
-    c->cause = value.bytes[24];
-    c->is_unclear = value.count > VALUE_BYTES + 1;
+    memcpy(correction->name, name.bytes, name.count);
+    correction->log = get_be32(name.bytes);
+    correction->leaf = get_be64(value.bytes);
+    correction->by = get_be64(value.bytes + 8);
+    correction->at_s = (int64_t)get_be64(value.bytes + 16);
+    correction->cause = value.bytes[24];
+    correction->is_unclear = value.count > VALUE_BYTES + 1;
     if (value.count > VALUE_BYTES && value.bytes[VALUE_BYTES] != NO_FURTHER_CAUSE) {
-        c->cause = value.bytes[VALUE_BYTES] == 1 ? CRITICAL_BESIDE : CRITICAL_CULTURE;
+        correction->cause = value.bytes[VALUE_BYTES] == 1 ? CRITICAL_BESIDE : CRITICAL_CULTURE;
     }
     return STATUS_OK;
 }
 
 static enum status
-critical_drop(struct store_txn *txn, const char *network, const struct critical_correction *c)
+critical_drop(struct store_txn *txn, const char *network,
+              const struct critical_correction *correction)
 {
     return store_kv_drop(txn, SPACE_CRITICAL, text_view(network),
-                         (struct view){c->name, sizeof c->name});
+                         (struct view){correction->name, sizeof correction->name});
 }
 
 /* Delete the rows older than CRITICAL_KEPT_S.  Rows are roughly in order of age, so the first
  * recent one ends the search. */
 static enum status
-drop_old(struct publisher *p)
+drop_old(struct publisher *publisher)
 {
-    struct critical_correction c = {0};
+    struct critical_correction correction = {0};
     enum status st;
-    while ((st = critical_next(p->txn, p->context->network, &c)) == STATUS_OK &&
-           c.at_s + CRITICAL_KEPT_S < p->context->now_s) {
-        TRY(critical_drop(p->txn, p->context->network, &c));
+    while ((st = critical_next(publisher->txn, publisher->context->network, &correction)) ==
+               STATUS_OK &&
+           correction.at_s + CRITICAL_KEPT_S < publisher->context->now_s) {
+        TRY(critical_drop(publisher->txn, publisher->context->network, &correction));
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
 static struct clinical_table
-table_of(const struct publish_context *c)
+table_of(const struct publish_context *context)
 {
     struct clinical_table table = {0};
-    if (c->clinical_rows != NULL) {
-        table.rows = c->clinical_rows(c->ctx);
+    if (context->clinical_rows != NULL) {
+        table.rows = context->clinical_rows(context->ctx);
     }
     return table;
 }
@@ -97,7 +100,7 @@ is_only_unclear(const struct publisher *publisher, const Hr__Report *report)
 
 /* `alarming` is the version that has or had the critical value, or NULL if it is unknown. */
 static enum status
-put_row(struct publisher *p, uint64_t group, uint64_t leaf, uint64_t by,
+put_row(struct publisher *publisher, uint64_t group, uint64_t leaf, uint64_t by,
         enum critical_cause cause, const Hr__Report *alarming)
 {
     uint8_t name[CRITICAL_NAME_BYTES];
@@ -106,27 +109,28 @@ put_row(struct publisher *p, uint64_t group, uint64_t leaf, uint64_t by,
                                       [VALUE_BYTES] = is_extended ? cause == CRITICAL_BESIDE
                                                                   : NO_FURTHER_CAUSE};
     size_t bytes = VALUE_BYTES + (size_t)is_extended;
-    if (alarming != NULL && is_only_unclear(p, alarming)) {
+    if (alarming != NULL && is_only_unclear(publisher, alarming)) {
         bytes = sizeof value;
     }
 
-    put_be32(name, p->log);
+    put_be32(name, publisher->log);
     put_be64(name + 4, group);
     put_be64(value, leaf);
     put_be64(value + 8, by);
-    put_be64(value + 16, (uint64_t)p->context->now_s);
-    TRY(drop_old(p));
-    return store_kv_put(p->txn, SPACE_CRITICAL, text_view(p->context->network),
+    put_be64(value + 16, (uint64_t)publisher->context->now_s);
+    TRY(drop_old(publisher));
+    return store_kv_put(publisher->txn, SPACE_CRITICAL, text_view(publisher->context->network),
                         (struct view){name, sizeof name}, (struct view){value, bytes});
 }
 
 static enum status
-drop_unknown(struct publisher *p, uint64_t by)
+drop_unknown(struct publisher *publisher, uint64_t by)
 {
-    struct critical_correction c = {0};
-    put_be32(c.name, p->log);
-    put_be64(c.name + 4, RETURNED_BIT | by);
-    return none_is_fine(critical_drop(p->txn, p->context->network, &c));
+    struct critical_correction correction = {0};
+    put_be32(correction.name, publisher->log);
+    put_be64(correction.name + 4, RETURNED_BIT | by);
+    return none_is_fine(
+        critical_drop(publisher->txn, publisher->context->network, &correction));
 }
 
 /* ---- comparing versions ---- */
@@ -190,15 +194,15 @@ count_critical(const struct clinical_table *table, const Hr__Report *report)
 /* Count the critical values that remain after a step: those in the replacing entry, and in the
  * entries that republish the report's other results. */
 static size_t
-count_remaining(const struct publisher *p, const struct clinical_table *table,
+count_remaining(const struct publisher *publisher, const struct clinical_table *table,
                 const struct plan_step *plan)
 {
     if (plan->what == PUBLISH_WITHDRAW && plan->reason == REASON_WRONG_PATIENT) {
         return 0;
     }
     size_t count = plan->what == PUBLISH_CORRECT ? count_critical(table, plan->report) : 0;
-    for (size_t i = 0; i < p->step_count; i++) {
-        const struct plan_step *other = &p->steps[i].plan;
+    for (size_t i = 0; i < publisher->step_count; i++) {
+        const struct plan_step *other = &publisher->steps[i].plan;
         if (other->what == PUBLISH_NEW && other->follows == plan->replaces) {
             count += count_critical(table, other->report);
         }
@@ -207,30 +211,31 @@ count_remaining(const struct publisher *p, const struct clinical_table *table,
 }
 
 static bool
-may_be_treated(const struct publisher *p, uint16_t day)
+may_be_treated(const struct publisher *publisher, uint16_t day)
 {
-    return day + TREATED_DAYS >= p->context->now_s / 86400;
+    return day + TREATED_DAYS >= publisher->context->now_s / 86400;
 }
 
 /* Decrypt the report at `leaf`; out->report is NULL if that fails.  For a withdrawal `id` is
  * NULL, and the report may belong to another member of this node. */
 static enum status
-open_version(struct publisher *p, uint64_t leaf, const Hr__Identifier *id, struct reopened *out)
+open_version(struct publisher *publisher, uint64_t leaf, const Hr__Identifier *id,
+             struct reopened *out)
 {
-    const struct publish_context *context = p->context;
+    const struct publish_context *context = publisher->context;
     struct publish_context owner = *context;
     struct ledger_row row = {0};
-    if (leaf < p->next - p->count) {
+    if (leaf < publisher->next - publisher->count) {
         struct ledger_entry entry;
-        TRY(ledger_entry(p->txn, p->log, leaf, &entry));
+        TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
         publish_act_for(&owner, entry.member);
     }
-    enum status st = steps_row(p, leaf, &row);
+    enum status st = steps_row(publisher, leaf, &row);
     out->row = row;
-    p->context = &owner;
-    THEN(st,
-         id != NULL ? standing_open(p, &row, id, &out->report) : persons_open(p, &row, out));
-    p->context = context;
+    publisher->context = &owner;
+    THEN(st, id != NULL ? standing_open(publisher, &row, id, &out->report)
+                        : persons_open(publisher, &row, out));
+    publisher->context = context;
     if (st != STATUS_OK) {
         out->report = NULL;
     }
@@ -238,7 +243,7 @@ open_version(struct publisher *p, uint64_t leaf, const Hr__Identifier *id, struc
 }
 
 enum status
-critical_note_step(struct publisher *p, const struct publish_step *step,
+critical_note_step(struct publisher *publisher, const struct publish_step *step,
                    const struct ledger_row *row)
 {
     const struct plan_step *plan = &step->plan;
@@ -248,24 +253,24 @@ critical_note_step(struct publisher *p, const struct publish_step *step,
     /* Skip a report that was first published in this transaction, since nobody has seen it.  A
      * new group alone does not show that: correcting an entry returned after a restore also
      * starts one. */
-    const uint64_t first_unsent = p->next - p->appended;
+    const uint64_t first_unsent = publisher->next - publisher->appended;
     const bool never_left = replaces && row->group >= first_unsent && earlier >= first_unsent;
     if (earlier == NO_LEAF || plan->confirms || never_left) {
         return STATUS_OK;
     }
 
-    const struct clinical_table table = table_of(p->context);
+    const struct clinical_table table = table_of(publisher->context);
     /* After a withdrawal, even an unchanged critical value must be reported again. */
     if (plan->reissues) {
         const bool is_critical = replaces && report_critical(&table, plan->report);
         return is_critical
-                   ? put_row(p, row->group, earlier, row->leaf,
+                   ? put_row(publisher, row->group, earlier, row->leaf,
                              new_critical_cause(&table, NULL, plan->report), plan->report)
                    : STATUS_OK;
     }
 
     struct reopened old;
-    TRY(open_version(p, earlier, step->identifier, &old));
+    TRY(open_version(publisher, earlier, step->identifier, &old));
     /* Each version of a critical culture may change the treatment. */
     const bool is_culture = plan->revises_culture && !withdraws &&
                             new_critical_cause(&table, NULL, plan->report) == CRITICAL_CULTURE;
@@ -276,78 +281,82 @@ critical_note_step(struct publisher *p, const struct publish_step *step,
         return STATUS_OK;
     }
 
-    TRY(drop_unknown(p, row->leaf));
+    TRY(drop_unknown(publisher, row->leaf));
     if (brings_one) {
-        TRY(drop_unknown(p, earlier));
-        return put_row(p, row->group, earlier, row->leaf,
+        TRY(drop_unknown(publisher, earlier));
+        return put_row(publisher, row->group, earlier, row->leaf,
                        new_critical_cause(&table, known, plan->report), plan->report);
     }
 
-    if (!replaces || !may_be_treated(p, old.row.day) ||
-        count_critical(&table, old.report) <= count_remaining(p, &table, plan)) {
+    if (!replaces || !may_be_treated(publisher, old.row.day) ||
+        count_critical(&table, old.report) <= count_remaining(publisher, &table, plan)) {
         return STATUS_OK;
     }
     const bool is_gone = withdraws && plan->reason != REASON_CORRECTED;
-    return put_row(p, row->group, earlier, row->leaf,
+    return put_row(publisher, row->group, earlier, row->leaf,
                    is_gone ? CRITICAL_WITHDRAWN : CRITICAL_CORRECTED, old.report);
 }
 
 enum status
-critical_note(struct publisher *p)
+critical_note(struct publisher *publisher)
 {
-    const struct queued *queued = p->queue + p->count - p->step_count;
-    for (size_t i = 0; i < p->step_count; i++) {
-        TRY(critical_note_step(p, &p->steps[i], &queued[i].row));
+    const struct queued *queued = publisher->queue + publisher->count - publisher->step_count;
+    for (size_t i = 0; i < publisher->step_count; i++) {
+        TRY(critical_note_step(publisher, &publisher->steps[i], &queued[i].row));
     }
     return STATUS_OK;
 }
 
 enum status
-critical_note_doubts(struct publisher *p, const Hr__Report *correction)
+critical_note_doubts(struct publisher *publisher, const Hr__Report *correction)
 {
-    const struct clinical_table table = table_of(p->context);
+    const struct clinical_table table = table_of(publisher->context);
     if (!report_critical(&table, correction)) {
         return STATUS_OK;
     }
-    for (size_t i = p->count - p->step_count; i < p->count; i++) {
-        const struct ledger_row *row = &p->queue[i].row;
-        const bool never_left = row->group >= p->next - p->appended;
+    for (size_t i = publisher->count - publisher->step_count; i < publisher->count; i++) {
+        const struct ledger_row *row = &publisher->queue[i].row;
+        const bool never_left = row->group >= publisher->next - publisher->appended;
         TRY(never_left ? STATUS_OK
-                       : put_row(p, row->group, row->replaces, row->leaf, CRITICAL_BESIDE,
-                                 correction));
+                       : put_row(publisher, row->group, row->replaces, row->leaf,
+                                 CRITICAL_BESIDE, correction));
     }
     return STATUS_OK;
 }
 
 enum status
-critical_note_waiting(struct publisher *p, const struct publish_message *m,
+critical_note_waiting(struct publisher *publisher, const struct publish_message *message,
                       const Hr__Identifier *id)
 {
-    struct found f;
+    struct found found;
     struct plan plan;
-    assert(p->step_count == 0);
-    TRY(standing_find(p, m, id, &f));
-    const struct plan_input in = {.message = m,
-                                  .identity_key = publish_identity_key(p->context),
-                                  .seen_before = f.seen_before,
-                                  .repeated = f.repeated,
+    assert(publisher->step_count == 0);
+    TRY(standing_find(publisher, message, id, &found));
+    const struct plan_input in = {.message = message,
+                                  .identity_key = publish_identity_key(publisher->context),
+                                  .seen_before = found.seen_before,
+                                  .repeated = found.repeated,
                                   .returned = NO_LEAF,
-                                  .standing = f.at,
-                                  .standing_count = f.count};
-    TRY(plan_make(&in, p->arena, &plan));
+                                  .standing = found.at,
+                                  .standing_count = found.count};
+    TRY(plan_make(&in, publisher->arena, &plan));
 
-    p->steps = report_alloc(p->arena, (plan.count + 1) * sizeof *p->steps);
-    TRY(p->steps == NULL ? STATUS_NO_MEMORY : STATUS_OK);
-    for (; p->step_count < plan.count; p->step_count++) {
-        p->steps[p->step_count] =
-            (struct publish_step){plan.steps[p->step_count], .identifier = id};
+    publisher->steps =
+        report_alloc(publisher->arena, (plan.count + 1) * sizeof *publisher->steps);
+    TRY(publisher->steps == NULL ? STATUS_NO_MEMORY : STATUS_OK);
+    for (; publisher->step_count < plan.count; publisher->step_count++) {
+        publisher->steps[publisher->step_count] =
+            (struct publish_step){plan.steps[publisher->step_count], .identifier = id};
     }
 
-    for (const struct publish_step *s = p->steps; s < p->steps + p->step_count; s++) {
+    for (const struct publish_step *step = publisher->steps;
+         step < publisher->steps + publisher->step_count; step++) {
         const uint64_t earlier =
-            s->plan.what == PUBLISH_NEW ? s->plan.follows : s->plan.replaces;
-        for (size_t i = 0; i < f.count; i++) {
-            TRY(f.rows[i].leaf == earlier ? critical_note_step(p, s, &f.rows[i]) : STATUS_OK);
+            step->plan.what == PUBLISH_NEW ? step->plan.follows : step->plan.replaces;
+        for (size_t i = 0; i < found.count; i++) {
+            TRY(found.rows[i].leaf == earlier
+                    ? critical_note_step(publisher, step, &found.rows[i])
+                    : STATUS_OK);
         }
     }
     return STATUS_OK;
@@ -356,69 +365,71 @@ critical_note_waiting(struct publisher *p, const struct publish_message *m,
 /* ---- after a restore ---- */
 
 static enum status
-read_confirms(struct publisher *p, uint64_t leaf, bool *confirms)
+read_confirms(struct publisher *publisher, uint64_t leaf, bool *confirms)
 {
     struct view bytes;
     struct pb_box box;
-    TRY(store_entry_get(p->txn, p->log, leaf, &bytes));
+    TRY(store_entry_get(publisher->txn, publisher->log, leaf, &bytes));
     const enum status st = pub_open(&box, bytes);
-    const Hr__PubEntry *e = box.message;
+    const Hr__PubEntry *entry = box.message;
     *confirms = st == STATUS_OK &&
-                (e->what_case == HR__PUB_ENTRY__WHAT_CORRECT ? e->correct->confirms
-                                                             : e->withdraw->confirms);
+                (entry->what_case == HR__PUB_ENTRY__WHAT_CORRECT ? entry->correct->confirms
+                                                                 : entry->withdraw->confirms);
     pb_close(&box);
     return st;
 }
 
 static enum status
-note_returned(struct publisher *p, uint64_t leaf)
+note_returned(struct publisher *publisher, uint64_t leaf)
 {
     struct ledger_entry entry;
     struct ledger_entry before;
     struct label label;
     bool confirms;
-    TRY(ledger_entry(p->txn, p->log, leaf, &entry));
+    TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
     if (entry.replaces >= leaf || entry.reason == REASON_ERASED ||
         entry.reason == REASON_TOO_OLD) {
         return STATUS_OK;
     }
 
-    TRY(ledger_entry(p->txn, p->log, entry.replaces, &before));
-    TRY(read_confirms(p, leaf, &confirms));
+    TRY(ledger_entry(publisher->txn, publisher->log, entry.replaces, &before));
+    TRY(read_confirms(publisher, leaf, &confirms));
     if (confirms ||
-        !label_open(p->context->ledger_key, &before.sealed,
+        !label_open(publisher->context->ledger_key, &before.sealed,
                     (struct view){before.label, before.label_count}, &label) ||
-        stand_in_is(label.number) || !may_be_treated(p, label.day)) {
+        stand_in_is(label.number) || !may_be_treated(publisher, label.day)) {
         return STATUS_OK;
     }
 
     struct reopened old = {0};
     if (entry.what == PUBLISH_WITHDRAW && entry.reason != REASON_CORRECTED) {
-        TRY(open_version(p, entry.replaces, NULL, &old));
+        TRY(open_version(publisher, entry.replaces, NULL, &old));
     }
     if (old.report == NULL) {
-        return put_row(p, RETURNED_BIT | leaf, entry.replaces, leaf, CRITICAL_UNKNOWN, NULL);
+        return put_row(publisher, RETURNED_BIT | leaf, entry.replaces, leaf, CRITICAL_UNKNOWN,
+                       NULL);
     }
 
-    const struct clinical_table table = table_of(p->context);
+    const struct clinical_table table = table_of(publisher->context);
     return report_critical(&table, old.report)
-               ? put_row(p, old.row.group, entry.replaces, leaf, CRITICAL_WITHDRAWN, old.report)
+               ? put_row(publisher, old.row.group, entry.replaces, leaf, CRITICAL_WITHDRAWN,
+                         old.report)
                : STATUS_OK;
 }
 
 /* A row of SPACE_RETURNED stores how far the log has been checked, so that a finished telephone
  * task is not raised again. */
 enum status
-critical_note_returned(struct publisher *p, uint64_t leaf)
+critical_note_returned(struct publisher *publisher, uint64_t leaf)
 {
-    const struct view network = text_view(p->context->network);
+    const struct view network = text_view(publisher->context->network);
     char name[24];
     uint64_t judged = 0;
-    snprintf(name, sizeof name, "judged %u", (unsigned)p->log);
-    TRY(store_kv_get_u64(p->txn, SPACE_RETURNED, network, text_view(name), &judged));
+    snprintf(name, sizeof name, "judged %u", (unsigned)publisher->log);
+    TRY(store_kv_get_u64(publisher->txn, SPACE_RETURNED, network, text_view(name), &judged));
     if (leaf < judged) {
         return STATUS_OK;
     }
-    TRY(note_returned(p, leaf));
-    return store_kv_put_u64(p->txn, SPACE_RETURNED, network, text_view(name), leaf + 1);
+    TRY(note_returned(publisher, leaf));
+    return store_kv_put_u64(publisher->txn, SPACE_RETURNED, network, text_view(name), leaf + 1);
 }

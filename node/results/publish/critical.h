@@ -36,32 +36,36 @@ struct critical_correction {
 /* Does the correction still wait in an outbox?  It has no entry then, so `by` is the entry that
  * it will replace. */
 static inline bool
-critical_waits(const struct critical_correction *c)
+critical_waits(const struct critical_correction *correction)
 {
-    return c->by == c->leaf;
+    return correction->by == correction->leaf;
 }
 
 /* Record the critical values that a waiting message would add to, or retract from, the reports
  * already published under the identifier `id`.  Call publisher_forget first. */
-MUST_USE enum status critical_note_waiting(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status critical_note_waiting(struct publisher *publisher,
+                                           const struct publish_message *message,
                                            const Hr__Identifier *id);
 /* Call critical_note_step for each of the steps just queued. */
-MUST_USE enum status critical_note(struct publisher *p);
+MUST_USE enum status critical_note(struct publisher *publisher);
 /* The steps just queued mark results as doubtful because of `correction`.  If that correction
  * is critical, record the steps whose reports were published before this transaction. */
-MUST_USE enum status critical_note_doubts(struct publisher *p, const Hr__Report *correction);
+MUST_USE enum status critical_note_doubts(struct publisher *publisher,
+                                          const Hr__Report *correction);
 /* Record a correction or withdrawal that peers returned after a restore, unless it is known to
  * need no telephone call. */
-MUST_USE enum status critical_note_returned(struct publisher *p, uint64_t leaf);
+MUST_USE enum status critical_note_returned(struct publisher *publisher, uint64_t leaf);
 /* Record a step that adds a critical value to a report that others may have seen, or retracts
  * one that is recent enough to guide treatment.  After a restore, this also settles a
  * CRITICAL_UNKNOWN row once the entry's report has been resent. */
-MUST_USE enum status critical_note_step(struct publisher *p, const struct publish_step *step,
+MUST_USE enum status critical_note_step(struct publisher *publisher,
+                                        const struct publish_step *step,
                                         const struct ledger_row *row);
 
-/* Read the row after *c; begin with a zeroed one.  STATUS_NOT_FOUND: there is no further one.
+/* Read the row after *correction; begin with a zeroed one.  STATUS_NOT_FOUND: there is no
+ * further one.
  */
 MUST_USE enum status critical_next(struct store_txn *txn, const char *network,
-                                   struct critical_correction *c);
+                                   struct critical_correction *correction);
 
 #endif

@@ -38,14 +38,14 @@ share_bottle(const struct result *a, const struct result *b)
  * only an identification or drug tests, which joins its culture.  Nor does it if the row names
  * its own bottle, because a table's report has the title of whichever bottle comes first. */
 static bool
-has_telling_title(const struct result *r)
+has_telling_title(const struct result *result)
 {
     const struct view title =
-        view_or(text_view(r->item->service_code), text_view(r->report->service));
+        view_or(text_view(result->item->service_code), text_view(result->report->service));
     const bool is_child = text_has_any(title, vocabulary_microbiology) &&
                           !text_has_any(title, vocabulary_culture);
     const bool is_of_bottle = culture_bottle_named((const char *)title.bytes)[0] != '\0' &&
-                              culture_bottle(r->item)[0] != '\0';
+                              culture_bottle(result->item)[0] != '\0';
     return !is_child && !is_of_bottle;
 }
 
@@ -67,24 +67,24 @@ may_report(const Hr__Item *row, const Hr__Item *test)
 bool
 culture_is_same(const struct result *a, const struct result *b)
 {
-    const Hr__Item *x = a->item, *y = b->item;
+    const Hr__Item *one = a->item, *other = b->item;
     if (strcmp(a->report->report_id, b->report->report_id) != 0 || !share_bottle(a, b)) {
         return false;
     }
     /* Different programs name orders and tests differently, so compare the catalog items. */
     if (!identity_same_program(a->report, b->report)) {
-        return x->code[0] != '\0' && strcmp(x->code, y->code) == 0;
+        return one->code[0] != '\0' && strcmp(one->code, other->code) == 0;
     }
     if (!identity_same_order(a, b) && has_telling_title(a) && has_telling_title(b)) {
         return false;
     }
 
     const bool same_code =
-        x->local_code[0] != '\0' && strcmp(x->local_code, y->local_code) == 0;
-    if (strcmp(x->name, y->name) == 0) {
-        return !both_stated_and_differ(x->local_code, y->local_code);
+        one->local_code[0] != '\0' && strcmp(one->local_code, other->local_code) == 0;
+    if (strcmp(one->name, other->name) == 0) {
+        return !both_stated_and_differ(one->local_code, other->local_code);
     }
-    return same_code || may_report(x, y) || may_report(y, x);
+    return same_code || may_report(one, other) || may_report(other, one);
 }
 
 /* ---- the identity of an isolate ---- */
@@ -127,28 +127,29 @@ is_same_organism(const char *a, const char *b)
 bool
 culture_keeps_apart(const struct culture_row *a, const struct culture_row *b)
 {
-    const struct culture_row *x = a->finding, *y = b->finding;
-    if (both_stated_and_differ(culture_bottle((x != NULL ? x : a)->r.item),
-                               culture_bottle((y != NULL ? y : b)->r.item))) {
+    const struct culture_row *one = a->finding, *other = b->finding;
+    if (both_stated_and_differ(culture_bottle((one != NULL ? one : a)->r.item),
+                               culture_bottle((other != NULL ? other : b)->r.item))) {
         return true;
     }
-    if (x == NULL || y == NULL) {
+    if (one == NULL || other == NULL) {
         return false;
     }
     /* Two cultures of one report may have the same organism and drugs.  But a correction may
      * change what identifies its culture, and another program has its own names. */
-    if (!culture_is_same(&x->r, &y->r)) {
-        const bool is_derived = culture_is_derived(x->r.item) || culture_is_derived(y->r.item);
-        const bool is_reread =
-            rereading_is_renamed(&x->r, &y->r) && is_same_organism(x->organism, y->organism);
+    if (!culture_is_same(&one->r, &other->r)) {
+        const bool is_derived =
+            culture_is_derived(one->r.item) || culture_is_derived(other->r.item);
+        const bool is_reread = rereading_is_renamed(&one->r, &other->r) &&
+                               is_same_organism(one->organism, other->organism);
         const bool has_other_name =
-            !is_derived && !is_reread && strcmp(x->r.item->name, y->r.item->name) != 0;
+            !is_derived && !is_reread && strcmp(one->r.item->name, other->r.item->name) != 0;
         const bool is_marked = a->withdraws || identity_rank(&a->r) == RANK_CORRECTED;
-        return x->partner != NULL || y->partner != NULL ||
+        return one->partner != NULL || other->partner != NULL ||
                (has_other_name && !is_marked &&
                 identity_same_program(a->r.report, b->r.report));
     }
-    return !is_same_organism(x->organism, y->organism);
+    return !is_same_organism(one->organism, other->organism);
 }
 
 /* Whether two sub-IDs name the same isolate, as 1, 1.3 and 1-3 do. */
@@ -174,14 +175,14 @@ counts_colonies(const Hr__Item *item)
  * report, then the exact name, then the sub-ID, and then the nearest one above.  A detail that
  * names no organism must be a drug or a colony count, and can belong only to a sole isolate. */
 static struct culture_row *
-isolate_of(struct culture_version v, const struct culture_row *detail)
+isolate_of(struct culture_version version, const struct culture_row *detail)
 {
     const Hr__Item *item = detail->r.item;
     const bool is_unassigned = item->organism[0] == '\0';
     struct culture_row *best = NULL;
     int most = -1;
 
-    ROWS_EACH (row, v) {
+    ROWS_EACH (row, version) {
         if (!is_growth(row) || strstr(row->organism, item->organism) == NULL ||
             !share_bottle(&row->r, &detail->r)) {
             continue;
@@ -202,9 +203,9 @@ isolate_of(struct culture_version v, const struct culture_row *detail)
 }
 
 static void
-find_isolates(struct culture_version v)
+find_isolates(struct culture_version version)
 {
-    ROWS_EACH (row, v) {
+    ROWS_EACH (row, version) {
         const Hr__Item *item = row->r.item;
         if (!culture_is_finding(row->r.report, item)) {
             continue;
@@ -219,9 +220,9 @@ find_isolates(struct culture_version v)
         row->finding = is_count || denies_one ? NULL : row;
     }
 
-    ROWS_EACH (row, v) {
+    ROWS_EACH (row, version) {
         if (row->finding == NULL) {
-            row->finding = isolate_of(v, row);
+            row->finding = isolate_of(version, row);
         }
         if (row->finding != NULL && row->finding->sub_id[0] == '\0') {
             row->finding->sub_id = row->r.item->sub_id;
@@ -232,9 +233,9 @@ find_isolates(struct culture_version v)
 /* ---- pairing the rows of two versions ---- */
 
 static bool
-uses_sub_id(struct culture_version v, const struct culture_row *of)
+uses_sub_id(struct culture_version version, const struct culture_row *of)
 {
-    ROWS_EACH (row, v) {
+    ROWS_EACH (row, version) {
         if (row->finding == row && strcmp(row->sub_id, of->sub_id) == 0 &&
             strcmp(row->organism, of->organism) != 0) {
             return true;
@@ -266,15 +267,15 @@ static bool
 is_same_detail(const struct culture_row *old, const struct culture_row *next,
                enum closeness how)
 {
-    const Hr__Item *x = old->r.item, *y = next->r.item;
+    const Hr__Item *one = old->r.item, *other = next->r.item;
     if (how < SAME_NAME) {
         return identity_same_result(&old->r, &next->r, false) &&
-               (how == SAME_PLACE || strcmp(x->value, y->value) == 0);
+               (how == SAME_PLACE || strcmp(one->value, other->value) == 0);
     }
-    return strcmp(x->name, y->name) == 0 &&
-           !both_stated_and_differ(x->local_code, y->local_code) &&
-           !both_stated_and_differ(x->unit, y->unit) &&
-           text_begins(text_view(x->method), y->method);
+    return strcmp(one->name, other->name) == 0 &&
+           !both_stated_and_differ(one->local_code, other->local_code) &&
+           !both_stated_and_differ(one->unit, other->unit) &&
+           text_begins(text_view(one->method), other->method);
 }
 
 static void

@@ -12,16 +12,16 @@ static const char digits[] = "0123456789";
 static size_t
 take_piece(const char **text)
 {
-    const char *s = *text;
-    size_t whole = strspn(s, digits);
+    const char *start = *text;
+    size_t whole = strspn(start, digits);
     if (whole == 0) {
         *text += 1;
         return 1;
     }
-    size_t decimals = s[whole] == '.' ? strspn(s + whole + 1, digits) : 0;
+    size_t decimals = start[whole] == '.' ? strspn(start + whole + 1, digits) : 0;
     size_t count = decimals > 0 ? whole + 1 + decimals : whole;
     *text += count;
-    for (; decimals > 0 && s[count - 1] == '0'; decimals--) {
+    for (; decimals > 0 && start[count - 1] == '0'; decimals--) {
         count -= decimals == 1 ? 2 : 1;
     }
     return count;
@@ -31,9 +31,9 @@ bool
 fingerprint_same_text(const char *a, const char *b)
 {
     while (*a != '\0' && *b != '\0') {
-        const char *x = a, *y = b;
+        const char *one = a, *other = b;
         size_t count = take_piece(&a);
-        if (take_piece(&b) != count || memcmp(x, y, count) != 0) {
+        if (take_piece(&b) != count || memcmp(one, other, count) != 0) {
             return false;
         }
     }
@@ -41,107 +41,108 @@ fingerprint_same_text(const char *a, const char *b)
 }
 
 static void
-add_text(crypto_generichash_state *h, const char *text)
+add_text(crypto_generichash_state *hasher, const char *text)
 {
-    crypto_generichash_update(h, (const uint8_t *)text, strlen(text) + 1);
+    crypto_generichash_update(hasher, (const uint8_t *)text, strlen(text) + 1);
 }
 
 static void
-add_numbers(crypto_generichash_state *h, const char *text)
+add_numbers(crypto_generichash_state *hasher, const char *text)
 {
     while (*text != '\0') {
         const char *piece = text;
         size_t count = take_piece(&text);
-        crypto_generichash_update(h, (const uint8_t *)piece, count);
+        crypto_generichash_update(hasher, (const uint8_t *)piece, count);
     }
-    add_text(h, "");
+    add_text(hasher, "");
 }
 
 /* Hash a time as Unix seconds, because the same moment may be written with another offset or
  * precision. */
 static void
-add_time(crypto_generichash_state *h, const char *text)
+add_time(crypto_generichash_state *hasher, const char *text)
 {
     int64_t first, last;
     uint8_t bytes[8];
     if (identity_seconds(text, &first, &last)) {
         put_be64(bytes, (uint64_t)first);
-        crypto_generichash_update(h, bytes, sizeof bytes);
+        crypto_generichash_update(hasher, bytes, sizeof bytes);
     } else {
-        add_text(h, text);
+        add_text(hasher, text);
     }
 }
 
 struct fingerprint
-fingerprint_of(const struct result *r)
+fingerprint_of(const struct result *result)
 {
     static const Hr__Patient nobody = HR__PATIENT__INIT;
-    const Hr__Item *i = r->item;
-    const Hr__Report *report = r->report;
-    const Hr__Patient *p = report->patient == NULL ? &nobody : report->patient;
-    const char *const row[] = {i->sub_id, i->moment, i->organism, i->specimen_site};
-    const char *const content[] = {i->code,
-                                   i->unit,
-                                   i->note,
-                                   i->moment,
-                                   i->organism,
-                                   i->specimen_site,
-                                   i->specimen_state,
-                                   identity_specimen(r),
-                                   i->critical ? "critical" : "",
+    const Hr__Item *item = result->item;
+    const Hr__Report *report = result->report;
+    const Hr__Patient *patient = report->patient == NULL ? &nobody : report->patient;
+    const char *const row[] = {item->sub_id, item->moment, item->organism, item->specimen_site};
+    const char *const content[] = {item->code,
+                                   item->unit,
+                                   item->note,
+                                   item->moment,
+                                   item->organism,
+                                   item->specimen_site,
+                                   item->specimen_state,
+                                   identity_specimen(result),
+                                   item->critical ? "critical" : "",
                                    report->findings,
                                    report->impression,
                                    report->side,
                                    report->body_site,
-                                   p->name,
-                                   p->sex,
-                                   p->birth_date};
-    const char *examined_at = i->examined_at[0] != '\0' ? i->examined_at : report->examined_at;
-    const char *collected_at = identity_collected_at(r);
+                                   patient->name,
+                                   patient->sex,
+                                   patient->birth_date};
+    const char *examined_at =
+        item->examined_at[0] != '\0' ? item->examined_at : report->examined_at;
+    const char *collected_at = identity_collected_at(result);
 
     /* Ignore times that only substitute for a missing collection time (draft_name_time),
      * because they change when another result is corrected. */
-    if (i->collected_at[0] == '\0' &&
+    if (item->collected_at[0] == '\0' &&
         text_has_any(text_view(report->note), "所示为报告时间|所示为检验时间")) {
         examined_at = collected_at = "";
     }
 
-    struct fingerprint f;
+    struct fingerprint fingerprint;
     uint8_t hash[crypto_generichash_BYTES_MIN];
-    crypto_generichash_state h;
-    crypto_generichash_init(&h, NULL, 0, sizeof hash);
+    crypto_generichash_state hasher;
+    crypto_generichash_init(&hasher, NULL, 0, sizeof hash);
     for (size_t k = 0; k < sizeof row / sizeof *row; k++) {
-        add_text(&h, row[k]);
+        add_text(&hasher, row[k]);
     }
-    add_time(&h, examined_at);
-    crypto_generichash_final(&h, hash, sizeof hash);
-    memcpy(f.row, hash, sizeof f.row);
+    add_time(&hasher, examined_at);
+    crypto_generichash_final(&hasher, hash, sizeof hash);
+    memcpy(fingerprint.row, hash, sizeof fingerprint.row);
 
     crypto_generichash(hash, sizeof hash, (const uint8_t *)report->note, strlen(report->note),
                        NULL, 0);
-    memcpy(f.report_note, hash, sizeof f.report_note);
+    memcpy(fingerprint.report_note, hash, sizeof fingerprint.report_note);
 
-    crypto_generichash_init(&h, NULL, 0, sizeof f.content);
+    crypto_generichash_init(&hasher, NULL, 0, sizeof fingerprint.content);
     for (size_t k = 0; k < sizeof content / sizeof *content; k++) {
-        add_text(&h, content[k]);
+        add_text(&hasher, content[k]);
     }
-    add_numbers(&h, i->value);
-    add_numbers(&h, i->reference);
-    add_time(&h, examined_at);
-    add_time(&h, collected_at);
-    for (size_t k = 0; k < i->n_flags; k++) {
-        add_text(&h, i->flags[k]);
+    add_numbers(&hasher, item->value);
+    add_numbers(&hasher, item->reference);
+    add_time(&hasher, examined_at);
+    add_time(&hasher, collected_at);
+    for (size_t k = 0; k < item->n_flags; k++) {
+        add_text(&hasher, item->flags[k]);
     }
 
     /* A corrected examination may differ only in its attachment, so hash the attachments
      * too. */
     if (strcmp(report->kind, "laboratory") != 0 && strcmp(report->status, "corrected") == 0) {
         for (size_t k = 0; k < report->n_attachments; k++) {
-            add_text(&h, report->attachments[k]->sha256);
+            add_text(&hasher, report->attachments[k]->sha256);
         }
     }
-    crypto_generichash_final(&h, f.content, sizeof f.content);
-    return f;
+    crypto_generichash_final(&hasher, fingerprint.content, sizeof fingerprint.content);
+    return fingerprint;
 }
 
 bool

@@ -21,7 +21,7 @@ struct fingerprint {
     uint8_t report_note[8];
 };
 
-struct fingerprint fingerprint_of(const struct result *r);
+struct fingerprint fingerprint_of(const struct result *result);
 bool fingerprint_equal(const struct fingerprint *a, const struct fingerprint *b);
 
 /* Are these the same text, but for zeros at the end of decimals?  "4.10 g" is "4.1 g". */

@@ -13,20 +13,21 @@
 #include "node/results/publish/publisher.h"
 
 /* Complete the rows of this patient's results that the message may concern. */
-MUST_USE enum status older_complete(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status older_complete(struct publisher *publisher,
+                                    const struct publish_message *message,
                                     const Hr__Identifier *id);
 
 /* Complete one ledger row, in the store and in *row.  Does nothing if it is complete or its
  * record is gone.  If `id` is NULL, the record must be restricted, and supplies the identifier
  * itself. */
-MUST_USE enum status older_complete_row(struct publisher *p, const Hr__Identifier *id,
+MUST_USE enum status older_complete_row(struct publisher *publisher, const Hr__Identifier *id,
                                         struct ledger_row *row);
 
 struct rows;
 
 /* Append the incomplete ledger rows that have the message's report number and are dated less
  * than 31 days from its report.  They may belong to any patient. */
-MUST_USE enum status older_of_number(struct publisher *p, const struct publish_message *m,
-                                     struct rows *rows);
+MUST_USE enum status older_of_number(struct publisher *publisher,
+                                     const struct publish_message *message, struct rows *rows);
 
 #endif

@@ -17,12 +17,14 @@ struct link_place {
 
 enum { LINK_SEALED_MAX = RECORD_OVERHEAD_BYTES + LINK_CHARS_MAX + 512 };
 
-/* Replace r->link by its encrypted form, r->sealed_link.  That points into `room`, which must
- * have LINK_SEALED_MAX bytes. */
-MUST_USE enum status link_seal(const struct link_place *p, Hr__Report *r, uint8_t *room);
+/* Replace report->link by its encrypted form, report->sealed_link.  That points into `room`,
+ * which must have LINK_SEALED_MAX bytes. */
+MUST_USE enum status link_seal(const struct link_place *place, Hr__Report *report,
+                               uint8_t *room);
 
-/* Decrypt r->sealed_link into r->link, which is allocated in `memory`.  On failure, r->link is
+/* Decrypt report->sealed_link into report->link, which is allocated in `memory`.  On failure,
+ * report->link is
  * "". */
-void link_open(const struct link_place *p, struct pb_arena *memory, Hr__Report *r);
+void link_open(const struct link_place *place, struct pb_arena *memory, Hr__Report *report);
 
 #endif

@@ -25,23 +25,24 @@ struct linked {
 
 /* Add the document `id` to *out, which starts zeroed, unless it has one of that type already.
  * linked_find also adds the documents linked to it. */
-MUST_USE enum status linked_add(struct publisher *p, const Hr__Identifier *id,
+MUST_USE enum status linked_add(struct publisher *publisher, const Hr__Identifier *id,
                                 struct linked *out);
-MUST_USE enum status linked_find(struct publisher *p, const Hr__Identifier *id,
+MUST_USE enum status linked_find(struct publisher *publisher, const Hr__Identifier *id,
                                  struct linked *out);
 
 /* linked_each_row calls `visit` for each current result under each document of `all`.  `visit`
  * may add documents. */
 typedef enum status linked_visit(void *ctx, const Hr__Identifier *id, struct ledger_row *row);
-MUST_USE enum status linked_each_row(struct publisher *p, struct linked *all,
+MUST_USE enum status linked_each_row(struct publisher *publisher, struct linked *all,
                                      linked_visit *visit, void *ctx);
 
 /* Is `other` the same current result under a second document? */
 bool linked_is_twin(const struct ledger_row *row, const struct ledger_row *other);
 
-/* Whether document `i` may be another person's, as when a local number was reused: its reports
- * have another name than those of the first document, or another network doubts the link. */
-bool linked_is_uncertain(const struct linked *all, size_t i);
+/* Whether document `index` may be another person's, as when a local number was reused: its
+ * reports have another name than those of the first document, or another network doubts the
+ * link. */
+bool linked_is_uncertain(const struct linked *all, size_t index);
 
 /* Return a document with a masked number, such as "PP:*5678", or a list of all, as new JSON. */
 json_t *linked_mask(const char *type, const char *value);

@@ -51,12 +51,12 @@ known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id)
 
 /* Only the letters of the name are hashed, so that its formatting does not matter. */
 uint64_t
-known_name_hash(const struct publish_context *c, const char *name)
+known_name_hash(const struct publish_context *context, const char *name)
 {
     enum { NAME_BYTES = 400 };
     char letters[NAME_BYTES];
     name_letters(name, letters, sizeof letters);
-    return name_is_nobody(name) ? 0 : numbers_name(c, letters);
+    return name_is_nobody(name) ? 0 : numbers_name(context, letters);
 }
 
 /* ---- messages without a number of the patient ---- */
@@ -67,19 +67,19 @@ known_name_hash(const struct publish_context *c, const char *name)
 enum { ANYBODY = 0 };
 
 static uint64_t
-key_of_results(const struct publisher *p, const Hr__Report *report)
+key_of_results(const struct publisher *publisher, const Hr__Report *report)
 {
     uint8_t content[HANDLE_BYTES];
     char text[300];
-    identity_content(publish_identity_key(p->context), report, content);
+    identity_content(publish_identity_key(publisher->context), report, content);
     (void)snprintf(text, sizeof text, "results %016llx %.200s",
                    (unsigned long long)get_be64(content), report->report_id);
-    return numbers_name(p->context, text);
+    return numbers_name(publisher->context, text);
 }
 
 /* Return the table key for a patient's name and birth date, or 0 if either is unknown. */
 static uint64_t
-key_of_person(const struct publisher *p, const Hr__Patient *patient)
+key_of_person(const struct publisher *publisher, const Hr__Patient *patient)
 {
     enum { DATE_CHARS = 10 };
     char text[300], letters[200];
@@ -87,7 +87,7 @@ key_of_person(const struct publisher *p, const Hr__Patient *patient)
     (void)snprintf(text, sizeof text, "person %s %s", letters, patient->birth_date);
     return name_is_nobody(patient->name) || strlen(patient->birth_date) != DATE_CHARS
                ? 0
-               : numbers_name(p->context, text);
+               : numbers_name(publisher->context, text);
 }
 
 /* Whether `typed` differs from a card number of at least 15 characters in exactly one of them,
@@ -95,11 +95,11 @@ key_of_person(const struct publisher *p, const Hr__Patient *patient)
 static bool
 is_mistyped(const char *typed, const char *card)
 {
-    size_t n = strlen(card), at = 0, end = n;
-    if (n < 15 || strlen(typed) != n) {
+    size_t length = strlen(card), at = 0, end = length;
+    if (length < 15 || strlen(typed) != length) {
         return false;
     }
-    while (at < n && typed[at] == card[at]) {
+    while (at < length && typed[at] == card[at]) {
         at++;
     }
     while (end > at && typed[end - 1] == card[end - 1]) {
@@ -112,62 +112,65 @@ is_mistyped(const char *typed, const char *card)
 /* Identify the patient from another message that had the same results, or the same name and
  * birth date and nearly the same card number. */
 static enum status
-find_by_other_message(struct publisher *p, const struct publish_message *m,
+find_by_other_message(struct publisher *publisher, const struct publish_message *message,
                       const Hr__Identifier **id)
 {
     Hr__PatientNumber *known;
-    enum status st = numbers_read(p, key_of_results(p, m->report), &known);
+    enum status st =
+        numbers_read(publisher, key_of_results(publisher, message->report), &known);
     if (st == STATUS_OK && known->n_persons > 0) {
-        return numbers_open(p, known->persons[0], id);
+        return numbers_open(publisher, known->persons[0], id);
     }
-    uint64_t person = key_of_person(p, m->report->patient);
-    st = st == STATUS_OK && person != 0 ? numbers_read(p, person, &known) : st;
+    uint64_t person = key_of_person(publisher, message->report->patient);
+    st = st == STATUS_OK && person != 0 ? numbers_read(publisher, person, &known) : st;
     for (size_t i = 0; st == STATUS_OK && person != 0 && i < known->n_persons && *id == NULL;
          i++) {
         const Hr__Identifier *one = NULL;
-        st = numbers_open(p, known->persons[i], &one);
-        for (size_t k = 0; st == STATUS_OK && k < m->number_count; k++) {
-            *id = is_mistyped(m->numbers[k], one->value) ? one : *id;
+        st = numbers_open(publisher, known->persons[i], &one);
+        for (size_t k = 0; st == STATUS_OK && k < message->number_count; k++) {
+            *id = is_mistyped(message->numbers[k], one->value) ? one : *id;
         }
     }
     return st;
 }
 
 static enum status
-mark_awaited(struct publisher *p, uint64_t number)
+mark_awaited(struct publisher *publisher, uint64_t number)
 {
     Hr__PatientNumber *known;
-    enum status st = numbers_read(p, number, &known);
+    enum status st = numbers_read(publisher, number, &known);
     if (st == STATUS_OK && !known->awaited && known->n_persons + known->n_owner == 0) {
         known->awaited = true;
-        st = numbers_write(p, number, known);
+        st = numbers_write(publisher, number, known);
     }
     return st;
 }
 
 /* Link `key` to the identifiers `ids`, if a message waits for that key. */
 static enum status
-link_if_awaited(struct publisher *p, uint64_t key, const Hr__Identifier *const *ids,
+link_if_awaited(struct publisher *publisher, uint64_t key, const Hr__Identifier *const *ids,
                 size_t count)
 {
     Hr__PatientNumber *known;
-    enum status st = key == 0 ? STATUS_OK : numbers_read(p, key, &known);
-    return st == STATUS_OK && key != 0 && known->awaited ? numbers_note(p, &key, 1, ids, count)
-                                                         : st;
+    enum status st = key == 0 ? STATUS_OK : numbers_read(publisher, key, &known);
+    return st == STATUS_OK && key != 0 && known->awaited
+               ? numbers_note(publisher, &key, 1, ids, count)
+               : st;
 }
 
 enum status
-known_found(struct publisher *p, const struct publish_message *m,
+known_found(struct publisher *publisher, const struct publish_message *message,
             const Hr__Identifier *const *ids, size_t count)
 {
     Hr__PatientNumber *any;
-    enum status st = numbers_read(p, ANYBODY, &any);
-    if (st != STATUS_OK || !any->awaited || count == 0 || m->withdraw != 0) {
+    enum status st = numbers_read(publisher, ANYBODY, &any);
+    if (st != STATUS_OK || !any->awaited || count == 0 || message->withdraw != 0) {
         return st;
     }
-    st = link_if_awaited(p, key_of_results(p, m->report), ids, count);
-    return st == STATUS_OK && m->report->patient != NULL
-               ? link_if_awaited(p, key_of_person(p, m->report->patient), ids, count)
+    st = link_if_awaited(publisher, key_of_results(publisher, message->report), ids, count);
+    return st == STATUS_OK && message->report->patient != NULL
+               ? link_if_awaited(publisher, key_of_person(publisher, message->report->patient),
+                                 ids, count)
                : st;
 }
 
@@ -176,13 +179,13 @@ known_found(struct publisher *p, const struct publish_message *m,
 /* Get the person whom a local number is linked to, and set *why to any reason for not taking
  * that person as the message's patient. */
 static enum status
-check_link(struct publisher *p, const struct publish_message *m, const Hr__PatientNumber *known,
-           const Hr__Identifier **id, enum obstacle *why)
+check_link(struct publisher *publisher, const struct publish_message *message,
+           const Hr__PatientNumber *known, const Hr__Identifier **id, enum obstacle *why)
 {
-    const Hr__Patient *patient = m->report->patient;
-    const char *examined_at = m->report->examined_at;
+    const Hr__Patient *patient = message->report->patient;
+    const char *examined_at = message->report->examined_at;
     const bool same =
-        known->named != 0 && known->named == known_name_hash(p->context, patient->name);
+        known->named != 0 && known->named == known_name_hash(publisher->context, patient->name);
 
     /* A newborn gets a name and an ID card later, and until then may have its mother's
      * number. */
@@ -199,42 +202,42 @@ check_link(struct publisher *p, const struct publish_message *m, const Hr__Patie
         return STATUS_OK;
     }
 
-    TRY(numbers_open(p, known->persons[known->n_persons - 1], id));
-    const bool fits =
-        (fits_birth(*id, patient->birth_date) || known_birth_is_estimate(m->report, *id)) &&
-        stated_age_fit(m->age, (*id)->type, (*id)->value, patient->birth_date, examined_at) !=
-            AGE_CONTRADICTS &&
-        (!child || is_newborn(*id, examined_at));
+    TRY(numbers_open(publisher, known->persons[known->n_persons - 1], id));
+    const bool fits = (fits_birth(*id, patient->birth_date) ||
+                       known_birth_is_estimate(message->report, *id)) &&
+                      stated_age_fit(message->age, (*id)->type, (*id)->value,
+                                     patient->birth_date, examined_at) != AGE_CONTRADICTS &&
+                      (!child || is_newborn(*id, examined_at));
     *why = fits ? OBSTACLE_NONE : OBSTACLE_LINK_OTHER_AGE;
     return STATUS_OK;
 }
 
 enum status
-known_patient(struct publisher *p, const struct publish_message *m,
+known_patient(struct publisher *publisher, const struct publish_message *message,
               const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX], size_t *count,
               enum obstacle *why)
 {
-    const Hr__Patient *patient = m->report->patient;
+    const Hr__Patient *patient = message->report->patient;
     enum status st = STATUS_OK;
     if (*count > 0 || patient == NULL) {
         return STATUS_OK;
     }
 
-    for (size_t i = 0; st == STATUS_OK && *count == 0 && i < p->number_count; i++) {
+    for (size_t i = 0; st == STATUS_OK && *count == 0 && i < publisher->number_count; i++) {
         Hr__PatientNumber *known;
         const Hr__Identifier *id = NULL;
-        st = numbers_read(p, p->numbers[i], &known);
+        st = numbers_read(publisher, publisher->numbers[i], &known);
         if (st != STATUS_OK || known->n_persons == 0) {
             continue;
         }
-        TRY(check_link(p, m, known, &id, why));
+        TRY(check_link(publisher, message, known, &id, why));
         if (*why == OBSTACLE_NONE) {
             ids[(*count)++] = id;
         }
     }
 
     const Hr__Identifier *told = NULL;
-    st = st == STATUS_OK && *count == 0 ? find_by_other_message(p, m, &told) : st;
+    st = st == STATUS_OK && *count == 0 ? find_by_other_message(publisher, message, &told) : st;
     if (told != NULL) {
         ids[(*count)++] = told;
     }
@@ -242,7 +245,7 @@ known_patient(struct publisher *p, const struct publish_message *m,
 }
 
 enum status
-known_note(struct publisher *p, const Hr__Patient *patient, const char *const *numbers,
+known_note(struct publisher *publisher, const Hr__Patient *patient, const char *const *numbers,
            size_t count)
 {
     enum { NUMBERS_MAX = 16 };
@@ -251,73 +254,78 @@ known_note(struct publisher *p, const Hr__Patient *patient, const char *const *n
     size_t id_count = 0, number_count = 0;
 
     for (size_t i = 0; i < count && i < NUMBERS_MAX; i++) {
-        own[number_count++] = numbers_own(p->context, numbers[i]);
+        own[number_count++] = numbers_own(publisher->context, numbers[i]);
     }
     for (size_t i = 0; i < patient->n_identifiers && id_count < PUBLISH_IDENTIFIERS_MAX; i++) {
         ids[id_count++] = patient->identifiers[i];
     }
 
     /* Reports may be waiting for this correction of a link's name or ID number. */
-    const uint64_t named = known_name_hash(p->context, patient->name);
+    const uint64_t named = known_name_hash(publisher->context, patient->name);
     for (size_t i = 0; named != 0 && i < number_count; i++) {
         Hr__PatientNumber *known;
-        TRY(numbers_read(p, own[i], &known));
-        p->found_out |= known->n_persons > 0 && !known->crowded && known->named != named;
+        TRY(numbers_read(publisher, own[i], &known));
+        publisher->found_out |=
+            known->n_persons > 0 && !known->crowded && known->named != named;
     }
 
-    TRY(numbers_note(p, own, number_count, ids, id_count));
-    p->found_out |= p->holder_changed;
+    TRY(numbers_note(publisher, own, number_count, ids, id_count));
+    publisher->found_out |= publisher->holder_changed;
 
-    TRY(link_if_awaited(p, key_of_person(p, patient), ids, id_count));
-    return known_named(p, own, number_count, patient->name);
+    TRY(link_if_awaited(publisher, key_of_person(publisher, patient), ids, id_count));
+    return known_named(publisher, own, number_count, patient->name);
 }
 
 enum status
-known_stays_erased(struct publisher *p, const Hr__Patient *patient, const char *const *numbers,
-                   size_t count, bool *stays)
+known_stays_erased(struct publisher *publisher, const Hr__Patient *patient,
+                   const char *const *numbers, size_t count, bool *stays)
 {
     *stays = false;
-    for (size_t i = 0; p->erased && !*stays && i < patient->n_identifiers; i++) {
+    for (size_t i = 0; publisher->erased && !*stays && i < patient->n_identifiers; i++) {
         uint8_t person[HANDLE_BYTES];
         Hr__ErasedPerson *said = NULL;
-        identity_person(publish_identity_key(p->context), patient->identifiers[i], person);
-        const enum status st =
-            erased_get(p->txn, p->context->network, person, &p->opened, &said);
+        identity_person(publish_identity_key(publisher->context), patient->identifiers[i],
+                        person);
+        const enum status st = erased_get(publisher->txn, publisher->context->network, person,
+                                          &publisher->opened, &said);
         TRY(none_is_fine(st));
         *stays = st == STATUS_OK && !erased_is_lifted(said);
     }
     for (size_t i = 0; *stays && i < count; i++) {
         Hr__PatientNumber *known;
-        TRY(numbers_read(p, numbers_own(p->context, numbers[i]), &known));
+        TRY(numbers_read(publisher, numbers_own(publisher->context, numbers[i]), &known));
         *stays = !known->awaited && known->n_persons == 0;
     }
     return STATUS_OK;
 }
 
 enum status
-known_named(struct publisher *p, const uint64_t *numbers, size_t count, const char *name)
+known_named(struct publisher *publisher, const uint64_t *numbers, size_t count,
+            const char *name)
 {
-    uint64_t named = count == 0 ? 0 : known_name_hash(p->context, name);
+    uint64_t named = count == 0 ? 0 : known_name_hash(publisher->context, name);
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && named != 0 && i < count; i++) {
         Hr__PatientNumber *known;
-        st = numbers_read(p, numbers[i], &known);
+        st = numbers_read(publisher, numbers[i], &known);
         if (st == STATUS_OK && known->named != named && !known->crowded) {
             known->named = named;
-            st = numbers_write(p, numbers[i], known);
+            st = numbers_write(publisher, numbers[i], known);
         }
     }
     return st;
 }
 
 enum status
-known_await(struct publisher *p, const struct publish_message *m)
+known_await(struct publisher *publisher, const struct publish_message *message)
 {
-    enum status st = mark_awaited(p, ANYBODY);
-    for (size_t i = 0; st == STATUS_OK && i < p->number_count; i++) {
-        st = mark_awaited(p, p->numbers[i]);
+    enum status st = mark_awaited(publisher, ANYBODY);
+    for (size_t i = 0; st == STATUS_OK && i < publisher->number_count; i++) {
+        st = mark_awaited(publisher, publisher->numbers[i]);
     }
-    THEN(st, mark_awaited(p, key_of_results(p, m->report)));
-    uint64_t person = m->report->patient == NULL ? 0 : key_of_person(p, m->report->patient);
-    return st == STATUS_OK && person != 0 ? mark_awaited(p, person) : st;
+    THEN(st, mark_awaited(publisher, key_of_results(publisher, message->report)));
+    uint64_t person = message->report->patient == NULL
+                          ? 0
+                          : key_of_person(publisher, message->report->patient);
+    return st == STATUS_OK && person != 0 ? mark_awaited(publisher, person) : st;
 }

@@ -13,7 +13,8 @@
  * local numbers, or else by another message (known_found), and put it into `ids`.  A number is
  * not used if it may stand for several people, or if the name or age does not fit, as when a
  * newborn has its mother's number. *why then gives the reason. */
-MUST_USE enum status known_patient(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status known_patient(struct publisher *publisher,
+                                   const struct publish_message *message,
                                    const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX],
                                    size_t *count, enum obstacle *why);
 
@@ -24,32 +25,34 @@ bool known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id)
 
 /* Link the local `numbers` to `patient`, without publishing anything.  Call publisher_forget
  * first. */
-MUST_USE enum status known_note(struct publisher *p, const Hr__Patient *patient,
+MUST_USE enum status known_note(struct publisher *publisher, const Hr__Patient *patient,
                                 const char *const *numbers, size_t count);
 
 /* Set *stays if the patient was erased and the identifier need not be stored again.  It is
  * needed if a report waits for one of `numbers`, or if one of them would otherwise identify
  * another person. */
-MUST_USE enum status known_stays_erased(struct publisher *p, const Hr__Patient *patient,
+MUST_USE enum status known_stays_erased(struct publisher *publisher, const Hr__Patient *patient,
                                         const char *const *numbers, size_t count, bool *stays);
 
 /* The hash by which names are compared; 0 for a name that identifies nobody. */
-uint64_t known_name_hash(const struct publish_context *c, const char *name);
+uint64_t known_name_hash(const struct publish_context *context, const char *name);
 
 /* Store the hashed name of the patient who now holds these local numbers.  Numbers that many
  * persons share are skipped, and so is a name that identifies nobody. */
-MUST_USE enum status known_named(struct publisher *p, const uint64_t *numbers, size_t count,
-                                 const char *name);
+MUST_USE enum status known_named(struct publisher *publisher, const uint64_t *numbers,
+                                 size_t count, const char *name);
 
 /* Record that the message waits for its patient to be identified.  That happens when one of its
  * local numbers is linked to a person, when the same results arrive with an ID card, or when
  * somebody with the same name and birth date turns up whose card number may have been mistyped
  * here. */
-MUST_USE enum status known_await(struct publisher *p, const struct publish_message *m);
+MUST_USE enum status known_await(struct publisher *publisher,
+                                 const struct publish_message *message);
 
-/* Record that the results of `m` belong to `ids`, if a message with the same results, or the
- * same name and birth date, waits for its patient. */
-MUST_USE enum status known_found(struct publisher *p, const struct publish_message *m,
+/* Record that the results of `message` belong to `ids`, if a message with the same results, or
+ * the same name and birth date, waits for its patient. */
+MUST_USE enum status known_found(struct publisher *publisher,
+                                 const struct publish_message *message,
                                  const Hr__Identifier *const *ids, size_t count);
 
 #endif

@@ -11,50 +11,51 @@
 /* Whether `row` belongs to the report's patient.  A report without an identifier is matched by
  * its local patient number. */
 static bool
-is_of_patient(const struct publisher *p, const struct ledger_row *row, const Hr__Report *report)
+is_of_patient(const struct publisher *publisher, const struct ledger_row *row,
+              const Hr__Report *report)
 {
     struct named named;
     named.count = publish_identifiers(report, named.ids);
-    bool same = whose_is_named(p, &named, row);
+    bool same = whose_is_named(publisher, &named, row);
     for (size_t i = 0;
          named.count == 0 && report->patient != NULL && i < report->patient->n_identifiers;
          i++) {
-        same = same || row->numbers[0] ==
-                           numbers_own(p->context, report->patient->identifiers[i]->value);
+        same = same || row->numbers[0] == numbers_own(publisher->context,
+                                                      report->patient->identifiers[i]->value);
     }
     return same;
 }
 
 enum status
-misread_find(struct publisher *p, const Hr__Report *report, uint64_t below,
+misread_find(struct publisher *publisher, const Hr__Report *report, uint64_t below,
              struct ledger_row *first)
 {
     struct rows rows = {0};
     uint8_t content[HANDLE_BYTES];
     *first = (struct ledger_row){.leaf = NO_LEAF};
-    publisher_forget(p);
-    p->said_s = p->context->now_s;
-    identity_content(publish_identity_key(p->context), report, content);
-    TRY(publisher_flush(p));
-    TRY(standing_rows_of(p, report, &rows));
+    publisher_forget(publisher);
+    publisher->said_s = publisher->context->now_s;
+    identity_content(publish_identity_key(publisher->context), report, content);
+    TRY(publisher_flush(publisher));
+    TRY(standing_rows_of(publisher, report, &rows));
 
     for (size_t i = 0; i < rows.count; i++) {
         const struct ledger_row *row = &rows.at[i];
         bool stands;
-        TRY(publisher_is_live(p->txn, p->log, row->leaf, &stands));
+        TRY(publisher_is_live(publisher->txn, publisher->log, row->leaf, &stands));
         if (!stands || memcmp(row->content, content, sizeof content) != 0 ||
-            !is_of_patient(p, row, report)) {
+            !is_of_patient(publisher, row, report)) {
             continue;
         }
         if (first->leaf == NO_LEAF) {
             *first = *row;
         }
         if (row->leaf < below) {
-            TRY(steps_withdraw(p, row->leaf, REASON_IN_ERROR));
+            TRY(steps_withdraw(publisher, row->leaf, REASON_IN_ERROR));
         }
     }
 
-    TRY(rivals_release(p));
-    TRY(steps_queue(p, &rows));
-    return critical_note(p);
+    TRY(rivals_release(publisher));
+    TRY(steps_queue(publisher, &rows));
+    return critical_note(publisher);
 }

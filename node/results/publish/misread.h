@@ -8,7 +8,7 @@
 /* Find the current entries with the patient, number, day and values of `report`, and withdraw
  * those before the leaf `below`. *first is the first entry found; its leaf is NO_LEAF if there
  * is none. */
-MUST_USE enum status misread_find(struct publisher *p, const Hr__Report *report, uint64_t below,
-                                  struct ledger_row *first);
+MUST_USE enum status misread_find(struct publisher *publisher, const Hr__Report *report,
+                                  uint64_t below, struct ledger_row *first);
 
 #endif

@@ -10,12 +10,13 @@
 
 /* If a move or merge took the message's report from the patient in `named`, replace `named` by
  * the report's current owner, and give the publisher that owner's local numbers. */
-MUST_USE enum status moved_follow(struct publisher *p, const struct publish_message *m,
-                                  struct named *named);
+MUST_USE enum status moved_follow(struct publisher *publisher,
+                                  const struct publish_message *message, struct named *named);
 
 /* Set *is if the message corrects values for a patient from whom the report was moved, and
  * moved_follow cannot identify its current owner.  A person must then decide. */
-MUST_USE enum status moved_is_disputed(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status moved_is_disputed(struct publisher *publisher,
+                                       const struct publish_message *message,
                                        const struct named *named, bool *is);
 
 /* Were the results of the row `to` moved there from the row `from`, which has the same handle?

@@ -27,15 +27,15 @@ struct opt_out_state {
  * as restricted in every replication mode, because others may hold copies now or later. *out
  * starts zeroed, except for documents that the caller has linked.  Abort the transaction on
  * failure. */
-MUST_USE enum status opt_out_act(struct publisher *p, const Hr__Identifier *id,
+MUST_USE enum status opt_out_act(struct publisher *publisher, const Hr__Identifier *id,
                                  enum opt_out_action action, struct opt_out_state *out);
 
 /* Restrict the earlier results under this identifier if an opt-out has spread to it, by a move
  * or by a message.  It ends the publisher's current message. */
-MUST_USE enum status opt_out_enforce(struct publisher *p, const Hr__Identifier *id);
+MUST_USE enum status opt_out_enforce(struct publisher *publisher, const Hr__Identifier *id);
 
 /* Publish an open result again as restricted, without a recall. */
-MUST_USE enum status opt_out_restrict_row(struct publisher *p, const Hr__Identifier *id,
+MUST_USE enum status opt_out_restrict_row(struct publisher *publisher, const Hr__Identifier *id,
                                           struct ledger_row *row);
 
 #endif

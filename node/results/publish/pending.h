@@ -10,12 +10,14 @@
 
 /* Add steps that mark as being corrected the reports of patient `id` that the waiting message
  * would change. */
-MUST_USE enum status pending_mark(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status pending_mark(struct publisher *publisher,
+                                  const struct publish_message *message,
                                   const Hr__Identifier *id);
 
 /* Like pending_mark, for a message whose patient is unknown.  The reports are found by their
  * report number. */
-MUST_USE enum status pending_mark_unnamed(struct publisher *p, const struct publish_message *m);
+MUST_USE enum status pending_mark_unnamed(struct publisher *publisher,
+                                          const struct publish_message *message);
 
 /* Return a shallow copy of `report` that fits into an RPC.  If the report is too large, the
  * copy has no results or texts, and then refers to all results with its number and patient. */

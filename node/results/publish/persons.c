@@ -49,22 +49,24 @@ persons_put(struct store_txn *txn, const char *network, const struct ledger_row 
 }
 
 enum status
-persons_note(struct publisher *p, const struct ledger_row *row, const Hr__Identifier *id)
+persons_note(struct publisher *publisher, const struct ledger_row *row,
+             const Hr__Identifier *id)
 {
     Hr__KnownPerson *known;
-    TRY(numbers_seal(p, id, &known));
-    return persons_put(p->txn, p->context->network, row,
+    TRY(numbers_seal(publisher, id, &known));
+    return persons_put(publisher->txn, publisher->context->network, row,
                        (struct view){known->sealed.data, known->sealed.len});
 }
 
 enum status
-persons_forget(struct publisher *p, const struct ledger_row *row)
+persons_forget(struct publisher *publisher, const struct ledger_row *row)
 {
     struct view value;
-    const enum status st = read_row(p->txn, p->context->network, row->person, &value);
+    const enum status st =
+        read_row(publisher->txn, publisher->context->network, row->person, &value);
     if (st != STATUS_OK || get_be64(value.bytes + LEAF_AT) != row->leaf) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
-    return store_kv_drop(p->txn, SPACE_PERSONS, text_view(p->context->network),
+    return store_kv_drop(publisher->txn, SPACE_PERSONS, text_view(publisher->context->network),
                          (struct view){row->person, HANDLE_BYTES});
 }

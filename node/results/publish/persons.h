@@ -13,7 +13,7 @@
 enum { PERSONS_SEALED_BYTES_MAX = 512 };
 
 /* Keep the identifier of a row's patient. */
-MUST_USE enum status persons_note(struct publisher *p, const struct ledger_row *row,
+MUST_USE enum status persons_note(struct publisher *publisher, const struct ledger_row *row,
                                   const Hr__Identifier *id);
 MUST_USE enum status persons_put(struct store_txn *txn, const char *network,
                                  const struct ledger_row *row, struct view sealed);
@@ -25,7 +25,7 @@ MUST_USE enum status persons_get(struct store_txn *txn, const char *network,
 
 /* Delete the patient's stored identifier if it was stored with the leaf of `row`.  Call this
  * before erasing a ledger row. */
-MUST_USE enum status persons_forget(struct publisher *p, const struct ledger_row *row);
+MUST_USE enum status persons_forget(struct publisher *publisher, const struct ledger_row *row);
 
 /* A decrypted entry of this node.  The pointers are valid until the publisher's next
  * message. */
@@ -38,11 +38,12 @@ struct reopened {
 /* Decrypt the record of `row`, which must belong to the member that the publisher acts for.
  * Returns STATUS_UNAVAILABLE if an earlier release did not store the identifier, or the record
  * is gone. */
-MUST_USE enum status persons_open(struct publisher *p, const struct ledger_row *row,
+MUST_USE enum status persons_open(struct publisher *publisher, const struct ledger_row *row,
                                   struct reopened *out);
 
 /* Like persons_open, for a stored leaf of any member; the publisher acts for that member
  * afterwards.  Returns STATUS_NOT_FOUND if the leaf is not a current report. */
-MUST_USE enum status persons_reopen(struct publisher *p, uint64_t leaf, struct reopened *out);
+MUST_USE enum status persons_reopen(struct publisher *publisher, uint64_t leaf,
+                                    struct reopened *out);
 
 #endif

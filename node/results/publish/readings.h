@@ -13,23 +13,26 @@
 
 #include "node/results/publish/persons.h"
 
-/* Store p->reading for a new entry, or copy that of the entry whose results it takes over. */
-MUST_USE enum status readings_note(struct publisher *p, uint64_t leaf,
+/* Store publisher->reading for a new entry, or copy that of the entry whose results it takes
+ * over. */
+MUST_USE enum status readings_note(struct publisher *publisher, uint64_t leaf,
                                    const struct plan_step *step);
 /* Delete an entry's reading.  Returns STATUS_NOT_FOUND if it has none. */
-MUST_USE enum status readings_drop(struct publisher *p, uint64_t leaf);
+MUST_USE enum status readings_drop(struct publisher *publisher, uint64_t leaf);
 
 /* Get an entry's reading as JSON or as text; *out is NULL if it has none.  The caller owns the
  * JSON object, but not the text. */
-MUST_USE enum status readings_get(struct publisher *p, uint64_t leaf, json_t **out);
-MUST_USE enum status readings_text(struct publisher *p, uint64_t leaf, const char **out);
+MUST_USE enum status readings_get(struct publisher *publisher, uint64_t leaf, json_t **out);
+MUST_USE enum status readings_text(struct publisher *publisher, uint64_t leaf,
+                                   const char **out);
 
-/* Add to p->reading the local patient numbers of a message that has no identifier. */
-MUST_USE enum status readings_add_numbers(struct publisher *p, const struct publish_message *m);
+/* Add to publisher->reading the local patient numbers of a message that has no identifier. */
+MUST_USE enum status readings_add_numbers(struct publisher *publisher,
+                                          const struct publish_message *message);
 
 /* Call this after a patient table or ADT message has linked `number` to a person.  It counts
  * the change if published reports may be affected. */
-MUST_USE enum status readings_note_holder(struct publisher *p, const char *number);
+MUST_USE enum status readings_note_holder(struct publisher *publisher, const char *number);
 MUST_USE enum status readings_table_changes(struct store_txn *txn, const char *network,
                                             uint64_t *count);
 
@@ -44,7 +47,8 @@ enum holder {
 
 /* Check a published report against the current patient tables.  With HOLDER_OTHER, *id is the
  * new patient, and the publisher holds the report's local numbers and reading. */
-MUST_USE enum status readings_holder(struct publisher *p, const struct reopened *o,
-                                     enum holder *out, const Hr__Identifier **id);
+MUST_USE enum status readings_holder(struct publisher *publisher,
+                                     const struct reopened *reopened, enum holder *out,
+                                     const Hr__Identifier **id);
 
 #endif

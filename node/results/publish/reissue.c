@@ -121,14 +121,14 @@ reissue_plan(const struct plan_input *in, const Hr__Report *report,
 
     for (size_t g = 0; take != NULL && g < in->gone_count; g++) {
         const struct standing *gone = &in->gone[g];
-        struct plan_step s = {.what = PUBLISH_NEW,
-                              .reissues = true,
-                              .continues = gone->leaf,
-                              .rest_of = gone->leaf,
-                              .follows = gone->leaf,
-                              .held = in->held || gone->report->held,
-                              .sent_s = in->message->sent_s};
-        const bool has_marks = !s.held && report->n_items <= 8 * sizeof s.changed;
+        struct plan_step step = {.what = PUBLISH_NEW,
+                                 .reissues = true,
+                                 .continues = gone->leaf,
+                                 .rest_of = gone->leaf,
+                                 .follows = gone->leaf,
+                                 .held = in->held || gone->report->held,
+                                 .sent_s = in->message->sent_s};
+        const bool has_marks = !step.held && report->n_items <= 8 * sizeof step.changed;
         bool any_returns = false;
         size_t rows = 0;
         for (size_t i = 0; i < report->n_items; i++) {
@@ -140,11 +140,11 @@ reissue_plan(const struct plan_input *in, const Hr__Report *report,
             if (is_new[i] && cultures.rows[i].finding != NULL) {
                 origin = find_origin(in, &cultures.rows[i].finding->r, &(bool){false});
             }
-            const bool joins = is_new[i] && origin == NULL && s.held == in->held;
+            const bool joins = is_new[i] && origin == NULL && step.held == in->held;
             take[i] = origin == gone || joins;
             any_returns = any_returns || origin == gone;
             if (origin == gone && changed && has_marks) {
-                s.changed[rows / 8] |= (uint8_t)(1u << rows % 8);
+                step.changed[rows / 8] |= (uint8_t)(1u << rows % 8);
             }
             rows += take[i];
         }
@@ -155,12 +155,12 @@ reissue_plan(const struct plan_input *in, const Hr__Report *report,
             is_new[i] = is_new[i] && !take[i];
         }
         published += rows;
-        s.report = part_of(arena, report, take);
-        s.changed_bytes = has_marks ? (rows + 7) / 8 : 0;
-        out->steps[out->count++] = s;
-        s.what = PUBLISH_CORRECT;
-        s.replaces = s.rest_of = NO_LEAF;
-        out->steps[out->count++] = s;
+        step.report = part_of(arena, report, take);
+        step.changed_bytes = has_marks ? (rows + 7) / 8 : 0;
+        out->steps[out->count++] = step;
+        step.what = PUBLISH_CORRECT;
+        step.replaces = step.rest_of = NO_LEAF;
+        out->steps[out->count++] = step;
     }
     return published;
 }

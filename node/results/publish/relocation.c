@@ -39,14 +39,14 @@ periods_elsewhere(const Hr__MemberRow *row, const char *node)
 }
 
 enum status
-relocation_is_open(struct store_txn *txn, const struct publish_context *c,
+relocation_is_open(struct store_txn *txn, const struct publish_context *context,
                    const Hr__MemberRow *row, bool *is)
 {
-    const uint64_t periods = periods_elsewhere(row, c->institution);
+    const uint64_t periods = periods_elsewhere(row, context->institution);
     uint64_t confirmed = 0;
     char name[NAME_CHARS];
     if (periods > 0) {
-        TRY(store_kv_get_u64(txn, SPACE_RETURNED, text_view(c->network),
+        TRY(store_kv_get_u64(txn, SPACE_RETURNED, text_view(context->network),
                              confirmation_key(row, name), &confirmed));
     }
     *is = confirmed < periods;
@@ -54,17 +54,17 @@ relocation_is_open(struct store_txn *txn, const struct publish_context *c,
 }
 
 enum status
-relocation_confirm(struct store_txn *txn, const struct publish_context *c,
+relocation_confirm(struct store_txn *txn, const struct publish_context *context,
                    const Hr__MemberRow *row)
 {
     char name[NAME_CHARS];
-    return store_kv_put_u64(txn, SPACE_RETURNED, text_view(c->network),
+    return store_kv_put_u64(txn, SPACE_RETURNED, text_view(context->network),
                             confirmation_key(row, name),
-                            periods_elsewhere(row, c->institution));
+                            periods_elsewhere(row, context->institution));
 }
 
 enum status
-relocation_obstacle(struct store_txn *txn, const struct publish_context *c,
+relocation_obstacle(struct store_txn *txn, const struct publish_context *context,
                     const Hr__MemberRow *row, const Hr__Report *report, enum obstacle *out,
                     const char **node)
 {
@@ -75,8 +75,8 @@ relocation_obstacle(struct store_txn *txn, const struct publish_context *c,
         return STATUS_OK;
     }
     *node = charter_node_at(row, (int64_t)day * DAY_S);
-    TRY(relocation_is_open(txn, c, row, &is_open));
-    if (strcmp(*node, c->institution) != 0) {
+    TRY(relocation_is_open(txn, context, row, &is_open));
+    if (strcmp(*node, context->institution) != 0) {
         *out = OBSTACLE_OTHER_HOST;
     } else if (is_open) {
         *out = OBSTACLE_NEW_HOST;

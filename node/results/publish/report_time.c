@@ -50,10 +50,10 @@ may_be_versions(const Hr__Report *a, const Hr__Report *b)
 /* Set *has if an entry with the report's number was replaced.  Marking a doubt replaces an
  * entry, so only then can a resent report need its doubt restored. */
 static enum status
-has_replaced_entry(struct publisher *p, const Hr__Report *report, bool *has)
+has_replaced_entry(struct publisher *publisher, const Hr__Report *report, bool *has)
 {
     struct rows rows = {0};
-    TRY(standing_rows_of(p, report, &rows));
+    TRY(standing_rows_of(publisher, report, &rows));
     *has = false;
     for (size_t i = 0; i < rows.count; i++) {
         *has |= !ledger_is_live(&rows.at[i]);
@@ -62,19 +62,20 @@ has_replaced_entry(struct publisher *p, const Hr__Report *report, bool *has)
 }
 
 static enum status
-find_namesakes(struct publisher *p, uint16_t day, struct namesakes *all)
+find_namesakes(struct publisher *publisher, uint16_t day, struct namesakes *all)
 {
-    const Hr__Report *r = all->message->report;
+    const Hr__Report *report = all->message->report;
     struct named named;
-    TRY(publisher_patient(p, all->message, named.ids, &named.count));
+    TRY(publisher_patient(publisher, all->message, named.ids, &named.count));
     for (int other = day - CORRECTION_DAYS; other <= day + CORRECTION_DAYS; other++) {
         uint8_t handle[HANDLE_BYTES];
-        identity_number(publish_identity_key(p->context), r->sending_application, r->report_id,
-                        (uint16_t)other, handle);
-        TRY(standing_rows(p, handle, &all->rows));
+        identity_number(publish_identity_key(publisher->context), report->sending_application,
+                        report->report_id, (uint16_t)other, handle);
+        TRY(standing_rows(publisher, handle, &all->rows));
     }
 
-    all->at = report_alloc(p->arena, (all->rows.count * named.count + 1) * sizeof *all->at);
+    all->at =
+        report_alloc(publisher->arena, (all->rows.count * named.count + 1) * sizeof *all->at);
     if (all->at == NULL) {
         return STATUS_NO_MEMORY;
     }
@@ -82,10 +83,11 @@ find_namesakes(struct publisher *p, uint16_t day, struct namesakes *all)
     for (size_t i = 0; i < all->rows.count; i++) {
         for (size_t k = 0; k < named.count; k++) {
             struct namesake one = {.row = &all->rows.at[i], .id = named.ids[k]};
-            if (!whose_is_named(p, &(struct named){.ids = {one.id}, .count = 1}, one.row)) {
+            if (!whose_is_named(publisher, &(struct named){.ids = {one.id}, .count = 1},
+                                one.row)) {
                 continue;
             }
-            const enum status st = standing_open(p, one.row, one.id, &one.report);
+            const enum status st = standing_open(publisher, one.row, one.id, &one.report);
             TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
             if (st == STATUS_OK) {
                 all->at[all->count++] = one;
@@ -96,10 +98,11 @@ find_namesakes(struct publisher *p, uint16_t day, struct namesakes *all)
 }
 
 static int64_t
-reported_s(const Hr__Report *r)
+reported_s(const Hr__Report *report)
 {
     int64_t first_s, last_s;
-    const char *time = r->reported_at[0] != '\0' ? r->reported_at : r->examined_at;
+    const char *time =
+        report->reported_at[0] != '\0' ? report->reported_at : report->examined_at;
     return identity_seconds(time, &first_s, &last_s) ? first_s : 0;
 }
 
@@ -109,15 +112,16 @@ is_same_test(const struct result *a, const struct result *b)
     return identity_may_mean(a, b) && !identity_other_origin(a, b);
 }
 
-/* Find the same test as `r` in the report `other`, preferring one with the same value.  The
+/* Find the same test as `result` in the report `other`, preferring one with the same value. The
  * result's `item` is NULL if there is none. */
 static struct result
-counterpart(const struct result *r, const Hr__Report *other)
+counterpart(const struct result *result, const Hr__Report *other)
 {
     struct result found = {other, NULL};
     for (size_t i = 0; i < other->n_items; i++) {
         const struct result one = {other, other->items[i]};
-        if (is_same_test(r, &one) && (found.item == NULL || identity_values_agree(r, &one))) {
+        if (is_same_test(result, &one) &&
+            (found.item == NULL || identity_values_agree(result, &one))) {
             found = one;
         }
     }
@@ -127,17 +131,17 @@ counterpart(const struct result *r, const Hr__Report *other)
 /* Whether the message may replace `earlier`.  They must share a test, and no voided or
  * unreviewed row may have a different value, since that may belong to a second report. */
 static bool
-may_replace(const struct publish_message *m, const Hr__Report *earlier)
+may_replace(const struct publish_message *message, const Hr__Report *earlier)
 {
     bool shares_test = false;
-    for (size_t i = 0; i < m->report->n_items; i++) {
-        const struct result said = {m->report, m->report->items[i]};
+    for (size_t i = 0; i < message->report->n_items; i++) {
+        const struct result said = {message->report, message->report->items[i]};
         const struct result stands = counterpart(&said, earlier);
         if (stands.item == NULL) {
             continue;
         }
-        const bool voids_any_value = !m->unsays && said.item->value[0] == '\0';
-        if (plan_reason(m, said.item) != 0 && !voids_any_value &&
+        const bool voids_any_value = !message->unsays && said.item->value[0] == '\0';
+        if (plan_reason(message, said.item) != 0 && !voids_any_value &&
             !identity_values_agree(&said, &stands)) {
             return false;
         }
@@ -150,22 +154,22 @@ may_replace(const struct publish_message *m, const Hr__Report *earlier)
 static const Hr__Report *
 find_original(const struct namesakes *all)
 {
-    const struct publish_message *m = all->message;
+    const struct publish_message *message = all->message;
     const Hr__Report *original = NULL;
-    bool is_certain = standing_is_marked(m);
+    bool is_certain = standing_is_marked(message);
 
     for (size_t i = 0; i < all->count; i++) {
         const Hr__Report *other = all->at[i].report;
-        if (!may_be_versions(m->report, other)) {
+        if (!may_be_versions(message->report, other)) {
             continue;
         }
-        if (strcmp(other->examined_at, m->report->examined_at) == 0) {
+        if (strcmp(other->examined_at, message->report->examined_at) == 0) {
             return NULL;
         }
-        if (reported_s(other) > reported_s(m->report) || !may_replace(m, other)) {
+        if (reported_s(other) > reported_s(message->report) || !may_replace(message, other)) {
             continue;
         }
-        if (reported_s(other) == reported_s(m->report)) {
+        if (reported_s(other) == reported_s(message->report)) {
             return other;
         }
         const bool is_reissue =
@@ -177,30 +181,31 @@ find_original(const struct namesakes *all)
     return is_certain ? original : NULL;
 }
 
-/* Whether the report `other` makes the result `r` doubtful: it may be a later version
+/* Whether the report `other` makes the result `result` doubtful: it may be a later version
  * (may_be_versions) and voids the result or has a different value, or it is the same version
  * and already has the doubt note. */
 static bool
-casts_doubt(const Hr__Report *other, const struct result *r)
+casts_doubt(const Hr__Report *other, const struct result *result)
 {
-    const int64_t later_s = reported_s(other) - reported_s(r->report);
-    if (other == r->report || later_s < 0) {
+    const int64_t later_s = reported_s(other) - reported_s(result->report);
+    if (other == result->report || later_s < 0) {
         return false;
     }
-    const struct result same = counterpart(r, other);
+    const struct result same = counterpart(result, other);
     if (same.item == NULL) {
         return false;
     }
     const bool has_note = later_s == 0 && strstr(same.item->note, doubt_note) != NULL;
-    if (!may_be_versions(other, r->report)) {
-        return has_note && identity_same_moment(r, &same) && identity_values_agree(r, &same);
+    if (!may_be_versions(other, result->report)) {
+        return has_note && identity_same_moment(result, &same) &&
+               identity_values_agree(result, &same);
     }
-    if (strcmp(other->examined_at, r->report->examined_at) == 0) {
+    if (strcmp(other->examined_at, result->report->examined_at) == 0) {
         return has_note;
     }
     const bool is_void =
         identity_is_withdrawn(same.item) || strcmp(same.item->status, "registered") == 0;
-    return later_s > 0 && (is_void || !identity_values_agree(r, &same));
+    return later_s > 0 && (is_void || !identity_values_agree(result, &same));
 }
 
 /* Count the results under one identifier that `said` may correct: the current ones, and any of
@@ -212,9 +217,9 @@ count_correctable(const struct namesakes *all, const Hr__Identifier *id,
     size_t count = 0;
     for (const struct namesake *one = all->at; one < all->at + all->count; one++) {
         for (size_t i = 0; one->id == id && i < one->report->n_items; i++) {
-            const struct result r = {one->report, one->report->items[i]};
-            count += is_same_test(said, &r) &&
-                     (ledger_is_live(one->row) || identity_same_moment(said, &r));
+            const struct result result = {one->report, one->report->items[i]};
+            count += is_same_test(said, &result) &&
+                     (ledger_is_live(one->row) || identity_same_moment(said, &result));
         }
     }
     return count;
@@ -222,27 +227,28 @@ count_correctable(const struct namesakes *all, const Hr__Identifier *id,
 
 /* Does the message correct the value and the collection time of a published result at once? */
 static bool
-moves_result(const struct namesakes *all, const Hr__Identifier *id, const struct result *r)
+moves_result(const struct namesakes *all, const Hr__Identifier *id, const struct result *result)
 {
-    const struct publish_message *m = all->message;
-    const bool is_outdated = m->report->reported_at[0] != '\0' &&
-                             r->report->reported_at[0] != '\0' &&
-                             reported_s(m->report) < reported_s(r->report);
-    if (is_outdated || identity_is_replacement(m->report) ||
-        may_be_versions(m->report, r->report)) {
+    const struct publish_message *message = all->message;
+    const bool is_outdated = message->report->reported_at[0] != '\0' &&
+                             result->report->reported_at[0] != '\0' &&
+                             reported_s(message->report) < reported_s(result->report);
+    if (is_outdated || identity_is_replacement(message->report) ||
+        may_be_versions(message->report, result->report)) {
         return false;
     }
     bool moves = false;
-    for (size_t i = 0; i < m->report->n_items; i++) {
-        const struct result said = {m->report, m->report->items[i]};
-        if (!is_same_test(&said, r)) {
+    for (size_t i = 0; i < message->report->n_items; i++) {
+        const struct result said = {message->report, message->report->items[i]};
+        if (!is_same_test(&said, result)) {
             continue;
         }
-        if (identity_same_moment(&said, r)) {
+        if (identity_same_moment(&said, result)) {
             return false;
         }
-        moves |= identity_rank(&said) == RANK_CORRECTED && plan_reason(m, said.item) == 0 &&
-                 !identity_values_agree(&said, r) && count_correctable(all, id, &said) == 1;
+        moves |=
+            identity_rank(&said) == RANK_CORRECTED && plan_reason(message, said.item) == 0 &&
+            !identity_values_agree(&said, result) && count_correctable(all, id, &said) == 1;
     }
     return moves;
 }
@@ -255,14 +261,14 @@ with_doubts(const struct namesakes *all, const Hr__Report *report, const Hr__Ide
 {
     bool *marks = report_alloc(arena, report->n_items + 1), any = false;
     for (size_t i = 0; marks != NULL && i < report->n_items; i++) {
-        const struct result r = {report, report->items[i]};
-        if (strstr(r.item->note, doubt_note) != NULL) {
+        const struct result result = {report, report->items[i]};
+        if (strstr(result.item->note, doubt_note) != NULL) {
             continue;
         }
-        marks[i] =
-            casts_doubt(all->message->report, &r) || (id != NULL && moves_result(all, id, &r));
+        marks[i] = casts_doubt(all->message->report, &result) ||
+                   (id != NULL && moves_result(all, id, &result));
         for (size_t k = 0; !marks[i] && k < all->count; k++) {
-            marks[i] = casts_doubt(all->at[k].report, &r);
+            marks[i] = casts_doubt(all->at[k].report, &result);
         }
         any = any || marks[i];
     }
@@ -276,13 +282,13 @@ with_doubts(const struct namesakes *all, const Hr__Report *report, const Hr__Ide
 }
 
 static enum status
-doubt_published(struct publisher *p, const struct namesakes *all)
+doubt_published(struct publisher *publisher, const struct namesakes *all)
 {
     /* Set the publisher up so that the republished entries keep their local patient numbers and
      * what is recorded about their results. */
-    p->number_count = 0;
-    p->explained = true;
-    p->said_s = all->message->sent_s;
+    publisher->number_count = 0;
+    publisher->explained = true;
+    publisher->said_s = all->message->sent_s;
 
     for (size_t i = 0; i < all->count; i++) {
         const struct namesake *one = &all->at[i];
@@ -292,38 +298,39 @@ doubt_published(struct publisher *p, const struct namesakes *all)
         struct plan_step step = standing_confirmation(standing_of(one->row, one->report));
         step.confirms = false;
         step.doubts = true;
-        step.report = with_doubts(all, one->report, one->id, p->arena);
-        TRY(report_arena_failed(p->arena) ? STATUS_NO_MEMORY : STATUS_OK);
+        step.report = with_doubts(all, one->report, one->id, publisher->arena);
+        TRY(report_arena_failed(publisher->arena) ? STATUS_NO_MEMORY : STATUS_OK);
         if (step.report != one->report) {
-            TRY(steps_add(p, &step, one->id, one->row->handle));
+            TRY(steps_add(publisher, &step, one->id, one->row->handle));
         }
     }
-    if (p->step_count == 0) {
+    if (publisher->step_count == 0) {
         return STATUS_OK;
     }
 
-    TRY(p->step_count > PUBLISHER_BATCH ? STATUS_TOO_BIG : publisher_flush(p));
-    TRY(steps_queue(p, &all->rows));
-    return standing_is_marked(all->message) ? critical_note_doubts(p, all->message->report)
-                                            : STATUS_OK;
+    TRY(publisher->step_count > PUBLISHER_BATCH ? STATUS_TOO_BIG : publisher_flush(publisher));
+    TRY(steps_queue(publisher, &all->rows));
+    return standing_is_marked(all->message)
+               ? critical_note_doubts(publisher, all->message->report)
+               : STATUS_OK;
 }
 
 enum status
-report_time_settle(struct publisher *p, const struct publish_message *m, Hr__Report *report,
-                   struct report_arena *arena, bool *doubts)
+report_time_settle(struct publisher *publisher, const struct publish_message *message,
+                   Hr__Report *report, struct report_arena *arena, bool *doubts)
 {
-    struct namesakes all = {.message = m};
+    struct namesakes all = {.message = message};
     uint16_t day;
     *doubts = false;
     const bool is_undated = has_only_report_time(report);
-    const bool may_revise = is_undated || standing_is_marked(m);
-    if (m->polled || m->again != 0 || !publish_day(report, &day)) {
+    const bool may_revise = is_undated || standing_is_marked(message);
+    if (message->polled || message->again != 0 || !publish_day(report, &day)) {
         return STATUS_OK;
     }
 
     bool may_be_resend = false;
-    TRY(may_revise ? STATUS_OK : has_replaced_entry(p, report, &may_be_resend));
-    TRY(may_revise || may_be_resend ? find_namesakes(p, day, &all) : STATUS_OK);
+    TRY(may_revise ? STATUS_OK : has_replaced_entry(publisher, report, &may_be_resend));
+    TRY(may_revise || may_be_resend ? find_namesakes(publisher, day, &all) : STATUS_OK);
     if (all.count == 0) {
         return STATUS_OK;
     }
@@ -345,11 +352,11 @@ report_time_settle(struct publisher *p, const struct publish_message *m, Hr__Rep
 
     report->items = with_doubts(&all, report, NULL, arena)->items;
     TRY(report_arena_failed(arena) ? STATUS_NO_MEMORY : STATUS_OK);
-    if (!may_revise || m->pending != PENDING_NOT) {
+    if (!may_revise || message->pending != PENDING_NOT) {
         return STATUS_OK;
     }
 
-    TRY(doubt_published(p, &all));
-    *doubts = p->step_count > 0;
+    TRY(doubt_published(publisher, &all));
+    *doubts = publisher->step_count > 0;
     return STATUS_OK;
 }

@@ -15,10 +15,11 @@
 
 #include "node/results/publish/publisher.h"
 
-/* Match `m` with its other versions; call this before publishing it.  `report` is the report of
- * `m`, and may be changed to point into `arena`. *doubts tells whether steps were queued that
- * mark published results as doubtful. */
-MUST_USE enum status report_time_settle(struct publisher *p, const struct publish_message *m,
+/* Match `message` with its other versions; call this before publishing it.  `report` is the
+ * report of `message`, and may be changed to point into `arena`. *doubts tells whether steps
+ * were queued that mark published results as doubtful. */
+MUST_USE enum status report_time_settle(struct publisher *publisher,
+                                        const struct publish_message *message,
                                         Hr__Report *report, struct report_arena *arena,
                                         bool *doubts);
 

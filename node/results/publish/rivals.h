@@ -11,17 +11,18 @@
 
 /* Mark a row's report as being corrected, ahead of the current message's steps.  Returns
  * STATUS_UNAVAILABLE if its record cannot be decrypted. */
-MUST_USE enum status rivals_mark(struct publisher *p, const struct ledger_row *row,
+MUST_USE enum status rivals_mark(struct publisher *publisher, const struct ledger_row *row,
                                  int64_t doubted_s);
 
 /* Remove the mark DISPUTED_S from the current versions and parts of this row's report. */
-MUST_USE enum status rivals_end_dispute(struct publisher *p, const struct ledger_row *row);
+MUST_USE enum status rivals_end_dispute(struct publisher *publisher,
+                                        const struct ledger_row *row);
 
 /* Mark the reports that the current message publishes as possibly another patient's. */
-MUST_USE enum status rivals_mark_steps(struct publisher *p);
+MUST_USE enum status rivals_mark_steps(struct publisher *publisher);
 
 /* If the current steps wholly withdraw a report with the mark RIVALLED_S, and only one other
  * patient still has it, clear the mark there.  Call this before the steps are queued. */
-MUST_USE enum status rivals_release(struct publisher *p);
+MUST_USE enum status rivals_release(struct publisher *publisher);
 
 #endif

@@ -38,11 +38,13 @@ rename_specimen(char **name, const Hr__Report *earlier, const char *reading)
 }
 
 static void
-adopt_earlier_names(struct publisher *p, const Hr__Report *earlier, const char *reading,
-                    const struct publish_message **m)
+adopt_earlier_names(struct publisher *publisher, const Hr__Report *earlier, const char *reading,
+                    const struct publish_message **message)
 {
-    Hr__Report *report = lists_names(reading) ? report_editable(p->arena, (*m)->report) : NULL;
-    struct publish_message *copy = report == NULL ? NULL : report_alloc(p->arena, sizeof *copy);
+    Hr__Report *report =
+        lists_names(reading) ? report_editable(publisher->arena, (*message)->report) : NULL;
+    struct publish_message *copy =
+        report == NULL ? NULL : report_alloc(publisher->arena, sizeof *copy);
     if (copy == NULL) {
         return;
     }
@@ -52,30 +54,31 @@ adopt_earlier_names(struct publisher *p, const Hr__Report *earlier, const char *
         is_renamed |= rename_specimen(&report->items[i]->specimen, earlier, reading);
     }
     if (is_renamed) {
-        *copy = **m;
+        *copy = **message;
         copy->report = report;
-        *m = copy;
+        *message = copy;
     }
 }
 
 bool
-specimen_names_follow(struct publisher *p, const Hr__Identifier *id, const struct found *f,
-                      const struct publish_message **m)
+specimen_names_follow(struct publisher *publisher, const Hr__Identifier *id,
+                      const struct found *found, const struct publish_message **message)
 {
-    const struct publish_message *sent = *m;
-    for (size_t i = 0; lists_names(sent->reading) && i < f->replaced.count; i++) {
+    const struct publish_message *sent = *message;
+    for (size_t i = 0; lists_names(sent->reading) && i < found->replaced.count; i++) {
         const Hr__Report *gone;
-        if (standing_open(p, &f->replaced.at[i], id, &gone) == STATUS_OK &&
+        if (standing_open(publisher, &found->replaced.at[i], id, &gone) == STATUS_OK &&
             strcmp(gone->report_id, sent->report->report_id) == 0) {
-            adopt_earlier_names(p, gone, sent->reading, m);
+            adopt_earlier_names(publisher, gone, sent->reading, message);
         }
     }
 
     /* A cancellation may give only the specimen's code, so fall back on the names in the
      * published report's reading. */
-    for (const struct standing *at = f->at; at != NULL && at < f->at + f->count; at++) {
-        adopt_earlier_names(p, at->report,
-                            lists_names(sent->reading) ? sent->reading : at->reading, m);
+    for (const struct standing *at = found->at; at != NULL && at < found->at + found->count;
+         at++) {
+        adopt_earlier_names(publisher, at->report,
+                            lists_names(sent->reading) ? sent->reading : at->reading, message);
     }
-    return *m != sent;
+    return *message != sent;
 }

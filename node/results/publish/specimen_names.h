@@ -9,9 +9,9 @@
 
 #include "node/results/publish/standing.h"
 
-/* If an earlier version in `f` has the other name of a specimen, replace *m by a copy that uses
- * this name, and return true.  The copy lives in the publisher's arena. */
-bool specimen_names_follow(struct publisher *p, const Hr__Identifier *id, const struct found *f,
-                           const struct publish_message **m);
+/* If an earlier version in `found` has the other name of a specimen, replace *message by a copy
+ * that uses this name, and return true.  The copy lives in the publisher's arena. */
+bool specimen_names_follow(struct publisher *publisher, const Hr__Identifier *id,
+                           const struct found *found, const struct publish_message **message);
 
 #endif

@@ -44,19 +44,20 @@ spelling_value(const char *value, char out[SPELLING_CHARS])
 bool
 spelling_same_value(const char *a, const char *b)
 {
-    char x[SPELLING_CHARS], y[SPELLING_CHARS];
-    return spelling_same_text(a, b) || strcmp(spelling_value(a, x), spelling_value(b, y)) == 0;
+    char one[SPELLING_CHARS], other[SPELLING_CHARS];
+    return spelling_same_text(a, b) ||
+           strcmp(spelling_value(a, one), spelling_value(b, other)) == 0;
 }
 
 bool
 spelling_same_text(const char *a, const char *b)
 {
-    char x[NOTATION_CHARS], y[NOTATION_CHARS];
+    char one[NOTATION_CHARS], other[NOTATION_CHARS];
     if (strcmp(a, b) == 0) {
         return true;
     }
-    a = notation_without_noise(a, x);
-    b = notation_without_noise(b, y);
+    a = notation_without_noise(a, one);
+    b = notation_without_noise(b, other);
     for (size_t i = 0; a[i] != '\0' || b[i] != '\0'; i++) {
         const bool is_tilde = (a[i] == '~' && b[i] == '\n') || (a[i] == '\n' && b[i] == '~');
         if (a[i] != b[i] && !(is_tilde && i > 0 && strchr(digits, a[i - 1]) != NULL)) {

@@ -33,25 +33,28 @@ const char *stand_in_owner(struct view bytes, char out[STAND_IN_OWNER_CHARS]);
 /* Publish a stand-in for the results of a waiting message that have no published version.
  * There is none if the message lacks an owner or an identified patient, was collected more than
  * a week ago, or is barred by admit(). */
-MUST_USE enum status stand_in_publish(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status stand_in_publish(struct publisher *publisher,
+                                      const struct publish_message *message,
                                       const struct named *named);
 
 /* Withdraw the stand-ins that a report covers, when its own steps are about to be queued. */
-MUST_USE enum status stand_in_replace(struct publisher *p, const struct publish_message *m,
+MUST_USE enum status stand_in_replace(struct publisher *publisher,
+                                      const struct publish_message *message,
                                       const struct named *named);
 
 /* Withdraw the stand-ins of `owner`, a quarantined record or database report that is gone. */
-MUST_USE enum status stand_in_end(struct publisher *p, struct view owner);
-MUST_USE enum status stand_in_end_named(struct publisher *p, const char *owner);
+MUST_USE enum status stand_in_end(struct publisher *publisher, struct view owner);
+MUST_USE enum status stand_in_end_named(struct publisher *publisher, const char *owner);
 
 /* Withdraw the stand-in in the first row of SPACE_STAND_INS, and delete that row.  Returns
  * STATUS_NOT_FOUND if none is left. */
-MUST_USE enum status stand_in_end_first(struct publisher *p);
+MUST_USE enum status stand_in_end_first(struct publisher *publisher);
 
 /* Delete an owner's rows without withdrawing its stand-ins, which an erasure does itself.  If
  * `heir` is not empty, transfer the rows to that owner instead. *had_rows tells whether there
  * were any. */
-MUST_USE enum status stand_in_forget(struct store_txn *txn, const struct publish_context *c,
-                                     const char *owner, struct view heir, bool *had_rows);
+MUST_USE enum status stand_in_forget(struct store_txn *txn,
+                                     const struct publish_context *context, const char *owner,
+                                     struct view heir, bool *had_rows);
 
 #endif

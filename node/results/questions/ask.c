@@ -190,9 +190,9 @@ static const struct ask asks[] = {
 };
 
 const struct ask *
-ask_at(size_t i)
+ask_at(size_t index)
 {
-    return i < sizeof asks / sizeof *asks ? &asks[i] : NULL;
+    return index < sizeof asks / sizeof *asks ? &asks[index] : NULL;
 }
 
 const struct ask *
@@ -207,46 +207,48 @@ ask_find(const char *name)
 }
 
 size_t
-ask_list_max(const struct ask_member *m)
+ask_list_max(const struct ask_member *member)
 {
     enum { DECISIONS_MAX = 1000 }; /* enough to record all decisions of an order at once */
-    if (text_is_any(text_view(m->name), "also|recognized")) {
+    if (text_is_any(text_view(member->name), "also|recognized")) {
         return DECISIONS_MAX;
     }
-    return m->how == ASK_ITEMS ? ASK_ITEMS_MAX : ASK_TEXTS_MAX;
+    return member->how == ASK_ITEMS ? ASK_ITEMS_MAX : ASK_TEXTS_MAX;
 }
 
 bool
-ask_word(const struct ask_member *m, const char *word)
+ask_word(const struct ask_member *member, const char *word)
 {
     char between[32];
-    int n = snprintf(between, sizeof between, " %s ", word);
-    return n > 2 && (size_t)n < sizeof between && strstr(m->words, between) != NULL;
+    int length = snprintf(between, sizeof between, " %s ", word);
+    return length > 2 && (size_t)length < sizeof between &&
+           strstr(member->words, between) != NULL;
 }
 
 /* ---- validating a request ---- */
 
 /* Is the value a string without NUL bytes?  C code would silently ignore anything after one. */
 static bool
-is_text(const json_t *v)
+is_text(const json_t *value)
 {
-    return json_is_string(v) && strlen(json_string_value(v)) == json_string_length(v);
+    return json_is_string(value) &&
+           strlen(json_string_value(value)) == json_string_length(value);
 }
 
 static bool
-is_list(const json_t *v, size_t most)
+is_list(const json_t *value, size_t most)
 {
-    bool ok = json_is_array(v) && json_array_size(v) <= most;
-    for (size_t i = 0; ok && i < json_array_size(v); i++) {
-        ok = is_text(json_array_get(v, i));
+    bool ok = json_is_array(value) && json_array_size(value) <= most;
+    for (size_t i = 0; ok && i < json_array_size(value); i++) {
+        ok = is_text(json_array_get(value, i));
     }
     return ok;
 }
 
 static bool
-is_right(const struct ask_member *m, const json_t *v)
+is_right(const struct ask_member *member, const json_t *value)
 {
-    switch (m->how) {
+    switch (member->how) {
     case ASK_TEXT:
     case ASK_PATIENT:
     case ASK_PATIENT_IF_ANY:
@@ -254,39 +256,39 @@ is_right(const struct ask_member *m, const json_t *v)
     case ASK_SEX:
     case ASK_BIRTH:
     case ASK_ENCOUNTER:
-        return is_text(v);
+        return is_text(value);
     case ASK_TEXTS:
     case ASK_ITEMS:
-        return is_list(v, ask_list_max(m));
+        return is_list(value, ask_list_max(member));
     case ASK_FLAG:
-        return json_is_boolean(v);
+        return json_is_boolean(value);
     case ASK_NUMBER:
-        return json_is_integer(v) && json_integer_value(v) >= 0 &&
-               json_integer_value(v) <= UINT32_MAX;
+        return json_is_integer(value) && json_integer_value(value) >= 0 &&
+               json_integer_value(value) <= UINT32_MAX;
     case ASK_WORD:
-        return is_text(v) && ask_word(m, json_string_value(v));
+        return is_text(value) && ask_word(member, json_string_value(value));
     case ASK_ORDER:
     case ASK_DOCTOR:
     case ASK_OBJECT:
-        return json_is_object(v);
+        return json_is_object(value);
     }
     return false;
 }
 
 static const struct ask_member *
-member_of(const struct ask *a, const char *name)
+member_of(const struct ask *ask, const char *name)
 {
-    const struct ask_member *m = a->members;
-    while (m->name != NULL && strcmp(m->name, name) != 0) {
-        m++;
+    const struct ask_member *member = ask->members;
+    while (member->name != NULL && strcmp(member->name, name) != 0) {
+        member++;
     }
-    return m->name == NULL ? NULL : m;
+    return member->name == NULL ? NULL : member;
 }
 
 bool
-ask_needs(const struct ask_member *m)
+ask_needs(const struct ask_member *member)
 {
-    return m->how == ASK_PATIENT || (m->option == NULL && m->how != ASK_WORD);
+    return member->how == ASK_PATIENT || (member->option == NULL && member->how != ASK_WORD);
 }
 
 enum { FORM_CHARS = 100 };
@@ -294,17 +296,17 @@ enum { FORM_CHARS = 100 };
 /* Describe the values that this member accepts, for an error message.  The text may be stored
  * in `out`. */
 static const char *
-form_of(const struct ask_member *m, char out[FORM_CHARS])
+form_of(const struct ask_member *member, char out[FORM_CHARS])
 {
-    switch (m->how) {
+    switch (member->how) {
     case ASK_TEXT:
         return _("a text");
     case ASK_TEXTS:
-        snprintf(out, FORM_CHARS, _("a list of at most %zu texts"), ask_list_max(m));
+        snprintf(out, FORM_CHARS, _("a list of at most %zu texts"), ask_list_max(member));
         return out;
     case ASK_ITEMS:
         snprintf(out, FORM_CHARS, _("a list of at most %zu texts, such as [\"LAB.K\"]"),
-                 ask_list_max(m));
+                 ask_list_max(member));
         return out;
     case ASK_FLAG:
         return _("true or false");
@@ -333,50 +335,50 @@ form_of(const struct ask_member *m, char out[FORM_CHARS])
 
 /* Write the error for an unknown member, with the nearest name or else all valid names. */
 static void
-say_unknown(const struct ask *a, const char *shown, const char *given, char *out)
+say_unknown(const struct ask *ask, const char *shown, const char *given, char *out)
 {
     const char *names[ASK_MEMBERS_MAX + 1] = {NULL};
-    for (size_t i = 0; a->members[i].name != NULL; i++) {
-        names[i] = a->members[i].name;
+    for (size_t i = 0; ask->members[i].name != NULL; i++) {
+        names[i] = ask->members[i].name;
     }
     const char *near = meant(names, given);
     if (near != NULL) {
         snprintf(out, ASK_ERROR_CHARS, _("no member %s; did you mean %s?"), shown, near);
         return;
     }
-    int n = snprintf(out, ASK_ERROR_CHARS, _("no member %s; there are:"), shown);
-    for (size_t i = 0; names[i] != NULL && n > 0 && n < ASK_ERROR_CHARS; i++) {
-        n += snprintf(out + n, ASK_ERROR_CHARS - (size_t)n, " %s", names[i]);
+    int length = snprintf(out, ASK_ERROR_CHARS, _("no member %s; there are:"), shown);
+    for (size_t i = 0; names[i] != NULL && length > 0 && length < ASK_ERROR_CHARS; i++) {
+        length += snprintf(out + length, ASK_ERROR_CHARS - (size_t)length, " %s", names[i]);
     }
 }
 
 bool
-ask_check(const struct ask *a, const json_t *question, struct ask_wrong *wrong)
+ask_check(const struct ask *ask, const json_t *question, struct ask_wrong *wrong)
 {
     char form[FORM_CHARS];
     const char *name;
     json_t *value;
     json_object_foreach((json_t *)(uintptr_t)question, name, value)
     {
-        const struct ask_member *m = member_of(a, name);
-        if (m != NULL && is_right(m, value)) {
+        const struct ask_member *member = member_of(ask, name);
+        if (member != NULL && is_right(member, value)) {
             continue;
         }
         /* Truncate the name at a character boundary, so that the answer stays valid UTF-8. */
         text_show(text_view(name), wrong->member, sizeof wrong->member);
-        if (m == NULL) {
-            say_unknown(a, wrong->member, name, wrong->text);
+        if (member == NULL) {
+            say_unknown(ask, wrong->member, name, wrong->text);
         } else {
             snprintf(wrong->text, sizeof wrong->text, _("the member %s has to be %s%s"), name,
-                     form_of(m, form), m->words == NULL ? "" : m->words);
+                     form_of(member, form), member->words == NULL ? "" : member->words);
         }
         return false;
     }
-    for (const struct ask_member *m = a->members; m->name != NULL; m++) {
-        if (ask_needs(m) && json_object_get(question, m->name) == NULL) {
-            snprintf(wrong->member, sizeof wrong->member, "%s", m->name);
+    for (const struct ask_member *member = ask->members; member->name != NULL; member++) {
+        if (ask_needs(member) && json_object_get(question, member->name) == NULL) {
+            snprintf(wrong->member, sizeof wrong->member, "%s", member->name);
             snprintf(wrong->text, sizeof wrong->text, _("the member %s is missing: %s"),
-                     m->name, form_of(m, form));
+                     member->name, form_of(member, form));
             return false;
         }
     }
@@ -384,20 +386,20 @@ ask_check(const struct ask *a, const json_t *question, struct ask_wrong *wrong)
 }
 
 const char *
-ask_name_members(const struct ask *a, char *text)
+ask_name_members(const struct ask *ask, char *text)
 {
     const char *first = NULL;
     for (char *at = strstr(text, "--"); at != NULL; at = strstr(at + 1, "--")) {
         size_t count = 2 + strspn(at + 2, "abcdefghijklmnopqrstuvwxyz-");
-        for (const struct ask_member *m = a->members; m->name != NULL; m++) {
+        for (const struct ask_member *member = ask->members; member->name != NULL; member++) {
             /* The text is edited in place, so the name must not be longer than the option with
              * its dashes. */
-            size_t length = strlen(m->name);
-            if (m->option != NULL && strlen(m->option) == count &&
-                strncmp(m->option, at, count) == 0 && length <= count) {
-                memcpy(at, m->name, length);
+            size_t length = strlen(member->name);
+            if (member->option != NULL && strlen(member->option) == count &&
+                strncmp(member->option, at, count) == 0 && length <= count) {
+                memcpy(at, member->name, length);
                 memmove(at + length, at + count, strlen(at + count) + 1);
-                first = first == NULL ? m->name : first;
+                first = first == NULL ? member->name : first;
                 break;
             }
         }

@@ -57,16 +57,16 @@ struct ask {
     struct ask_member members[ASK_MEMBERS_MAX + 1]; /* terminated by an empty member */
 };
 
-/* Return entry `i` of the table of requests, or NULL past its end. */
-const struct ask *ask_at(size_t i);
+/* Return entry `index` of the table of requests, or NULL past its end. */
+const struct ask *ask_at(size_t index);
 /* Return the request with this name, or NULL. */
 const struct ask *ask_find(const char *name);
 
 /* How many texts a member that is a list may have. */
-size_t ask_list_max(const struct ask_member *m);
+size_t ask_list_max(const struct ask_member *member);
 
-/* Is `word` allowed for the ASK_WORD member `m`? */
-bool ask_word(const struct ask_member *m, const char *word);
+/* Is `word` allowed for the ASK_WORD member `member`? */
+bool ask_word(const struct ask_member *member, const char *word);
 
 /* What is wrong with a question. */
 struct ask_wrong {
@@ -75,14 +75,14 @@ struct ask_wrong {
 };
 
 /* Is this member required? */
-bool ask_needs(const struct ask_member *m);
+bool ask_needs(const struct ask_member *member);
 
 /* Validate a client's request.  Return false if a member is unknown, missing or of the wrong
  * type; *wrong then names it and says what is expected. */
-MUST_USE bool ask_check(const struct ask *a, const json_t *question, struct ask_wrong *wrong);
+MUST_USE bool ask_check(const struct ask *ask, const json_t *question, struct ask_wrong *wrong);
 
 /* Replace the command-line options in a message by their JSON names, in place: "--birth-date"
  * becomes birth_date.  Return the first such name, or NULL. */
-const char *ask_name_members(const struct ask *a, char *text);
+const char *ask_name_members(const struct ask *ask, char *text);
 
 #endif

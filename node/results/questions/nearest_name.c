@@ -10,15 +10,15 @@ enum { WORD_CHARS = 32 };
 static size_t
 flatten(const char *text, char out[WORD_CHARS])
 {
-    size_t n = 0;
-    for (; *text != '\0' && n + 1 < WORD_CHARS; text++) {
-        char c = (char)(*text >= 'A' && *text <= 'Z' ? *text - 'A' + 'a' : *text);
-        if (c != '_' && c != '-' && c != ' ') {
-            out[n++] = c;
+    size_t length = 0;
+    for (; *text != '\0' && length + 1 < WORD_CHARS; text++) {
+        char character = (char)(*text >= 'A' && *text <= 'Z' ? *text - 'A' + 'a' : *text);
+        if (character != '_' && character != '-' && character != ' ') {
+            out[length++] = character;
         }
     }
-    out[n] = '\0';
-    return n;
+    out[length] = '\0';
+    return length;
 }
 
 const char *

@@ -15,16 +15,17 @@ assistance_can_reread(const struct hr_item *item)
 }
 
 enum assistance
-assistance_of(const struct hr_decision *d, const struct hr_item *item, bool wanted)
+assistance_of(const struct hr_decision *decision, const struct hr_item *item, bool wanted)
 {
-    if (d == NULL || d->shown == HR_NO_RULE) {
+    if (decision == NULL || decision->shown == HR_NO_RULE) {
         return ASSISTANCE_NONE;
     }
-    const bool rereads =
-        d->form == HR_REREAD_REISSUE || (wanted && d->form == HR_DIRECT_OR_REREAD_REISSUE);
+    const bool rereads = decision->form == HR_REREAD_REISSUE ||
+                         (wanted && decision->form == HR_DIRECT_OR_REREAD_REISSUE);
     if (rereads && assistance_can_reread(item)) {
         return ASSISTANCE_REREADING;
     }
     /* A pack with fee rules always has one for a consultation, so any fee rule allows it. */
-    return wanted && d->fee_if_recognized != NULL ? ASSISTANCE_CONSULTATION : ASSISTANCE_NONE;
+    return wanted && decision->fee_if_recognized != NULL ? ASSISTANCE_CONSULTATION
+                                                         : ASSISTANCE_NONE;
 }

@@ -13,8 +13,8 @@ enum assistance { ASSISTANCE_NONE, ASSISTANCE_REREADING, ASSISTANCE_CONSULTATION
 bool assistance_can_reread(const struct hr_item *item);
 
 /* Return the help that these rules prescribe, or that they allow if the physician `wanted` it.
- * `d` may be NULL, and so may the result's `item`. */
-enum assistance assistance_of(const struct hr_decision *d, const struct hr_item *item,
+ * `decision` may be NULL, and so may the result's `item`. */
+enum assistance assistance_of(const struct hr_decision *decision, const struct hr_item *item,
                               bool wanted);
 
 #endif

@@ -32,27 +32,28 @@ duty_of_item(const struct policy_set *policy, const Hr__PolicyRow *row, struct h
                   .listed = annex.listed ? HR_TRUE : HR_FALSE,
                   .limited = annex.limited ? HR_TRUE : HR_FALSE,
                   .limit_days = annex.limit_days}};
-    struct hr_decision d;
+    struct hr_decision decision;
     hr_decide(policy_set_pack(policy, decision_pack(policy, row)), policy_set_catalog(policy),
-              &input, &d);
-    return d;
+              &input, &decision);
+    return decision;
 }
 
-/* Return whether `d` would oblige the receiver, if list, mark and quality were in order. */
+/* Return whether `decision` would oblige the receiver, if list, mark and quality were in order.
+ */
 static bool
-could_bind(const struct hr_pack *pack, const struct hr_decision *d)
+could_bind(const struct hr_pack *pack, const struct hr_decision *decision)
 {
     for (enum hr_check check = 0; check < HR_CHECK_COUNT; check++) {
         const bool is_curable =
             check == HR_ITEM_LISTED || check == HR_MARKED || check == HR_QUALITY;
-        if (!is_curable && d->caps[check] < HR_SHOULD) {
+        if (!is_curable && decision->caps[check] < HR_SHOULD) {
             return false;
         }
     }
     for (size_t i = 0; i < hr_pack_scope_count(pack); i++) {
         enum hr_verdict force;
         (void)hr_pack_scope_rule(pack, i, &force);
-        if (d->scopes[i] == HR_TRUE && force >= HR_SHOULD) {
+        if (decision->scopes[i] == HR_TRUE && force >= HR_SHOULD) {
             return true;
         }
     }
@@ -72,22 +73,22 @@ try_pair(const struct mark_issuer_state *issuer, const Hr__PolicyRow *row, const
     report.status = final;
     report.examined_at = examined;
 
-    const struct decision_case k = {
+    const struct decision_case decision_case = {
         .issuer = issuer->institution, .receiver = receiver, .at_s = issuer->now_s};
     const struct hr_pack *pack =
         policy_set_pack(issuer->policy, decision_pack(issuer->policy, row));
     struct pb_box box;
     struct hr_policy_input input;
-    struct hr_decision d;
+    struct hr_decision decision;
     pb_box_init(&box);
-    const Hr__Decision__Input *m =
-        decision_input(issuer->charter, &k, row->pack, &report, &item, &box.arena);
+    const Hr__Decision__Input *message =
+        decision_input(issuer->charter, &decision_case, row->pack, &report, &item, &box.arena);
     const enum status st =
-        m == NULL ? box.arena.trouble : policy_input_read(m, &box.arena, &input);
+        message == NULL ? box.arena.trouble : policy_input_read(message, &box.arena, &input);
     if (st == STATUS_OK) {
-        hr_decide(pack, policy_set_catalog(issuer->policy), &input, &d);
+        hr_decide(pack, policy_set_catalog(issuer->policy), &input, &decision);
         *level = input.receiver.level;
-        *out = could_bind(pack, &d);
+        *out = could_bind(pack, &decision);
     }
     pb_close(&box);
     return st;
@@ -152,11 +153,11 @@ find_own_cause(const struct mark_issuer_state *member, enum mark_cause *out)
 enum status
 duty_gap_find(const struct mark_issuer_state *member, struct duty_gap *out)
 {
-    const struct charter *c = member->charter;
-    const Hr__MemberRow *m = charter_member(c, member->institution);
+    const struct charter *charter = member->charter;
+    const Hr__MemberRow *member_row = charter_member(charter, member->institution);
     *out = (struct duty_gap){.cause = MARK_GIVEN};
-    if (!charter_is_hospital(m) || !charter_is_member(m, member->now_s) ||
-        member_alliance(m, CONSORTIUM_KINDS) == NULL) {
+    if (!charter_is_hospital(member_row) || !charter_is_member(member_row, member->now_s) ||
+        member_alliance(member_row, CONSORTIUM_KINDS) == NULL) {
         return STATUS_OK;
     }
 
@@ -164,12 +165,12 @@ duty_gap_find(const struct mark_issuer_state *member, struct duty_gap *out)
     char today[CHARTER_DATE_CHARS];
     bool has_rules = false, is_within_reach = false, is_bound = false;
     charter_date(member->now_s, today);
-    for (size_t i = 0; i < charter_pack_count(c) && !is_bound; i++) {
-        const Hr__PolicyRow *row = charter_pack_at(c, i);
+    for (size_t i = 0; i < charter_pack_count(charter) && !is_bound; i++) {
+        const Hr__PolicyRow *row = charter_pack_at(charter, i);
         const struct hr_pack *pack =
             policy_set_pack(member->policy, decision_pack(member->policy, row));
         if (pack_has_ended(row, today) ||
-            (pack != NULL && jurisdiction_digits(pack, m->territory) == 0)) {
+            (pack != NULL && jurisdiction_digits(pack, member_row->territory) == 0)) {
             continue;
         }
         if (pack == NULL) {
@@ -184,7 +185,7 @@ duty_gap_find(const struct mark_issuer_state *member, struct duty_gap *out)
     }
 
     /* Where a territory has no rules, its first list brings some. */
-    if (is_within_reach || (!has_rules && m->territory[0] != '\0')) {
+    if (is_within_reach || (!has_rules && member_row->territory[0] != '\0')) {
         out->is_unbound = !is_bound;
         TRY(find_own_cause(member, &out->cause));
     }

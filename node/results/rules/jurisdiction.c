@@ -28,24 +28,24 @@ jurisdiction_overlaps(const struct hr_pack *pack, const char *territory)
 }
 
 bool
-jurisdiction_skips(const struct charter *c, const struct policy_set *policy,
+jurisdiction_skips(const struct charter *charter, const struct policy_set *policy,
                    const Hr__PolicyRow *row, const char *institution, const char *day)
 {
-    if (charter_pack_count(c) == 1) {
+    if (charter_pack_count(charter) == 1) {
         return false;
     }
-    const Hr__MemberRow *m = charter_member(c, institution);
+    const Hr__MemberRow *member = charter_member(charter, institution);
     const struct hr_pack *pack = policy_set_pack(policy, decision_pack(policy, row));
     const bool is_territorial = hr_pack_check_rule(pack, HR_ISSUER_TERRITORY) != NULL &&
                                 hr_pack_check_rule(pack, HR_RECEIVER_TERRITORY) != NULL;
-    if (m == NULL || !is_territorial || jurisdiction_digits(pack, m->territory) > 0) {
+    if (member == NULL || !is_territorial || jurisdiction_digits(pack, member->territory) > 0) {
         return false;
     }
-    for (size_t i = 0; i < charter_pack_count(c); i++) {
-        const Hr__PolicyRow *other = charter_pack_at(c, i);
+    for (size_t i = 0; i < charter_pack_count(charter); i++) {
+        const Hr__PolicyRow *other = charter_pack_at(charter, i);
         if (!pack_has_ended(other, day) &&
             jurisdiction_digits(policy_set_pack(policy, decision_pack(policy, other)),
-                                m->territory) > 0) {
+                                member->territory) > 0) {
             return true;
         }
     }

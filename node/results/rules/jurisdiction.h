@@ -17,7 +17,7 @@ bool jurisdiction_overlaps(const struct hr_pack *pack, const char *territory);
  * issuer and receiver and covers only other places, while another pack that has not ended by
  * `day` covers the member's.  A member that no pack covers skips none, and so still learns
  * why. */
-bool jurisdiction_skips(const struct charter *c, const struct policy_set *policy,
+bool jurisdiction_skips(const struct charter *charter, const struct policy_set *policy,
                         const Hr__PolicyRow *row, const char *institution, const char *day);
 
 #endif

@@ -24,20 +24,21 @@ struct local_assessment {
     const char *organiser, *date;
 };
 
-/* Judge the result of `input` by the local rounds in `c`.  A failure counts if it stood on the
- * day of the examination or of the decision. */
-struct local_assessment local_rounds_judge(const struct charter *c, const struct hr_pack *pack,
+/* Judge the result of `input` by the local rounds in `charter`.  A failure counts if it stood
+ * on the day of the examination or of the decision. */
+struct local_assessment local_rounds_judge(const struct charter *charter,
+                                           const struct hr_pack *pack,
                                            const Hr__Decision__Input *input);
 
-/* Return whether decision `d` on `input` rests on a mark that a local failure has ended.  If
- * so, *out describes that failure. */
-bool local_rounds_end_mark(const struct charter *c, const struct hr_pack *pack,
-                           const Hr__Decision__Input *input, const struct hr_decision *d,
+/* Return whether decision `decision` on `input` rests on a mark that a local failure has ended.
+ * If so, *out describes that failure. */
+bool local_rounds_end_mark(const struct charter *charter, const struct hr_pack *pack,
+                           const Hr__Decision__Input *input, const struct hr_decision *decision,
                            struct local_assessment *out);
 
 /* Read `input` for hr_mark, as policy_input_read does.  If a local round was passed and the
  * quality document is valid at `now_s`, *out has the rounds that any pack asks for. */
-MUST_USE enum status local_rounds_read_input(const struct charter *c,
+MUST_USE enum status local_rounds_read_input(const struct charter *charter,
                                              const struct hr_pack *pack,
                                              const Hr__Decision__Input *input, int64_t now_s,
                                              struct pb_arena *memory,

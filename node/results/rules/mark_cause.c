@@ -19,72 +19,72 @@ struct trial {
 };
 
 static bool
-fails(const struct hr_marking *m, enum hr_check check)
+fails(const struct hr_marking *marking, enum hr_check check)
 {
-    return m->checks[check] == HR_FALSE || m->checks[check] == HR_UNKNOWN;
+    return marking->checks[check] == HR_FALSE || marking->checks[check] == HR_UNKNOWN;
 }
 
 static struct hr_marking
-decide(const struct trial *t, const struct hr_policy_input *input)
+decide(const struct trial *trial, const struct hr_policy_input *input)
 {
-    struct hr_marking m;
-    hr_mark(t->pack, policy_set_catalog(t->issuer->policy), input, &m);
-    return m;
+    struct hr_marking marking;
+    hr_mark(trial->pack, policy_set_catalog(trial->issuer->policy), input, &marking);
+    return marking;
 }
 
 static bool
-has_quality(const struct trial *t, const struct hr_policy_input *input)
+has_quality(const struct trial *trial, const struct hr_policy_input *input)
 {
-    return decide(t, input).checks[HR_QUALITY] == HR_TRUE;
+    return decide(trial, input).checks[HR_QUALITY] == HR_TRUE;
 }
 
 static bool
-is_expired(const struct trial *t, enum charter_kind kind)
+is_expired(const struct trial *trial, enum charter_kind kind)
 {
-    return charter_is_stale(t->issuer->charter, kind, t->issuer->now_s);
+    return charter_is_stale(trial->issuer->charter, kind, trial->issuer->now_s);
 }
 
 static enum mark_cause
-quality_cause(const struct trial *t)
+quality_cause(const struct trial *trial)
 {
-    struct hr_policy_input better = t->input;
+    struct hr_policy_input better = trial->input;
     struct hr_round rounds[ROUNDS_MAX];
     const struct hr_half passed = {.half = 2 * 1970, .passed = true};
-    const size_t count = t->input.quality.round_count;
+    const size_t count = trial->input.quality.round_count;
     assert(count + 2 <= ROUNDS_MAX);
     better.quality.halves_known = true;
     better.quality.half_count = 1;
     better.quality.halves = &passed;
-    if (has_quality(t, &better)) {
+    if (has_quality(trial, &better)) {
         return MARK_EVALUATION;
     }
     for (size_t i = 0; i < count; i++) {
-        rounds[i] = t->input.quality.rounds[i];
+        rounds[i] = trial->input.quality.rounds[i];
     }
-    rounds[count] = (struct hr_round){HR_NATIONAL, t->day, true};
-    rounds[count + 1] = (struct hr_round){HR_PROVINCIAL, t->day, true};
+    rounds[count] = (struct hr_round){HR_NATIONAL, trial->day, true};
+    rounds[count + 1] = (struct hr_round){HR_PROVINCIAL, trial->day, true};
     better.quality.rounds = rounds;
     better.quality.round_count = count + 2;
-    if (!has_quality(t, &better)) {
+    if (!has_quality(trial, &better)) {
         return MARK_LAST_YEAR; /* Even passing a quality round today would not help. */
     }
     for (size_t i = 0; i < count; i++) {
         rounds[i].passed = true;
     }
     better.quality.round_count = count;
-    return has_quality(t, &better) ? MARK_ROUND_FAILED : MARK_ROUND_MISSING;
+    return has_quality(trial, &better) ? MARK_ROUND_FAILED : MARK_ROUND_MISSING;
 }
 
 static struct mark_verdict
-because(const struct trial *t, enum mark_cause cause, enum hr_check check)
+because(const struct trial *trial, enum mark_cause cause, enum hr_check check)
 {
-    const struct hr_rule *rule = hr_pack_check_rule(t->pack, check);
-    return (struct mark_verdict){cause, t->pack, rule != NULL ? rule : t->marking.rule};
+    const struct hr_rule *rule = hr_pack_check_rule(trial->pack, check);
+    return (struct mark_verdict){cause, trial->pack, rule != NULL ? rule : trial->marking.rule};
 }
 
 /* The cause among the facts of the members document; MARK_GIVEN if there is none. */
 static struct mark_verdict
-roster_cause(const struct trial *t)
+roster_cause(const struct trial *trial)
 {
     static const struct {
         enum hr_check check;
@@ -93,27 +93,27 @@ roster_cause(const struct trial *t)
                   {HR_ISSUER_CLASS, MARK_CLASS, MARK_FACTS_MISSING},
                   {HR_ISSUER_LISTED, MARK_NOT_ON_LIST, MARK_NOT_ON_LIST},
                   {HR_ISSUER_STANDING, MARK_SUSPENDED, MARK_NOT_ON_LIST}};
-    if (is_expired(t, CHARTER_MEMBERS)) {
-        return because(t, MARK_MEMBERS_EXPIRED, HR_ISSUER_TERRITORY);
+    if (is_expired(trial, CHARTER_MEMBERS)) {
+        return because(trial, MARK_MEMBERS_EXPIRED, HR_ISSUER_TERRITORY);
     }
     for (size_t i = 0; i < sizeof checks / sizeof *checks; i++) {
-        const bool is_false = t->marking.checks[checks[i].check] == HR_FALSE;
-        if (fails(&t->marking, checks[i].check)) {
-            return because(t, is_false ? checks[i].if_false : checks[i].if_unknown,
+        const bool is_false = trial->marking.checks[checks[i].check] == HR_FALSE;
+        if (fails(&trial->marking, checks[i].check)) {
+            return because(trial, is_false ? checks[i].if_false : checks[i].if_unknown,
                            checks[i].check);
         }
     }
-    return because(t, MARK_GIVEN, HR_MARKED);
+    return because(trial, MARK_GIVEN, HR_MARKED);
 }
 
 /* Find the cause among the two conditions that have no check of their own: the device and the
  * issuer's class. */
 static enum mark_cause
-remaining_cause(const struct trial *t)
+remaining_cause(const struct trial *trial)
 {
-    struct hr_policy_input better = t->input;
+    struct hr_policy_input better = trial->input;
     better.result.instrument = HR_TRUE;
-    const enum hr_value mark = decide(t, &better).mark;
+    const enum hr_value mark = decide(trial, &better).mark;
     if (mark == HR_TRUE) {
         return MARK_NO_DEVICE;
     }
@@ -121,52 +121,54 @@ remaining_cause(const struct trial *t)
         return MARK_CLASS;
     }
     const bool depends_on_scanner =
-        fails(&t->marking, HR_ITEM_LISTED) && t->input.issuer.level != HR_LEVEL_UNKNOWN;
+        fails(&trial->marking, HR_ITEM_LISTED) && trial->input.issuer.level != HR_LEVEL_UNKNOWN;
     return depends_on_scanner ? MARK_NO_DEVICE : MARK_FACTS_MISSING;
 }
 
 static struct mark_verdict
-cause_of(const struct trial *t)
+cause_of(const struct trial *trial)
 {
-    const struct hr_marking *m = &t->marking;
-    if (m->checks[HR_ITEM_LISTED] == HR_FALSE || fails(m, HR_KIND_COVERED)) {
+    const struct hr_marking *marking = &trial->marking;
+    if (marking->checks[HR_ITEM_LISTED] == HR_FALSE || fails(marking, HR_KIND_COVERED)) {
         return (struct mark_verdict){.cause = MARK_ITEM_UNLISTED};
     }
-    if (!t->in_force) {
-        return because(t, MARK_NOT_IN_FORCE, HR_IN_FORCE);
+    if (!trial->in_force) {
+        return because(trial, MARK_NOT_IN_FORCE, HR_IN_FORCE);
     }
-    if (m->mark == HR_TRUE) {
-        return because(t, MARK_GIVEN, HR_MARKED);
+    if (marking->mark == HR_TRUE) {
+        return because(trial, MARK_GIVEN, HR_MARKED);
     }
-    if (fails(m, HR_IN_FORCE)) {
-        return because(t,
-                       is_expired(t, CHARTER_POLICY) ? MARK_POLICY_EXPIRED : MARK_NOT_IN_FORCE,
-                       HR_IN_FORCE);
+    if (fails(marking, HR_IN_FORCE)) {
+        return because(
+            trial, is_expired(trial, CHARTER_POLICY) ? MARK_POLICY_EXPIRED : MARK_NOT_IN_FORCE,
+            HR_IN_FORCE);
     }
-    const struct mark_verdict roster = roster_cause(t);
+    const struct mark_verdict roster = roster_cause(trial);
     if (roster.cause != MARK_GIVEN) {
         return roster;
     }
-    if (fails(m, HR_ITEM_LISTED) && hr_pack_reads_annex(t->pack) && !t->input.annex.known) {
-        return because(t, MARK_NO_ITEM_LIST, HR_ITEM_LISTED);
+    if (fails(marking, HR_ITEM_LISTED) && hr_pack_reads_annex(trial->pack) &&
+        !trial->input.annex.known) {
+        return because(trial, MARK_NO_ITEM_LIST, HR_ITEM_LISTED);
     }
-    if (fails(m, HR_QUALITY) && !t->assessed && t->local != LOCAL_PASSED) {
+    if (fails(marking, HR_QUALITY) && !trial->assessed && trial->local != LOCAL_PASSED) {
         static const enum mark_cause causes[] = {[LOCAL_NONE] = MARK_NEVER_ASSESSED,
                                                  [LOCAL_IGNORED] = MARK_LOCAL_ROUND,
                                                  [LOCAL_ROUND_FAILED] = MARK_ROUND_FAILED,
                                                  [LOCAL_EVALUATION_FAILED] = MARK_EVALUATION};
-        return because(t, causes[t->local], HR_QUALITY);
+        return because(trial, causes[trial->local], HR_QUALITY);
     }
-    if ((fails(m, HR_QUALITY) || fails(m, HR_INSPECTION)) && is_expired(t, CHARTER_QUALITY)) {
-        return because(t, MARK_QUALITY_EXPIRED, HR_QUALITY);
+    if ((fails(marking, HR_QUALITY) || fails(marking, HR_INSPECTION)) &&
+        is_expired(trial, CHARTER_QUALITY)) {
+        return because(trial, MARK_QUALITY_EXPIRED, HR_QUALITY);
     }
-    if (fails(m, HR_INSPECTION)) {
-        return because(t, MARK_INSPECTION, HR_INSPECTION);
+    if (fails(marking, HR_INSPECTION)) {
+        return because(trial, MARK_INSPECTION, HR_INSPECTION);
     }
-    if (fails(m, HR_QUALITY)) {
-        return because(t, quality_cause(t), HR_QUALITY);
+    if (fails(marking, HR_QUALITY)) {
+        return because(trial, quality_cause(trial), HR_QUALITY);
     }
-    return (struct mark_verdict){remaining_cause(t), t->pack, m->rule};
+    return (struct mark_verdict){remaining_cause(trial), trial->pack, marking->rule};
 }
 
 static enum status
@@ -188,40 +190,40 @@ try_pack(const struct mark_issuer_state *issuer, const struct mark_probe *probe,
 
     struct mark_issuer_state then = *issuer;
     then.now_s = probe->at_s < issuer->now_s ? probe->at_s : issuer->now_s;
-    const struct decision_case k = {.issuer = issuer->institution,
-                                    .at_s = probe->at_s,
-                                    .ahead_s = probe->at_s - then.now_s,
-                                    .policy = issuer->policy};
-    struct trial t = {.issuer = &then,
-                      .pack =
-                          policy_set_pack(issuer->policy, decision_pack(issuer->policy, row)),
-                      .day = hr_date_parse(rule_text(day)),
-                      .in_force = charter_pack_covers(row, day)};
+    const struct decision_case decision_case = {.issuer = issuer->institution,
+                                                .at_s = probe->at_s,
+                                                .ahead_s = probe->at_s - then.now_s,
+                                                .policy = issuer->policy};
+    struct trial trial = {
+        .issuer = &then,
+        .pack = policy_set_pack(issuer->policy, decision_pack(issuer->policy, row)),
+        .day = hr_date_parse(rule_text(day)),
+        .in_force = charter_pack_covers(row, day)};
     const Hr__Decision__Input *input =
-        decision_input(issuer->charter, &k, row->pack, &report, &item, memory);
+        decision_input(issuer->charter, &decision_case, row->pack, &report, &item, memory);
     TRY(input == NULL ? memory->trouble
-                      : local_rounds_read_input(issuer->charter, t.pack, input, then.now_s,
-                                                memory, &t.input, &t.local));
-    t.marking = decide(&t, &t.input);
+                      : local_rounds_read_input(issuer->charter, trial.pack, input, then.now_s,
+                                                memory, &trial.input, &trial.local));
+    trial.marking = decide(&trial, &trial.input);
 
     /* The decision ignores an expired charter document.  Read it here anyway, to learn whether
      * the item was ever assessed or listed. */
     Hr__Decision__Quality *quality = NULL;
     struct policy_annex_row annex;
-    if (fails(&t.marking, HR_QUALITY)) {
+    if (fails(&trial.marking, HR_QUALITY)) {
         TRY(decision_quality(issuer->charter, issuer->institution, probe->code,
                              probe->at_s > issuer->now_s ? probe->at_s : issuer->now_s, NULL,
                              memory, &quality));
     }
-    t.assessed = quality != NULL && quality->rounds != NULL && quality->rounds->n_all > 0;
+    trial.assessed = quality != NULL && quality->rounds != NULL && quality->rounds->n_all > 0;
     const bool list_is_hidden =
-        t.marking.checks[HR_ITEM_LISTED] == HR_UNKNOWN && !t.input.annex.known;
+        trial.marking.checks[HR_ITEM_LISTED] == HR_UNKNOWN && !trial.input.annex.known;
     if (list_is_hidden &&
         decision_annexes(issuer->policy, row, probe->code, &annex) == DECISION_ANNEX_HELD &&
         !annex.listed) {
-        t.marking.checks[HR_ITEM_LISTED] = HR_FALSE;
+        trial.marking.checks[HR_ITEM_LISTED] = HR_FALSE;
     }
-    *out = cause_of(&t);
+    *out = cause_of(&trial);
     return STATUS_OK;
 }
 

@@ -30,11 +30,11 @@ MUST_USE enum status extended_add(struct extended **all, const struct hr_catalog
                                   const struct catalog_texts *built_in, const char *network,
                                   const struct network_item *items, size_t count);
 /* Whether this network has signed the item with this number. */
-bool extended_has(const struct extended *x, const char *network, uint32_t number);
+bool extended_has(const struct extended *extended, const char *network, uint32_t number);
 /* Return this network's item for the test that another network added under `number`, or NULL if
  * it has none or several. */
-const struct network_item *extended_counterpart(const struct extended *x, const char *network,
-                                                uint32_t number);
-void extended_free(struct extended *x);
+const struct network_item *extended_counterpart(const struct extended *extended,
+                                                const char *network, uint32_t number);
+void extended_free(struct extended *extended);
 
 #endif

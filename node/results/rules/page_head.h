@@ -6,10 +6,10 @@
 
 /* Begin an HTML page.  Its head stays open until the caller writes the first element of the
  * body. */
-void page_head(struct page *p, const char *title);
+void page_head(struct page *page, const char *title);
 /* Begin a file that loads nothing and runs no script.  `style` is as for page_style. */
-void page_head_standalone(struct page *p, const char *title, const char *style);
+void page_head_standalone(struct page *page, const char *title, const char *style);
 /* Embed the stylesheet node/exchange/paper/styles/NAME.css, which must exist. */
-void page_style(struct page *p, const char *name);
+void page_style(struct page *page, const char *name);
 
 #endif

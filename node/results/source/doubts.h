@@ -9,9 +9,10 @@
 #include "node/results/import/profile.h"
 #include "node/results/source/rows.h"
 
-/* Raise a question about each doubtful column of `p`, and record the usual value of unread
- * columns that are worth watching.  `tests` is the member "tests" of trial_run's result. */
-MUST_USE enum status doubts_raise(struct profile *p, const struct suggest *names,
+/* Raise a question about each doubtful column of `profile`, and record the usual value of
+ * unread columns that are worth watching.  `tests` is the member "tests" of trial_run's result.
+ */
+MUST_USE enum status doubts_raise(struct profile *profile, const struct suggest *names,
                                   const struct rows *sample, const json_t *tests);
 
 /* Return the translated reason for asking the operator about a column, or "" for DOUBT_NONE. */

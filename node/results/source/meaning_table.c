@@ -31,13 +31,15 @@ static const struct meaning {
 /* ---- the table ---- */
 
 static unsigned
-kind_of_source(const struct profile *p, bool has_only_panels)
+kind_of_source(const struct profile *profile, bool has_only_panels)
 {
-    if (profile_has_field(p, FIELD_TEST)) {
+    if (profile_has_field(profile, FIELD_TEST)) {
         return WIDE;
     }
-    if (profile_has_field(p, COLUMN_FINDINGS) && !profile_has_field(p, COLUMN_VALUE) &&
-        !profile_has_field(p, FIELD_ORGANISM) && !profile_has_field(p, COLUMN_SPECIMEN)) {
+    if (profile_has_field(profile, COLUMN_FINDINGS) &&
+        !profile_has_field(profile, COLUMN_VALUE) &&
+        !profile_has_field(profile, FIELD_ORGANISM) &&
+        !profile_has_field(profile, COLUMN_SPECIMEN)) {
         return EXAMINATIONS;
     }
     return has_only_panels ? PANELS : 0;
@@ -54,40 +56,45 @@ is_unread_status(const struct profile_column *column)
 }
 
 static json_t *
-describe_row(const struct meaning *m, const struct profile *p, const json_t *columns)
+describe_row(const struct meaning *meaning, const struct profile *profile,
+             const json_t *columns)
 {
     json_t *read = json_array(), *suggested = json_array();
     JSON_EACH (column, columns) {
-        const struct profile_column *c = &p->columns[column_at];
-        if (c->field == m->field || (c->field == FIELD_TEST && m->field == COLUMN_VALUE)) {
+        const struct profile_column *described = &profile->columns[column_at];
+        if (described->field == meaning->field ||
+            (described->field == FIELD_TEST && meaning->field == COLUMN_VALUE)) {
             json_array_append_new(read,
-                                  json_pack("{s:s,s:O*}", "heading", c->heading, "examples",
-                                            json_object_get(column, "examples")));
-        } else if (json_says(column, "suggestion", field_name(m->field)) ||
-                   (m->field == COLUMN_STATUS && is_unread_status(c))) {
-            json_array_append_new(suggested, json_string(c->heading));
+                                  json_pack("{s:s,s:O*}", "heading", described->heading,
+                                            "examples", json_object_get(column, "examples")));
+        } else if (json_says(column, "suggestion", field_name(meaning->field)) ||
+                   (meaning->field == COLUMN_STATUS && is_unread_status(described))) {
+            json_array_append_new(suggested, json_string(described->heading));
         }
     }
 
-    return json_pack("{s:i,s:s,s:s,s:s,s:b,s:s?,s:o,s:o}", "number", (int)(m - meanings) + 1,
-                     "meaning", m->name, "label", _(m->label), "field", field_name(m->field),
-                     "adds", m->adds, "constant", p->constants[m->field], "columns", read,
-                     "suggested", suggested);
+    return json_pack("{s:i,s:s,s:s,s:s,s:b,s:s?,s:o,s:o}", "number",
+                     (int)(meaning - meanings) + 1, "meaning", meaning->name, "label",
+                     _(meaning->label), "field", field_name(meaning->field), "adds",
+                     meaning->adds, "constant", profile->constants[meaning->field], "columns",
+                     read, "suggested", suggested);
 }
 
 json_t *
-meaning_table_describe(const struct profile *p, const json_t *columns, bool has_only_panels)
+meaning_table_describe(const struct profile *profile, const json_t *columns,
+                       bool has_only_panels)
 {
-    assert(json_array_size(columns) == p->column_count);
-    const unsigned kind = kind_of_source(p, has_only_panels);
+    assert(json_array_size(columns) == profile->column_count);
+    const unsigned kind = kind_of_source(profile, has_only_panels);
     json_t *rows = json_array();
-    for (size_t i = 0; p->kind != PROFILE_MESSAGES && i < sizeof meanings / sizeof *meanings;
-         i++) {
+    for (size_t i = 0;
+         profile->kind != PROFILE_MESSAGES && i < sizeof meanings / sizeof *meanings; i++) {
         /* A guess must be seen even where it is not expected.  Any source may have notes. */
-        const struct meaning *m = &meanings[i];
-        const bool is_guessed = m->field != COLUMN_NOTE && profile_has_field(p, m->field);
-        if ((m->absent_from & kind) == 0 || is_guessed) {
-            json_array_append_new(rows, describe_row(m, p, columns));
+        const struct meaning *meaning = &meanings[i];
+        const bool is_guessed =
+            meaning->field != COLUMN_NOTE && profile_has_field(profile, meaning->field);
+        if ((meaning->absent_from & kind) == 0 || is_guessed) {
+            json_array_append_new(rows, describe_row(meaning, profile, columns));
         }
     }
     return rows;
@@ -121,59 +128,63 @@ meaning_table_change(const json_t *row, const json_t *headings, json_t *changes)
 }
 
 static void
-assign(struct profile_column *c, size_t field)
+assign(struct profile_column *column, size_t field)
 {
-    c->field = field;
-    c->settled = true;
-    c->declined = false;
-    c->doubt = DOUBT_NONE;
-    c->usual = NULL;
+    column->field = field;
+    column->settled = true;
+    column->declined = false;
+    column->doubt = DOUBT_NONE;
+    column->usual = NULL;
 }
 
 void
-meaning_table_settle(struct profile *p, struct profile_column *c, size_t field)
+meaning_table_settle(struct profile *profile, struct profile_column *column, size_t field)
 {
-    for (size_t i = 0; field == COLUMN_SERVICE && i < p->column_count; i++) {
-        if (p->columns[i].field == COLUMN_SERVICE && !p->columns[i].settled) {
-            assign(&p->columns[i], FIELD_UNREAD);
+    for (size_t i = 0; field == COLUMN_SERVICE && i < profile->column_count; i++) {
+        if (profile->columns[i].field == COLUMN_SERVICE && !profile->columns[i].settled) {
+            assign(&profile->columns[i], FIELD_UNREAD);
         }
     }
 
-    assign(c, field);
-    c->declined = field == FIELD_UNREAD;
+    assign(column, field);
+    column->declined = field == FIELD_UNREAD;
 }
 
 /* Make the importer prefer a chosen time, and use the row's other columns only where it is
  * empty or lacks the hour.  The earliest event counts, and within it the first column. */
 static void
-prefer_time(struct profile *p, size_t chosen)
+prefer_time(struct profile *profile, size_t chosen)
 {
-    struct profile_column time = p->columns[chosen];
+    struct profile_column time = profile->columns[chosen];
     size_t first = chosen;
-    for (size_t i = 0; i < p->column_count; i++) {
-        if (p->columns[i].field == COLUMN_EXAMINED_AT) {
-            time.event = p->columns[i].event < time.event ? p->columns[i].event : time.event;
+    for (size_t i = 0; i < profile->column_count; i++) {
+        if (profile->columns[i].field == COLUMN_EXAMINED_AT) {
+            time.event =
+                profile->columns[i].event < time.event ? profile->columns[i].event : time.event;
             first = i < first ? i : first;
         }
     }
 
-    memmove(&p->columns[first + 1], &p->columns[first], (chosen - first) * sizeof time);
-    p->columns[first] = time;
+    memmove(&profile->columns[first + 1], &profile->columns[first],
+            (chosen - first) * sizeof time);
+    profile->columns[first] = time;
 }
 
 void
-meaning_table_apply(struct profile *p, const json_t *changes)
+meaning_table_apply(struct profile *profile, const json_t *changes)
 {
     /* prefer_time moves only columns that this loop has passed. */
-    for (size_t i = 0; i < p->column_count; i++) {
-        const char *name = json_string_value(json_object_get(changes, p->columns[i].heading));
+    for (size_t i = 0; i < profile->column_count; i++) {
+        const char *name =
+            json_string_value(json_object_get(changes, profile->columns[i].heading));
         if (name == NULL) {
             continue;
         }
 
-        assign(&p->columns[i], name[0] == '\0' ? FIELD_UNREAD : field_find(text_view(name)));
-        if (p->columns[i].field == COLUMN_EXAMINED_AT) {
-            prefer_time(p, i);
+        assign(&profile->columns[i],
+               name[0] == '\0' ? FIELD_UNREAD : field_find(text_view(name)));
+        if (profile->columns[i].field == COLUMN_EXAMINED_AT) {
+            prefer_time(profile, i);
         }
     }
 }

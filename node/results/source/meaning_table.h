@@ -14,7 +14,7 @@
  * A meaning has the same number in every source.  `columns` is the member of that name in the
  * profile's trial (trial.h).  `has_only_panels` says that every report of the sample consists
  * of measurements. */
-MUST_USE json_t *meaning_table_describe(const struct profile *p, const json_t *columns,
+MUST_USE json_t *meaning_table_describe(const struct profile *profile, const json_t *columns,
                                         bool has_only_panels);
 
 /* Return a row's label in the present language, which may differ from that of its trial. */
@@ -27,11 +27,11 @@ void meaning_table_change(const json_t *row, const json_t *headings, json_t *cha
 
 /* Apply such changes to a proposal, before its doubts are raised.  A replaced column is no
  * longer read, but it is not declined, so a warning in it still reaches the physician. */
-void meaning_table_apply(struct profile *p, const json_t *changes);
+void meaning_table_apply(struct profile *profile, const json_t *changes);
 
 /* Give a column the field that the operator named for it.  A report has one title, so a named
  * title replaces one that was only guessed. */
-void meaning_table_settle(struct profile *p, struct profile_column *c, size_t field);
+void meaning_table_settle(struct profile *profile, struct profile_column *column, size_t field);
 
 /* Return the index of the first report in the preview of the trial `after` that differs from
  * the trial `before`, or 0 if none does. */

@@ -18,17 +18,17 @@ struct omissions {
 };
 
 /* Record what an imported report lacks. */
-void omissions_see(struct omissions *o, const struct imported *n);
+void omissions_see(struct omissions *omissions, const struct imported *imported);
 
 /* Compare the recorded reports with the sample, which was imported by the profile `assumed`.
- * `p` is that profile before its open questions were closed, and `description` its trial
+ * `profile` is that profile before its open questions were closed, and `description` its trial
  * (trial.h).  Add a question to each column there whose cells fit what a report lacks, and the
  * member "failed" if reports are empty or without their drugs. */
-void omissions_explain(const struct omissions *o, const struct profile *p,
+void omissions_explain(const struct omissions *omissions, const struct profile *profile,
                        const struct profile *assumed, const struct rows *sample,
                        json_t *description);
 
-void omissions_free(struct omissions *o);
+void omissions_free(struct omissions *omissions);
 
 /* Does the heading name a history, a request, an allergy, a previous result or a reference?
  * Such a column is no part of the result, whatever its cells look like. */

@@ -121,26 +121,26 @@ profiles_removals(const char *home, char error[FILE_ERROR_CHARS])
 /* Encode the file with one source changed.  The caller frees *text. */
 static enum status
 encode_changed(const struct profiles *all, json_t *removals, const char *name,
-               const struct profile *p, json_int_t revision, char **text)
+               const struct profile *profile, json_int_t revision, char **text)
 {
     const struct profile *old = profiles_find(all, text_view(name));
-    if (old == NULL && p == NULL) {
+    if (old == NULL && profile == NULL) {
         return STATUS_NOT_FOUND;
     }
-    if (p != NULL) {
+    if (profile != NULL) {
         (void)json_object_del(removals, name);
     } else {
         json_set_number(removals, name, time(NULL));
     }
     json_auto_t *sources = json_array();
     for (size_t i = 0; i < all->count; i++) {
-        const struct profile *kept = all->at[i] == old ? p : all->at[i];
+        const struct profile *kept = all->at[i] == old ? profile : all->at[i];
         if (kept != NULL) {
             json_array_append_new(sources, profile_encode(kept));
         }
     }
     if (old == NULL) {
-        json_array_append_new(sources, profile_encode(p));
+        json_array_append_new(sources, profile_encode(profile));
     }
     json_auto_t *file = json_pack("{s:i,s:I,s:O,s:O}", "version", PROFILES_VERSION, "revision",
                                   revision, "sources", sources, "removed", removals);
@@ -151,7 +151,7 @@ encode_changed(const struct profiles *all, json_t *removals, const char *name,
 }
 
 static enum status
-write_locked(const char *home, const char *name, const struct profile *p,
+write_locked(const char *home, const char *name, const struct profile *profile,
              char error[FILE_ERROR_CHARS])
 {
     char path[FILE_PATH_CHARS_MAX], *text = NULL;
@@ -161,7 +161,7 @@ write_locked(const char *home, const char *name, const struct profile *p,
     TRY(read_all(home, &all, removals, error));
     const json_int_t last = last_revision(home),
                      revision = last < time(NULL) ? time(NULL) : last + 1;
-    enum status st = encode_changed(&all, removals, name, p, revision, &text);
+    enum status st = encode_changed(&all, removals, name, profile, revision, &text);
     profiles_free(&all);
     if (st == STATUS_OK) {
         st = owner_io_write(home, path, text_view(text), error);
@@ -177,21 +177,21 @@ write_locked(const char *home, const char *name, const struct profile *p,
 }
 
 enum status
-profiles_write(const char *home, const char *name, const struct profile *p,
+profiles_write(const char *home, const char *name, const struct profile *profile,
                char error[FILE_ERROR_CHARS])
 {
     const int lock = change_lock(home, PROFILES_FILE, error);
     if (lock < 0) {
         return STATUS_IO;
     }
-    const enum status st = write_locked(home, name, p, error);
+    const enum status st = write_locked(home, name, profile, error);
     close(lock);
     return st;
 }
 
 /* Change a stored profile under the lock.  `change` returns whether it has changed anything. */
 static enum status
-update(const char *home, const char *name, bool (*change)(struct profile *p, json_t *how),
+update(const char *home, const char *name, bool (*change)(struct profile *profile, json_t *how),
        json_t *how, char error[FILE_ERROR_CHARS])
 {
     struct profiles all;
@@ -211,11 +211,11 @@ update(const char *home, const char *name, bool (*change)(struct profile *p, jso
 }
 
 static bool
-separate_numbers(struct profile *p, json_t *how)
+separate_numbers(struct profile *profile, json_t *how)
 {
     (void)how;
-    const bool changes = p->kind != PROFILE_MESSAGES && !p->own_numbers;
-    p->own_numbers = true;
+    const bool changes = profile->kind != PROFILE_MESSAGES && !profile->own_numbers;
+    profile->own_numbers = true;
     return changes;
 }
 
@@ -226,13 +226,13 @@ profiles_separate_numbers(const char *home, const char *name, char error[FILE_ER
 }
 
 static bool
-ask_columns(struct profile *p, json_t *headings)
+ask_columns(struct profile *profile, json_t *headings)
 {
     bool any = false;
     for (void *at = json_object_iter(headings); at != NULL;
          at = json_object_iter_next(headings, at)) {
         const struct view heading = text_view(json_object_iter_key(at));
-        any |= profile_ask_column(p, heading, heading_event(heading));
+        any |= profile_ask_column(profile, heading, heading_event(heading));
     }
     return any;
 }

@@ -20,9 +20,10 @@ MUST_USE enum status profiles_read(const char *home, struct profiles *out,
  * NULL: `error` says why. */
 MUST_USE json_t *profiles_removals(const char *home, char error[FILE_ERROR_CHARS]);
 
-/* Add or replace the source `name` under the file's lock, or remove it if `p` is NULL.  Return
- * STATUS_NOT_FOUND if there is no such source to remove. */
-MUST_USE enum status profiles_write(const char *home, const char *name, const struct profile *p,
+/* Add or replace the source `name` under the file's lock, or remove it if `profile` is NULL.
+ * Return STATUS_NOT_FOUND if there is no such source to remove. */
+MUST_USE enum status profiles_write(const char *home, const char *name,
+                                    const struct profile *profile,
                                     char error[FILE_ERROR_CHARS]);
 
 /* Give the source its own namespace of patient numbers, so that they cannot collide with

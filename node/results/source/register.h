@@ -29,39 +29,40 @@ struct source_register {
     int64_t aged_until_day;
 };
 
-MUST_USE enum status register_load(struct source_register *r);
-MUST_USE enum status register_save(struct source_register *r);
+MUST_USE enum status register_load(struct source_register *sources);
+MUST_USE enum status register_save(struct source_register *sources);
 
 /* Record a report of a database before it is published, and withdraw its earlier version if the
  * new one would not replace all of it.  With `retry`, a report that the publisher turned down
  * is tried again. */
-MUST_USE enum status register_compare(struct source_register *r, struct sighting next,
+MUST_USE enum status register_compare(struct source_register *sources, struct sighting next,
                                       bool retry, struct compared *out);
 /* Record the outcome of publishing a report, and end its stand-ins. */
-MUST_USE enum status register_settle(struct source_register *r, const struct sighting *outcome);
+MUST_USE enum status register_settle(struct source_register *sources,
+                                     const struct sighting *outcome);
 /* Record that the database no longer has the report `key`.  With `withdraw`, also withdraw its
  * published entries. */
-MUST_USE enum status register_vanish(struct source_register *r,
+MUST_USE enum status register_vanish(struct source_register *sources,
                                      const uint8_t key[SIGHTING_KEY_BYTES], bool withdraw);
 
 /* End the stand-ins of a removed source's waiting reports. */
-MUST_USE enum status register_end_waiting(struct source_register *r);
+MUST_USE enum status register_end_waiting(struct source_register *sources);
 
 /* Count a report that came in a file or message.  A report with FATE_IN_TRANSIT is removed from
  * the counts instead. */
-MUST_USE enum status register_count(struct source_register *r, struct sighting next);
+MUST_USE enum status register_count(struct source_register *sources, struct sighting next);
 
 /* Forget which tests the erased reports had, in all sources.  Each of `patients` is the first 8
  * bytes of identity_person, or a result of numbers_own.  A nonzero `older_s` also selects the
  * reports before that time.  Start with `key` zeroed, and call again until STATUS_NOT_FOUND is
  * returned. */
-MUST_USE enum status register_erase(struct source_register *r, const uint64_t *patients,
+MUST_USE enum status register_erase(struct source_register *sources, const uint64_t *patients,
                                     size_t count, int64_t older_s,
                                     uint8_t key[SIGHTING_KEY_BYTES]);
 
 /* Advance `place` to the source's next sighting in order of position, and read it.  Return
  * STATUS_NOT_FOUND at the end. */
-MUST_USE enum status register_next(struct source_register *r,
+MUST_USE enum status register_next(struct source_register *sources,
                                    uint8_t place[SIGHTING_PLACE_BYTES], struct sighting *out);
 
 /* Map each source with a stored state to its state_counted_until_s in the object `sources`,

@@ -20,9 +20,9 @@ store_line(struct rows *rows, size_t line, const struct view *cells)
     for (size_t i = 0; i < rows->width; i++) {
         rows->starts[line * rows->width + i] = rows->used;
         for (size_t k = 0; k < cells[i].count; k++) {
-            const uint8_t c = cells[i].bytes[k];
-            const bool control = c < ' ' && c != '\t' && c != '\n' && c != '\r';
-            rows->texts[rows->used++] = (char)(control ? ' ' : c);
+            const uint8_t byte = cells[i].bytes[k];
+            const bool control = byte < ' ' && byte != '\t' && byte != '\n' && byte != '\r';
+            rows->texts[rows->used++] = (char)(control ? ' ' : byte);
         }
         rows->texts[rows->used++] = '\0';
     }
@@ -67,14 +67,14 @@ static uint8_t *
 put_cell(uint8_t *out, const char *text)
 {
     *out++ = '"';
-    for (const char *c = text; *c != '\0'; c++) {
-        if (c[0] == '\r' && c[1] == '\n') {
+    for (const char *at = text; *at != '\0'; at++) {
+        if (at[0] == '\r' && at[1] == '\n') {
             continue;
         }
-        if (*c == '"') {
+        if (*at == '"') {
             *out++ = '"';
         }
-        *out++ = *c == '\n' || *c == '\r' ? CSV_BREAK : (uint8_t)*c;
+        *out++ = *at == '\n' || *at == '\r' ? CSV_BREAK : (uint8_t)*at;
     }
     *out++ = '"';
     return out;

@@ -21,17 +21,17 @@ struct census {
 static struct census
 census_of(struct view text)
 {
-    struct census c = {0};
-    for (size_t at = 0; at < text.count; c.all++) {
+    struct census census = {0};
+    for (size_t at = 0; at < text.count; census.all++) {
         uint32_t point = 0;
-        const size_t n = text_next(text, at, &point);
-        c.chinese += point >= 0x3400 && (point < 0xA000 || point >= 0x20000);
-        c.letters += text_is_letter(text.bytes[at]);
-        c.digits += point >= '0' && point <= '9';
-        c.blanks += point == ' ';
-        at += n == 0 ? 1 : n;
+        const size_t width = text_next(text, at, &point);
+        census.chinese += point >= 0x3400 && (point < 0xA000 || point >= 0x20000);
+        census.letters += text_is_letter(text.bytes[at]);
+        census.digits += point >= '0' && point <= '9';
+        census.blanks += point == ' ';
+        at += width == 0 ? 1 : width;
     }
-    return c;
+    return census;
 }
 
 bool
@@ -113,50 +113,55 @@ when(bool holds, uint32_t shape)
 }
 
 static uint32_t
-shapes_of_text(const struct suggest *names, struct view v)
+shapes_of_text(const struct suggest *names, struct view text)
 {
     char card[IDENTIFIER_CHARS_MAX + 1], letter;
     double low, high;
-    const struct census c = census_of(v);
-    const bool ascii = c.all == v.count, brief = c.all <= 12;
+    const struct census census = census_of(text);
+    const bool ascii = census.all == text.count, brief = census.all <= 12;
     const bool test =
-        c.chinese > 0 && c.all < 30 &&
-        (isolate_names_drug(v) || suggest_item(names, name_without_claims(v), 0) != NULL);
-    const bool status = brief && c.all > 1 && item_status_word(v, &letter) != NULL;
-    const bool specimen = c.chinese > 0 && c.all <= 5 && !test && specimen_of_text(v) != 0 &&
-                          !text_has_any(v, "常规|功能|培养|压|病|脂|科");
-    const bool name =
-        (c.all >= 2 && c.all <= 4 && c.chinese > 0 && c.digits + c.letters == 0) ||
-        text_has(v, "·") || (c.blanks > 0 && c.blanks < 3 && c.letters + c.blanks == c.all);
+        census.chinese > 0 && census.all < 30 &&
+        (isolate_names_drug(text) || suggest_item(names, name_without_claims(text), 0) != NULL);
+    const bool status = brief && census.all > 1 && item_status_word(text, &letter) != NULL;
+    const bool specimen = census.chinese > 0 && census.all <= 5 && !test &&
+                          specimen_of_text(text) != 0 &&
+                          !text_has_any(text, "常规|功能|培养|压|病|脂|科");
+    const bool name = (census.all >= 2 && census.all <= 4 && census.chinese > 0 &&
+                       census.digits + census.letters == 0) ||
+                      text_has(text, "·") ||
+                      (census.blanks > 0 && census.blanks < 3 &&
+                       census.letters + census.blanks == census.all);
     const struct view number =
-        text_trim(view_from(v, text_begins_any(v, "<|>|<=|>=|≤|≥|＜|＞")));
+        text_trim(view_from(text, text_begins_any(text, "<|>|<=|>=|≤|≥|＜|＞")));
     const bool result =
-        (text_is_decimal(number) && (c.digits < 6 || text_has(v, "."))) ||
-        (brief && text_has_any(v, "阴性|阳性|+|±|未见|未检出|生长|negative|positive"));
-    return when(identifier_normalise("RI", v, text_view(""), IDENTIFIER_ANY_DAY, card, NULL) ==
-                    STATUS_OK,
+        (text_is_decimal(number) && (census.digits < 6 || text_has(text, "."))) ||
+        (brief && text_has_any(text, "阴性|阳性|+|±|未见|未检出|生长|negative|positive"));
+    return when(identifier_normalise("RI", text, text_view(""), IDENTIFIER_ANY_DAY, card,
+                                     NULL) == STATUS_OK,
                 SHAPE_CARD) |
            when(name && !test && !status && !specimen &&
-                    !text_has_any(v, "常规|功能|血|尿|报告|生化|内科|外科"),
+                    !text_has_any(text, "常规|功能|血|尿|报告|生化|内科|外科"),
                 SHAPE_PERSON) |
-           when(ascii && c.blanks == 0, SHAPE_KEY) |
-           when(brief && c.digits < 3 && !text_has(v, "."), SHAPE_SHORT) |
-           when(times_is_date(v) || times_is_clock(v), SHAPE_TIME) |
-           when(text_is_decimal(v), SHAPE_NUMBER) | when(result, SHAPE_RESULT) |
-           when(is_unit(v), SHAPE_UNIT) | when(shapes_range(v, &low, &high), SHAPE_RANGE) |
-           when(text_is_any(v, "H|L|HH|LL|↑|↓|↑↑|↓↓|高|低|偏高|偏低|high|low"), SHAPE_FLAG) |
+           when(ascii && census.blanks == 0, SHAPE_KEY) |
+           when(brief && census.digits < 3 && !text_has(text, "."), SHAPE_SHORT) |
+           when(times_is_date(text) || times_is_clock(text), SHAPE_TIME) |
+           when(text_is_decimal(text), SHAPE_NUMBER) | when(result, SHAPE_RESULT) |
+           when(is_unit(text), SHAPE_UNIT) |
+           when(shapes_range(text, &low, &high), SHAPE_RANGE) |
+           when(text_is_any(text, "H|L|HH|LL|↑|↓|↑↑|↓↓|高|低|偏高|偏低|high|low"), SHAPE_FLAG) |
            when(status, SHAPE_STATUS) |
            when(!test &&
                     (text_ends_any(
-                         v, "医院|卫生院|检验所|检验科|实验室|中心|hospital|laboratory|lab") >
-                         0 ||
-                     text_has(v, " lab ")),
+                         text,
+                         "医院|卫生院|检验所|检验科|实验室|中心|hospital|laboratory|lab") > 0 ||
+                     text_has(text, " lab ")),
                 SHAPE_INSTITUTION) |
-           when(text_is_any(v, "男|女|男性|女性|male|female"), SHAPE_SEX) |
+           when(text_is_any(text, "男|女|男性|女性|male|female"), SHAPE_SEX) |
            when(specimen, SHAPE_SPECIMEN) | when(test, SHAPE_TEST) |
-           when(c.chinese > 0 || c.letters > 2 * c.digits, SHAPE_WORDS) |
-           when(c.chinese > 14 || text_has(v, "。"), SHAPE_PROSE) |
-           when(c.digits > 15 && c.letters == 0 && text_begins_any(v, "1.|2.") > 0, SHAPE_UID);
+           when(census.chinese > 0 || census.letters > 2 * census.digits, SHAPE_WORDS) |
+           when(census.chinese > 14 || text_has(text, "。"), SHAPE_PROSE) |
+           when(census.digits > 15 && census.letters == 0 && text_begins_any(text, "1.|2.") > 0,
+                SHAPE_UID);
 }
 
 struct view

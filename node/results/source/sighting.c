@@ -10,60 +10,61 @@
 enum { RANK_BITS = 3 };
 
 static enum report_fate
-fate_of(const struct imported *n)
+fate_of(const struct imported *imported)
 {
-    if (n->action != IMPORT_HOLD) {
-        return n->action == IMPORT_IGNORE ? FATE_EXCLUDED : FATE_IN_TRANSIT;
+    if (imported->action != IMPORT_HOLD) {
+        return imported->action == IMPORT_IGNORE ? FATE_EXCLUDED : FATE_IN_TRANSIT;
     }
-    if (n->waits) {
-        return n->until_s > 0 ? FATE_EARLY : FATE_UNCONFIRMED;
+    if (imported->waits) {
+        return imported->until_s > 0 ? FATE_EARLY : FATE_UNCONFIRMED;
     }
-    if (n->unnamed && !n->unsays) {
+    if (imported->unnamed && !imported->unsays) {
         return FATE_IN_TRANSIT; /* The daemon may know the patient by the local number. */
     }
-    return n->lacking && !n->unsays ? FATE_FAULTY : FATE_UNREVIEWED;
+    return imported->lacking && !imported->unsays ? FATE_FAULTY : FATE_UNREVIEWED;
 }
 
 struct sighting
-sighting_of(const struct imported *n)
+sighting_of(const struct imported *imported)
 {
-    const Hr__Report *r = n->report;
-    struct sighting s = {.number = r->report_id,
-                         .clinic = n->clinic,
-                         .withdraws = n->action == IMPORT_WITHDRAW,
-                         .id_type = "",
-                         .id = "",
-                         .detail = n->action_reason == NULL ? "" : n->action_reason,
-                         .counted.fate = fate_of(n),
-                         .reported_s = identity_version(r, 0).first_s};
-    (void)publish_day(r, &s.day);
-    for (size_t i = 0; i < r->patient->n_identifiers && s.id_type[0] == '\0'; i++) {
-        const Hr__Identifier *id = r->patient->identifiers[i];
-        if (n->usable[i] || (s.id[0] == '\0' && import_is_own_number(id))) {
-            s.id_type = n->usable[i] ? id->type : "";
-            s.id = id->value;
+    const Hr__Report *report = imported->report;
+    struct sighting sighting = {
+        .number = report->report_id,
+        .clinic = imported->clinic,
+        .withdraws = imported->action == IMPORT_WITHDRAW,
+        .id_type = "",
+        .id = "",
+        .detail = imported->action_reason == NULL ? "" : imported->action_reason,
+        .counted.fate = fate_of(imported),
+        .reported_s = identity_version(report, 0).first_s};
+    (void)publish_day(report, &sighting.day);
+    for (size_t i = 0; i < report->patient->n_identifiers && sighting.id_type[0] == '\0'; i++) {
+        const Hr__Identifier *id = report->patient->identifiers[i];
+        if (imported->usable[i] || (sighting.id[0] == '\0' && import_is_own_number(id))) {
+            sighting.id_type = imported->usable[i] ? id->type : "";
+            sighting.id = id->value;
         }
     }
-    const bool is_laboratory = strcmp(r->kind, "laboratory") == 0;
-    for (size_t i = 0; n->action != IMPORT_WITHDRAW && i < r->n_items; i++) {
-        const Hr__Item *item = r->items[i];
+    const bool is_laboratory = strcmp(report->kind, "laboratory") == 0;
+    for (size_t i = 0; imported->action != IMPORT_WITHDRAW && i < report->n_items; i++) {
+        const Hr__Item *item = report->items[i];
         if (!is_laboratory && item->value[0] != '\0') {
             continue; /* Measurements outside the laboratory have no catalog items. */
         }
-        if (s.wording == NULL && !item->routine_wording &&
-            wordings_needs_confirmation(r, item)) {
-            s.wording = item->value;
+        if (sighting.wording == NULL && !item->routine_wording &&
+            wordings_needs_confirmation(report, item)) {
+            sighting.wording = item->value;
         }
-        s.counted.results++;
-        s.drugs += isolate_is_susceptibility(item);
-        s.counted.unmapped +=
-            n->uncoded && item->code[0] == '\0' && !isolate_is_detail(r, item);
+        sighting.counted.results++;
+        sighting.drugs += isolate_is_susceptibility(item);
+        sighting.counted.unmapped +=
+            imported->uncoded && item->code[0] == '\0' && !isolate_is_detail(report, item);
     }
-    return s;
+    return sighting;
 }
 
 struct sighting
-sighting_of_problem(const struct problem *p, const char *number)
+sighting_of_problem(const struct problem *problem, const char *number)
 {
     static const enum report_fate waits[] = {[IMPORT_WAIT_MENDING] = FATE_FAULTY,
                                              [IMPORT_WAIT_ROW] = FATE_UNCONFIRMED,
@@ -73,9 +74,10 @@ sighting_of_problem(const struct problem *p, const char *number)
     return (struct sighting){.number = number,
                              .id_type = "",
                              .id = "",
-                             .detail = p->reason,
-                             .counted.fate = p->kind == PROBLEM_IGNORED ? FATE_EXCLUDED
-                                                                        : waits[p->waits_for]};
+                             .detail = problem->reason,
+                             .counted.fate = problem->kind == PROBLEM_IGNORED
+                                                 ? FATE_EXCLUDED
+                                                 : waits[problem->waits_for]};
 }
 
 /* Continue an FNV-1a hash over `text` and its terminating NUL. */
@@ -92,26 +94,26 @@ hash_more(uint32_t hash, const char *text)
  * later version may fill in get separate hashes, so that filling them in only adds to the
  * shape. */
 static size_t
-put_result(const struct result *r, uint8_t *out)
+put_result(const struct result *result, uint8_t *out)
 {
-    const Hr__Item *i = r->item;
-    const char *service =
-        r->report->service_code[0] != '\0' ? r->report->service_code : r->report->service;
-    const char *fixed[] = {i->local_code[0] != '\0' ? i->local_code : i->name,
-                           i->local_system,
-                           i->sub_id,
-                           i->examined_at,
-                           i->specimen_site,
-                           i->organism,
-                           i->moment,
-                           identity_collected_at(r)};
-    const char *later[] = {i->service_code[0] != '\0' ? i->service_code : service,
-                           identity_specimen(r), identity_container(r)};
+    const Hr__Item *item = result->item;
+    const char *service = result->report->service_code[0] != '\0' ? result->report->service_code
+                                                                  : result->report->service;
+    const char *fixed[] = {item->local_code[0] != '\0' ? item->local_code : item->name,
+                           item->local_system,
+                           item->sub_id,
+                           item->examined_at,
+                           item->specimen_site,
+                           item->organism,
+                           item->moment,
+                           identity_collected_at(result)};
+    const char *later[] = {item->service_code[0] != '\0' ? item->service_code : service,
+                           identity_specimen(result), identity_container(result)};
     uint32_t hash = 2166136261u;
     for (size_t k = 0; k < sizeof fixed / sizeof *fixed; k++) {
         hash = hash_more(hash, fixed[k]);
     }
-    size_t used = row_put_number(out, (hash & ~(uint32_t)RANK_BITS) | identity_rank(r), 4);
+    size_t used = row_put_number(out, (hash & ~(uint32_t)RANK_BITS) | identity_rank(result), 4);
     for (uint32_t k = 0; k < sizeof later / sizeof *later; k++) {
         used += later[k][0] == '\0'
                     ? 0
@@ -130,9 +132,9 @@ sighting_shape(const Hr__Report *report, uint8_t *out)
     }
     const bool has_text = used > 0;
     for (size_t i = 0; i < report->n_items; i++) {
-        const struct result r = {report, report->items[i]};
-        if (has_text || culture_has_value(r.item)) {
-            used += put_result(&r, out + used);
+        const struct result result = {report, report->items[i]};
+        if (has_text || culture_has_value(result.item)) {
+            used += put_result(&result, out + used);
         }
     }
     return used;
@@ -192,26 +194,28 @@ sighting_are_many(size_t vanished, size_t compared)
 /* clang-format on */
 
 uint8_t *
-sighting_encode(const struct sighting *s, bool named, size_t *count)
+sighting_encode(const struct sighting *sighting, bool named, size_t *count)
 {
     /* A report in transit needs no reason, so its wording takes that place, after a tab.  A
      * daemon of release 0.13.0 would read a further text as the shape. */
     char wording[1 + PROFILE_WORDING_CHARS];
-    const char *detail = s->detail;
-    if (named && s->wording != NULL && s->counted.fate == FATE_IN_TRANSIT) {
-        snprintf(wording, sizeof wording, "\t%s", s->wording);
+    const char *detail = sighting->detail;
+    if (named && sighting->wording != NULL && sighting->counted.fate == FATE_IN_TRANSIT) {
+        snprintf(wording, sizeof wording, "\t%s", sighting->wording);
         detail = wording;
     }
 
-    const char *texts[] = {s->number, s->id_type, s->id, detail,
-                           s->clinic == NULL ? "" : s->clinic};
-    size_t room = SIGHTING_BYTES + sizeof s->day + sizeof s->drugs + 2 + s->shape.count,
+    const char *texts[] = {sighting->number, sighting->id_type, sighting->id, detail,
+                           sighting->clinic == NULL ? "" : sighting->clinic};
+    size_t room = SIGHTING_BYTES + sizeof sighting->day + sizeof sighting->drugs + 2 +
+                  sighting->shape.count,
            used = 0;
     for (size_t i = 0; named && i < sizeof texts / sizeof *texts; i++) {
         room += strlen(texts[i]) + 1;
     }
     uint8_t *out = xmalloc(room);
-#define PUT(member, bytes) used += row_put_number(out + used, (uint64_t)s->member, bytes);
+#define PUT(member, bytes)                                                                     \
+    used += row_put_number(out + used, (uint64_t)sighting->member, bytes);
     MEMBERS(PUT)
     assert(used == SIGHTING_BYTES);
     if (named) {
@@ -223,10 +227,10 @@ sighting_encode(const struct sighting *s, bool named, size_t *count)
     for (size_t i = 0; named && i < sizeof texts / sizeof *texts; i++) {
         used += row_put_text(out + used, texts[i], true);
     }
-    if (s->shape.count > 0) {
-        memcpy(out + used, s->shape.bytes, s->shape.count);
+    if (sighting->shape.count > 0) {
+        memcpy(out + used, sighting->shape.bytes, sighting->shape.count);
     }
-    *count = used + s->shape.count;
+    *count = used + sighting->shape.count;
     return out;
 }
 

@@ -69,10 +69,10 @@ struct recent {
 };
 
 /* Describe a report, without positions, digest and shape.  The texts are borrowed. */
-struct sighting sighting_of(const struct imported *n);
+struct sighting sighting_of(const struct imported *imported);
 /* Describe rows that yielded a problem instead of a report.  The caller makes up their report
  * `number`. */
-struct sighting sighting_of_problem(const struct problem *p, const char *number);
+struct sighting sighting_of_problem(const struct problem *problem, const char *number);
 
 /* Write the hashes of the report's results (sighting.shape) to `out`, and return their size, at
  * most 16 * (n_items + 1) bytes. */
@@ -92,7 +92,7 @@ bool sighting_are_many(size_t vanished, size_t compared);
 
 /* Serialize a sighting.  `named` adds the members from `clinic` to `detail`, which RPCs need
  * and the store omits.  The caller frees the bytes. */
-MUST_USE uint8_t *sighting_encode(const struct sighting *s, bool named, size_t *count);
+MUST_USE uint8_t *sighting_encode(const struct sighting *sighting, bool named, size_t *count);
 /* Decode the output of sighting_encode; return false if it is malformed. *out points into
  * `bytes`. */
 MUST_USE bool sighting_decode(struct view bytes, bool named, struct sighting *out);

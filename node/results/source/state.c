@@ -25,9 +25,9 @@ static const struct {
     [FATE_EXCLUDED] = {"excluded", N_("The report is a control, was erased, or is too old")}};
 
 bool
-source_is_polled(const struct profile *p)
+source_is_polled(const struct profile *profile)
 {
-    return p->kind == PROFILE_DATABASE || json_has_text(p->settings, "folder");
+    return profile->kind == PROFILE_DATABASE || json_has_text(profile->settings, "folder");
 }
 
 enum report_fate
@@ -52,9 +52,9 @@ day_of(int64_t at_s)
 }
 
 static void
-add(json_t *o, const char *name, int64_t more)
+add(json_t *object, const char *name, int64_t more)
 {
-    json_set_number(o, name, json_number(o, name) + more);
+    json_set_number(object, name, json_number(object, name) + more);
 }
 
 void
@@ -112,12 +112,13 @@ sum(const json_t *state, const char *what, int64_t first_day)
 static struct backlog
 backlog_since(const json_t *state, int64_t first_day)
 {
-    struct backlog b = {.published = sum(state, fates[FATE_PUBLISHED].name, first_day),
-                        .unnamed = sum(state, fates[FATE_NO_PATIENT].name, first_day)};
+    struct backlog backlog = {.published = sum(state, fates[FATE_PUBLISHED].name, first_day),
+                              .unnamed = sum(state, fates[FATE_NO_PATIENT].name, first_day)};
     for (enum report_fate fate = 0; fate < FATE_COUNT; fate++) {
-        b.blocked += fate_keeps_published(fate) ? sum(state, fates[fate].name, first_day) : 0;
+        backlog.blocked +=
+            fate_keeps_published(fate) ? sum(state, fates[fate].name, first_day) : 0;
     }
-    return b;
+    return backlog;
 }
 
 /* Return whether enough reports wait to matter, for a backlog that is `age_s` old.  The recent
@@ -207,23 +208,24 @@ state_describe(const json_t *state, bool silent, int64_t now_s)
                                    json_text(json_object_get(state, "details"), name)));
         }
     }
-    json_t *o = json_pack("{s:I,s:I,s:I,s:I,s:o,s:o}", "read", published + waiting + refused,
-                          "published", published, "waiting", waiting, "refused", refused,
-                          "reasons", reasons, "notices", notices_of(state, silent));
-    json_set_number(o, "results", sum(state, "results", first_day));
-    json_set_number(o, "unmapped", sum(state, "unmapped", first_day));
-    json_set_number(o, "last", json_number(state, "last"));
-    json_set_number(o, "polled", json_number(poll, "polled"));
+    json_t *object =
+        json_pack("{s:I,s:I,s:I,s:I,s:o,s:o}", "read", published + waiting + refused,
+                  "published", published, "waiting", waiting, "refused", refused, "reasons",
+                  reasons, "notices", notices_of(state, silent));
+    json_set_number(object, "results", sum(state, "results", first_day));
+    json_set_number(object, "unmapped", sum(state, "unmapped", first_day));
+    json_set_number(object, "last", json_number(state, "last"));
+    json_set_number(object, "polled", json_number(poll, "polled"));
     const int64_t week_ago_s = now_s - (int64_t)SOURCE_DAYS * DAY_S;
-    json_set_text(o, "encoding", json_text(poll, "encoding"));
-    json_set_text(o, "left_out",
+    json_set_text(object, "encoding", json_text(poll, "encoding"));
+    json_set_text(object, "left_out",
                   json_number(poll, "left_out_at") > week_ago_s ? json_text(poll, "left_out")
                                                                 : "");
-    json_set_flag(o, "sweep_behind",
+    json_set_flag(object, "sweep_behind",
                   json_number(poll, "sweep_from") > 0 &&
                       json_number(poll, "sweep_began") < week_ago_s);
-    json_set_number(o, "undated", json_number(poll, "undated"));
-    return o;
+    json_set_number(object, "undated", json_number(poll, "undated"));
+    return object;
 }
 
 const char *

@@ -40,7 +40,7 @@ enum {
 
 /* Does the daemon fetch this source by itself, from a database or a folder? */
 struct profile;
-bool source_is_polled(const struct profile *p);
+bool source_is_polled(const struct profile *profile);
 
 /* What became of a report.  The numeric values are stored, so they must not change. */
 enum report_fate {

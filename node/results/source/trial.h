@@ -11,7 +11,7 @@
  * on a failure.  `text` is the sample as the importer reads it; for messages, `rows` is empty.
  * `file` is its name.  The further member `unnamed` lists the reports that wait unless the node
  * knows their patient: [{reason, numbers, report (packed)}]. */
-MUST_USE json_t *trial_run(const struct import_options *options, const struct profile *p,
+MUST_USE json_t *trial_run(const struct import_options *options, const struct profile *profile,
                            const struct rows *rows, struct view text, const char *file);
 
 #endif

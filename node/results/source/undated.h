@@ -16,7 +16,7 @@ struct undated {
 /* Remove the rows whose change column (index `changed`) is empty, unless their own status is
  * final, corrected or withdrawn.  Add the removed rows to `counts`.  May fail with
  * STATUS_NO_MEMORY. */
-MUST_USE enum status undated_filter(const struct profile *p, size_t changed, struct rows *rows,
-                                    struct undated *counts);
+MUST_USE enum status undated_filter(const struct profile *profile, size_t changed,
+                                    struct rows *rows, struct undated *counts);
 
 #endif

@@ -62,7 +62,7 @@ enum entry_obstacle {
     ENTRY_HELD
 };
 
-typedef enum status report_taker(void *user, const struct imported *n);
+typedef enum status report_taker(void *user, const struct imported *imported);
 
 /* Parse the entry with its edits, and set its `view`.  Unless `take` is NULL, it receives the
  * entry's reports, as far as they are readable. */

@@ -37,21 +37,24 @@ saved_note_change(struct store_txn *txn)
 }
 
 static void
-add_record(struct saved_entries *s, const char *network, struct view name, struct view value)
+add_record(struct saved_entries *entries, const char *network, struct view name,
+           struct view value)
 {
     const struct view fields[] = {{(const uint8_t *)network, strlen(network) + 1}, name, value};
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        list_grow(&s->bytes, &s->room, s->count + LENGTH_BYTES + fields[i].count, 1);
-        put_be32(s->bytes + s->count, (uint32_t)fields[i].count);
-        memcpy(s->bytes + s->count + LENGTH_BYTES, fields[i].bytes, fields[i].count);
-        s->count += LENGTH_BYTES + fields[i].count;
+        list_grow(&entries->bytes, &entries->room,
+                  entries->count + LENGTH_BYTES + fields[i].count, 1);
+        put_be32(entries->bytes + entries->count, (uint32_t)fields[i].count);
+        memcpy(entries->bytes + entries->count + LENGTH_BYTES, fields[i].bytes,
+               fields[i].count);
+        entries->count += LENGTH_BYTES + fields[i].count;
     }
 }
 
 /* Add the erasures that are in force.  Each becomes an open one that no log records yet, so
  * that a restored node carries it out again. */
 static enum status
-add_erasures(struct saved_entries *s, struct store_txn *txn, const char *network)
+add_erasures(struct saved_entries *entries, struct store_txn *txn, const char *network)
 {
     uint8_t name[1 + HANDLE_BYTES] = {ERASURE_MARK};
     enum status st = STATUS_OK;
@@ -68,7 +71,7 @@ add_erasures(struct saved_entries *s, struct store_txn *txn, const char *network
             again.member = said->member;
             again.open = true;
             uint8_t *bytes = xmalloc(hr__erased_person__get_packed_size(&again));
-            add_record(s, network, (struct view){name, sizeof name},
+            add_record(entries, network, (struct view){name, sizeof name},
                        (struct view){bytes, hr__erased_person__pack(&again, bytes)});
             free(bytes);
         }
@@ -78,16 +81,16 @@ add_erasures(struct saved_entries *s, struct store_txn *txn, const char *network
 }
 
 enum status
-saved_add(struct saved_entries *s, struct store_txn *txn, const char *network)
+saved_add(struct saved_entries *entries, struct store_txn *txn, const char *network)
 {
-    add_record(s, network, text_view(""), text_view(""));
-    struct cursor c = cursor_under(txn, SPACE_WORKLIST, network, text_view(""));
-    while (cursor_next(&c)) {
-        add_record(s, network, c.name, c.value);
-        s->has_rows = true;
+    add_record(entries, network, text_view(""), text_view(""));
+    struct cursor cursor = cursor_under(txn, SPACE_WORKLIST, network, text_view(""));
+    while (cursor_next(&cursor)) {
+        add_record(entries, network, cursor.name, cursor.value);
+        entries->has_rows = true;
     }
-    TRY(c.status);
-    return add_erasures(s, txn, network);
+    TRY(cursor.status);
+    return add_erasures(entries, txn, network);
 }
 
 bool
@@ -99,25 +102,25 @@ saved_exists(const char *folder, const char *institution)
 }
 
 enum status
-saved_write(const struct saved_entries *s, const uint8_t seed[KEY_BYTES], const char *target,
-            const char *institution)
+saved_write(const struct saved_entries *entries, const uint8_t seed[KEY_BYTES],
+            const char *target, const char *institution)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
     snprintf(path, sizeof path, PATH_FORMAT, target, institution);
-    if (s->count == 0 || (!s->has_rows && !saved_exists(target, institution))) {
+    if (entries->count == 0 || (!entries->has_rows && !saved_exists(target, institution))) {
         return STATUS_OK;
     }
 
-    uint8_t key[KEY_BYTES], *file = xmalloc(SEAL_BYTES + TIME_BYTES + s->count);
+    uint8_t key[KEY_BYTES], *file = xmalloc(SEAL_BYTES + TIME_BYTES + entries->count);
     randombytes_buf(file, NONCE_BYTES);
-    put_be64(file + SEAL_BYTES, (uint64_t)s->at_s);
-    memcpy(file + SEAL_BYTES + TIME_BYTES, s->bytes, s->count);
+    put_be64(file + SEAL_BYTES, (uint64_t)entries->at_s);
+    memcpy(file + SEAL_BYTES + TIME_BYTES, entries->bytes, entries->count);
     derive_key(seed, key);
-    (void)crypto_secretbox_easy(file + NONCE_BYTES, file + SEAL_BYTES, TIME_BYTES + s->count,
-                                file, key);
+    (void)crypto_secretbox_easy(file + NONCE_BYTES, file + SEAL_BYTES,
+                                TIME_BYTES + entries->count, file, key);
     sodium_memzero(key, sizeof key);
 
-    const struct view whole = {file, SEAL_BYTES + TIME_BYTES + s->count};
+    const struct view whole = {file, SEAL_BYTES + TIME_BYTES + entries->count};
     const enum status st = file_write_own(path, whole, 0600, 0, error);
     free(file);
     return st;
@@ -134,7 +137,7 @@ saved_remove(const char *target, const char *institution)
 /* ---- restoring ---- */
 
 enum status
-saved_read(struct saved_entries *s, const uint8_t seed[KEY_BYTES], const char *folder,
+saved_read(struct saved_entries *entries, const uint8_t seed[KEY_BYTES], const char *folder,
            const char *institution)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
@@ -149,11 +152,11 @@ saved_read(struct saved_entries *s, const uint8_t seed[KEY_BYTES], const char *f
                                                   count - NONCE_BYTES, file, key) == 0;
     sodium_memzero(key, sizeof key);
 
-    if (opens && (int64_t)get_be64(file + SEAL_BYTES) >= s->at_s) {
-        free(s->bytes);
-        s->at_s = (int64_t)get_be64(file + SEAL_BYTES);
-        s->room = s->count = count - SEAL_BYTES - TIME_BYTES;
-        s->bytes = xmemdup(file + SEAL_BYTES + TIME_BYTES, s->count);
+    if (opens && (int64_t)get_be64(file + SEAL_BYTES) >= entries->at_s) {
+        free(entries->bytes);
+        entries->at_s = (int64_t)get_be64(file + SEAL_BYTES);
+        entries->room = entries->count = count - SEAL_BYTES - TIME_BYTES;
+        entries->bytes = xmemdup(file + SEAL_BYTES + TIME_BYTES, entries->count);
     }
     free(file);
     return opens ? STATUS_OK : STATUS_CORRUPT;
@@ -199,10 +202,10 @@ put_erasure(struct store_txn *txn, const char *network, const uint8_t person[HAN
 }
 
 enum status
-saved_put_back(const struct saved_entries *s, struct store_txn *txn, int64_t since_s)
+saved_put_back(const struct saved_entries *entries, struct store_txn *txn, int64_t since_s)
 {
     assert(since_s > 0);
-    for (struct view rest = {s->bytes, s->count}; rest.count > 0;) {
+    for (struct view rest = {entries->bytes, entries->count}; rest.count > 0;) {
         const char *network = (const char *)take_field(&rest).bytes;
         const struct view name = take_field(&rest), value = take_field(&rest);
         if (name.count == 0) {
@@ -216,5 +219,5 @@ saved_put_back(const struct saved_entries *s, struct store_txn *txn, int64_t sin
 
     /* The entries of a patient who was erased since the backup must leave the data file. */
     return store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
-                            (uint64_t)s->at_s);
+                            (uint64_t)entries->at_s);
 }

@@ -31,21 +31,22 @@ struct saved_entries {
 MUST_USE enum status saved_note_change(struct store_txn *txn);
 
 /* Append the rows and the erasures of a network. */
-MUST_USE enum status saved_add(struct saved_entries *s, struct store_txn *txn,
+MUST_USE enum status saved_add(struct saved_entries *entries, struct store_txn *txn,
                                const char *network);
 
-/* Replace the file in `target`.  Without s->has_rows, none is created. */
-MUST_USE enum status saved_write(const struct saved_entries *s, const uint8_t seed[KEY_BYTES],
-                                 const char *target, const char *institution);
+/* Replace the file in `target`.  Without entries->has_rows, none is created. */
+MUST_USE enum status saved_write(const struct saved_entries *entries,
+                                 const uint8_t seed[KEY_BYTES], const char *target,
+                                 const char *institution);
 
-/* Replace *s by the file in `folder`, unless that is older than s->at_s.
+/* Replace *entries by the file in `folder`, unless that is older than entries->at_s.
  * STATUS_CORRUPT: the file is damaged, or was written with another seed. */
-MUST_USE enum status saved_read(struct saved_entries *s, const uint8_t seed[KEY_BYTES],
+MUST_USE enum status saved_read(struct saved_entries *entries, const uint8_t seed[KEY_BYTES],
                                 const char *folder, const char *institution);
 
 /* Replace the store's entries by the saved ones, and note that those which changed at or after
  * `since_s` have to be resent.  Reopen the erasures that the store lacks. */
-MUST_USE enum status saved_put_back(const struct saved_entries *s, struct store_txn *txn,
+MUST_USE enum status saved_put_back(const struct saved_entries *entries, struct store_txn *txn,
                                     int64_t since_s);
 
 bool saved_exists(const char *folder, const char *institution);

@@ -18,21 +18,21 @@ enum { OPEN_DIRECTORIES = 16, PAUSE_NS = 100 * 1000 * 1000, STOP_TRIES = 20 };
 
 /* Make the demo's directory, and change into it. */
 static int
-enter(struct stage *s, const char *keep)
+enter(struct stage *stage, const char *keep)
 {
     const char *base = getenv("TMPDIR");
-    char made[sizeof s->directory];
+    char made[sizeof stage->directory];
     snprintf(made, sizeof made, "%s/huren-demo.XXXXXX",
              base != NULL && base[0] != '\0' ? base : "/tmp");
     const char *path = keep != NULL ? keep : made;
     if (keep != NULL ? mkdir(keep, 0700) != 0 && errno != EEXIST : mkdtemp(made) == NULL) {
-        return cli_error(s->cli, CLI_TROUBLE, "%s: %s", path, _(strerror(errno)));
+        return cli_error(stage->cli, CLI_TROUBLE, "%s: %s", path, _(strerror(errno)));
     }
     if (!file_is_empty_folder(path)) {
-        return cli_error(s->cli, CLI_TROUBLE, "%s is not an empty directory", path);
+        return cli_error(stage->cli, CLI_TROUBLE, "%s is not an empty directory", path);
     }
-    if (chdir(path) != 0 || getcwd(s->directory, sizeof s->directory) == NULL) {
-        return cli_error(s->cli, CLI_TROUBLE, "%s: %s", path, _(strerror(errno)));
+    if (chdir(path) != 0 || getcwd(stage->directory, sizeof stage->directory) == NULL) {
+        return cli_error(stage->cli, CLI_TROUBLE, "%s: %s", path, _(strerror(errno)));
     }
     return CLI_YES;
 }
@@ -93,16 +93,16 @@ stop_kept(struct cli *cli, const char *directory)
 /* Run the tour with its output in tour.txt, so that the start page's address is the first thing
  * on the screen.  The file is printed only if a step fails. */
 static void
-prepare_pages(struct stage *s)
+prepare_pages(struct stage *stage)
 {
     FILE *file = fopen("tour.txt", "w+e");
-    s->tour = file != NULL ? file : s->cli->out;
-    tour_run(s);
-    s->tour = s->cli->out;
+    stage->tour = file != NULL ? file : stage->cli->out;
+    tour_run(stage);
+    stage->tour = stage->cli->out;
     if (file != NULL) {
         rewind(file);
-        for (int c; s->failed && (c = fgetc(file)) != EOF;) {
-            fputc(c, s->cli->out);
+        for (int c; stage->failed && (c = fgetc(file)) != EOF;) {
+            fputc(c, stage->cli->out);
         }
         (void)fclose(file);
     }
@@ -118,44 +118,45 @@ say_where_to_begin(struct cli *cli)
 }
 
 static int
-play(struct stage *s, const char *keep, bool once)
+play(struct stage *stage, const char *keep, bool once)
 {
     if (once) {
-        s->brief = true;
-        fprintf(s->tour, "%s\n",
+        stage->brief = true;
+        fprintf(stage->tour, "%s\n",
                 _("Real nodes now start on this machine, with made-up patients. Some outputs "
                   "are shortened."));
-        tour_run(s);
+        tour_run(stage);
     } else {
-        prepare_pages(s);
+        prepare_pages(stage);
     }
-    const bool complete = stage_is_well(s);
-    if (complete && s->kept) {
-        say_where_to_begin(s->cli);
-        trial_print(s, keep);
+    const bool complete = stage_is_well(stage);
+    if (complete && stage->kept) {
+        say_where_to_begin(stage->cli);
+        trial_print(stage, keep);
         return CLI_YES;
     }
     if (complete && !once) {
-        fprintf(s->tour, "\n== %s\n",
+        fprintf(stage->tour, "\n== %s\n",
                 _("Press Ctrl-C to stop the nodes and delete their data."));
-        say_where_to_begin(s->cli);
-        (void)fflush(s->tour);
+        say_where_to_begin(stage->cli);
+        (void)fflush(stage->tour);
         while (!stage_is_interrupted()) {
             (void)nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
         }
     }
     for (unsigned node = 0; node < STAGE_NODES; node++) {
-        stage_stop(s, (enum stage_node)node);
+        stage_stop(stage, (enum stage_node)node);
     }
-    if (s->kept) {
+    if (stage->kept) {
         return CLI_TROUBLE;
     }
-    if (nftw(s->directory, remove_entry, OPEN_DIRECTORIES, FTW_DEPTH | FTW_PHYS) != 0) {
-        return cli_error(s->cli, CLI_TROUBLE, "%s: %s", s->directory, _(strerror(errno)));
+    if (nftw(stage->directory, remove_entry, OPEN_DIRECTORIES, FTW_DEPTH | FTW_PHYS) != 0) {
+        return cli_error(stage->cli, CLI_TROUBLE, "%s: %s", stage->directory,
+                         _(strerror(errno)));
     }
-    cli_print(s->cli, "\nThe nodes are stopped, and their data is deleted.\n");
+    cli_print(stage->cli, "\nThe nodes are stopped, and their data is deleted.\n");
     if (complete && once) {
-        cli_print(s->cli, "To open the pages in a browser, run huren demo.\n");
+        cli_print(stage->cli, "To open the pages in a browser, run huren demo.\n");
     }
     return complete ? CLI_YES : CLI_TROUBLE;
 }
@@ -177,13 +178,13 @@ cmd_demo(struct cli *cli, int argc, char **argv)
     if (stop != NULL) {
         return stop_kept(cli, stop);
     }
-    struct stage s = {
+    struct stage stage = {
         .cli = cli, .tour = cli->out, .kept = keep != NULL, .now_s = (int64_t)time(NULL)};
     /* All nodes share one machine, which may be too slow for the usual timeout. */
     (void)setenv("HUREN_LOOKUP_TIMEOUT_MS", "4000", 0);
     stage_catch_signals();
-    int code = enter(&s, keep);
-    code = code == CLI_YES ? play(&s, keep, once) : code;
-    free(s.said);
+    int code = enter(&stage, keep);
+    code = code == CLI_YES ? play(&stage, keep, once) : code;
+    free(stage.said);
     return code;
 }

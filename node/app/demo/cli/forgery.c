@@ -14,24 +14,24 @@
 /* Change "4.7" to "3.7" in the encrypted report of an evidence file.  The file carries the
  * report's key, so a forger can decrypt the report and encrypt it again. */
 static enum status
-change_value(uint8_t *file, size_t count, const Hr__Evidence *e)
+change_value(uint8_t *file, size_t count, const Hr__Evidence *evidence)
 {
-    uint8_t *record = memmem(file, count, e->record.data, e->record.len);
+    uint8_t *record = memmem(file, count, evidence->record.data, evidence->record.len);
     assert(record != NULL);
-    record_toggle_cipher(record, e->record.len, e->k.data);
-    uint8_t *value = memmem(record, e->record.len, "4.7", 3);
+    record_toggle_cipher(record, evidence->record.len, evidence->k.data);
+    uint8_t *value = memmem(record, evidence->record.len, "4.7", 3);
     if (value == NULL) {
         return STATUS_NOT_FOUND;
     }
     value[0] = '3';
-    record_toggle_cipher(record, e->record.len, e->k.data);
+    record_toggle_cipher(record, evidence->record.len, evidence->k.data);
     return STATUS_OK;
 }
 
 void
-tour_forgery(struct stage *s)
+tour_forgery(struct stage *stage)
 {
-    if (!stage_is_well(s)) {
+    if (!stage_is_well(stage)) {
         return;
     }
     const size_t head = strlen(EVIDENCE_HEAD);
@@ -49,9 +49,10 @@ tour_forgery(struct stage *s)
     pb_close(&box);
     free(file);
     if (st != STATUS_OK) {
-        stage_fail(s, "forged.hre", status_text(st));
+        stage_fail(stage, "forged.hre", status_text(st));
     }
 
-    stage_tell(s, _("Somebody changes the potassium in a copy of that file from 4.7 to 3.7."));
-    stage_show_whole(s, AUTHORITY, CLI_NO, ARGS("verify", "forged.hre", "--compact"));
+    stage_tell(stage,
+               _("Somebody changes the potassium in a copy of that file from 4.7 to 3.7."));
+    stage_show_whole(stage, AUTHORITY, CLI_NO, ARGS("verify", "forged.hre", "--compact"));
 }

@@ -7,12 +7,12 @@
 #define LABORATORY_FILE "lis.db"
 
 /* Whether this machine has SQLite's ODBC driver. */
-bool laboratory_is_possible(struct stage *s);
+bool laboratory_is_possible(struct stage *stage);
 
 /* The three changes to the database, in order: create the table with an earlier report, add the
  * patient's blood glucose, and correct that value. */
-void laboratory_create(struct stage *s);
-void laboratory_insert(struct stage *s);
-void laboratory_correct(struct stage *s);
+void laboratory_create(struct stage *stage);
+void laboratory_insert(struct stage *stage);
+void laboratory_correct(struct stage *stage);
 
 #endif

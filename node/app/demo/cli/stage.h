@@ -42,44 +42,45 @@ struct stage {
 void stage_catch_signals(void);
 bool stage_is_interrupted(void);
 /* Whether no step has failed and no signal has arrived. */
-bool stage_is_well(const struct stage *s);
-void stage_fail(struct stage *s, const char *what, const char *why);
+bool stage_is_well(const struct stage *stage);
+void stage_fail(struct stage *stage, const char *what, const char *why);
 
 /* Replace the progress line, which a terminal shows while the steps are written to a file. */
-void stage_progress(struct stage *s, const char *text);
-void stage_heading(struct stage *s, const char *text);
-void stage_tell(struct stage *s, const char *text);
+void stage_progress(struct stage *stage, const char *text);
+void stage_heading(struct stage *stage, const char *text);
+void stage_tell(struct stage *stage, const char *text);
 /* Print a line for the shell.  Where it is too wide, it continues after a backslash. */
-__attribute__((format(printf, 2, 3))) void stage_print_command(const struct stage *s,
+__attribute__((format(printf, 2, 3))) void stage_print_command(const struct stage *stage,
                                                                const char *format, ...);
 /* Whether the steps are printed to a terminal, and not into a file or a pipe. */
-bool stage_is_at_terminal(const struct stage *s);
-void stage_write(struct stage *s, const char *file, demo_sample *sample);
+bool stage_is_at_terminal(const struct stage *stage);
+void stage_write(struct stage *stage, const char *file, demo_sample *sample);
 
 /* Run and show a command, with its output unless the tour is brief.  Unless it ends with
  * `exit_code`, the output is shown in any case and the demo fails. */
-void stage_show(struct stage *s, enum stage_node node, int exit_code, const char *const *args);
+void stage_show(struct stage *stage, enum stage_node node, int exit_code,
+                const char *const *args);
 /* Like stage_show, but even a brief tour shows all of the output. */
-void stage_show_whole(struct stage *s, enum stage_node node, int exit_code,
+void stage_show_whole(struct stage *stage, enum stage_node node, int exit_code,
                       const char *const *args);
 /* Like stage_show, for a supporting step that must succeed and that a brief tour does not
  * show. */
-void stage_prepare(struct stage *s, enum stage_node node, const char *const *args);
+void stage_prepare(struct stage *stage, enum stage_node node, const char *const *args);
 /* Fail the demo unless the last command printed `text`.  If its output was omitted, show the
  * matching line. */
-void stage_expect(struct stage *s, const char *text);
+void stage_expect(struct stage *stage, const char *text);
 /* Run a command silently with --json and return its first object, which the caller releases.
  * Return NULL if the demo has failed. */
-json_t *stage_ask(struct stage *s, enum stage_node node, const char *const *args);
+json_t *stage_ask(struct stage *stage, enum stage_node node, const char *const *args);
 /* Like stage_ask, but discard the answer. */
-void stage_do(struct stage *s, enum stage_node node, const char *const *args);
+void stage_do(struct stage *stage, enum stage_node node, const char *const *args);
 /* Run a command with --json until `holds` accepts its first object.  The demo fails if that
  * takes more than three minutes. */
-void stage_wait(struct stage *s, enum stage_node node, const char *const *args,
+void stage_wait(struct stage *stage, enum stage_node node, const char *const *args,
                 bool (*holds)(const json_t *answer, const void *ctx), const void *ctx);
 
-void stage_start(struct stage *s, enum stage_node node);
+void stage_start(struct stage *stage, enum stage_node node);
 /* Stop a node's daemon and wait for it, even after the demo has failed. */
-void stage_stop(struct stage *s, enum stage_node node);
+void stage_stop(struct stage *stage, enum stage_node node);
 
 #endif

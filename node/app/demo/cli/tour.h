@@ -6,10 +6,10 @@
 
 /* Run the steps of the demo.  Unless the tour is brief, also run the extra steps, add data for
  * the pages, and print the address of the start page. */
-void tour_run(struct stage *s);
+void tour_run(struct stage *stage);
 
 /* The steps in forgery.c and township.c. tour_forgery needs a verified potassium.hre. */
-void tour_forgery(struct stage *s);
-void tour_township(struct stage *s);
+void tour_forgery(struct stage *stage);
+void tour_township(struct stage *stage);
 
 #endif

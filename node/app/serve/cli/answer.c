@@ -13,15 +13,15 @@ QUESTIONS(DECLARE)
 #define ROW(name) {#name, answer_##name},
 
 int
-answer(struct cli *cli, const struct ask *a, const json_t *question)
+answer(struct cli *cli, const struct ask *ask, const json_t *question)
 {
     static const struct {
         const char *name;
         question_answer *run;
     } all[] = {QUESTIONS(ROW)};
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-        if (strcmp(all[i].name, a->name) == 0) {
-            return all[i].run(cli, a, question);
+        if (strcmp(all[i].name, ask->name) == 0) {
+            return all[i].run(cli, ask, question);
         }
     }
     return CLI_TROUBLE;

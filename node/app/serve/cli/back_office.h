@@ -13,7 +13,7 @@
 /* Have a child process answer the request.  The calling thread must hold the turn lock
  * (commands/caller.h), which is released during the wait.  Return false, and log it, if the
  * child crashed, missed its deadline or did not start. */
-bool back_office_ask(const char *home, struct turn *t);
+bool back_office_ask(const char *home, struct turn *turn);
 
 /* The main function of the child process that back_office_ask starts.  Only the callbacks in
  * `options` are used; the parent sends the settings. */

@@ -16,73 +16,74 @@ struct whom {
 };
 
 static void
-put_search(struct page *p, const struct live_session *s)
+put_search(struct page *page, const struct live_session *session)
 {
-    page_html(p, "<div class=screen><p class=note>%s</p>",
+    page_html(page, "<div class=screen><p class=note>%s</p>",
               _("Check the patient's document first. You can then print who looked at the "
                 "results, or record that the patient refuses sharing."));
-    html_patient_form(p, s, "/access/patient", "");
+    html_patient_form(page, session, "/access/patient", "");
     page_html(
-        p,
+        page,
         "<label>%s<input name=number required maxlength=64 "
         "autocomplete=off spellcheck=false></label><button class=main>%s</button></form></div>",
         _("Document number"), _("Show"));
 }
 
 void
-clerk_get(struct turn *t)
+clerk_get(struct turn *turn)
 {
-    struct page p = {0};
-    turn_begin(t, &p, _("Patient's rights"));
-    put_search(&p, t->session);
-    turn_page(t, &p);
+    struct page page = {0};
+    turn_begin(turn, &page, _("Patient's rights"));
+    put_search(&page, turn->session);
+    turn_page(turn, &page);
 }
 
 static void
-put_state(struct page *p, const json_t *state)
+put_state(struct page *page, const json_t *state)
 {
     if (json_flag(state, "opted_out")) {
-        page_html(p, "%s",
+        page_html(page, "%s",
                   _("The patient has refused the sharing of this hospital's results since "));
-        html_time(p, json_text(state, "since"));
+        html_time(page, json_text(state, "since"));
     } else {
-        page_html(p, "%s", _("This hospital shares the patient's results within the network."));
+        page_html(page, "%s",
+                  _("This hospital shares the patient's results within the network."));
     }
 }
 
 static void
-put_waiting(struct page *p, const json_t *state)
+put_waiting(struct page *page, const json_t *state)
 {
     JSON_EACH (network, json_object_get(state, "waits_in")) {
         const char *name = json_string_value(network);
-        page_html(p, "<p class=alert>");
+        page_html(page, "<p class=alert>");
         if (json_flag(state, "uncertain")) {
-            page_html(p,
+            page_html(page,
                       _("The network %s cannot answer now. Its reports are not counted, and a "
                         "refusal that only it has recorded may be missing here."),
                       name);
         } else if (json_flag(state, "opted_out")) {
             page_html(
-                p,
+                page,
                 _("Not yet in full effect in the network %s: copies at other hospitals stay "
                   "readable until it can publish again. The request is saved and need not be "
                   "repeated."),
                 name);
         } else {
-            page_html(p,
+            page_html(page,
                       _("The results stay restricted in the network %s until it can publish "
                         "again. The request is saved and need not be repeated."),
                       name);
         }
-        page_html(p, "</p>");
+        page_html(page, "</p>");
     }
     JSON_EACH (network, json_object_get(state, "copies_in")) {
-        page_html(p, "<p class=alert>");
-        page_html(p,
+        page_html(page, "<p class=alert>");
+        page_html(page,
                   _("This hospital no longer reaches the network %s, so copies at its members "
                     "stay readable."),
                   json_string_value(network));
-        page_html(p, "</p>");
+        page_html(page, "</p>");
     }
 }
 
@@ -104,138 +105,141 @@ put_button(struct page *page, const struct turn *turn, const struct whom *whom, 
 }
 
 static void
-put_choice(struct page *p, const struct turn *t, const struct whom *w, const json_t *state)
+put_choice(struct page *page, const struct turn *turn, const struct whom *whom,
+           const json_t *state)
 {
     const bool out = json_flag(state, "opted_out");
-    page_html(p, "<article class=\"screen %s\"><p class=verdict role=status>",
+    page_html(page, "<article class=\"screen %s\"><p class=verdict role=status>",
               out ? "barred" : "should");
-    put_state(p, state);
-    page_html(p, "</p><p class=note>");
-    page_html(p, _("Current reports: %lld, of which restricted: %lld."),
+    put_state(page, state);
+    page_html(page, "</p><p class=note>");
+    page_html(page, _("Current reports: %lld, of which restricted: %lld."),
               (long long)json_number(state, "reports"),
               (long long)json_number(state, "restricted"));
     if (json_number(state, "grants_ended") > 0) {
-        page_html(p, " %s", _("Earlier grants to other hospitals were ended."));
+        page_html(page, " %s", _("Earlier grants to other hospitals were ended."));
     }
-    page_html(p, " %s</p>",
+    page_html(page, " %s</p>",
               json_number(state, "clinics") > 0
                   ? _("It was recorded for the hosted clinics too.")
                   : _("This applies to this hospital only."));
-    put_waiting(p, state);
-    html_other_hosts(p, state);
+    put_waiting(page, state);
+    html_other_hosts(page, state);
     if (json_number(state, "copied") > 0) {
-        page_html(p, "<p class=alert>%s</p>",
+        page_html(page, "<p class=alert>%s</p>",
                   _("Others may still read some reports. Ask the IT department to run huren "
                     "optout out."));
     }
-    put_button(p, t, w, out);
-    page_html(p, "</article>");
+    put_button(page, turn, whom, out);
+    page_html(page, "</article>");
 }
 
 /* List the other hospitals that hold the patient's results.  `holders` is the daemon's answer,
  * or NULL if there was none. */
 static void
-put_holders(struct page *p, const json_t *holders)
+put_holders(struct page *page, const json_t *holders)
 {
     const json_t *others = json_object_get(holders, "others");
     if (holders == NULL) {
-        page_html(p, "<p class=alert>%s</p>",
+        page_html(page, "<p class=alert>%s</p>",
                   _("The other hospitals that hold results could not be determined."));
         return;
     }
     if (json_array_size(others) == 0) {
-        page_html(p, "<p>%s</p>",
+        page_html(page, "<p>%s</p>",
                   _("This node knows of no other hospital with results under this document."));
         return;
     }
-    page_html(p, "<p>%s</p><ul>",
+    page_html(page, "<p>%s</p><ul>",
               _("These hospitals hold results too. Go to each of them to refuse sharing or to "
                 "ask who looked:"));
     JSON_EACH (one, others) {
-        page_html(p, "<li>%s", json_text(one, "name"));
+        page_html(page, "<li>%s", json_text(one, "name"));
     }
-    page_html(p, "</ul>");
+    page_html(page, "</ul>");
 }
 
 /* The sheet for the patient.  `table` is finished HTML. */
 static void
-put_sheet(struct page *p, const struct turn *t, const struct whom *w, const json_t *state,
-          const json_t *holders, const char *table)
+put_sheet(struct page *page, const struct turn *turn, const struct whom *whom,
+          const json_t *state, const json_t *holders, const char *table)
 {
-    size_t count = strlen(w->number);
+    size_t count = strlen(whom->number);
     page_html(
-        p, "<p class=\"note screen\">%s</p><section class=sheet><h2>%s</h2><p>%s · %s %s%s · ",
+        page,
+        "<p class=\"note screen\">%s</p><section class=sheet><h2>%s</h2><p>%s · %s %s%s · ",
         _("Press Ctrl+P to print this sheet for the patient (A4)."),
-        _("Who looked at my results"), turn_institution(t), html_card_name(w->type),
-        _("Number ending in "), w->number + (count > NUMBER_SHOWN ? count - NUMBER_SHOWN : 0));
-    html_unix_time(p, t->q->now_s);
-    page_html(p, "</p><p>");
+        _("Who looked at my results"), turn_institution(turn), html_card_name(whom->type),
+        _("Number ending in "),
+        whom->number + (count > NUMBER_SHOWN ? count - NUMBER_SHOWN : 0));
+    html_unix_time(page, turn->q->now_s);
+    page_html(page, "</p><p>");
     if (state != NULL) {
-        put_state(p, state);
+        put_state(page, state);
     }
-    page_html(p, "</p>");
-    put_waiting(p, state);
-    put_holders(p, holders);
-    page_markup(p, table);
-    watermark_put(p, w->user, t->q->now_s);
-    page_html(p, "<p class=signed><span>%s%s</span><span>%s</span></p></section>",
-              _("Issued by: "), w->user, _("Seal:"));
+    page_html(page, "</p>");
+    put_waiting(page, state);
+    put_holders(page, holders);
+    page_markup(page, table);
+    watermark_put(page, whom->user, turn->q->now_s);
+    page_html(page, "<p class=signed><span>%s%s</span><span>%s</span></p></section>",
+              _("Issued by: "), whom->user, _("Seal:"));
 }
 
 void
-clerk_post(struct turn *t)
+clerk_post(struct turn *turn)
 {
-    struct whom w;
-    struct page p = {0};
+    struct whom whom;
+    struct page page = {0};
     char action[8], *why;
-    turn_field(t, "type", w.type, sizeof w.type);
-    turn_field(t, "number", w.number, sizeof w.number);
-    turn_field(t, "do", action, sizeof action);
-    snprintf(w.patient, sizeof w.patient, "%s:%s", w.type, w.number);
-    snprintf(w.user, sizeof w.user, "%s", t->session->user);
+    turn_field(turn, "type", whom.type, sizeof whom.type);
+    turn_field(turn, "number", whom.number, sizeof whom.number);
+    turn_field(turn, "do", action, sizeof action);
+    snprintf(whom.patient, sizeof whom.patient, "%s:%s", whom.type, whom.number);
+    snprintf(whom.user, sizeof whom.user, "%s", turn->session->user);
     /* Apply the limit on patients here, because the list of accesses does not go through
      * ask.h. */
-    if (!gate_patient(t, w.patient)) {
-        sodium_memzero(&w, sizeof w);
-        turn_say(t, 429, gate_limit_text());
+    if (!gate_patient(turn, whom.patient)) {
+        sodium_memzero(&whom, sizeof whom);
+        turn_say(turn, 429, gate_limit_text());
         return;
     }
-    (void)turn_members(t);
-    json_auto_t *states =
-        turn_list(t, "optout",
-                  json_pack("{s:b,s:s,s:s,s:s}", "with_clinics", turn_is_ticked(t, "clinics"),
-                            "action", action[0] == '\0' ? "status" : action, "patient",
-                            w.patient, "person", w.user),
-                  &why);
+    (void)turn_members(turn);
+    json_auto_t *states = turn_list(turn, "optout",
+                                    json_pack("{s:b,s:s,s:s,s:s}", "with_clinics",
+                                              turn_is_ticked(turn, "clinics"), "action",
+                                              action[0] == '\0' ? "status" : action, "patient",
+                                              whom.patient, "person", whom.user),
+                                    &why);
     const json_t *state = json_array_get(states, 0);
     struct site_reply holders =
-        turn_call(t, "holders",
-                  json_pack("{s:[{s:s,s:s}],s:s}", "patients", "type", w.type, "value",
-                            w.number, "person_id", w.user));
+        turn_call(turn, "holders",
+                  json_pack("{s:[{s:s,s:s}],s:s}", "patients", "type", whom.type, "value",
+                            whom.number, "person_id", whom.user));
     struct site_reply who =
-        TURN_SERVICE(t, SITE_TEXT, audit_who_table(t->cli, w.patient, w.user));
-    if (t->session == NULL) {
-        turn_go(t, "/");
+        TURN_SERVICE(turn, SITE_TEXT, audit_who_table(turn->cli, whom.patient, whom.user));
+    if (turn->session == NULL) {
+        turn_go(turn, "/");
     } else {
-        t->a->status = why == NULL && who.code == 0 ? 200 : 422;
-        turn_begin(t, &p, _("Patient's rights"));
-        put_search(&p, t->session);
-        html_why(&p, why != NULL || who.code == 0 ? why : turn_reason(who.why));
+        turn->a->status = why == NULL && who.code == 0 ? 200 : 422;
+        turn_begin(turn, &page, _("Patient's rights"));
+        put_search(&page, turn->session);
+        html_why(&page, why != NULL || who.code == 0 ? why : turn_reason(who.why));
         if (state != NULL) {
-            put_choice(&p, t, &w, state);
+            put_choice(&page, turn, &whom, state);
         } else if (who.code == 0) {
             /* A restored node cannot tell the state yet, but takes an opt-out. */
-            page_html(&p, "<div class=screen>");
-            put_button(&p, t, &w, false);
-            page_html(&p, "</div>");
+            page_html(&page, "<div class=screen>");
+            put_button(&page, turn, &whom, false);
+            page_html(&page, "</div>");
         }
         if (who.code == 0 && who.text != NULL) {
-            put_sheet(&p, t, &w, state, json_array_get(holders.answers, 0), who.text);
+            put_sheet(&page, turn, &whom, state, json_array_get(holders.answers, 0), who.text);
         }
-        turn_page(t, &p);
+        turn_page(turn, &page);
     }
     site_reply_free(&who);
     site_reply_free(&holders);
     free(why);
-    sodium_memzero(&w, sizeof w);
+    sodium_memzero(&whom, sizeof whom);
 }

@@ -8,11 +8,11 @@
 extern const struct route access_routes[];
 
 /* The handlers in emergencies.c. */
-void emergencies_get(struct turn *t);
-void emergencies_post(struct turn *t);
+void emergencies_get(struct turn *turn);
+void emergencies_post(struct turn *turn);
 
 /* The handlers in clerk.c. */
-void clerk_get(struct turn *t);
-void clerk_post(struct turn *t);
+void clerk_get(struct turn *turn);
+void clerk_post(struct turn *turn);
 
 #endif

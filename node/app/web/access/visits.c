@@ -48,18 +48,18 @@ visit_state(json_t *question, enum basis_kind kind, enum basis_how how, const ch
 void
 visit_remember(struct visits *all, const char *member, const json_t *question, int64_t now_s)
 {
-    struct visit v = {.stated_s = now_s,
-                      .kind = basis_kind_named(json_text(question, "basis")),
-                      .how = basis_how_named(json_text(question, "consent_how"))};
-    snprintf(v.reason, sizeof v.reason, "%s", json_text(question, "emergency_reason"));
-    key_of(member, question, now_s, &v.key);
-    size_t i = find(all, &v.key);
+    struct visit visit = {.stated_s = now_s,
+                          .kind = basis_kind_named(json_text(question, "basis")),
+                          .how = basis_how_named(json_text(question, "consent_how"))};
+    snprintf(visit.reason, sizeof visit.reason, "%s", json_text(question, "emergency_reason"));
+    key_of(member, question, now_s, &visit.key);
+    size_t i = find(all, &visit.key);
     if (i == all->count) {
         i = all->next;
         all->next = (all->next + 1) % VISITS_MAX;
         all->count += all->count < VISITS_MAX;
     }
-    all->at[i] = v;
+    all->at[i] = visit;
 }
 
 void
@@ -71,9 +71,9 @@ visit_recall(const struct visits *all, const char *member, json_t *question, int
     }
     key_of(member, question, now_s, &key);
     size_t i = find(all, &key);
-    const struct visit *v = &all->at[i];
-    if (i < all->count &&
-        now_s - v->stated_s < (v->kind == BASIS_EMERGENCY ? VISIT_EMERGENCY_S : VISIT_S)) {
-        visit_state(question, v->kind, v->how, v->reason, v->stated_s);
+    const struct visit *visit = &all->at[i];
+    if (i < all->count && now_s - visit->stated_s <
+                              (visit->kind == BASIS_EMERGENCY ? VISIT_EMERGENCY_S : VISIT_S)) {
+        visit_state(question, visit->kind, visit->how, visit->reason, visit->stated_s);
     }
 }

@@ -9,34 +9,34 @@
 /* The functions of report.c. today_load returns the object that worklist_show fills, or sets an
  * error response and returns NULL. today_done frees a service's reply; if the service failed or
  * the session has ended, it sets the response and returns false. */
-json_t *today_load(struct turn *t);
-bool today_done(struct turn *t, struct site_reply reply);
+json_t *today_load(struct turn *turn);
+bool today_done(struct turn *turn, struct site_reply reply);
 /* Whether the user may also open and print reports that were not added on this page.  An
  * operator may not, except at a hosted clinic, whose operator is its physician. */
-bool today_may_open_all(const struct turn *t);
+bool today_may_open_all(const struct turn *turn);
 /* Write a notice for each unanswered dispute in `list`, or only for those of the entry `only`.
  */
-void today_put_disputes(struct page *p, const struct turn *t, const json_t *list,
+void today_put_disputes(struct page *page, const struct turn *turn, const json_t *list,
                         const json_t *only);
-void today_put_value(struct page *p, const json_t *result);
+void today_put_value(struct page *page, const json_t *result);
 /* Write the input field of a cell, with a hint if the cell has a mistake.  Return false and
  * write nothing if the cell does not exist, or if it has no mistake and `always` is false.
  * `result` is NULL for a cell of the whole report. */
-bool today_put_cell(struct page *p, const json_t *entry, const char *field,
+bool today_put_cell(struct page *page, const json_t *entry, const char *field,
                     const json_t *result, bool always);
-void today_end(struct turn *t, struct page *p);
-void today_report(struct turn *t);
+void today_end(struct turn *turn, struct page *page);
+void today_report(struct turn *turn);
 
 /* The handlers in today.c show the table of reports and process its forms. */
-void today_get(struct turn *t);
-void today_act(struct turn *t);
-void today_upload(struct turn *t);
+void today_get(struct turn *turn);
+void today_act(struct turn *turn);
+void today_upload(struct turn *turn);
 
 /* typing.c has the form for typed results, and the template. */
-void typing_put_form(struct page *p, const struct turn *t, const json_t *entries,
+void typing_put_form(struct page *page, const struct turn *turn, const json_t *entries,
                      const char *now);
-void typing_post(struct turn *t);
-void typing_template(struct turn *t);
+void typing_post(struct turn *turn);
+void typing_template(struct turn *turn);
 /* Name a report that does not say what was ordered: by its only result, by the panel that its
  * results belong to, or else by their number. */
 enum { TYPING_TITLE_CHARS = 64 };

@@ -8,77 +8,77 @@
 /* Return whether a caveat of the look-up means that an acceptance may not have been found.  A
  * silent hospital hides some if this node has no copy of its log. */
 static bool
-may_hide_acceptance(const struct caveat *c)
+may_hide_acceptance(const struct caveat *caveat)
 {
     static const bool hides[CAVEAT_KIND_COUNT] = {
         [CAVEAT_KIND_relative] = true, [CAVEAT_KIND_own_behind] = true,
         [CAVEAT_KIND_silent] = true,   [CAVEAT_KIND_no_key] = true,
         [CAVEAT_KIND_left_out] = true, [CAVEAT_KIND_contradictions] = true};
-    return hides[c->kind];
+    return hides[caveat->kind];
 }
 
 /* Return whether a caveat says how far the search went.  A correction that is newer than the
  * last USB drive is not known here. */
 static bool
-limits_search(const struct caveat *c)
+limits_search(const struct caveat *caveat)
 {
-    return c->kind == CAVEAT_KIND_other_network || c->kind == CAVEAT_KIND_by_drive ||
-           c->kind == CAVEAT_KIND_drive_late;
+    return caveat->kind == CAVEAT_KIND_other_network || caveat->kind == CAVEAT_KIND_by_drive ||
+           caveat->kind == CAVEAT_KIND_drive_late;
 }
 
 bool
-acceptance_list_is_whole(const struct order_values *a)
+acceptance_list_is_whole(const struct order_values *values)
 {
-    const Hr__Answer__CaseFile *file = a->lookup->case_file;
+    const Hr__Answer__CaseFile *file = values->lookup->case_file;
     bool is_whole = !file->erased && file->lost_until == 0;
     for (size_t i = 0; i < file->n_accepted; i++) {
         is_whole &= file->accepted[i]->lack <= HR__ANSWER__ACCEPTANCE__LACK__paper;
     }
-    CAVEATS_EACH (c, a->caveats) {
-        is_whole &= !may_hide_acceptance(c);
+    CAVEATS_EACH (caveat, values->caveats) {
+        is_whole &= !may_hide_acceptance(caveat);
     }
     return is_whole;
 }
 
 static void
-put_gaps(const struct desk *d, const json_t *unsaved)
+put_gaps(const struct desk *desk, const json_t *unsaved)
 {
-    const Hr__Answer__CaseFile *file = d->a->lookup->case_file;
+    const Hr__Answer__CaseFile *file = desk->a->lookup->case_file;
     char since[ALERT_TIME_CHARS], until[ALERT_TIME_CHARS];
-    if (!acceptance_list_is_whole(d->a) || json_array_size(unsaved) > 0) {
-        page_html(d->p, "<p class=\"tell critical\">%s</p>",
+    if (!acceptance_list_is_whole(desk->a) || json_array_size(unsaved) > 0) {
+        page_html(desk->p, "<p class=\"tell critical\">%s</p>",
                   _("This case file is not complete."));
     }
     if (file->erased) {
-        page_html(d->p, "<p class=tell>%s</p>",
+        page_html(desk->p, "<p class=tell>%s</p>",
                   _("This hospital has erased the patient's data, and with them acceptances "
                     "of this visit."));
     }
     if (file->lost_until != 0) {
         page_html(
-            d->p,
+            desk->p,
             _("<p class=tell>This node was restored from a backup. Acceptances between %s "
               "and %s may be missing.</p>"),
             alerts_moment(file->lost_since, since), alerts_moment(file->lost_until, until));
     }
-    CAVEATS_EACH (c, d->a->caveats) {
-        if (may_hide_acceptance(c) || limits_search(c)) {
-            page_html(d->p, "<p class=tell>%s</p>", desk_caveat_words(c));
+    CAVEATS_EACH (caveat, desk->a->caveats) {
+        if (may_hide_acceptance(caveat) || limits_search(caveat)) {
+            page_html(desk->p, "<p class=tell>%s</p>", desk_caveat_words(caveat));
         }
     }
     JSON_EACH (sentence, unsaved) {
-        page_html(d->p, "<p class=tell>%s</p>", json_string_value(sentence));
+        page_html(desk->p, "<p class=tell>%s</p>", json_string_value(sentence));
     }
 }
 
 static void
-put_mark(struct page *p, const char *words, const char *detail)
+put_mark(struct page *page, const char *words, const char *detail)
 {
-    page_html(p, "<p class=bad>%s%s%s</p>", words, detail[0] == '\0' ? "" : _(": "), detail);
+    page_html(page, "<p class=bad>%s%s%s</p>", words, detail[0] == '\0' ? "" : _(": "), detail);
 }
 
 static void
-put_marks(struct page *p, const Hr__Answer__Acceptance *one)
+put_marks(struct page *page, const Hr__Answer__Acceptance *one)
 {
     static const char *const lacks[] = {
         [HR__ANSWER__ACCEPTANCE__LACK__paper] = N_("On paper: file the patient's copy"),
@@ -92,20 +92,20 @@ put_marks(struct page *p, const Hr__Answer__Acceptance *one)
     char words[ALERT_CHARS], when[ALERT_TIME_CHARS];
 
     if (one->fate == HR__ANSWER__ACCEPTANCE__FATE__corrected) {
-        put_mark(p, _("Corrected since"), quantity_text(one->new_value).text);
+        put_mark(page, _("Corrected since"), quantity_text(one->new_value).text);
     } else if (one->fate == HR__ANSWER__ACCEPTANCE__FATE__withdrawn) {
-        put_mark(p, _("Withdrawn since"), one->misfiled);
+        put_mark(page, _("Withdrawn since"), one->misfiled);
     }
     if (one->lack != HR__ANSWER__ACCEPTANCE__LACK__nothing &&
         (size_t)one->lack < sizeof lacks / sizeof *lacks) {
-        put_mark(p, _(lacks[one->lack]), "");
+        put_mark(page, _(lacks[one->lack]), "");
     }
     if (one->identity_in_doubt[0] != '\0') {
-        page_html(p, "<p class=bad>%s%s</p>", _("IDENTITY IN DOUBT: "),
+        page_html(page, "<p class=bad>%s%s</p>", _("IDENTITY IN DOUBT: "),
                   alerts_words(one->identity_in_doubt, words));
     }
     if (one->repeated_at != 0) {
-        page_html(p, _("<p>A repeat was ordered on %s</p>"),
+        page_html(page, _("<p>A repeat was ordered on %s</p>"),
                   alerts_moment(one->repeated_at, when));
     }
 }
@@ -144,20 +144,20 @@ put_flag(const struct desk *desk, const Hr__Answer__Acceptance *accepted)
 }
 
 static void
-put_acceptance(const struct desk *d, const Hr__Answer__Acceptance *one)
+put_acceptance(const struct desk *desk, const Hr__Answer__Acceptance *one)
 {
     char when[ALERT_TIME_CHARS];
     const bool is_on_paper = one->lack == HR__ANSWER__ACCEPTANCE__LACK__paper;
-    page_html(d->p, "<tr><th scope=row>%s<td>%s",
-              one->item[0] == '\0' ? _("A sensitive test") : phrase_item(d, one->item).text,
+    page_html(desk->p, "<tr><th scope=row>%s<td>%s",
+              one->item[0] == '\0' ? _("A sensitive test") : phrase_item(desk, one->item).text,
               quantity_text(one->value).text);
-    put_flag(d, one);
+    put_flag(desk, one);
 
-    page_html(d->p, "<td>%s %s%s%s<td>%s %s<td>", one->issuer_name,
+    page_html(desk->p, "<td>%s %s%s%s<td>%s %s<td>", one->issuer_name,
               is_on_paper ? "" : one->examined_at,
               one->report_id[0] == '\0' ? "" : _(", report no. "), one->report_id,
               alerts_moment(one->accepted_at, when), one->person);
-    put_marks(d->p, one);
+    put_marks(desk->p, one);
 }
 
 static void
@@ -183,26 +183,26 @@ put_acceptances(const struct desk *desk, const Hr__Answer__CaseFile *file)
 }
 
 void
-acceptance_list_put(const struct desk *d, const char *hospital, const json_t *asked,
+acceptance_list_put(const struct desk *desk, const char *hospital, const json_t *asked,
                     const json_t *unsaved)
 {
-    const Hr__Answer__CaseFile *file = d->a->lookup->case_file;
-    page_html(d->p, "<div class=sum><h1>%s</h1></div>",
+    const Hr__Answer__CaseFile *file = desk->a->lookup->case_file;
+    page_html(desk->p, "<div class=sum><h1>%s</h1></div>",
               _("Accepted results of other hospitals"));
-    put_gaps(d, unsaved);
+    put_gaps(desk, unsaved);
 
     /* The head of the table is printed on each page, so each page names its patient. */
-    page_html(d->p, "<table class=\"card sheet\"><thead><tr><th colspan=5>%s　", hospital);
-    desk_sheet_patient(d, asked);
-    page_html(d->p, "<tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>", _("Accepted test"),
+    page_html(desk->p, "<table class=\"card sheet\"><thead><tr><th colspan=5>%s　", hospital);
+    desk_sheet_patient(desk, asked);
+    page_html(desk->p, "<tr><th>%s<th>%s<th>%s<th>%s<th>%s</thead>", _("Accepted test"),
               _("Accepted value"), _("Report"), _("Accepted on, and by"), _("Remarks"));
-    put_acceptances(d, file);
+    put_acceptances(desk, file);
     if (file->n_accepted == 0) {
-        page_html(d->p, "<tr><td colspan=5>%s", _("No acceptance of this visit was found."));
+        page_html(desk->p, "<tr><td colspan=5>%s", _("No acceptance of this visit was found."));
     }
 
-    page_html(d->p, "</table><p class=s>%s %s", desk_scope(d).text, _("Looked up "));
-    html_time(d->p, d->a->at);
-    page_html(d->p, "</p><p><br>%s</p>",
+    page_html(desk->p, "</table><p class=s>%s %s", desk_scope(desk).text, _("Looked up "));
+    html_time(desk->p, desk->a->at);
+    page_html(desk->p, "</p><p><br>%s</p>",
               _("Physician's signature: ________________  Date: ____________"));
 }

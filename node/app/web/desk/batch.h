@@ -25,9 +25,9 @@ struct batch {
 };
 
 /* Send the request `outcome`, and return its exit code. *why is NULL on success.  Other
- * requests are served meanwhile, so *v is looked up again, and becomes NULL if the view is
+ * requests are served meanwhile, so *view is looked up again, and becomes NULL if the view is
  * gone. */
-int outcome_call(struct turn *t, struct live_view **v, json_t *args, json_t *internal,
+int outcome_call(struct turn *turn, struct live_view **view, json_t *args, json_t *internal,
                  char **why);
 
 /* Return the arguments that record `what` for all `decisions`, or NULL if there are none. */
@@ -35,7 +35,7 @@ json_t *outcome_args(const json_t *decisions, const char *what);
 
 /* Add a result to the batch unless the same outcome is already recorded, so that a form that is
  * sent twice records it once. */
-void batch_add(struct batch *b, const struct order_row *r, enum row_outcome outcome);
+void batch_add(struct batch *batch, const struct order_row *row, enum row_outcome outcome);
 
 /* Whether two batches fit into one call, which has one reason for all repeats and one
  * `assisted` flag. */
@@ -44,6 +44,7 @@ bool batch_can_share_call(const struct batch *a, const struct batch *b);
 /* Record a batch.  An acceptance is logged in the network that prompts for its item, if that
  * network has the same result.  This answers the prompt, and counts the report in only one
  * network. */
-int batch_record(struct turn *t, struct live_view **v, const struct batch *b, char **why);
+int batch_record(struct turn *turn, struct live_view **view, const struct batch *batch,
+                 char **why);
 
 #endif

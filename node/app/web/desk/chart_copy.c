@@ -15,7 +15,7 @@
 /* The state of one download.  It holds its own references, because the session may end during
  * any call to the daemon. */
 struct copy {
-    struct turn *t;
+    struct turn *turn;
     json_t *asked;
     struct order_values found; /* the answer of the look-up for the case file */
     struct folder folder;
@@ -24,118 +24,123 @@ struct copy {
 };
 
 static enum status
-add_text(struct copy *c, const char *name, char *text)
+add_text(struct copy *copy, const char *name, char *text)
 {
-    const enum status st = folder_add(&c->folder, name, text_view(text));
+    const enum status st = folder_add(&copy->folder, name, text_view(text));
     free(text);
     return st;
 }
 
 static void
-begin_sheet(struct page *p, const char *title)
+begin_sheet(struct page *page, const char *title)
 {
-    page_head(p, title);
-    page_html(p, "<link rel=stylesheet href=sheet.css><main>");
+    page_head(page, title);
+    page_html(page, "<link rel=stylesheet href=sheet.css><main>");
 }
 
 static enum status
-add_order_sheet(struct copy *c, struct live_view *v)
+add_order_sheet(struct copy *copy, struct live_view *view)
 {
-    const struct site_options *o = &c->t->site->options;
+    const struct site_options *options = &copy->turn->site->options;
     /* The file must not contain the secrets of the real session. */
-    const struct live_session nobody = {.used_s = c->t->q->now_s};
-    json_auto_t *elsewhere = doctor_lines_elsewhere(c->t->session, v);
-    json_auto_t *whole = json_array_size(elsewhere) == 0
-                             ? NULL
-                             : doctor_orders(c->t->session, v, o->policy(o->ctx));
+    const struct live_session nobody = {.used_s = copy->turn->q->now_s};
+    json_auto_t *elsewhere = doctor_lines_elsewhere(copy->turn->session, view);
+    json_auto_t *whole =
+        json_array_size(elsewhere) == 0
+            ? NULL
+            : doctor_orders(copy->turn->session, view, options->policy(options->ctx));
     struct order_model order;
-    enum status st = desk_model_without(v, elsewhere, &order);
+    enum status st = desk_model_without(view, elsewhere, &order);
     if (st == STATUS_OK) {
-        struct page p = {0};
-        begin_sheet(&p, _("Results of other hospitals, for the chart"));
-        desk_sheet(&(struct desk){.p = &p,
+        struct page page = {0};
+        begin_sheet(&page, _("Results of other hospitals, for the chart"));
+        desk_sheet(&(struct desk){.p = &page,
                                   .s = &nobody,
-                                  .v = v,
+                                  .v = view,
                                   .lines = &order,
                                   .a = &order.answer,
-                                  .policy = o->policy(o->ctx),
+                                  .policy = options->policy(options->ctx),
                                   .printed = true,
                                   .elsewhere = elsewhere,
                                   .whole = whole});
-        page_html(&p, "</main>");
-        st = add_text(c, "sheet.html", page_take(&p));
+        page_html(&page, "</main>");
+        st = add_text(copy, "sheet.html", page_take(&page));
     }
     order_model_free(&order);
     return st;
 }
 
 static enum status
-add_list(struct copy *c)
+add_list(struct copy *copy)
 {
-    const struct site_options *o = &c->t->site->options;
-    struct page p = {0};
-    begin_sheet(&p, _("Accepted results of other hospitals"));
-    acceptance_list_put(
-        &(struct desk){.p = &p, .a = &c->found, .policy = o->policy(o->ctx), .printed = true},
-        turn_institution(c->t), c->asked, c->unsaved);
-    page_html(&p, "</main>");
-    TRY(add_text(c, "accepted.html", page_take(&p)));
-    return folder_add(&c->folder, "sheet.css", embedded_find("web/app.css")->data);
+    const struct site_options *options = &copy->turn->site->options;
+    struct page page = {0};
+    begin_sheet(&page, _("Accepted results of other hospitals"));
+    acceptance_list_put(&(struct desk){.p = &page,
+                                       .a = &copy->found,
+                                       .policy = options->policy(options->ctx),
+                                       .printed = true},
+                        turn_institution(copy->turn), copy->asked, copy->unsaved);
+    page_html(&page, "</main>");
+    TRY(add_text(copy, "accepted.html", page_take(&page)));
+    return folder_add(&copy->folder, "sheet.css", embedded_find("web/app.css")->data);
 }
 
 static enum status
-add_form(struct copy *c, const struct order_row *r, Hr__Report report)
+add_form(struct copy *copy, const struct order_row *row, Hr__Report report)
 {
-    const struct site_options *o = &c->t->site->options;
-    const char *patient_name =
-        json_has_text(c->asked, "name") ? json_text(c->asked, "name") : c->found.reported_name;
+    const struct site_options *options = &copy->turn->site->options;
+    const char *patient_name = json_has_text(copy->asked, "name")
+                                   ? json_text(copy->asked, "name")
+                                   : copy->found.reported_name;
     char name[40], now[CHARTER_TIME_CHARS];
-    struct page p = {0};
+    struct page page = {0};
     Hr__Patient patient = HR__PATIENT__INIT;
     patient.name = (char *)(uintptr_t)patient_name;
-    patient.sex = (char *)(uintptr_t)json_text(c->asked, "sex");
-    patient.birth_date = (char *)(uintptr_t)json_text(c->asked, "birth_date");
+    patient.sex = (char *)(uintptr_t)json_text(copy->asked, "sex");
+    patient.birth_date = (char *)(uintptr_t)json_text(copy->asked, "birth_date");
     report.patient = &patient;
-    charter_time_text(c->t->q->now_s, now);
-    report_page_begin(&p, r->report_id);
-    watermark_put_styled(&p, json_text(c->asked, "person"), c->t->q->now_s);
-    page_html(&p, _("<p>Case file of %s: "), turn_institution(c->t));
-    desk_sheet_patient(&(struct desk){.p = &p, .a = &c->found}, c->asked);
-    page_html(&p, "</p><p>%s %s</p>",
+    charter_time_text(copy->turn->q->now_s, now);
+    report_page_begin(&page, row->report_id);
+    watermark_put_styled(&page, json_text(copy->asked, "person"), copy->turn->q->now_s);
+    page_html(&page, _("<p>Case file of %s: "), turn_institution(copy->turn));
+    desk_sheet_patient(&(struct desk){.p = &page, .a = &copy->found}, copy->asked);
+    page_html(&page, "</p><p>%s %s</p>",
               _("This copy was made from the issuer's data. Results of sensitive tests are "
                 "left out."),
-              c->found.lookup->older_left_out > 0
+              copy->found.lookup->older_left_out > 0
                   ? _("Values that were measured again may be missing too.")
                   : "");
-    if (r->in_doubt) {
+    if (row->in_doubt) {
         char words[ALERT_CHARS];
-        page_html(&p, "<p><b>%s%s</b></p>", _("IDENTITY IN DOUBT: "),
-                  alerts_words(r->result->identity_in_doubt, words));
+        page_html(&page, "<p><b>%s%s</b></p>", _("IDENTITY IN DOUBT: "),
+                  alerts_words(row->result->identity_in_doubt, words));
     }
-    report_page_form(&p, &(struct report_form){.report = &report,
-                                               .institution = r->issuer_name,
-                                               .printed_at = now,
-                                               .catalog = policy_set_catalog(o->policy(o->ctx)),
-                                               .marks = REPORT_MARKS_PUBLISHED,
-                                               .fields = {[REPORT_PATIENT_ID] = json_text(
-                                                              c->asked, "number_shown")}});
-    snprintf(name, sizeof name, "report-%zu.html", c->reports);
-    return add_text(c, name, report_page_end(&p));
+    report_page_form(
+        &page, &(struct report_form){
+                   .report = &report,
+                   .institution = row->issuer_name,
+                   .printed_at = now,
+                   .catalog = policy_set_catalog(options->policy(options->ctx)),
+                   .marks = REPORT_MARKS_PUBLISHED,
+                   .fields = {[REPORT_PATIENT_ID] = json_text(copy->asked, "number_shown")}});
+    snprintf(name, sizeof name, "report-%zu.html", copy->reports);
+    return add_text(copy, name, report_page_end(&page));
 }
 
 static void
-note_unsaved(struct copy *c, const struct order_row *r, const char *why)
+note_unsaved(struct copy *copy, const struct order_row *row, const char *why)
 {
-    json_array_append_new(c->unsaved,
+    json_array_append_new(copy->unsaved,
                           json_sprintf(_("An attachment of report %s of %s is missing. %s"),
-                                       r->report_id, r->issuer_name, why));
+                                       row->report_id, row->issuer_name, why));
 }
 
 static enum status
-add_attachment(struct copy *c, const struct order_row *r, const char *hash, size_t number)
+add_attachment(struct copy *copy, const struct order_row *row, const char *hash, size_t number)
 {
-    if (r->details->attachments_by_stick[0] != '\0') {
-        note_unsaved(c, r,
+    if (row->details->attachments_by_stick[0] != '\0') {
+        note_unsaved(copy, row,
                      _("Request its attachments by USB drive on the order's page, and "
                        "download again when they have arrived."));
         return STATUS_OK;
@@ -143,60 +148,61 @@ add_attachment(struct copy *c, const struct order_row *r, const char *hash, size
 
     char name[80];
     struct site_reply reply =
-        turn_call(c->t, "images",
-                  json_pack("{s:s,s:s,s:I,s:s,s:s}", "do", "attachment", "origin", r->origin,
-                            "leaf", (json_int_t)r->leaf, "sha256", hash, "person_id",
-                            json_text(c->asked, "person")));
+        turn_call(copy->turn, "images",
+                  json_pack("{s:s,s:s,s:I,s:s,s:s}", "do", "attachment", "origin", row->origin,
+                            "leaf", (json_int_t)row->leaf, "sha256", hash, "person_id",
+                            json_text(copy->asked, "person")));
     const struct view file = {(uint8_t *)reply.text, reply.size};
     const struct attachment_type *type = reply.code == 0 ? attachment_type_of(file) : NULL;
     enum status st = STATUS_OK;
     if (type == NULL) {
-        note_unsaved(c, r, turn_reason(reply.why));
+        note_unsaved(copy, row, turn_reason(reply.why));
     } else {
-        snprintf(name, sizeof name, "report-%zu-%zu.%s", c->reports, number, type->extension);
-        st = folder_add(&c->folder, name, file);
+        snprintf(name, sizeof name, "report-%zu-%zu.%s", copy->reports, number,
+                 type->extension);
+        st = folder_add(&copy->folder, name, file);
     }
     site_reply_free(&reply);
     return st;
 }
 
-/* Add the report of `r` and its attachments to the download.  The report is reassembled from
+/* Add the report of `row` and its attachments to the download.  The report is reassembled from
  * the answer, which has one row for each value. */
 static enum status
-add_report(struct copy *c, const struct order_row *r)
+add_report(struct copy *copy, const struct order_row *row)
 {
     json_auto_t *files = json_object();
-    Hr__Report report = *r->report;
+    Hr__Report report = *row->report;
     report.n_items = 0;
-    report.items = xcalloc(c->found.results.count, sizeof *report.items);
-    c->reports++;
+    report.items = xcalloc(copy->found.results.count, sizeof *report.items);
+    copy->reports++;
 
     enum status st = STATUS_OK;
-    ROWS_EACH (one, c->found.results) {
-        if (!one->opened || !rows_same_report(one, r)) {
+    ROWS_EACH (one, copy->found.results) {
+        if (!one->opened || !rows_same_report(one, row)) {
             continue;
         }
         report.items[report.n_items++] = one->report->items[0];
         for (size_t k = 0; k < one->details->n_attachments; k++) {
             const char *hash = one->details->attachments[k]->sha256;
             if (desk_first_time(files, hash)) {
-                THEN(st, add_attachment(c, one, hash, json_object_size(files)));
+                THEN(st, add_attachment(copy, one, hash, json_object_size(files)));
             }
         }
     }
-    THEN(st, add_form(c, r, report));
+    THEN(st, add_form(copy, row, report));
     free(report.items);
     return st;
 }
 
 static enum status
-add_reports(struct copy *c)
+add_reports(struct copy *copy)
 {
     json_auto_t *seen = json_object();
-    ROWS_EACH (r, c->found.results) {
-        json_auto_t *entry = json_sprintf("%s/%lld", r->origin, r->leaf);
-        if (r->opened && desk_first_time(seen, json_string_value(entry))) {
-            TRY(add_report(c, r));
+    ROWS_EACH (row, copy->found.results) {
+        json_auto_t *entry = json_sprintf("%s/%lld", row->origin, row->leaf);
+        if (row->opened && desk_first_time(seen, json_string_value(entry))) {
+            TRY(add_report(copy, row));
         }
     }
     return STATUS_OK;
@@ -205,10 +211,10 @@ add_reports(struct copy *c)
 /* Look up the accepted reports.  Only a look-up of all reports includes the values that nobody
  * ordered.  The session may end during this call. */
 static struct site_reply
-look_up(struct turn *t, const struct live_view *v)
+look_up(struct turn *turn, const struct live_view *view)
 {
     static const char *const of_order[] = {"items", "report", "paper", "order", "critical"};
-    json_auto_t *unordered = json_deep_copy(v->question);
+    json_auto_t *unordered = json_deep_copy(view->question);
     for (size_t i = 0; i < sizeof of_order / sizeof *of_order; i++) {
         json_object_del(unordered, of_order[i]);
     }
@@ -218,44 +224,45 @@ look_up(struct turn *t, const struct live_view *v)
     json_t *accepted = json_array();
     const char *decision;
     json_t *done;
-    json_object_foreach(v->done, decision, done)
+    json_object_foreach(view->done, decision, done)
     {
         if (json_says(done, "what", "recognized")) {
             json_array_append_new(accepted, json_string(decision));
         }
     }
 
-    json_auto_t *question = doctor_question(t, unordered);
-    return turn_ask(t, "lookup", question,
+    json_auto_t *question = doctor_question(turn, unordered);
+    return turn_ask(turn, "lookup", question,
                     json_pack("{s:b,s:b,s:o}", "case_file", 1, "history_later", 1,
                               "accepted_on_pages", accepted));
 }
 
 void
-chart_copy_get(struct turn *t, struct live_view *v)
+chart_copy_get(struct turn *turn, struct live_view *view)
 {
-    json_auto_t *asked = json_incref(v->asked), *unsaved = json_array();
-    struct copy c = {.t = t, .asked = asked, .unsaved = unsaved};
-    snprintf(t->back, sizeof t->back, "/lookup/%s", v->id);
-    enum status st = v->settled ? add_order_sheet(&c, v) : STATUS_OK;
+    json_auto_t *asked = json_incref(view->asked), *unsaved = json_array();
+    struct copy copy = {.turn = turn, .asked = asked, .unsaved = unsaved};
+    snprintf(turn->back, sizeof turn->back, "/lookup/%s", view->id);
+    enum status st = view->settled ? add_order_sheet(&copy, view) : STATUS_OK;
 
-    struct site_reply reply = look_up(t, v);
+    struct site_reply reply = look_up(turn, view);
     const bool is_answered = reply.typed != NULL && reply.typed->found->case_file != NULL;
-    THEN(st, is_answered ? order_values_read(reply.typed, NULL, &c.found) : STATUS_UNAVAILABLE);
-    THEN(st, add_reports(&c));
-    THEN(st, add_list(&c));
-    THEN(st, folder_end(&c.folder));
+    THEN(st,
+         is_answered ? order_values_read(reply.typed, NULL, &copy.found) : STATUS_UNAVAILABLE);
+    THEN(st, add_reports(&copy));
+    THEN(st, add_list(&copy));
+    THEN(st, folder_end(&copy.folder));
 
     if (st == STATUS_OK) {
         const bool is_whole =
-            acceptance_list_is_whole(&c.found) && json_array_size(unsaved) == 0;
-        turn_download(t, "application/zip", is_whole ? "chart.zip" : "chart-incomplete.zip",
-                      c.folder.bytes, c.folder.count);
+            acceptance_list_is_whole(&copy.found) && json_array_size(unsaved) == 0;
+        turn_download(turn, "application/zip", is_whole ? "chart.zip" : "chart-incomplete.zip",
+                      copy.folder.bytes, copy.folder.count);
     } else {
-        turn_say(t, 502, reply.typed == NULL ? turn_reason(reply.why) : _(status_text(st)));
-        free(c.folder.bytes);
+        turn_say(turn, 502, reply.typed == NULL ? turn_reason(reply.why) : _(status_text(st)));
+        free(copy.folder.bytes);
     }
-    free(c.folder.zip.directory);
-    order_values_free(&c.found);
+    free(copy.folder.zip.directory);
+    order_values_free(&copy.found);
     site_reply_free(&reply);
 }

@@ -7,6 +7,6 @@
 
 #include "node/app/web/turn.h"
 
-void chart_copy_get(struct turn *t, struct live_view *v);
+void chart_copy_get(struct turn *turn, struct live_view *view);
 
 #endif

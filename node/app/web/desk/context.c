@@ -4,20 +4,20 @@
 #include "node/app/web/desk/other_reports.h"
 
 static bool
-is_other_abnormal(const struct desk *d, const struct order_row *r)
+is_other_abnormal(const struct desk *desk, const struct order_row *row)
 {
-    const bool is_current = r->abnormal && !r->superseded && r->standing != ROW_OLDER;
-    if (!is_current || r->alarm || result_is_other_assay(r->result) ||
-        lines_have(d->lines, r, ROLE_BESIDE)) {
+    const bool is_current = row->abnormal && !row->superseded && row->standing != ROW_OLDER;
+    if (!is_current || row->alarm || result_is_other_assay(row->result) ||
+        lines_have(desk->lines, row, ROLE_BESIDE)) {
         return false;
     }
-    ROWS_EACH (critical, d->a->unresolved) {
-        if (rows_same_value(critical, r) && desk_line_of_critical(d, critical) != NULL) {
+    ROWS_EACH (critical, desk->a->unresolved) {
+        if (rows_same_value(critical, row) && desk_line_of_critical(desk, critical) != NULL) {
             return false;
         }
     }
-    LINES_EACH (l, d->lines) {
-        if (line_uses_draw(l, r)) {
+    LINES_EACH (line, desk->lines) {
+        if (line_uses_draw(line, row)) {
             return true;
         }
     }
@@ -25,45 +25,45 @@ is_other_abnormal(const struct desk *d, const struct order_row *r)
 }
 
 static void
-put_abnormal(const struct desk *d)
+put_abnormal(const struct desk *desk)
 {
-    const struct order_rows lists[] = {d->a->abnormal, d->a->results};
+    const struct order_rows lists[] = {desk->a->abnormal, desk->a->results};
     const struct order_row *last = NULL;
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
-        ROWS_EACH (r, lists[i]) {
-            if (!is_other_abnormal(d, r)) {
+        ROWS_EACH (row, lists[i]) {
+            if (!is_other_abnormal(desk, row)) {
                 continue;
             }
             if (last == NULL) {
-                page_html(d->p, "<li><span class=name>%s</span><div class=\"what dense\">",
+                page_html(desk->p, "<li><span class=name>%s</span><div class=\"what dense\">",
                           _("Other abnormal values"));
             }
-            if (last == NULL || last->at_ms != r->at_ms || !rows_same_draw(last, r)) {
-                page_html(d->p, "<span class=\"s v\">");
-                desk_source(d, r);
-                page_html(d->p, "%s</span>", _(": "));
+            if (last == NULL || last->at_ms != row->at_ms || !rows_same_draw(last, row)) {
+                page_html(desk->p, "<span class=\"s v\">");
+                desk_source(desk, row);
+                page_html(desk->p, "%s</span>", _(": "));
             }
-            desk_short_value(d, r, r);
-            last = r;
+            desk_short_value(desk, row, row);
+            last = row;
         }
     }
     if (last != NULL) {
-        page_html(d->p, "</div>");
+        page_html(desk->p, "</div>");
     }
 }
 
 void
-desk_outside_order(const struct desk *d)
+desk_outside_order(const struct desk *desk)
 {
     struct page rows = {0};
-    struct desk block = *d;
+    struct desk block = *desk;
     block.p = &rows;
     put_abnormal(&block);
     desk_inventory(&block);
     if (rows.size > 0) {
-        page_html(d->p, "<section class=\"card outside\"><ul class=list>");
-        page_markup(d->p, rows.bytes);
-        page_html(d->p, "</ul></section>");
+        page_html(desk->p, "<section class=\"card outside\"><ul class=list>");
+        page_markup(desk->p, rows.bytes);
+        page_html(desk->p, "</ul></section>");
     }
     free(rows.bytes);
 }

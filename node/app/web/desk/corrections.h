@@ -6,7 +6,7 @@
 #include "node/app/web/turn.h"
 
 /* Set live_session.unread_recalls for the banner.  The session may end meanwhile. */
-void corrections_count(struct turn *t);
+void corrections_count(struct turn *turn);
 
 /* The page that lists the notices, and its form, which opens a patient or marks a notice as
  * read. */

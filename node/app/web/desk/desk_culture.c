@@ -34,11 +34,11 @@ category_named(const char *text)
 /* Laboratories send the interpretation as the value, or as a flag (OBX-8) beside the MIC.  A
  * row whose statements disagree has no category, and is shown as it was sent. */
 static size_t
-category_of(const struct order_row *r)
+category_of(const struct order_row *row)
 {
-    size_t found = category_named(r->value);
-    for (size_t i = 0; i < r->measured->n_flags; i++) {
-        size_t k = category_named(r->measured->flags[i]);
+    size_t found = category_named(row->value);
+    for (size_t i = 0; i < row->measured->n_flags; i++) {
+        size_t k = category_named(row->measured->flags[i]);
         if (k != 0 && found != 0 && k != found) {
             return 0;
         }
@@ -48,23 +48,23 @@ category_of(const struct order_row *r)
 }
 
 static void
-put_test(const struct desk *d, const struct order_row *r, size_t category)
+put_test(const struct desk *desk, const struct order_row *row, size_t category)
 {
-    page_html(d->p, "<span>"); /* The span keeps an antibiotic and its MIC on one line. */
-    page_html(d->p, "%s", phrase_row(d, r).text);
+    page_html(desk->p, "<span>"); /* The span keeps an antibiotic and its MIC on one line. */
+    page_html(desk->p, "%s", phrase_row(desk, row).text);
     if (category == 0) {
-        page_html(d->p, " ");
-        desk_value(d, r);
-    } else if (category_named(r->value) == 0) {
-        page_html(d->p, " <small>%s%s%s</small>", r->value, unit_gap(r->unit),
-                  unit_text(r->unit));
+        page_html(desk->p, " ");
+        desk_value(desk, row);
+    } else if (category_named(row->value) == 0) {
+        page_html(desk->p, " <small>%s%s%s</small>", row->value, unit_gap(row->unit),
+                  unit_text(row->unit));
     }
-    page_html(d->p, "</span>");
+    page_html(desk->p, "</span>");
 }
 
 /* The state of one organism's antibiogram while its table is being written. */
 struct antibiogram {
-    const struct desk *d;
+    const struct desk *desk;
     const struct order_row *isolate;
     bool is_unassigned;      /* This table lists the drug tests that name no organism. */
     const char *shared_note; /* This note is written once, below the tests. */
@@ -72,34 +72,35 @@ struct antibiogram {
 };
 
 static bool
-add_test(struct antibiogram *t, const struct order_row *test)
+add_test(struct antibiogram *antibiogram, const struct order_row *test)
 {
-    const struct category *c = &categories[t->category];
-    if (strcmp(test->value, t->isolate->germ) == 0 || category_of(test) != t->category) {
+    const struct category *category = &categories[antibiogram->category];
+    if (strcmp(test->value, antibiogram->isolate->germ) == 0 ||
+        category_of(test) != antibiogram->category) {
         return false;
     }
-    if (t->in_table++ == 0) {
-        if (t->is_unassigned) {
-            page_html(t->d->p, "<p><span class=\"tag amber\">%s</span></p>",
+    if (antibiogram->in_table++ == 0) {
+        if (antibiogram->is_unassigned) {
+            page_html(antibiogram->desk->p, "<p><span class=\"tag amber\">%s</span></p>",
                       _("The report does not say to which organism these tests belong"));
         }
-        page_html(t->d->p, "<table class=ast>");
+        page_html(antibiogram->desk->p, "<table class=ast>");
     }
-    if (t->in_category++ == 0) {
-        page_html(t->d->p, "<tr class=\"%s\"><th scope=row>%s</th> <td>", c->class,
-                  _(c->title));
+    if (antibiogram->in_category++ == 0) {
+        page_html(antibiogram->desk->p, "<tr class=\"%s\"><th scope=row>%s</th> <td>",
+                  category->class, _(category->title));
     } else {
-        page_html(t->d->p, "%s", _(", "));
+        page_html(antibiogram->desk->p, "%s", _(", "));
     }
-    put_test(t->d, test, t->category);
+    put_test(antibiogram->desk, test, antibiogram->category);
     return true;
 }
 
 static bool
-has_own_row(const struct antibiogram *t, const Hr__Item *test)
+has_own_row(const struct antibiogram *antibiogram, const Hr__Item *test)
 {
-    ROWS_EACH (r, t->d->a->results) {
-        if (strcmp(r->item, test->code) == 0 && rows_same_germ(r, t->isolate)) {
+    ROWS_EACH (row, antibiogram->desk->a->results) {
+        if (strcmp(row->item, test->code) == 0 && rows_same_germ(row, antibiogram->isolate)) {
             return true;
         }
     }
@@ -128,14 +129,14 @@ note_of_all_tests(const Hr__Report *report, const char *organism)
 /* Add the susceptibility tests that were not ordered, which follow the organism in the report
  * of `carrier`.  They have no caveats, so any doubt or note is written beside the test. */
 static void
-add_unordered_tests(struct antibiogram *t, const struct order_row *carrier)
+add_unordered_tests(struct antibiogram *antibiogram, const struct order_row *carrier)
 {
     for (size_t i = 1; i < carrier->report->n_items; i++) {
         const Hr__Item *item = carrier->report->items[i];
         const char *status = decision_status(carrier->report, item);
         if (status == NULL || strcmp(status, "cancelled") == 0 ||
-            t->is_unassigned != (item->organism[0] == '\0') ||
-            (!t->is_unassigned && has_own_row(t, item))) {
+            antibiogram->is_unassigned != (item->organism[0] == '\0') ||
+            (!antibiogram->is_unassigned && has_own_row(antibiogram, item))) {
             continue;
         }
         struct order_row test = *carrier;
@@ -146,61 +147,63 @@ add_unordered_tests(struct antibiogram *t, const struct order_row *carrier)
         test.abnormal = false;
         test.side = SIDE_UNKNOWN;
         test.specimen = item->specimen[0] != '\0' ? item->specimen : carrier->report->specimen;
-        if (!rows_same_germ(&test, t->isolate) || !add_test(t, &test)) {
+        if (!rows_same_germ(&test, antibiogram->isolate) || !add_test(antibiogram, &test)) {
             continue;
         }
         if (item->doubtful || strcmp(status, "preliminary") == 0) {
-            page_html(t->d->p, " <span class=\"tag amber\">%s</span>", _("unconfirmed"));
+            page_html(antibiogram->desk->p, " <span class=\"tag amber\">%s</span>",
+                      _("unconfirmed"));
         }
         if (item->note[0] == '\0') {
             continue;
         }
         if (strcmp(item->note, note_of_all_tests(carrier->report, item->organism)) == 0) {
-            t->shared_note = item->note;
+            antibiogram->shared_note = item->note;
         } else {
-            page_html(t->d->p, " <small>%s</small>", item->note);
+            page_html(antibiogram->desk->p, " <small>%s</small>", item->note);
         }
     }
 }
 
 static void
-put_table(const struct desk *d, const struct order_row *r, bool is_unassigned)
+put_table(const struct desk *desk, const struct order_row *row, bool is_unassigned)
 {
-    struct antibiogram t = {.d = d, .isolate = r, .is_unassigned = is_unassigned};
-    for (; t.category < CATEGORIES; t.category++) {
-        const struct order_row *carrier = r;
-        t.in_category = 0;
-        ROWS_EACH (one, d->a->results) {
-            if (rows_same_germ(one, r)) {
+    struct antibiogram antibiogram = {
+        .desk = desk, .isolate = row, .is_unassigned = is_unassigned};
+    for (; antibiogram.category < CATEGORIES; antibiogram.category++) {
+        const struct order_row *carrier = row;
+        antibiogram.in_category = 0;
+        ROWS_EACH (one, desk->a->results) {
+            if (rows_same_germ(one, row)) {
                 if (!is_unassigned) {
-                    (void)add_test(&t, one);
+                    (void)add_test(&antibiogram, one);
                 }
                 carrier = carrier->report->n_items > 1 ? carrier : one;
             }
         }
-        add_unordered_tests(&t, carrier);
-        page_html(d->p, t.in_category > 0 ? "</td></tr>" : " ");
+        add_unordered_tests(&antibiogram, carrier);
+        page_html(desk->p, antibiogram.in_category > 0 ? "</td></tr>" : " ");
     }
-    if (t.shared_note != NULL) {
-        page_html(d->p, "<tr><th scope=row>%s</th> <td>%s</td></tr>", _("Remarks"),
-                  t.shared_note);
+    if (antibiogram.shared_note != NULL) {
+        page_html(desk->p, "<tr><th scope=row>%s</th> <td>%s</td></tr>", _("Remarks"),
+                  antibiogram.shared_note);
     }
-    page_html(d->p, t.in_table > 0 ? "</table>" : " ");
+    page_html(desk->p, antibiogram.in_table > 0 ? "</table>" : " ");
 }
 
 void
-desk_culture(const struct desk *d, const struct order_row *r)
+desk_culture(const struct desk *desk, const struct order_row *row)
 {
-    const struct order_row *last = r;
-    page_html(d->p, "<b>%s</b> <small>%s</small>", r->germ, fit_specimen(row_result(r)));
-    if (r->measured->doubtful && strcmp(r->value, r->germ) == 0) {
-        page_html(d->p, " <span class=\"tag amber\">%s</span>", _("unconfirmed"));
+    const struct order_row *last = row;
+    page_html(desk->p, "<b>%s</b> <small>%s</small>", row->germ, fit_specimen(row_result(row)));
+    if (row->measured->doubtful && strcmp(row->value, row->germ) == 0) {
+        page_html(desk->p, " <span class=\"tag amber\">%s</span>", _("unconfirmed"));
     }
-    put_table(d, r, false);
-    ROWS_EACH (one, d->a->results) {
-        last = one->report->n_items > 1 && rows_same_report(one, r) ? one : last;
+    put_table(desk, row, false);
+    ROWS_EACH (one, desk->a->results) {
+        last = one->report->n_items > 1 && rows_same_report(one, row) ? one : last;
     }
-    if (rows_same_germ(last, r)) {
-        put_table(d, r, true);
+    if (rows_same_germ(last, row)) {
+        put_table(desk, row, true);
     }
 }

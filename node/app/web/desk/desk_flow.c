@@ -9,176 +9,178 @@
 enum { FIXED_COLUMNS = 4, SCREEN_LINES = 14 };
 
 struct sheet {
-    const struct desk *d;
-    const struct flow *f;
+    const struct desk *desk;
+    const struct flow *flow;
     struct desk_axis axis;
     size_t span;
 };
 
 static void
-put_dates(const struct sheet *s)
+put_dates(const struct sheet *sheet)
 {
-    struct page *p = s->d->p;
-    page_html(p, "<tr class=dates><th><b>%s</b><th>%s", _("Laboratory"),
+    struct page *page = sheet->desk->p;
+    page_html(page, "<tr class=dates><th><b>%s</b><th>%s", _("Laboratory"),
               _("Reference interval"));
-    if (s->f->earlier) {
-        page_html(p, "<th class=day><b>%s</b>", _("Earlier"));
+    if (sheet->flow->earlier) {
+        page_html(page, "<th class=day><b>%s</b>", _("Earlier"));
     }
-    for (const struct flow_column *c = s->f->columns; c < s->f->columns + s->f->column_count;
-         c++) {
-        page_html(p, "<th class=day><b>");
-        if (c->first != c->last) {
-            desk_day(s->d, c->first->examined_at);
-            page_html(p, "–</b><b>");
+    for (const struct flow_column *column = sheet->flow->columns;
+         column < sheet->flow->columns + sheet->flow->column_count; column++) {
+        page_html(page, "<th class=day><b>");
+        if (column->first != column->last) {
+            desk_day(sheet->desk, column->first->examined_at);
+            page_html(page, "–</b><b>");
         }
-        int days = desk_day(s->d, c->last->examined_at);
-        page_html(p, "</b><span>");
-        if (days > 1 && c->first == c->last) {
-            page_html(p, _("%d days ago"), days);
+        int days = desk_day(sheet->desk, column->last->examined_at);
+        page_html(page, "</b><span>");
+        if (days > 1 && column->first == column->last) {
+            page_html(page, _("%d days ago"), days);
         }
-        page_html(p, "</span>%s", desk_hospital(c->last));
+        page_html(page, "</span>%s", desk_hospital(column->last));
     }
-    page_html(p, "<th>%s<th>%s", _("Trend"), _("Verdict on the latest value"));
+    page_html(page, "<th>%s<th>%s", _("Trend"), _("Verdict on the latest value"));
 }
 
 /* Whether the flowsheet shows this caveat as a remark.  Among those omitted are informational
  * caveats, and those that say that a value is critical or earlier, which the row's tag and the
  * column already show. */
 static bool
-is_remark(const struct caveat *c, bool latest)
+is_remark(const struct caveat *caveat, bool latest)
 {
-    return desk_is_printed(c) && (c->newer == NULL || c->newer->not_after == 0) &&
-           c->kind != CAVEAT_KIND_critical && c->severity > CAVEAT_INFO &&
-           (latest || !c->only_earlier);
+    return desk_is_printed(caveat) &&
+           (caveat->newer == NULL || caveat->newer->not_after == 0) &&
+           caveat->kind != CAVEAT_KIND_critical && caveat->severity > CAVEAT_INFO &&
+           (latest || !caveat->only_earlier);
 }
 
 /* Write the cell with a test's newest value in `column`.  The column "Earlier" stays empty
  * unless it holds the test's latest value.  That value also carries its date, because a phone's
  * screen shows no columns. */
 static void
-put_cell(const struct sheet *s, const struct flow_run *line, size_t column)
+put_cell(const struct sheet *sheet, const struct flow_run *line, size_t column)
 {
-    const struct desk *d = s->d;
-    const struct flow_row *v = line->at;
-    bool earlier = column == s->f->column_count, remark = false;
-    while (v < line->at + line->count && flow_column(s->f, v->r) != column) {
-        v++;
+    const struct desk *desk = sheet->desk;
+    const struct flow_row *row = line->at;
+    bool earlier = column == sheet->flow->column_count, remark = false;
+    while (row < line->at + line->count && flow_column(sheet->flow, row->order_row) != column) {
+        row++;
     }
-    page_html(d->p, "<td class=v>");
-    bool latest = v == line->at;
-    if (v == line->at + line->count || (earlier && !latest)) {
+    page_html(desk->p, "<td class=v>");
+    bool latest = row == line->at;
+    if (row == line->at + line->count || (earlier && !latest)) {
         return;
     }
-    page_html(d->p, "<a class=\"%s%s\" title=\"", latest ? "last" : "",
-              v->r->void_value ? " void" : "");
-    html_time(d->p, v->r->examined_at);
-    CAVEATS_EACH (c, v->r->caveats) {
-        if (is_remark(c, latest)) {
-            page_html(d->p, " %s", c->text);
+    page_html(desk->p, "<a class=\"%s%s\" title=\"", latest ? "last" : "",
+              row->order_row->void_value ? " void" : "");
+    html_time(desk->p, row->order_row->examined_at);
+    CAVEATS_EACH (caveat, row->order_row->caveats) {
+        if (is_remark(caveat, latest)) {
+            page_html(desk->p, " %s", caveat->text);
             remark = true;
         }
     }
-    page_html(d->p, "\" href=\"");
-    desk_link(d, v->r);
-    page_html(d->p, "\">");
+    page_html(desk->p, "\" href=\"");
+    desk_link(desk, row->order_row);
+    page_html(desk->p, "\">");
     if (latest) {
-        page_html(d->p, "<span class=\"when%s\">", earlier ? "" : " narrow");
-        desk_day(d, v->r->examined_at);
-        page_html(d->p, "</span> ");
+        page_html(desk->p, "<span class=\"when%s\">", earlier ? "" : " narrow");
+        desk_day(desk, row->order_row->examined_at);
+        page_html(desk->p, "</span> ");
     }
-    desk_number(d, v->r);
-    page_html(d->p, "%s</a>", remark ? "*" : "");
+    desk_number(desk, row->order_row);
+    page_html(desk->p, "%s</a>", remark ? "*" : "");
 }
 
 static void
-put_line(const struct sheet *s, const struct flow_run *line, json_t *seen)
+put_line(const struct sheet *sheet, const struct flow_run *line, json_t *seen)
 {
-    const struct desk *d = s->d;
-    const struct order_row *r = line->at->r;
-    page_html(d->p, "<tr class=\"%s\"><th scope=row>%s", r->alarm ? "crit" : "",
-              phrase_row(d, r).text);
+    const struct desk *desk = sheet->desk;
+    const struct order_row *row = line->at->order_row;
+    page_html(desk->p, "<tr class=\"%s\"><th scope=row>%s", row->alarm ? "crit" : "",
+              phrase_row(desk, row).text);
     const bool needs_specimen =
-        r->item[0] == '\0' || text_begins(text_view(r->item), "LAB.BG.");
-    if (needs_specimen && strstr(phrase_row(d, r).text, r->specimen) == NULL) {
-        page_html(d->p, " <small>%s</small>", r->specimen);
+        row->item[0] == '\0' || text_begins(text_view(row->item), "LAB.BG.");
+    if (needs_specimen && strstr(phrase_row(desk, row).text, row->specimen) == NULL) {
+        page_html(desk->p, " <small>%s</small>", row->specimen);
     }
-    desk_qualifiers(d, r);
-    if (r->critical) {
-        page_html(d->p, " <span class=\"tag red\">%s</span>",
-                  r->unclear ? row_alarm_label(r) : _("Critical"));
+    desk_qualifiers(desk, row);
+    if (row->critical) {
+        page_html(desk->p, " <span class=\"tag red\">%s</span>",
+                  row->unclear ? row_alarm_label(row) : _("Critical"));
     }
-    if (r->corrected) {
-        page_html(d->p, " <span class=\"tag amber\">%s</span>", _("Corrected"));
+    if (row->corrected) {
+        page_html(desk->p, " <span class=\"tag amber\">%s</span>", _("Corrected"));
     }
-    page_html(d->p, "<td class=s>%s %s", r->reference, unit_text(r->unit));
-    if (s->f->earlier) {
-        put_cell(s, line, s->f->column_count);
+    page_html(desk->p, "<td class=s>%s %s", row->reference, unit_text(row->unit));
+    if (sheet->flow->earlier) {
+        put_cell(sheet, line, sheet->flow->column_count);
     }
-    for (size_t i = 0; i < s->f->column_count; i++) {
-        put_cell(s, line, i);
+    for (size_t i = 0; i < sheet->flow->column_count; i++) {
+        put_cell(sheet, line, i);
     }
-    page_html(d->p, "<td>");
-    desk_trend(d, &s->axis, r);
-    page_html(d->p, "<td>");
-    desk_unordered_verdict(d, r);
-    CAVEATS_EACH (c, r->caveats) {
-        if (is_remark(c, true) && desk_first_time(seen, c->text)) {
-            page_html(d->p, "<tr><td colspan=%zu>", s->span);
-            desk_caveat(d, c, phrase_row(d, r).text);
+    page_html(desk->p, "<td>");
+    desk_trend(desk, &sheet->axis, row);
+    page_html(desk->p, "<td>");
+    desk_unordered_verdict(desk, row);
+    CAVEATS_EACH (caveat, row->caveats) {
+        if (is_remark(caveat, true) && desk_first_time(seen, caveat->text)) {
+            page_html(desk->p, "<tr><td colspan=%zu>", sheet->span);
+            desk_caveat(desk, caveat, phrase_row(desk, row).text);
         }
     }
 }
 
 static void
-put_table(const struct sheet *s, bool folded)
+put_table(const struct sheet *sheet, bool folded)
 {
     json_auto_t *seen = json_object();
     size_t group = SIZE_MAX, since_dates = 0;
-    page_html(s->d->p, "<table><thead>");
-    put_dates(s);
-    for (const struct flow_run *l = s->f->lines; l < s->f->lines + s->f->line_count; l++) {
-        if ((l->folded && !s->d->printed) != folded) {
+    page_html(sheet->desk->p, "<table><thead>");
+    put_dates(sheet);
+    for (const struct flow_run *run = sheet->flow->lines;
+         run < sheet->flow->lines + sheet->flow->line_count; run++) {
+        if ((run->folded && !sheet->desk->printed) != folded) {
             continue;
         }
-        if (l->at->group != group) {
-            group = l->at->group;
+        if (run->at->group != group) {
+            group = run->at->group;
             json_object_clear(seen);
-            page_html(s->d->p, "<tbody>");
+            page_html(sheet->desk->p, "<tbody>");
             if (since_dates >= SCREEN_LINES) {
-                put_dates(s);
+                put_dates(sheet);
                 since_dates = 0;
             }
-            page_html(s->d->p, "<tr class=group><th colspan=%zu>%s", s->span,
+            page_html(sheet->desk->p, "<tr class=group><th colspan=%zu>%s", sheet->span,
                       flow_group_title(group));
         }
-        put_line(s, l, seen);
+        put_line(sheet, run, seen);
         since_dates++;
     }
-    page_html(s->d->p, "</table>");
+    page_html(sheet->desk->p, "</table>");
 }
 
 void
-desk_flow(const struct desk *d, const struct flow *f)
+desk_flow(const struct desk *desk, const struct flow *flow)
 {
-    const struct sheet s = {d, f, desk_axis(d->a),
-                            FIXED_COLUMNS + f->earlier + f->column_count};
+    const struct sheet sheet = {desk, flow, desk_axis(desk->a),
+                                FIXED_COLUMNS + flow->earlier + flow->column_count};
     bool abnormal = false;
-    page_html(d->p, "<section class=\"card flow\" aria-label=\"%s\">", _("Laboratory"));
-    put_table(&s, false);
-    for (size_t i = 0; i < f->line_count; i++) {
-        abnormal |= f->lines[i].folded && f->lines[i].at->r->abnormal;
+    page_html(desk->p, "<section class=\"card flow\" aria-label=\"%s\">", _("Laboratory"));
+    put_table(&sheet, false);
+    for (size_t i = 0; i < flow->line_count; i++) {
+        abnormal |= flow->lines[i].folded && flow->lines[i].at->order_row->abnormal;
     }
-    if (f->folded_count > 0 && !d->printed) {
-        page_html(d->p, "<details><summary>%s</summary>",
+    if (flow->folded_count > 0 && !desk->printed) {
+        page_html(desk->p, "<details><summary>%s</summary>",
                   abnormal ? _("Show the other tests, some of them abnormal")
                            : _("Show the other tests"));
-        put_table(&s, true);
-        page_html(d->p, "</details>");
+        put_table(&sheet, true);
+        page_html(desk->p, "</details>");
     }
-    page_html(d->p, "<p class=s>%s %s</p></section>",
+    page_html(desk->p, "<p class=s>%s %s</p></section>",
               _("If a column has several values of a test, it shows the newest. Each test's "
                 "latest value is bold, and * marks a remark. An arrow means that the value is "
                 "outside the issuing laboratory's reference interval. In the Trend column, "
                 "that interval is green. Click a value to see its report and history."),
-              desk_whose_limits(d));
+              desk_whose_limits(desk));
 }

@@ -20,97 +20,98 @@ desk_first_time(json_t *seen, const char *text)
 }
 
 void
-desk_qualifiers(const struct desk *d, const struct order_row *r)
+desk_qualifiers(const struct desk *desk, const struct order_row *row)
 {
-    const char *test = r->details->apart == NULL ? "" : r->details->apart->test, *label, *fact;
-    for (size_t at = 0; row_fact(r, &at, &label, &fact);) {
-        page_html(d->p, " <small>%s</small>", fact);
+    const char *test = row->details->apart == NULL ? "" : row->details->apart->test, *label,
+               *fact;
+    for (size_t at = 0; row_fact(row, &at, &label, &fact);) {
+        page_html(desk->p, " <small>%s</small>", fact);
     }
     if (test[0] != '\0') {
-        page_html(d->p, " <small>%s</small>", test);
+        page_html(desk->p, " <small>%s</small>", test);
     }
 }
 
 /* ---- the value ---- */
 
 static const char *
-words_of(const struct order_row *r)
+words_of(const struct order_row *row)
 {
-    if (r->impression[0] != '\0') {
-        return r->impression;
+    if (row->impression[0] != '\0') {
+        return row->impression;
     }
-    if (r->findings[0] != '\0') {
-        return r->findings;
+    if (row->findings[0] != '\0') {
+        return row->findings;
     }
-    return r->result->paper ? _("on paper") : _(r->status);
+    return row->result->paper ? _("on paper") : _(row->status);
 }
 
 void
-desk_number(const struct desk *d, const struct order_row *r)
+desk_number(const struct desk *desk, const struct order_row *row)
 {
-    if (r->value[0] == '\0') {
-        page_html(d->p, "<span class=text>%s</span>", words_of(r));
+    if (row->value[0] == '\0') {
+        page_html(desk->p, "<span class=text>%s</span>", words_of(row));
         return;
     }
-    const char *plain = r->details->changed_from != NULL ? " ask" : "";
-    const char *colour = r->side == SIDE_BELOW && !r->critical ? " lo" : " hi";
-    page_html(d->p, "<span class=\"value%s\">%s%s</span>", r->abnormal ? colour : plain,
-              r->value, phrase_arrow(r));
-    for (size_t i = 0; i < r->measured->n_flags; i++) {
-        if (!text_is_any(text_view(r->measured->flags[i]), "N|H|L|HH|LL|A|AA|↑|↓|↑↑|↓↓")) {
-            page_html(d->p, " <b>%s</b>", r->measured->flags[i]);
+    const char *plain = row->details->changed_from != NULL ? " ask" : "";
+    const char *colour = row->side == SIDE_BELOW && !row->critical ? " lo" : " hi";
+    page_html(desk->p, "<span class=\"value%s\">%s%s</span>", row->abnormal ? colour : plain,
+              row->value, phrase_arrow(row));
+    for (size_t i = 0; i < row->measured->n_flags; i++) {
+        if (!text_is_any(text_view(row->measured->flags[i]), "N|H|L|HH|LL|A|AA|↑|↓|↑↑|↓↓")) {
+            page_html(desk->p, " <b>%s</b>", row->measured->flags[i]);
         }
     }
 }
 
 void
-desk_value(const struct desk *d, const struct order_row *r)
+desk_value(const struct desk *desk, const struct order_row *row)
 {
-    desk_number(d, r);
-    page_html(d->p, " <small>%s</small>", unit_text(r->unit));
+    desk_number(desk, row);
+    page_html(desk->p, " <small>%s</small>", unit_text(row->unit));
 }
 
 const char *
-desk_verdict(const struct order_row *r)
+desk_verdict(const struct order_row *row)
 {
-    switch (r->standing) {
+    switch (row->standing) {
     case ROW_OWN:
         return _("of this hospital");
     case ROW_OLDER:
         return _("earlier result");
     case ROW_UNREAD:
-        return r->opened ? _("outside the rules") : _("not opened");
+        return row->opened ? _("outside the rules") : _("not opened");
     case ROW_BARRED:
     case ROW_OPEN:
         break;
     }
-    if (r->verdict > HR_MAY && row_is_warned(r)) {
+    if (row->verdict > HR_MAY && row_is_warned(row)) {
         return _("for you to judge");
     }
-    return alerts_verdict(r->rules);
+    return alerts_verdict(row->rules);
 }
 
 void
-desk_against_issuer(const struct desk *d, const struct order_row *r)
+desk_against_issuer(const struct desk *desk, const struct order_row *row)
 {
-    const char *reason = text_against_issuer(r->verdicts, r->result);
+    const char *reason = text_against_issuer(row->verdicts, row->result);
     if (reason[0] != '\0') {
-        page_html(d->p, " <span class=against>%s</span>", reason);
+        page_html(desk->p, " <span class=against>%s</span>", reason);
     }
 }
 
 void
-desk_unordered_verdict(const struct desk *d, const struct order_row *r)
+desk_unordered_verdict(const struct desk *desk, const struct order_row *row)
 {
-    bool due = r->standing == ROW_OPEN && r->verdict > HR_MAY;
-    if (due && r->too_old) {
-        page_html(d->p, "<span class=s>%s</span>", phrase_too_old(r));
-    } else if (due && row_is_warned(r)) {
-        page_html(d->p, "<span class=ask>%s</span>", _("for you to judge"));
+    bool due = row->standing == ROW_OPEN && row->verdict > HR_MAY;
+    if (due && row->too_old) {
+        page_html(desk->p, "<span class=s>%s</span>", phrase_too_old(row));
+    } else if (due && row_is_warned(row)) {
+        page_html(desk->p, "<span class=ask>%s</span>", _("for you to judge"));
     } else {
-        page_html(d->p, "<span class=%s>%s</span>", due ? "ok" : "s", desk_verdict(r));
+        page_html(desk->p, "<span class=%s>%s</span>", due ? "ok" : "s", desk_verdict(row));
     }
-    desk_against_issuer(d, r);
+    desk_against_issuer(desk, row);
 }
 
 /* ---- time and place ---- */
@@ -130,168 +131,173 @@ days_between(const struct civil *from, const struct civil *to)
 }
 
 int
-desk_day(const struct desk *d, const char *time)
+desk_day(const struct desk *desk, const char *time)
 {
     struct civil then, now;
-    if (!read_day(time, &then) || !read_day(d->a->at, &now)) {
-        html_time(d->p, time);
+    if (!read_day(time, &then) || !read_day(desk->a->at, &now)) {
+        html_time(desk->p, time);
         return -1;
     }
     const int days = days_between(&then, &now);
-    if (d->printed || (then.year != now.year && days != 1)) {
-        page_put(d->p, "%d-%02d-%02d", then.year, then.month, then.day);
+    if (desk->printed || (then.year != now.year && days != 1)) {
+        page_put(desk->p, "%d-%02d-%02d", then.year, then.month, then.day);
     } else if (days == 0 || days == 1) {
-        page_html(d->p, "%s", days == 0 ? _("today") : _("yesterday"));
+        page_html(desk->p, "%s", days == 0 ? _("today") : _("yesterday"));
     } else {
-        page_put(d->p, words_english() ? "%02d-%02d" : "%d月%d日", then.month, then.day);
+        page_put(desk->p, words_english() ? "%02d-%02d" : "%d月%d日", then.month, then.day);
     }
     return days;
 }
 
 int
-desk_when(const struct desk *d, const char *time)
+desk_when(const struct desk *desk, const char *time)
 {
     char hour[sizeof "08:30"] = "";
-    int days = desk_day(d, time);
+    int days = desk_day(desk, time);
     if ((days == 0 || days == 1) && strlen(time) > DAY_CHARS) {
-        page_html(d->p, " %s", strncat(hour, time + DAY_CHARS + 1, sizeof hour - 1));
+        page_html(desk->p, " %s", strncat(hour, time + DAY_CHARS + 1, sizeof hour - 1));
     }
     return days;
 }
 
 void
-desk_age(const struct desk *d, const char *time)
+desk_age(const struct desk *desk, const char *time)
 {
     struct civil then, now;
     const int days =
-        read_day(time, &then) && read_day(d->a->at, &now) ? days_between(&then, &now) : 0;
-    if (d->printed || days < 2 || days > 365) {
-        desk_when(d, time);
+        read_day(time, &then) && read_day(desk->a->at, &now) ? days_between(&then, &now) : 0;
+    if (desk->printed || days < 2 || days > 365) {
+        desk_when(desk, time);
     } else {
-        page_html(d->p, _("%lld days ago"), (long long)days);
+        page_html(desk->p, _("%lld days ago"), (long long)days);
     }
 }
 
 const char *
-desk_hospital(const struct order_row *r)
+desk_hospital(const struct order_row *row)
 {
-    return r->standing == ROW_OWN ? _("this hospital") : r->issuer_name;
+    return row->standing == ROW_OWN ? _("this hospital") : row->issuer_name;
 }
 
 /* ---- forms ---- */
 
 void
-desk_form(const struct desk *d, const char *action)
+desk_form(const struct desk *desk, const char *action)
 {
-    page_html(d->p, "<form method=post action=\"%s%s\">", d->s->base, action);
-    html_proof(d->p, d->s);
-    page_html(d->p, "<input type=hidden name=view value=%s>", d->v->id);
+    page_html(desk->p, "<form method=post action=\"%s%s\">", desk->s->base, action);
+    html_proof(desk->p, desk->s);
+    page_html(desk->p, "<input type=hidden name=view value=%s>", desk->v->id);
 }
 
 void
-desk_button(const struct desk *d, const char *action, size_t value, const char *words)
+desk_button(const struct desk *desk, const char *action, size_t value, const char *words)
 {
-    page_html(d->p,
+    page_html(desk->p,
               " <button class=link formnovalidate formaction=\"%s%s\" name=row "
               "value=%zu>%s</button> ",
-              d->s->base, action, value, words);
+              desk->s->base, action, value, words);
 }
 
 static void
-put_attachments(const struct desk *d, const struct order_row *r)
+put_attachments(const struct desk *desk, const struct order_row *row)
 {
-    const char *by_stick = r->details->attachments_by_stick;
+    const char *by_stick = row->details->attachments_by_stick;
     if (by_stick[0] != '\0') {
         if (strcmp(by_stick, "ask") != 0) {
-            page_html(d->p, _("The attachments were requested on %s. "), by_stick);
+            page_html(desk->p, _("The attachments were requested on %s. "), by_stick);
         }
-        desk_button(d, "/attachment", r->index, _("Request the attachments by USB drive"));
+        desk_button(desk, "/attachment", row->index, _("Request the attachments by USB drive"));
         return;
     }
-    for (size_t i = 0; i < r->details->n_attachments; i++) {
+    for (size_t i = 0; i < row->details->n_attachments; i++) {
         const struct attachment_type *type =
-            attachment_type_named(r->details->attachments[i]->media_type);
-        page_html(d->p, " <a target=%s rel=noopener href=\"%s/attachment/%s/%zu/%zu\">",
-                  d->s->in_foreign_frame ? "_self" : "_blank", d->s->base, d->v->id, r->index,
-                  i);
-        page_html(d->p, _("Open attachment %zu (%s)"), i + 1, type == NULL ? "" : type->label);
-        page_html(d->p, "</a> ");
+            attachment_type_named(row->details->attachments[i]->media_type);
+        page_html(desk->p, " <a target=%s rel=noopener href=\"%s/attachment/%s/%zu/%zu\">",
+                  desk->s->in_foreign_frame ? "_self" : "_blank", desk->s->base, desk->v->id,
+                  row->index, i);
+        page_html(desk->p, _("Open attachment %zu (%s)"), i + 1,
+                  type == NULL ? "" : type->label);
+        page_html(desk->p, "</a> ");
     }
 }
 
 static void
-put_viewer(struct page *p, const Hr__Answer__Row *row)
+put_viewer(struct page *page, const Hr__Answer__Row *row)
 {
     const char *url = row->viewer;
     if (strncmp(url, "https://", 8) == 0 || strncmp(url, "http://", 7) == 0) {
         page_html(
-            p, "<span><a target=_blank rel=\"noopener noreferrer\" href=\"%s\">%s</a></span> ",
+            page,
+            "<span><a target=_blank rel=\"noopener noreferrer\" href=\"%s\">%s</a></span> ",
             url, _("Open the images"));
     }
     if (row->viewer_code[0] != '\0') {
-        page_html(p, "<span>%s%s</span> ", _("enter this when asked: "), row->viewer_code);
+        page_html(page, "<span>%s%s</span> ", _("enter this when asked: "), row->viewer_code);
     }
     if (row->viewer_ended[0] != '\0') {
-        page_html(p, "<span>%s%s</span> ", _("the link to the images was valid until "),
+        page_html(page, "<span>%s%s</span> ", _("the link to the images was valid until "),
                   row->viewer_ended);
     }
 }
 
 void
-desk_images(const struct desk *d, const struct order_row *r)
+desk_images(const struct desk *desk, const struct order_row *row)
 {
-    const char *by_stick = r->details->images_by_stick;
-    put_attachments(d, r);
-    put_viewer(d->p, r->details);
-    if (r->details->images_here) {
-        desk_button(d, "/images", r->index, _("See the images"));
+    const char *by_stick = row->details->images_by_stick;
+    put_attachments(desk, row);
+    put_viewer(desk->p, row->details);
+    if (row->details->images_here) {
+        desk_button(desk, "/images", row->index, _("See the images"));
     } else if (strcmp(by_stick, "ask") == 0) {
-        desk_button(d, "/images", r->index, _("Request the images by USB drive"));
+        desk_button(desk, "/images", row->index, _("Request the images by USB drive"));
     } else if (by_stick[0] != '\0') {
-        page_html(d->p, _("The images were requested by USB drive on %s. "), by_stick);
-        desk_button(d, "/images", r->index, _("Ask again"));
+        page_html(desk->p, _("The images were requested by USB drive on %s. "), by_stick);
+        desk_button(desk, "/images", row->index, _("Ask again"));
     }
 }
 
 void
-desk_link(const struct desk *d, const struct order_row *r)
+desk_link(const struct desk *desk, const struct order_row *row)
 {
-    page_html(d->p, "%s/lookup/%s/%zu", d->s->base, d->v->id, r->index);
+    page_html(desk->p, "%s/lookup/%s/%zu", desk->s->base, desk->v->id, row->index);
 }
 
 void
-desk_source(const struct desk *d, const struct order_row *r)
+desk_source(const struct desk *desk, const struct order_row *row)
 {
-    desk_age(d, r->examined_at);
-    page_html(d->p, "　%s", desk_hospital(r));
+    desk_age(desk, row->examined_at);
+    page_html(desk->p, "　%s", desk_hospital(row));
 }
 
 void
-desk_own_source(const struct desk *d, const struct order_row *r, const struct order_row *under)
+desk_own_source(const struct desk *desk, const struct order_row *row,
+                const struct order_row *under)
 {
-    if (r->at_ms != under->at_ms || !rows_same_draw(r, under)) {
-        page_html(d->p, " <small>");
-        desk_source(d, r);
-        page_html(d->p, "</small>");
+    if (row->at_ms != under->at_ms || !rows_same_draw(row, under)) {
+        page_html(desk->p, " <small>");
+        desk_source(desk, row);
+        page_html(desk->p, "</small>");
     }
 }
 
 void
-desk_reference(const struct desk *d, const struct order_row *r)
+desk_reference(const struct desk *desk, const struct order_row *row)
 {
-    if (r->reference[0] != '\0') {
-        page_html(d->p, "<small>%s%s%s</small>", _(" ("), r->reference, _(")"));
+    if (row->reference[0] != '\0') {
+        page_html(desk->p, "<small>%s%s%s</small>", _(" ("), row->reference, _(")"));
     }
 }
 
 void
-desk_short_value(const struct desk *d, const struct order_row *r, const struct order_row *under)
+desk_short_value(const struct desk *desk, const struct order_row *row,
+                 const struct order_row *under)
 {
-    page_html(d->p, "<span class=v>%s ", (r->abnormal ? phrase_row : phrase_short)(d, r).text);
-    desk_value(d, r);
-    if (r->abnormal) {
-        desk_reference(d, r);
+    page_html(desk->p, "<span class=v>%s ",
+              (row->abnormal ? phrase_row : phrase_short)(desk, row).text);
+    desk_value(desk, row);
+    if (row->abnormal) {
+        desk_reference(desk, row);
     }
-    desk_own_source(d, r, under);
-    page_html(d->p, "</span> ");
+    desk_own_source(desk, row, under);
+    page_html(desk->p, "</span> ");
 }

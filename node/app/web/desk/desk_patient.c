@@ -11,70 +11,71 @@
 enum { TEXTS_OPEN = 6, UNREAD_OPEN = 2 };
 
 static void
-put_source(const struct desk *d, const struct order_row *r)
+put_source(const struct desk *desk, const struct order_row *row)
 {
-    int days = desk_when(d, r->examined_at);
+    int days = desk_when(desk, row->examined_at);
     if (days > 1) {
-        page_html(d->p, _(" (%d days ago)"), days);
+        page_html(desk->p, _(" (%d days ago)"), days);
     }
-    page_html(d->p, "　%s", desk_hospital(r));
+    page_html(desk->p, "　%s", desk_hospital(row));
 }
 
 /* Write banners for urgent caveats, such as a correction after use or a doubt about the
  * patient. */
 static void
-put_urgent(const struct desk *d)
+put_urgent(const struct desk *desk)
 {
     json_auto_t *seen = json_object();
-    ROWS_EACH (r, d->a->results) {
-        CAVEATS_EACH (c, r->caveats) {
-            if (r->opened && row_caveat_outlasts(c) && !c->in_notice &&
-                desk_first_time(seen, c->text)) {
-                page_html(d->p, "<div class=\"tell critical\">");
-                desk_caveat(d, c, phrase_row(d, r).text);
-                page_html(d->p, "</div>");
+    ROWS_EACH (row, desk->a->results) {
+        CAVEATS_EACH (caveat, row->caveats) {
+            if (row->opened && row_caveat_outlasts(caveat) && !caveat->in_notice &&
+                desk_first_time(seen, caveat->text)) {
+                page_html(desk->p, "<div class=\"tell critical\">");
+                desk_caveat(desk, caveat, phrase_row(desk, row).text);
+                page_html(desk->p, "</div>");
             }
         }
     }
 }
 
 static void
-put_sum(const struct desk *d, const struct flow *f)
+put_sum(const struct desk *desk, const struct flow *flow)
 {
     size_t critical = 0;
-    bool sure = d->a->results.count == 0 && d->a->caveats->first == NULL;
+    bool sure = desk->a->results.count == 0 && desk->a->caveats->first == NULL;
     bool has_unclear = false;
-    for (const struct order_row *r; (r = order_alarm_at(d->a, critical)) != NULL; critical++) {
-        has_unclear |= r->unclear;
+    for (const struct order_row *row; (row = order_alarm_at(desk->a, critical)) != NULL;
+         critical++) {
+        has_unclear |= row->unclear;
     }
-    page_html(d->p, "<div class=sum><h1>");
+    page_html(desk->p, "<div class=sum><h1>");
     if (critical > 0) {
-        page_html(d->p, "<span class=bad>");
-        page_html(d->p,
+        page_html(desk->p, "<span class=bad>");
+        page_html(desk->p,
                   has_unclear ? _("Attend first to %zu tests with an alarm.")
                               : _("Attend first to %zu tests with a critical value."),
-                  alarms_count_tests(d->a));
-        page_html(d->p, "</span> ");
+                  alarms_count_tests(desk->a));
+        page_html(desk->p, "</span> ");
     }
-    if (f->line_count + f->text_count > 0) {
-        page_html(d->p, _("%zu laboratory tests, %zu other reports"), f->line_count,
-                  f->text_count);
+    if (flow->line_count + flow->text_count > 0) {
+        page_html(desk->p, _("%zu laboratory tests, %zu other reports"), flow->line_count,
+                  flow->text_count);
     } else {
-        page_html(d->p, "%s",
+        page_html(desk->p, "%s",
                   sure ? _("No report of this patient was found")
                        : _("No report of this patient could be read so far"));
     }
-    page_html(d->p, "</h1><a class=btn href=\"%s/lookup/%s/print\">%s</a>", d->s->base,
-              d->v->id, _("Print"));
-    const struct live_view *order = desk_order_view(d);
+    page_html(desk->p, "</h1><a class=btn href=\"%s/lookup/%s/print\">%s</a>", desk->s->base,
+              desk->v->id, _("Print"));
+    const struct live_view *order = desk_order_view(desk);
     if (order != NULL && !json_has_text(order->asked, "items")) {
         /* The order came from the HIS, and only the HIS may add to it, so offer no input field.
          */
-        page_html(d->p, "<a class=\"btn main\" href=\"%s/lookup/%s\">%s</a></div>", d->s->base,
-                  order->id, _("Go to the order"));
+        page_html(desk->p, "<a class=\"btn main\" href=\"%s/lookup/%s\">%s</a></div>",
+                  desk->s->base, order->id, _("Go to the order"));
         return;
     }
-    page_html(d->p,
+    page_html(desk->p,
               "<input type=text name=items maxlength=2000 autocomplete=off aria-label=\"%s\" "
               "placeholder=\"%s\"><button class=main>%s</button></div>",
               _("Examinations to order"), _("Examinations to order"), _("Go to the order"));
@@ -83,167 +84,171 @@ put_sum(const struct desk *d, const struct flow *f)
 /* ---- reports that were not read ---- */
 
 static void
-put_unread(const struct desk *d, const struct order_row *r)
+put_unread(const struct desk *desk, const struct order_row *row)
 {
-    page_html(d->p, "<div class=tell><div>");
-    if (r->examined_at[0] != '\0') {
-        put_source(d, r);
+    page_html(desk->p, "<div class=tell><div>");
+    if (row->examined_at[0] != '\0') {
+        put_source(desk, row);
     }
-    for (size_t i = 0; i < r->result->n_items; i++) {
-        page_html(d->p, "%s%s", i == 0 ? _(": ") : _(", "),
-                  phrase_item(d, r->result->items[i]).text);
+    for (size_t i = 0; i < row->result->n_items; i++) {
+        page_html(desk->p, "%s%s", i == 0 ? _(": ") : _(", "),
+                  phrase_item(desk, row->result->items[i]).text);
     }
-    page_html(d->p, "%s", r->result->n_items > 0 && r->result->more ? _(" and more") : "");
-    desk_caveats(d, r->caveats, NULL);
-    page_html(d->p, "</div></div>");
+    page_html(desk->p, "%s",
+              row->result->n_items > 0 && row->result->more ? _(" and more") : "");
+    desk_caveats(desk, row->caveats, NULL);
+    page_html(desk->p, "</div></div>");
 }
 
-/* Whether `r` belongs in the list of unopened reports with a `critical` caveat, or without one.
- * A report without a summary from a hospital that did not answer is omitted: the look-up's
+/* Whether `row` belongs in the list of unopened reports with a `critical` caveat, or without
+ * one. A report without a summary from a hospital that did not answer is omitted: the look-up's
  * caveat covers it. */
 static bool
-is_unread(const struct order_row *r, bool critical)
+is_unread(const struct order_row *row, bool critical)
 {
-    bool said = r->silent && r->examined_at[0] == '\0';
-    return !r->opened && !said && (caveat_worst(r->caveats) == CAVEAT_CRITICAL) == critical;
+    bool said = row->silent && row->examined_at[0] == '\0';
+    return !row->opened && !said && (caveat_worst(row->caveats) == CAVEAT_CRITICAL) == critical;
 }
 
 /* List the unopened reports that have a critical caveat, or, if not `critical`, the other
  * ones. */
 static void
-put_unread_reports(const struct desk *d, bool critical)
+put_unread_reports(const struct desk *desk, bool critical)
 {
 
     size_t total = 0;
-    ROWS_EACH (r, d->a->results) {
-        total += is_unread(r, critical);
+    ROWS_EACH (row, desk->a->results) {
+        total += is_unread(row, critical);
     }
     bool folds = !critical && total > UNREAD_OPEN;
     if (folds) {
-        page_html(d->p, "<details class=tell><summary>");
-        page_html(d->p, _("%zu reports could not be read"), total);
-        page_html(d->p, "</summary>");
+        page_html(desk->p, "<details class=tell><summary>");
+        page_html(desk->p, _("%zu reports could not be read"), total);
+        page_html(desk->p, "</summary>");
     }
-    ROWS_EACH (r, d->a->results) {
-        if (is_unread(r, critical)) {
-            put_unread(d, r);
+    ROWS_EACH (row, desk->a->results) {
+        if (is_unread(row, critical)) {
+            put_unread(desk, row);
         }
     }
-    page_html(d->p, folds ? "</details>" : " ");
+    page_html(desk->p, folds ? "</details>" : " ");
 }
 
 /* ---- examinations and cultures ---- */
 
 static bool
-is_first_of_germ(const struct flow_run *t, const struct flow_row *v)
+is_first_of_germ(const struct flow_run *run, const struct flow_row *row)
 {
-    const struct flow_row *first = t->at;
-    while (first < v && !rows_same_germ(first->r, v->r)) {
+    const struct flow_row *first = run->at;
+    while (first < row && !rows_same_germ(first->order_row, row->order_row)) {
         first++;
     }
-    return first == v;
+    return first == row;
 }
 
 static void
-put_text_row(const struct desk *d, const struct flow_run *t, const struct flow_row *v)
+put_text_row(const struct desk *desk, const struct flow_run *run, const struct flow_row *row)
 {
-    const char *value = v->r->value;
-    if (v->r->germ[0] != '\0') {
-        if (is_first_of_germ(t, v)) {
-            page_html(d->p, "<div class=culture>");
-            desk_culture(d, v->r);
-            page_html(d->p, "</div>");
+    const char *value = row->order_row->value;
+    if (row->order_row->germ[0] != '\0') {
+        if (is_first_of_germ(run, row)) {
+            page_html(desk->p, "<div class=culture>");
+            desk_culture(desk, row->order_row);
+            page_html(desk->p, "</div>");
         }
-    } else if (value[0] != '\0' && strcmp(value, v->r->impression) != 0 &&
-               strcmp(value, v->r->findings) != 0) {
-        page_html(d->p, "<p class=text>");
-        if (t->count > 1) {
-            page_html(d->p, "%s%s", phrase_row(d, v->r).text, _(": "));
+    } else if (value[0] != '\0' && strcmp(value, row->order_row->impression) != 0 &&
+               strcmp(value, row->order_row->findings) != 0) {
+        page_html(desk->p, "<p class=text>");
+        if (run->count > 1) {
+            page_html(desk->p, "%s%s", phrase_row(desk, row->order_row).text, _(": "));
         }
-        desk_value(d, v->r);
-        desk_qualifiers(d, v->r);
-        page_html(d->p, "</p>");
-    } else if (v != t->at && value[0] == '\0') {
-        page_html(d->p, "<p>%s</p>", phrase_row(d, v->r).text);
+        desk_value(desk, row->order_row);
+        desk_qualifiers(desk, row->order_row);
+        page_html(desk->p, "</p>");
+    } else if (row != run->at && value[0] == '\0') {
+        page_html(desk->p, "<p>%s</p>", phrase_row(desk, row->order_row).text);
     }
 }
 
 static void
-put_text(const struct desk *d, const struct flow_run *t)
+put_text(const struct desk *desk, const struct flow_run *run)
 {
-    const struct order_row *r = t->at->r;
-    for (size_t i = 1; i < t->count && r->germ[0] != '\0' && r->item[0] == '\0'; i++) {
+    const struct order_row *row = run->at->order_row;
+    for (size_t i = 1; i < run->count && row->germ[0] != '\0' && row->item[0] == '\0'; i++) {
         /* Title a culture by a row with a catalog item, rather than by an antibiotic. */
-        r = t->at[i].r->item[0] != '\0' ? t->at[i].r : r;
+        row = run->at[i].order_row->item[0] != '\0' ? run->at[i].order_row : row;
     }
-    const char *impression = r->impression, *findings = r->findings;
+    const char *impression = row->impression, *findings = row->findings;
     json_auto_t *seen = json_object();
-    page_html(d->p, "<div class=exam><span class=end>");
-    desk_unordered_verdict(d, r);
-    page_html(d->p, "</span><h3><a href=\"");
-    desk_link(d, r);
-    page_html(d->p, "\">%s</a></h3><p class=s>", phrase_row(d, r).text);
-    put_source(d, r);
-    page_html(d->p, "</p><p class=text>%s</p>", impression[0] != '\0' ? impression : findings);
-    for (const struct flow_row *v = t->at; v < t->at + t->count; v++) {
-        put_text_row(d, t, v);
+    page_html(desk->p, "<div class=exam><span class=end>");
+    desk_unordered_verdict(desk, row);
+    page_html(desk->p, "</span><h3><a href=\"");
+    desk_link(desk, row);
+    page_html(desk->p, "\">%s</a></h3><p class=s>", phrase_row(desk, row).text);
+    put_source(desk, row);
+    page_html(desk->p, "</p><p class=text>%s</p>",
+              impression[0] != '\0' ? impression : findings);
+    for (const struct flow_row *flow_row = run->at; flow_row < run->at + run->count;
+         flow_row++) {
+        put_text_row(desk, run, flow_row);
     }
     if (impression[0] != '\0' && findings[0] != '\0') {
-        page_html(d->p, "<details><summary>%s</summary><p class=text>%s</p></details>",
+        page_html(desk->p, "<details><summary>%s</summary><p class=text>%s</p></details>",
                   _("Findings"), findings);
     }
-    for (const struct flow_row *v = t->at; v < t->at + t->count; v++) {
-        desk_caveats(d, v->r->caveats, seen);
+    for (const struct flow_row *flow_row = run->at; flow_row < run->at + run->count;
+         flow_row++) {
+        desk_caveats(desk, flow_row->order_row->caveats, seen);
     }
 
-    desk_images(d, r);
-    page_html(d->p, "</div>");
+    desk_images(desk, row);
+    page_html(desk->p, "</div>");
 }
 
 static void
-put_texts(const struct desk *d, const struct flow *f)
+put_texts(const struct desk *desk, const struct flow *flow)
 {
-    bool folds = f->text_count > TEXTS_OPEN && !d->printed;
+    bool folds = flow->text_count > TEXTS_OPEN && !desk->printed;
     page_html(
-        d->p,
+        desk->p,
         "<section class=\"card exams\"><div class=hd><h2>%s</h2><span class=s>%s</span></div>",
         _("Examinations and cultures"), _("newest first"));
-    for (size_t i = 0; i < f->text_count; i++) {
+    for (size_t i = 0; i < flow->text_count; i++) {
         if (folds && i == TEXTS_OPEN) {
-            page_html(d->p, "<details><summary>");
-            page_html(d->p, _("%zu earlier reports"), f->text_count - i);
-            page_html(d->p, "</summary>");
+            page_html(desk->p, "<details><summary>");
+            page_html(desk->p, _("%zu earlier reports"), flow->text_count - i);
+            page_html(desk->p, "</summary>");
         }
-        put_text(d, &f->texts[i]);
+        put_text(desk, &flow->texts[i]);
     }
-    page_html(d->p, folds ? "</details></section>" : "</section>");
+    page_html(desk->p, folds ? "</details></section>" : "</section>");
 }
 
 void
-desk_patient(const struct desk *d)
+desk_patient(const struct desk *desk)
 {
-    struct flow f;
-    flow_make(d->a, d->policy, &f);
-    desk_form(d, "/again");
-    page_html(d->p, "<div class=patient>");
-    put_sum(d, &f);
-    desk_alarms(d);
-    put_urgent(d);
-    put_unread_reports(d, true);
-    desk_notes(d);
-    put_unread_reports(d, false);
-    basis_line_put(d->p, d->a->lookup->basis);
-    page_html(d->p, "<div class=row>");
-    if (f.line_count > 0) {
-        desk_flow(d, &f);
+    struct flow flow;
+    flow_make(desk->a, desk->policy, &flow);
+    desk_form(desk, "/again");
+    page_html(desk->p, "<div class=patient>");
+    put_sum(desk, &flow);
+    desk_alarms(desk);
+    put_urgent(desk);
+    put_unread_reports(desk, true);
+    desk_notes(desk);
+    put_unread_reports(desk, false);
+    basis_line_put(desk->p, desk->a->lookup->basis);
+    page_html(desk->p, "<div class=row>");
+    if (flow.line_count > 0) {
+        desk_flow(desk, &flow);
     }
-    if (f.text_count > 0) {
-        put_texts(d, &f);
+    if (flow.text_count > 0) {
+        put_texts(desk, &flow);
     }
-    page_html(d->p, "</div>");
-    desk_footnotes(d);
+    page_html(desk->p, "</div>");
+    desk_footnotes(desk);
     page_html(
-        d->p, "<p class=s>%s %s</p></div></form>", desk_scope(d).text,
+        desk->p, "<p class=s>%s %s</p></div></form>", desk_scope(desk).text,
         _("This look-up is logged. You decide whether to accept a result when you order."));
-    flow_free(&f);
+    flow_free(&flow);
 }

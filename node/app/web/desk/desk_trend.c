@@ -33,23 +33,23 @@ desk_compare_tests(const struct order_row *a, const struct order_row *b)
 static int
 by_time(const void *a, const void *b)
 {
-    const struct point *x = a, *y = b;
-    if (x->at_ms != y->at_ms) {
-        return x->at_ms < y->at_ms ? -1 : 1;
+    const struct point *one = a, *other = b;
+    if (one->at_ms != other->at_ms) {
+        return one->at_ms < other->at_ms ? -1 : 1;
     }
-    return (x->row < y->row) - (x->row > y->row);
+    return (one->row < other->row) - (one->row > other->row);
 }
 
 /* All results of the same test, oldest first.  The caller frees *out. */
 static size_t
-collect(const struct desk *d, const struct order_row *r, struct point **out)
+collect(const struct desk *desk, const struct order_row *row, struct point **out)
 {
-    bool named = r->item[0] != '\0' || r->name[0] != '\0';
+    bool named = row->item[0] != '\0' || row->name[0] != '\0';
     size_t count = 0;
-    *out = xcalloc(d->a->results.count + 1, sizeof **out);
-    for (size_t i = 0; named && i < d->a->results.count; i++) {
-        const struct order_row *one = &d->a->results.at[i];
-        if (desk_compare_tests(one, r) == 0) {
+    *out = xcalloc(desk->a->results.count + 1, sizeof **out);
+    for (size_t i = 0; named && i < desk->a->results.count; i++) {
+        const struct order_row *one = &desk->a->results.at[i];
+        if (desk_compare_tests(one, row) == 0) {
             (*out)[count++] = (struct point){one->at_ms, i, one};
         }
     }
@@ -67,28 +67,29 @@ desk_same_scale(const struct order_row *a, const struct order_row *b)
 }
 
 static double
-value_of(const struct order_row *r)
+value_of(const struct order_row *row)
 {
-    return strtod(r->value, NULL);
+    return strtod(row->value, NULL);
 }
 
 /* Return whether the result is a finite number that is final, corrected or preliminary, and not
  * voided. */
 static bool
-is_number(const struct order_row *r)
+is_number(const struct order_row *row)
 {
-    return text_is_decimal(text_view(r->value)) && isfinite(value_of(r)) &&
-           text_is_any(text_view(r->status), "final|corrected|preliminary") && !r->void_value;
+    return text_is_decimal(text_view(row->value)) && isfinite(value_of(row)) &&
+           text_is_any(text_view(row->status), "final|corrected|preliminary") &&
+           !row->void_value;
 }
 
-/* Keep the points that can share the scale of `r`. */
+/* Keep the points that can share the scale of `row`. */
 static size_t
-keep_comparable(struct point *points, size_t count, const struct order_row *r)
+keep_comparable(struct point *points, size_t count, const struct order_row *row)
 {
     size_t kept = 0;
-    for (size_t i = 0; is_number(r) && i < count; i++) {
+    for (size_t i = 0; is_number(row) && i < count; i++) {
         const struct order_row *one = points[i].result;
-        if (points[i].at_ms != 0 && is_number(one) && desk_same_scale(one, r)) {
+        if (points[i].at_ms != 0 && is_number(one) && desk_same_scale(one, row)) {
             points[kept++] = points[i];
         }
     }
@@ -99,23 +100,23 @@ keep_comparable(struct point *points, size_t count, const struct order_row *r)
 static bool
 has_same_interval(const struct order_row *a, const struct order_row *b)
 {
-    struct value_interval x, y;
-    if (value_interval(a->reference, a->unit, &x) &&
-        value_interval(b->reference, b->unit, &y)) {
-        return !islessgreater(x.low, y.low) && !islessgreater(x.high, y.high);
+    struct value_interval one, other;
+    if (value_interval(a->reference, a->unit, &one) &&
+        value_interval(b->reference, b->unit, &other)) {
+        return !islessgreater(one.low, other.low) && !islessgreater(one.high, other.high);
     }
     return strcmp(a->reference, b->reference) == 0;
 }
 
 struct desk_axis
-desk_axis(const struct order_values *a)
+desk_axis(const struct order_values *values)
 {
     struct desk_axis axis = {0};
-    ROWS_EACH (r, a->results) {
-        int64_t at_ms = is_number(r) ? r->at_ms : 0;
+    ROWS_EACH (row, values->results) {
+        int64_t at_ms = is_number(row) ? row->at_ms : 0;
         if (at_ms != 0 && (axis.first == NULL || at_ms < axis.from_ms)) {
             axis.from_ms = at_ms;
-            axis.first = r;
+            axis.first = row;
         }
         axis.to_ms = at_ms > axis.to_ms ? at_ms : axis.to_ms;
     }
@@ -153,48 +154,48 @@ widen(struct value_interval *scale, double value)
 /* Draw the sparkline.  Its vertical scale spans all values and the reference interval.  If the
  * interval is open or unknown, the scale includes zero, so that a small change looks small. */
 static void
-draw(const struct desk *d, const struct desk_axis *axis, const struct order_row *r,
+draw(const struct desk *desk, const struct desk_axis *axis, const struct order_row *row,
      const struct point *points, size_t count)
 {
     assert(count > 1);
-    struct value_interval band, scale = {value_of(r), value_of(r)};
-    bool banded = value_interval(r->reference, r->unit, &band);
+    struct value_interval band, scale = {value_of(row), value_of(row)};
+    bool banded = value_interval(row->reference, row->unit, &band);
     widen(&scale, banded ? band.low : 0);
     widen(&scale, banded ? band.high : 0);
     for (size_t i = 0; i < count; i++) {
         widen(&scale, value_of(points[i].result));
     }
-    page_html(d->p, "<svg viewBox=\"0 0 %d %d\" role=img><title>", WIDTH, HEIGHT);
-    page_html(d->p, "%s … %s", points[0].result->value, points[count - 1].result->value);
-    page_html(d->p, "</title>");
+    page_html(desk->p, "<svg viewBox=\"0 0 %d %d\" role=img><title>", WIDTH, HEIGHT);
+    page_html(desk->p, "%s … %s", points[0].result->value, points[count - 1].result->value);
+    page_html(desk->p, "</title>");
     if (banded) {
         double top = y_of(band.high, scale), height = y_of(band.low, scale) - top;
-        page_html(d->p, "<rect y=%.1f width=%d height=%.1f />", top, WIDTH,
+        page_html(desk->p, "<rect y=%.1f width=%d height=%.1f />", top, WIDTH,
                   height < 1 ? 1 : height);
     }
-    page_html(d->p, "<path d=\"");
+    page_html(desk->p, "<path d=\"");
     /* The SVG command "h0" draws a dot at a point that is not joined to the previous one. */
     for (size_t i = 0; i < count; i++) {
         bool joined = i > 0 && has_same_interval(points[i - 1].result, points[i].result);
-        page_html(d->p, "%s%.1f %.1f%s", joined ? "L" : "M", x_of(&points[i], axis),
+        page_html(desk->p, "%s%.1f %.1f%s", joined ? "L" : "M", x_of(&points[i], axis),
                   y_of(value_of(points[i].result), scale), joined ? "" : "h0");
     }
-    page_html(d->p, "\"/><circle");
-    if (r->abnormal) {
-        page_html(d->p, " class=%s", r->side == SIDE_BELOW ? "lo" : "hi");
+    page_html(desk->p, "\"/><circle");
+    if (row->abnormal) {
+        page_html(desk->p, " class=%s", row->side == SIDE_BELOW ? "lo" : "hi");
     }
-    page_html(d->p, " cx=%.1f cy=%.1f r=2.3 /></svg>",
-              x_of(&(struct point){.at_ms = r->at_ms}, axis), y_of(value_of(r), scale));
+    page_html(desk->p, " cx=%.1f cy=%.1f r=2.3 /></svg>",
+              x_of(&(struct point){.at_ms = row->at_ms}, axis), y_of(value_of(row), scale));
 }
 
 void
-desk_trend(const struct desk *d, const struct desk_axis *axis, const struct order_row *r)
+desk_trend(const struct desk *desk, const struct desk_axis *axis, const struct order_row *row)
 {
     struct point *points;
-    size_t count = collect(d, r, &points);
-    count = r->at_ms == 0 ? 0 : keep_comparable(points, count, r);
+    size_t count = collect(desk, row, &points);
+    count = row->at_ms == 0 ? 0 : keep_comparable(points, count, row);
     if (count > 1) {
-        draw(d, axis, r, points, count);
+        draw(desk, axis, row, points, count);
     }
     free(points);
 }
@@ -202,53 +203,55 @@ desk_trend(const struct desk *d, const struct desk_axis *axis, const struct orde
 /* ---- the table --------------------------------------------------------------------------- */
 
 void
-desk_history(const struct desk *d, const struct order_row *r)
+desk_history(const struct desk *desk, const struct order_row *row)
 {
     struct point *points;
-    size_t count = collect(d, r, &points);
+    size_t count = collect(desk, row, &points);
     if (count > 1) {
-        struct desk_axis axis = desk_axis(d->a);
-        page_html(d->p, "<section class=history><h2>%s</h2>", _("Trend"));
-        desk_trend(d, &axis, r);
-        page_html(d->p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>", _("Sampled"),
+        struct desk_axis axis = desk_axis(desk->a);
+        page_html(desk->p, "<section class=history><h2>%s</h2>", _("Trend"));
+        desk_trend(desk, &axis, row);
+        page_html(desk->p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>", _("Sampled"),
                   _("Result"), _("Reference"), _("Hospital"));
         for (size_t i = count; i-- > 0;) {
             const struct order_row *one = points[i].result;
-            page_html(d->p, "<tr><td class=s><a%s href=\"",
-                      one == r ? " aria-current=page" : "");
-            desk_link(d, one);
-            page_html(d->p, "\">");
-            html_time(d->p, one->examined_at);
-            page_html(d->p, "</a><td>");
+            page_html(desk->p, "<tr><td class=s><a%s href=\"",
+                      one == row ? " aria-current=page" : "");
+            desk_link(desk, one);
+            page_html(desk->p, "\">");
+            html_time(desk->p, one->examined_at);
+            page_html(desk->p, "</a><td>");
             if (!one->laboratory &&
-                strcmp(phrase_row(d, one).text, phrase_row(d, r).text) != 0) {
-                page_html(d->p, "<b>%s</b> ", phrase_row(d, one).text);
+                strcmp(phrase_row(desk, one).text, phrase_row(desk, row).text) != 0) {
+                page_html(desk->p, "<b>%s</b> ", phrase_row(desk, one).text);
             }
-            desk_value(d, one);
-            desk_qualifiers(d, one);
-            CAVEATS_EACH (c, one->caveats) {
-                if (one != r && !c->only_earlier && desk_is_printed(c)) {
-                    desk_caveat(d, c, "");
+            desk_value(desk, one);
+            desk_qualifiers(desk, one);
+            CAVEATS_EACH (caveat, one->caveats) {
+                if (one != row && !caveat->only_earlier && desk_is_printed(caveat)) {
+                    desk_caveat(desk, caveat, "");
                 }
             }
-            page_html(d->p, "<td class=s>%s<td class=s>%s", one->reference, one->issuer_name);
+            page_html(desk->p, "<td class=s>%s<td class=s>%s", one->reference,
+                      one->issuer_name);
         }
-        page_html(d->p, "</table></section>");
+        page_html(desk->p, "</table></section>");
     }
-    bool is_cut = d->a->lookup->older_left_out > 0;
-    for (size_t i = 0; i < d->a->lookup->n_items; i++) {
-        const Hr__Answer__Asked *item = d->a->lookup->items[i];
-        is_cut |= item->older_left_out + item->unread > 0 && strcmp(item->item, r->asked) == 0;
+    bool is_cut = desk->a->lookup->older_left_out > 0;
+    for (size_t i = 0; i < desk->a->lookup->n_items; i++) {
+        const Hr__Answer__Asked *item = desk->a->lookup->items[i];
+        is_cut |=
+            item->older_left_out + item->unread > 0 && strcmp(item->item, row->asked) == 0;
     }
     if (is_cut) {
-        page_html(d->p, "<p class=s>%s", _("This trend shows only the latest results."));
-        if (!d->v->unordered) {
-            desk_button(d, "/all", 0, _("All reports"));
+        page_html(desk->p, "<p class=s>%s", _("This trend shows only the latest results."));
+        if (!desk->v->unordered) {
+            desk_button(desk, "/all", 0, _("All reports"));
         }
-        page_html(d->p, "</p>");
+        page_html(desk->p, "</p>");
     }
-    if (order_answer_skipped(d->a->source, r->asked) > 0) {
-        page_html(d->p, "<p class=alert>%s</p>",
+    if (order_answer_skipped(desk->a->source, row->asked) > 0) {
+        page_html(desk->p, "<p class=alert>%s</p>",
                   _("Some earlier reports could not be fetched. Load the page again."));
     }
     free(points);

@@ -5,6 +5,6 @@
 
 #include "node/app/web/turn.h"
 
-void dicomweb_answer(struct turn *t);
+void dicomweb_answer(struct turn *turn);
 
 #endif

@@ -10,42 +10,43 @@
 #include "node/app/web/scan/scan.h"
 
 static struct live_view *
-find_view(struct turn *t)
+find_view(struct turn *turn)
 {
     char id[LIVE_ID_CHARS];
-    struct live_view *v = live_view_find(t->session, turn_field(t, "view", id, sizeof id));
-    if (v == NULL) {
-        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
+    struct live_view *view =
+        live_view_find(turn->session, turn_field(turn, "view", id, sizeof id));
+    if (view == NULL) {
+        turn_say(turn, 404, _("This look-up has expired. Look up the patient again."));
     } else {
-        snprintf(t->back, sizeof t->back, "/lookup/%s", v->id);
+        snprintf(turn->back, sizeof turn->back, "/lookup/%s", view->id);
     }
-    return v;
+    return view;
 }
 
 /* Redirect to a result's page.  This is a POST so that the order's choices are saved first. */
 static void
-post_result(struct turn *t, struct live_view *v)
+post_result(struct turn *turn, struct live_view *view)
 {
     char row[16], path[80];
-    snprintf(path, sizeof path, "/lookup/%s/%lu", v->id,
-             strtoul(turn_field(t, "row", row, sizeof row), NULL, 10));
-    turn_go(t, path);
+    snprintf(path, sizeof path, "/lookup/%s/%lu", view->id,
+             strtoul(turn_field(turn, "row", row, sizeof row), NULL, 10));
+    turn_go(turn, path);
 }
 
 static void
-post_grounds(struct turn *t, struct live_view *v)
+post_grounds(struct turn *turn, struct live_view *view)
 {
     char path[80];
-    snprintf(path, sizeof path, "/lookup/%s/grounds", v->id);
-    turn_go(t, path);
+    snprintf(path, sizeof path, "/lookup/%s/grounds", view->id);
+    turn_go(turn, path);
 }
 
 void
-doctor_post(struct turn *t, const char *path)
+doctor_post(struct turn *turn, const char *path)
 {
     static const struct {
         const char *path;
-        void (*post)(struct turn *t, struct live_view *v);
+        void (*post)(struct turn *turn, struct live_view *view);
     } forms[] = {{"/all", doctor_post_all},
                  {"/again", doctor_post_again},
                  {"/basis", doctor_post_basis},
@@ -65,44 +66,44 @@ doctor_post(struct turn *t, const char *path)
                  {"/noted", NULL}};
     const size_t count = sizeof forms / sizeof *forms;
     size_t i = 0;
-    if (!t->session->launched && strcmp(path, "/lookup") == 0) {
-        doctor_post_lookup(t);
+    if (!turn->session->launched && strcmp(path, "/lookup") == 0) {
+        doctor_post_lookup(turn);
         return;
     }
-    if (strcmp(path, "/take") == 0 && scan_was_sent(t)) { /* A scanner has pressed Enter. */
+    if (strcmp(path, "/take") == 0 && scan_was_sent(turn)) { /* A scanner has pressed Enter. */
         path = "/scan";
     }
     while (i < count && strcmp(forms[i].path, path) != 0) {
         i++;
     }
-    struct live_view *v = i < count ? find_view(t) : NULL;
+    struct live_view *view = i < count ? find_view(turn) : NULL;
     if (i == count) {
-        turn_say(t, 404, _("There is no such page."));
-    } else if (v != NULL &&
-               (v->answer->basis_form != NULL) != (forms[i].post == doctor_post_basis)) {
+        turn_say(turn, 404, _("There is no such page."));
+    } else if (view != NULL &&
+               (view->answer->basis_form != NULL) != (forms[i].post == doctor_post_basis)) {
         /* A view that awaits a legal basis takes only that form, and no other view takes it. */
-        turn_go(t, t->back);
-    } else if (v != NULL) {
-        doctor_keep_form(t, v);
-        const bool has_new_paper = paper_form_keep(t, v);
+        turn_go(turn, turn->back);
+    } else if (view != NULL) {
+        doctor_keep_form(turn, view);
+        const bool has_new_paper = paper_form_keep(turn, view);
         /* Enter in the fields of a report on paper must not confirm the order. */
         if (has_new_paper && forms[i].post == doctor_post_confirmation) {
-            paper_form_post(t, v);
+            paper_form_post(turn, view);
         } else if (forms[i].post == NULL) {
-            turn_go(t, t->back);
+            turn_go(turn, turn->back);
         } else {
-            forms[i].post(t, v);
+            forms[i].post(turn, view);
         }
     }
 }
 
 static void
-get_form(struct turn *t)
+get_form(struct turn *turn)
 {
-    struct page p = {0};
-    turn_begin(t, &p, _("Look up"));
-    desk_ask(&p, t->session, NULL);
-    turn_page(t, &p);
+    struct page page = {0};
+    turn_begin(turn, &page, _("Look up"));
+    desk_ask(&page, turn->session, NULL);
+    turn_page(turn, &page);
 }
 
 const struct route doctor_routes[] = {{ROUTE_GET, "/",
@@ -111,24 +112,24 @@ const struct route doctor_routes[] = {{ROUTE_GET, "/",
                                       {0}};
 
 void
-doctor_get(struct turn *t, const char *path)
+doctor_get(struct turn *turn, const char *path)
 {
     static const char answers[] = "/lookup/", images[] = "/images/",
                       attachment[] = "/attachment/";
-    if (t->session->launched && strcmp(path, "/") == 0) {
-        doctor_get_last_answer(t);
+    if (turn->session->launched && strcmp(path, "/") == 0) {
+        doctor_get_last_answer(turn);
     } else if (strncmp(path, answers, sizeof answers - 1) == 0 &&
                strstr(path, ".hre") != NULL) {
-        evidence_file_get(t, path + sizeof answers - 1);
+        evidence_file_get(turn, path + sizeof answers - 1);
     } else if (strncmp(path, answers, sizeof answers - 1) == 0) {
-        doctor_get_page(t, path + sizeof answers - 1);
+        doctor_get_page(turn, path + sizeof answers - 1);
     } else if (strncmp(path, images, sizeof images - 1) == 0) {
-        if (film_get(t, path + sizeof images - 1)) {
-            doctor_get_page(t, path + sizeof images - 1);
+        if (film_get(turn, path + sizeof images - 1)) {
+            doctor_get_page(turn, path + sizeof images - 1);
         }
     } else if (strncmp(path, attachment, sizeof attachment - 1) == 0) {
-        film_get_attachment(t, path + sizeof attachment - 1);
+        film_get_attachment(turn, path + sizeof attachment - 1);
     } else {
-        turn_say(t, 404, _("There is no such page."));
+        turn_say(turn, 404, _("There is no such page."));
     }
 }

@@ -8,26 +8,26 @@
 enum { FIELD_CHARS = 6200 };
 
 static void
-copy_field(const struct turn *t, const char *name, const char *suffix, json_t *to)
+copy_field(const struct turn *turn, const char *name, const char *suffix, json_t *to)
 {
     char field[48], value[FIELD_CHARS];
     snprintf(field, sizeof field, "%s%s", name, suffix);
-    json_set_stated(to, name, turn_field(t, field, value, sizeof value));
+    json_set_stated(to, name, turn_field(turn, field, value, sizeof value));
 }
 
 json_t *
-doctor_typed_fields(const struct turn *t, const struct live_view *v, const char *suffix)
+doctor_typed_fields(const struct turn *turn, const struct live_view *view, const char *suffix)
 {
     static const char *const names[] = {"choice", "code", "note", "assisted", "same_specimen"};
     json_t *fields = json_object();
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        copy_field(t, names[i], suffix, fields);
+        copy_field(turn, names[i], suffix, fields);
     }
-    copy_field(t, "informed", "", fields);
-    copy_field(t, "title", "", fields);
+    copy_field(turn, "informed", "", fields);
+    copy_field(turn, "title", "", fields);
     if (text_is_any(text_view(json_text(fields, "title")), "intermediate|associate|chief")) {
-        json_set_text(fields, "signer", json_text(v->asked, "person"));
-        copy_field(t, "signer", "", fields);
+        json_set_text(fields, "signer", json_text(view->asked, "person"));
+        copy_field(turn, "signer", "", fields);
     }
     return fields;
 }
@@ -35,23 +35,24 @@ doctor_typed_fields(const struct turn *t, const struct live_view *v, const char 
 /* Apply "accept all without a warning" and "repeat the rest" to the lines of a saved form.  If
  * `confirms` is set, undecided emergency lines also become repeats. */
 static void
-choose_in_bulk(struct live_view *v, bool accepts, bool confirms, const char *reason)
+choose_in_bulk(struct live_view *view, bool accepts, bool confirms, const char *reason)
 {
     struct order_model all;
-    const size_t count = desk_model(v, &all) == STATUS_OK ? all.count : 0;
+    const size_t count = desk_model(view, &all) == STATUS_OK ? all.count : 0;
     for (size_t i = 0; i < count; i++) {
-        const struct line *l = &all.at[i];
-        json_t *fields = json_array_get(json_object_get(v->form, "lines"), i);
-        const bool lacks_reason = l->choice == LINE_REPEAT && !json_has_text(fields, "code");
+        const struct line *line = &all.at[i];
+        json_t *fields = json_array_get(json_object_get(view->form, "lines"), i);
+        const bool lacks_reason = line->choice == LINE_REPEAT && !json_has_text(fields, "code");
         const bool is_open =
-            line_has_choice(l) && (l->choice == LINE_UNDECIDED || lacks_reason);
-        if (accepts && line_lacks_warning(&all.answer, l)) {
+            line_has_choice(line) && (line->choice == LINE_UNDECIDED || lacks_reason);
+        if (accepts && line_lacks_warning(&all.answer, line)) {
             json_set_text(fields, "choice", "accept");
         } else if (is_open && reason[0] != '\0') {
             json_set_text(fields, "choice", "repeat");
             json_set_text(fields, "code",
-                          reason_is_listed(l->lead->pack, reason) ? reason : "");
-        } else if (confirms && l->choice == LINE_UNDECIDED && line_repeats_as_emergency(l)) {
+                          reason_is_listed(line->lead->pack, reason) ? reason : "");
+        } else if (confirms && line->choice == LINE_UNDECIDED &&
+                   line_repeats_as_emergency(line)) {
             json_set_text(fields, "choice", "repeat");
             json_set_text(fields, "code", REASON_EMERGENCY);
         }
@@ -60,45 +61,46 @@ choose_in_bulk(struct live_view *v, bool accepts, bool confirms, const char *rea
 }
 
 void
-doctor_keep_form(const struct turn *t, struct live_view *v)
+doctor_keep_form(const struct turn *turn, struct live_view *view)
 {
     char number[24], rest[64];
-    noted_read_form(t, v);
+    noted_read_form(turn, view);
     json_auto_t *lines = json_array();
-    struct live_view *newest = live_view_newest(t->session, v->id);
-    const bool confirms = strcmp(t->path, "/take") == 0,
-               accepts = strcmp(t->path, "/unwarned") == 0;
-    bool chosen = turn_field(t, "rest", rest, sizeof rest)[0] != '\0' || accepts;
-    for (size_t i = 0; i < json_array_size(v->lines); i++) {
+    struct live_view *newest = live_view_newest(turn->session, view->id);
+    const bool confirms = strcmp(turn->path, "/take") == 0,
+               accepts = strcmp(turn->path, "/unwarned") == 0;
+    bool chosen = turn_field(turn, "rest", rest, sizeof rest)[0] != '\0' || accepts;
+    for (size_t i = 0; i < json_array_size(view->lines); i++) {
         snprintf(number, sizeof number, "%zu", i);
-        json_array_append_new(lines, doctor_typed_fields(t, v, number));
+        json_array_append_new(lines, doctor_typed_fields(turn, view, number));
         chosen |= json_has_text(json_array_get(lines, i), "choice");
     }
     if (newest == NULL || doctor_is_recording(newest) ||
         !(confirms || (chosen && !newest->settled))) {
         return;
     }
-    json_decref(v->form);
-    v->form = json_pack("{s:O}", "lines", lines);
-    v->settled = false;
-    copy_field(t, "informed", "", v->form);
-    copy_field(t, "title", "", v->form);
-    copy_field(t, "signer", "", v->form);
-    choose_in_bulk(v, accepts, confirms, rest);
-    if (newest != v) {
-        doctor_hand_on_form(v, newest);
+    json_decref(view->form);
+    view->form = json_pack("{s:O}", "lines", lines);
+    view->settled = false;
+    copy_field(turn, "informed", "", view->form);
+    copy_field(turn, "title", "", view->form);
+    copy_field(turn, "signer", "", view->form);
+    choose_in_bulk(view, accepts, confirms, rest);
+    if (newest != view) {
+        doctor_hand_on_form(view, newest);
     }
 }
 
 void
-doctor_forget_choice(struct live_view *v, size_t result)
+doctor_forget_choice(struct live_view *view, size_t result)
 {
     struct order_model all;
-    size_t count = desk_model(v, &all) == STATUS_OK ? all.count : 0;
+    size_t count = desk_model(view, &all) == STATUS_OK ? all.count : 0;
     for (size_t i = 0; i < count; i++) {
-        LINE_ENTRIES (e, &all.at[i]) {
-            if (e->row->index == result && e->role == ROLE_OFFERED) {
-                json_object_del(json_array_get(json_object_get(v->form, "lines"), i), "choice");
+        LINE_ENTRIES (entry, &all.at[i]) {
+            if (entry->row->index == result && entry->role == ROLE_OFFERED) {
+                json_object_del(json_array_get(json_object_get(view->form, "lines"), i),
+                                "choice");
             }
         }
     }

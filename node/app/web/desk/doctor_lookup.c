@@ -56,16 +56,17 @@ make_asked(const json_t *question, const char *items)
     const char *birth = json_string_value(json_object_get(question, "birth_date"));
     char date[PERSON_DATE_CHARS] = "";
     uint8_t narrow[NUMBER_CHARS];
-    struct view v = text_trim(text_view(colon == NULL ? patient : colon + 1));
-    v = (struct view){narrow, v.count > sizeof narrow ? 0 : text_narrow(v, narrow)};
+    struct view number = text_trim(text_view(colon == NULL ? patient : colon + 1));
+    number =
+        (struct view){narrow, number.count > sizeof narrow ? 0 : text_narrow(number, narrow)};
     json_t *asked = json_pack("{s:o,s:s,s:o}", "type", type, "items", items, "number_shown",
-                              masked_number(v));
+                              masked_number(number));
     for (size_t i = 0; i < sizeof kept / sizeof *kept; i++) {
         if (json_is_string(json_object_get(question, kept[i]))) {
             json_object_set(asked, kept[i], json_object_get(question, kept[i]));
         }
     }
-    bool card = json_says(asked, "type", "RI") && v.count == CARD_CHARS;
+    bool card = json_says(asked, "type", "RI") && number.count == CARD_CHARS;
     if (sex != NULL) {
         sex = person_sex(text_view(sex));
     } else if (card) {
@@ -88,22 +89,22 @@ make_asked(const json_t *question, const char *items)
 /* Say why a look-up failed.  If the session has a search form, show it as it was filled in, so
  * that one wrong digit can be mended. */
 static void
-ask_again(struct turn *t, unsigned status, const char *why, const json_t *question,
+ask_again(struct turn *turn, unsigned status, const char *why, const json_t *question,
           json_t *asked)
 {
     const char *patient = json_string_value(json_object_get(question, "patient"));
     const char *number = patient == NULL ? NULL : strchr(patient, ':');
-    struct page p = {0};
-    if (t->session == NULL || t->session->launched || number == NULL) {
-        turn_say(t, status, why);
+    struct page page = {0};
+    if (turn->session == NULL || turn->session->launched || number == NULL) {
+        turn_say(turn, status, why);
         return;
     }
     json_set_text(asked, "number", number + 1);
-    t->a->status = status;
-    turn_begin(t, &p, _("Look up"));
-    desk_ask(&p, t->session, asked);
-    page_html(&p, "<p class=alert>%s</p>", why);
-    turn_page(t, &p);
+    turn->a->status = status;
+    turn_begin(turn, &page, _("Look up"));
+    desk_ask(&page, turn->session, asked);
+    page_html(&page, "<p class=alert>%s</p>", why);
+    turn_page(turn, &page);
 }
 
 /* Without an order, a page shows all reports of the patient. */
@@ -115,80 +116,81 @@ is_unordered(const json_t *question)
 
 /* Keep an answer in the session, and go to its page. */
 static void
-show_answer(struct turn *t, const json_t *question, json_t *asked, struct order_answer *answer)
+show_answer(struct turn *turn, const json_t *question, json_t *asked,
+            struct order_answer *answer)
 {
     char path[64];
     /* Going back and forth to the patient's page must not push the order out of the session. */
-    const struct live_view *last = live_view_last(t->session);
-    if (last != NULL && t->session->launched && last->answer->told.answer->all &&
+    const struct live_view *last = live_view_last(turn->session);
+    if (last != NULL && turn->session->launched && last->answer->told.answer->all &&
         is_unordered(question)) {
-        t->session->next = (size_t)(last - t->session->views);
+        turn->session->next = (size_t)(last - turn->session->views);
     }
-    struct live_view *v = live_view_add(t->session, t->q->chance + 32, json_incref(asked),
-                                        order_answer_hold(answer));
+    struct live_view *view = live_view_add(turn->session, turn->q->chance + 32,
+                                           json_incref(asked), order_answer_hold(answer));
 
-    v->question = json_deep_copy(question);
-    v->unordered = is_unordered(question);
-    v->lines = order_divide(t->site->options.orders(t->site->options.ctx),
-                            json_object_get(question, "items"), json_has_text(asked, "items"),
-                            answer->told.answer);
+    view->question = json_deep_copy(question);
+    view->unordered = is_unordered(question);
+    view->lines = order_divide(turn->site->options.orders(turn->site->options.ctx),
+                               json_object_get(question, "items"),
+                               json_has_text(asked, "items"), answer->told.answer);
     JSON_EACH (given, json_object_get(asked, "sent")) {
-        json_set_text(json_array_get(v->lines, given_at), "given", json_string_value(given));
+        json_set_text(json_array_get(view->lines, given_at), "given", json_string_value(given));
     }
     /* A CDS Hooks call supplies a subject for each order. */
     json_t *subjects = json_object_get(question, "subjects");
     for (size_t i = 0; !json_has_text(asked, "items") && i < json_array_size(subjects); i++) {
-        json_object_set(json_array_get(v->lines, i), "subject", json_array_get(subjects, i));
+        json_object_set(json_array_get(view->lines, i), "subject", json_array_get(subjects, i));
     }
-    t->session->visit = doctor_visit(t->session->token, question);
-    noted_join_visit(&t->site->sessions, t->session->token, v);
-    doctor_carry_on(&t->site->sessions, t->session, t->session->token, v);
-    snprintf(path, sizeof path, "/lookup/%s", v->id);
-    turn_go(t, path);
+    turn->session->visit = doctor_visit(turn->session->token, question);
+    noted_join_visit(&turn->site->sessions, turn->session->token, view);
+    doctor_carry_on(&turn->site->sessions, turn->session, turn->session->token, view);
+    snprintf(path, sizeof path, "/lookup/%s", view->id);
+    turn_go(turn, path);
 }
 
 struct order_answer *
-doctor_look_up(struct turn *t, json_t *question, char **why)
+doctor_look_up(struct turn *turn, json_t *question, char **why)
 {
-    visit_recall(&t->site->visits, t->token.member, question, t->q->now_s);
-    struct order_answer *answer = doctor_find(t, question, why);
-    return answer == NULL ? basis_form_for(t, question, *why) : answer;
+    visit_recall(&turn->site->visits, turn->token.member, question, turn->q->now_s);
+    struct order_answer *answer = doctor_find(turn, question, why);
+    return answer == NULL ? basis_form_for(turn, question, *why) : answer;
 }
 
 static bool
-is_decided_order(const struct live_view *v, const char *patient)
+is_decided_order(const struct live_view *view, const char *patient)
 {
-    return v->successor[0] == '\0' && json_object_size(v->done) > 0 && !v->unordered &&
-           json_says(v->question, "patient", patient);
+    return view->successor[0] == '\0' && json_object_size(view->done) > 0 && !view->unordered &&
+           json_says(view->question, "patient", patient);
 }
 
 static bool
-has_unopened_report(const Hr__Answer__Lookup *a)
+has_unopened_report(const Hr__Answer__Lookup *answer)
 {
-    for (size_t i = 0; i < a->n_results; i++) {
-        if (a->results[i]->row == NULL) {
+    for (size_t i = 0; i < answer->n_results; i++) {
+        if (answer->results[i]->row == NULL) {
             return true;
         }
     }
-    return a->n_silent > 0;
+    return answer->n_silent > 0;
 }
 
 /* A new order takes over the patient's earlier acceptances, so those must still hold.  Return
  * false, with the request answered, if they could not be checked. */
 static bool
-refresh_decided(struct turn *t, const char *patient)
+refresh_decided(struct turn *turn, const char *patient)
 {
     /* Force a new look-up if a report could not be opened: no log entry changes when an issuer
      * answers again or ends an opt-out. */
-    for (size_t i = 0; t->session != NULL && i < LIVE_VIEWS_MAX; i++) {
-        const struct live_view *v = &t->session->views[i];
-        if (is_decided_order(v, patient)) {
-            v->answer->outdated |= has_unopened_report(v->answer->told.answer);
+    for (size_t i = 0; turn->session != NULL && i < LIVE_VIEWS_MAX; i++) {
+        const struct live_view *view = &turn->session->views[i];
+        if (is_decided_order(view, patient)) {
+            view->answer->outdated |= has_unopened_report(view->answer->told.answer);
         }
     }
-    for (size_t i = 0; t->session != NULL && i < LIVE_VIEWS_MAX; i++) {
-        const struct live_view *v = &t->session->views[i];
-        if (is_decided_order(v, patient) && doctor_refresh_page(t, v) == NULL) {
+    for (size_t i = 0; turn->session != NULL && i < LIVE_VIEWS_MAX; i++) {
+        const struct live_view *view = &turn->session->views[i];
+        if (is_decided_order(view, patient) && doctor_refresh_page(turn, view) == NULL) {
             return false;
         }
     }
@@ -198,21 +200,21 @@ refresh_decided(struct turn *t, const char *patient)
 /* Look up and show the answer, or the form that the access policy requires.  This releases
  * `asked`. */
 static void
-look_up(struct turn *t, const json_t *given, json_t *asked)
+look_up(struct turn *turn, const json_t *given, json_t *asked)
 {
     char *why;
     json_auto_t *question = json_deep_copy(given);
-    if (!is_unordered(question) && !refresh_decided(t, json_text(question, "patient"))) {
+    if (!is_unordered(question) && !refresh_decided(turn, json_text(question, "patient"))) {
         json_decref(asked);
         return;
     }
-    struct order_answer *answer = doctor_look_up(t, question, &why);
+    struct order_answer *answer = doctor_look_up(turn, question, &why);
     if (answer == NULL) {
-        ask_again(t, 422, why, question, asked);
-    } else if (t->session == NULL) {
-        turn_go(t, "/");
+        ask_again(turn, 422, why, question, asked);
+    } else if (turn->session == NULL) {
+        turn_go(turn, "/");
     } else {
-        show_answer(t, question, asked, answer);
+        show_answer(turn, question, asked, answer);
     }
     json_decref(asked);
     order_answer_release(answer);
@@ -222,29 +224,30 @@ look_up(struct turn *t, const json_t *given, json_t *asked)
 /* ---- the requests that start a look-up ---- */
 
 void
-doctor_post_basis(struct turn *t, struct live_view *v)
+doctor_post_basis(struct turn *turn, struct live_view *view)
 {
     char *why;
-    json_auto_t *question = basis_form_read(t, v), *form = json_incref(v->answer->basis_form);
-    json_auto_t *asked = json_deep_copy(v->asked);
+    json_auto_t *question = basis_form_read(turn, view),
+                *form = json_incref(view->answer->basis_form);
+    json_auto_t *asked = json_deep_copy(view->asked);
     const bool stated = !json_equal(json_object_get(question, "basis"),
-                                    json_object_get(v->question, "basis")) &&
+                                    json_object_get(view->question, "basis")) &&
                         json_object_get(question, "basis") != NULL;
-    struct order_answer *answer = doctor_find(t, question, &why);
-    if (t->session == NULL) {
-        turn_go(t, "/");
+    struct order_answer *answer = doctor_find(turn, question, &why);
+    if (turn->session == NULL) {
+        turn_go(turn, "/");
     } else if (answer == NULL) {
         bool bare = json_says(question, "basis", "emergency") &&
                     text_trim(text_view(json_text(question, "emergency_reason"))).count == 0;
         json_object_set_new(form, "why",
                             json_string(bare ? _("Say why the patient cannot consent.") : why));
-        turn_go(t, t->back);
+        turn_go(turn, turn->back);
     } else {
         if (stated) {
-            visit_remember(&t->site->visits, t->token.member, question, t->q->now_s);
+            visit_remember(&turn->site->visits, turn->token.member, question, turn->q->now_s);
         }
         json_object_set(asked, "person", json_object_get(question, "person"));
-        show_answer(t, question, asked, answer);
+        show_answer(turn, question, asked, answer);
     }
     order_answer_release(answer);
     free(why);
@@ -263,69 +266,69 @@ typed_items(const char *items)
 }
 
 void
-doctor_post_lookup(struct turn *t)
+doctor_post_lookup(struct turn *turn)
 {
     char type[TYPE_CHARS], number[NUMBER_CHARS], items[FIELD_CHARS], name[NAME_CHARS];
-    turn_field(t, "type", type, sizeof type);
-    turn_field(t, "number", number, sizeof number);
-    turn_field(t, "items", items, sizeof items);
+    turn_field(turn, "type", type, sizeof type);
+    turn_field(turn, "number", number, sizeof number);
+    turn_field(turn, "items", items, sizeof items);
     json_auto_t *question =
         json_pack("{s:o,s:o}", "patient", json_sprintf("%s:%s", type, number), "items",
                   typed_items(items));
-    json_set_stated(question, "name", turn_field(t, "name", name, sizeof name));
-    json_set_stated(question, "person", t->session->user);
-    if (turn_is_ticked(t, "inpatient")) {
+    json_set_stated(question, "name", turn_field(turn, "name", name, sizeof name));
+    json_set_stated(question, "person", turn->session->user);
+    if (turn_is_ticked(turn, "inpatient")) {
         json_set_text(question, "encounter", "inpatient");
     }
-    look_up(t, question, make_asked(question, items));
+    look_up(turn, question, make_asked(question, items));
     sodium_memzero(number, sizeof number);
 }
 
 void
-doctor_show_patient(struct turn *t, const char *patient, const char *network)
+doctor_show_patient(struct turn *turn, const char *patient, const char *network)
 {
     json_auto_t *question = json_pack("{s:s,s:[]}", "patient", patient, "items");
     if (network[0] != '\0') {
         doctor_switch_network(question, network);
     }
-    json_set_stated(question, "person", t->session->user);
-    look_up(t, question, make_asked(question, ""));
+    json_set_stated(question, "person", turn->session->user);
+    look_up(turn, question, make_asked(question, ""));
 }
 
 void
-doctor_post_all(struct turn *t, struct live_view *v)
+doctor_post_all(struct turn *turn, struct live_view *view)
 {
     char id[LIVE_ID_CHARS], field[16];
     uint32_t row;
-    memcpy(id, v->id, sizeof id);
-    json_auto_t *question = doctor_question_without_order(v);
-    look_up(t, question, json_deep_copy(v->asked));
-    const bool is_shown = t->session != NULL && t->a->status == 303;
+    memcpy(id, view->id, sizeof id);
+    json_auto_t *question = doctor_question_without_order(view);
+    look_up(turn, question, json_deep_copy(view->asked));
+    const bool is_shown = turn->session != NULL && turn->a->status == 303;
     if (is_shown &&
-        text_to_u32(text_view(turn_field(t, "report_of", field, sizeof field)), &row)) {
-        doctor_go_to_same_result(t, id, row, live_view_last(t->session));
+        text_to_u32(text_view(turn_field(turn, "report_of", field, sizeof field)), &row)) {
+        doctor_go_to_same_result(turn, id, row, live_view_last(turn->session));
     }
 }
 
 /* Replace vague order lines, such as B超 (ultrasound), with the examinations that the physician
  * chose.  The HIS identifies lines by their original text, so that text is kept in `asked`. */
 static void
-read_examinations(const struct turn *t, const struct live_view *v, json_t *question,
+read_examinations(const struct turn *turn, const struct live_view *view, json_t *question,
                   json_t *asked)
 {
     char field[32], code[CODE_CHARS_MAX + 1];
     const bool typed = json_has_text(asked, "items");
-    json_t *before = json_object_get(v->question, "items");
+    json_t *before = json_object_get(view->question, "items");
     json_auto_t *items = typed ? json_array() : json_copy(before);
     bool chosen = false;
-    JSON_EACH (line, v->lines) {
+    JSON_EACH (line, view->lines) {
         const json_t *parts = json_object_get(line, "parts");
         const char *prefix = modality_prefix(json_text(json_array_get(parts, 0), "given"));
         if (typed) {
             json_array_append(items, json_object_get(line, "given"));
         }
         snprintf(field, sizeof field, "meant%zu", line_at);
-        turn_field(t, field, code, sizeof code);
+        turn_field(turn, field, code, sizeof code);
         if (json_array_size(parts) == 1 && prefix != NULL &&
             text_begins(text_view(code), prefix)) {
             chosen |= json_array_set_new(items, line_at, json_string(code)) == 0;
@@ -340,16 +343,16 @@ read_examinations(const struct turn *t, const struct live_view *v, json_t *quest
 }
 
 void
-doctor_post_again(struct turn *t, struct live_view *v)
+doctor_post_again(struct turn *turn, struct live_view *view)
 {
     char items[FIELD_CHARS];
-    json_auto_t *question = json_deep_copy(v->question);
-    json_t *asked = json_deep_copy(v->asked);
+    json_auto_t *question = json_deep_copy(view->question);
+    json_t *asked = json_deep_copy(view->asked);
     char network[NAME_CHARS];
-    if (turn_field(t, "network", network, sizeof network)[0] != '\0') {
+    if (turn_field(turn, "network", network, sizeof network)[0] != '\0') {
         doctor_switch_network(question, network);
     }
-    if (turn_field(t, "items", items, sizeof items)[0] != '\0') {
+    if (turn_field(turn, "items", items, sizeof items)[0] != '\0') {
         json_object_set_new(question, "items", typed_items(items));
         json_set_text(asked, "items", items);
         json_object_del(question, "report");
@@ -358,78 +361,80 @@ doctor_post_again(struct turn *t, struct live_view *v)
         json_object_del(question, "paper_form");
         json_object_del(asked, "paper_draft");
     } else {
-        read_examinations(t, v, question, asked);
+        read_examinations(turn, view, question, asked);
     }
-    look_up(t, question, asked);
+    look_up(turn, question, asked);
 }
 
 void
-doctor_post_confirmation(struct turn *t, struct live_view *v)
+doctor_post_confirmation(struct turn *turn, struct live_view *view)
 {
     char id[LIVE_ID_CHARS];
-    const bool goes_on = v->turn > 0 || json_flag(v->question, "switched");
-    memcpy(id, v->id, sizeof id);
+    const bool goes_on = view->turn > 0 || json_flag(view->question, "switched");
+    memcpy(id, view->id, sizeof id);
     /* She confirms the page that she saw, and not what has arrived since. */
-    json_auto_t *shown = json_incref(v->shown);
-    doctor_post_take(t, v);
-    v = t->session == NULL ? NULL : live_view_newest(t->session, id);
-    if (v == NULL || !v->settled) {
+    json_auto_t *shown = json_incref(view->shown);
+    doctor_post_take(turn, view);
+    view = turn->session == NULL ? NULL : live_view_newest(turn->session, id);
+    if (view == NULL || !view->settled) {
         return;
     }
 
-    json_object_update_missing(v->noted, shown);
-    const char *network = doctor_open_network(t->session, v);
+    json_object_update_missing(view->noted, shown);
+    const char *network = doctor_open_network(turn->session, view);
     if (network == NULL) {
         return;
     }
     if (!goes_on) {
-        v->settled = false;
-        json_object_set_new(v->form, "trouble", other_networks_open_text(network));
+        view->settled = false;
+        json_object_set_new(view->form, "trouble", other_networks_open_text(network));
         return;
     }
-    json_auto_t *question = json_deep_copy(v->question);
+    json_auto_t *question = json_deep_copy(view->question);
     doctor_switch_network(question, network);
-    t->a->location[0] = '\0';
-    look_up(t, question, json_deep_copy(v->asked));
+    turn->a->location[0] = '\0';
+    look_up(turn, question, json_deep_copy(view->asked));
 }
 
 void
-doctor_open(struct turn *t, const char *id)
+doctor_open(struct turn *turn, const char *id)
 {
-    struct live_launch *l = live_launch_find(&t->site->sessions, id, t->q->now_s);
+    struct live_launch *launch = live_launch_find(&turn->site->sessions, id, turn->q->now_s);
     struct live_session *opened =
-        l == NULL || l->question != NULL
+        launch == NULL || launch->question != NULL
             ? NULL
-            : live_session_find(&t->site->sessions, l->session, t->q->now_s);
-    if (l == NULL || !gate_id(t, l->token) || (l->question == NULL && opened == NULL)) {
+            : live_session_find(&turn->site->sessions, launch->session, turn->q->now_s);
+    if (launch == NULL || !gate_id(turn, launch->token) ||
+        (launch->question == NULL && opened == NULL)) {
         turn_say(
-            t, 404,
+            turn, 404,
             _("This page has expired. Open it again from the order in the hospital's system."));
         return;
     }
     if (opened != NULL) { /* The link was already opened, so reuse its session. */
-        t->session = opened;
-        doctor_get_last_answer(t);
+        turn->session = opened;
+        doctor_get_last_answer(turn);
         return;
     }
-    struct live_token doctor = t->token;
-    json_t *question = l->question;
-    struct order_answer *answer = l->answer;
+    struct live_token doctor = turn->token;
+    json_t *question = launch->question;
+    struct order_answer *answer = launch->answer;
 
     doctor.role = LIVE_DOCTOR;
-    l->question = NULL;
-    l->answer = NULL;
-    t->session = live_session_begin(&t->site->sessions, &doctor, t->q->chance, t->q->now_s);
-    live_session_launch(&t->site->sessions, t->session, l);
-    memcpy(t->session_id, t->session->id, sizeof t->session_id);
+    launch->question = NULL;
+    launch->answer = NULL;
+    turn->session =
+        live_session_begin(&turn->site->sessions, &doctor, turn->q->chance, turn->q->now_s);
+    live_session_launch(&turn->site->sessions, turn->session, launch);
+    memcpy(turn->session_id, turn->session->id, sizeof turn->session_id);
     json_t *asked = make_asked(question, "");
     if (answer != NULL && (!is_unordered(question) || answer->told.answer->all)) {
         /* Reuse the answer that was made with the link, so that its decisions keep their ids.
          */
-        show_answer(t, question, asked, answer);
+        show_answer(turn, question, asked, answer);
         json_decref(asked);
     } else {
-        look_up(t, question, asked);
+        look_up(turn, question, asked);
     }
     order_answer_release(answer);
     json_decref(question);

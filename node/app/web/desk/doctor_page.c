@@ -13,10 +13,10 @@
 enum { FIELD_CHARS = 6200 };
 
 json_t *
-doctor_question_without_order(const struct live_view *v)
+doctor_question_without_order(const struct live_view *view)
 {
     static const char *const of_order[] = {"items", "report", "paper", "paper_form", "order"};
-    json_t *question = json_deep_copy(v->question);
+    json_t *question = json_deep_copy(view->question);
     for (size_t i = 0; i < sizeof of_order / sizeof *of_order; i++) {
         json_object_del(question, of_order[i]);
     }
@@ -26,20 +26,20 @@ doctor_question_without_order(const struct live_view *v)
 /* Fetch the older reports of a result's item for its trend; the order's look-up only counted
  * them.  The session may end during this call. */
 static void
-fetch_history(struct turn *t, const struct live_view *v, size_t row)
+fetch_history(struct turn *turn, const struct live_view *view, size_t row)
 {
-    const char *item = v->answer->told.answer->results[row]->asked;
-    if (order_answer_skipped(v->answer, item) == 0) {
+    const char *item = view->answer->told.answer->results[row]->asked;
+    if (order_answer_skipped(view->answer, item) == 0) {
         return;
     }
-    struct order_answer *answer = order_answer_hold(v->answer);
-    json_auto_t *question = doctor_question(t, v->question);
+    struct order_answer *answer = order_answer_hold(view->answer);
+    json_auto_t *question = doctor_question(turn, view->question);
     json_object_del(question, "critical");
     json_object_set_new(question, "items", json_pack("[s]", item));
-    struct site_reply r =
-        turn_ask(t, "lookup", question,
-                 json_pack("{s:O*}", "prompts", json_object_get(v->question, "prompts")));
-    struct order_answer *later = r.typed;
+    struct site_reply reply =
+        turn_ask(turn, "lookup", question,
+                 json_pack("{s:O*}", "prompts", json_object_get(view->question, "prompts")));
+    struct order_answer *later = reply.typed;
     const bool outdated =
         later != NULL && later->told.answer->n_corrections > answer->told.answer->n_corrections;
     answer->outdated |= outdated;
@@ -47,36 +47,39 @@ fetch_history(struct turn *t, const struct live_view *v, size_t row)
         order_answer_add_history(answer, later);
     }
     order_answer_release(answer);
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 /* Fetch the recent examinations whose impressions an order's page prints, once for each answer.
  * After a failure, the page shows only their names.  The session may end during this call. */
 static void
-fetch_impressions(struct turn *t, const struct live_view *v)
+fetch_impressions(struct turn *turn, const struct live_view *view)
 {
-    json_auto_t *wanted = v->answer->impressions == NULL ? impressions_wanted(v->answer) : NULL;
+    json_auto_t *wanted =
+        view->answer->impressions == NULL ? impressions_wanted(view->answer) : NULL;
     if (json_array_size(wanted) == 0) {
         return;
     }
 
-    struct order_answer *answer = order_answer_hold(v->answer);
-    json_auto_t *asked = doctor_question_without_order(v),
-                *question = doctor_question(t, asked);
+    struct order_answer *answer = order_answer_hold(view->answer);
+    json_auto_t *asked = doctor_question_without_order(view),
+                *question = doctor_question(turn, asked);
     json_object_del(question, "qr_codes");
-    struct site_reply r = turn_ask(t, "lookup", question, json_pack("{s:O}", "only", wanted));
+    struct site_reply reply =
+        turn_ask(turn, "lookup", question, json_pack("{s:O}", "only", wanted));
     if (answer->impressions == NULL) { /* A second request for the page may have been faster. */
-        answer->impressions = r.typed == NULL ? order_answer_new() : order_answer_hold(r.typed);
+        answer->impressions =
+            reply.typed == NULL ? order_answer_new() : order_answer_hold(reply.typed);
     }
     order_answer_release(answer);
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 void
-doctor_go_to_same_result(struct turn *t, const char *id, size_t row,
+doctor_go_to_same_result(struct turn *turn, const char *id, size_t row,
                          const struct live_view *now)
 {
-    const struct live_view *seen = live_view_find(t->session, id);
+    const struct live_view *seen = live_view_find(turn->session, id);
     struct order_values before = {0}, after = {0};
     const struct order_row *same = NULL;
     char path[80];
@@ -86,9 +89,10 @@ doctor_go_to_same_result(struct turn *t, const char *id, size_t row,
         same = order_same_value(&after, &before.results.at[row]);
         /* A look-up without an order has no ordered item to match, so compare only the
          * values. */
-        ROWS_EACH (r, after.results) {
-            if (same == NULL && now->unordered && rows_same_value(r, &before.results.at[row])) {
-                same = r;
+        ROWS_EACH (order_row, after.results) {
+            if (same == NULL && now->unordered &&
+                rows_same_value(order_row, &before.results.at[row])) {
+                same = order_row;
             }
         }
     }
@@ -99,97 +103,99 @@ doctor_go_to_same_result(struct turn *t, const char *id, size_t row,
     }
     order_values_free(&before);
     order_values_free(&after);
-    turn_go(t, path);
+    turn_go(turn, path);
 }
 
 static void
-put_page(struct turn *t, const struct desk *d, const char *part)
+put_page(struct turn *turn, const struct desk *desk, const char *part)
 {
-    t->session->english = words_english();
-    const bool is_order = part[0] == '\0' && !d->v->unordered;
-    if (is_order && t->session->unread_recalls <= desk_corrected_alarms(d)) {
+    turn->session->english = words_english();
+    const bool is_order = part[0] == '\0' && !desk->v->unordered;
+    if (is_order && turn->session->unread_recalls <= desk_corrected_alarms(desk)) {
         /* The page's banners already cover all unread corrections. */
-        t->session->unread_recalls = 0;
+        turn->session->unread_recalls = 0;
     }
-    desk_begin(d, turn_institution(t), t->path);
+    desk_begin(desk, turn_institution(turn), turn->path);
     if (strcmp(part, "/grounds") == 0) {
-        desk_grounds(d);
-    } else if (part[0] != '\0' && !d->printed) {
-        t->a->scripts = true;
-        desk_result(d, &d->a->results.at[strtoul(part + 1, NULL, 10)]);
-    } else if (d->v->unordered) {
-        desk_patient(d);
-    } else if (d->printed) {
-        desk_sheet(d);
-    } else if (d->v->settled) {
-        t->a->scripts = true;
-        desk_done(d);
+        desk_grounds(desk);
+    } else if (part[0] != '\0' && !desk->printed) {
+        turn->a->scripts = true;
+        desk_result(desk, &desk->a->results.at[strtoul(part + 1, NULL, 10)]);
+    } else if (desk->v->unordered) {
+        desk_patient(desk);
+    } else if (desk->printed) {
+        desk_sheet(desk);
+    } else if (desk->v->settled) {
+        turn->a->scripts = true;
+        desk_done(desk);
     } else {
-        t->a->scripts = true;
-        desk_order(d);
+        turn->a->scripts = true;
+        desk_order(desk);
     }
-    desk_end(d);
+    desk_end(desk);
 }
 
 /* Like doctor_refresh_page, for the page on which an order is decided. */
 static struct live_view *
-prepare_order_page(struct turn *t, const struct live_view *seen)
+prepare_order_page(struct turn *turn, const struct live_view *seen)
 {
-    struct live_view *v = doctor_refresh_page(t, seen);
-    if (v == NULL || v->unordered || v->settled) {
-        return v;
+    struct live_view *view = doctor_refresh_page(turn, seen);
+    if (view == NULL || view->unordered || view->settled) {
+        return view;
     }
 
     char id[LIVE_ID_CHARS];
-    memcpy(id, v->id, sizeof id);
-    fetch_impressions(t, v);
-    v = t->session == NULL ? NULL : live_view_newest(t->session, id);
-    if (v == NULL) {
-        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
+    memcpy(id, view->id, sizeof id);
+    fetch_impressions(turn, view);
+    view = turn->session == NULL ? NULL : live_view_newest(turn->session, id);
+    if (view == NULL) {
+        turn_say(turn, 404, _("This look-up has expired. Look up the patient again."));
     }
-    return v;
+    return view;
 }
 
 /* Respond with the page of an up-to-date view.  `part` is the rest of the path after its id. */
 static void
-serve_view(struct turn *t, struct live_view *v, const char *part, bool of_result)
+serve_view(struct turn *turn, struct live_view *view, const char *part, bool of_result)
 {
-    const struct site_options *o = &t->site->options;
-    struct page p = {0};
+    const struct site_options *options = &turn->site->options;
+    struct page page = {0};
     struct order_model lines;
     const bool printed = strcmp(part, "/print") == 0;
-    v->unseen_alarm &= part[0] != '\0';
-    bool deciding = part[0] == '\0' && !v->unordered && !v->settled;
-    json_auto_t *elsewhere = doctor_lines_elsewhere(t->session, v);
-    if (desk_model_without(v, v->settled && !of_result ? elsewhere : NULL, &lines) !=
+    view->unseen_alarm &= part[0] != '\0';
+    bool deciding = part[0] == '\0' && !view->unordered && !view->settled;
+    json_auto_t *elsewhere = doctor_lines_elsewhere(turn->session, view);
+    if (desk_model_without(view, view->settled && !of_result ? elsewhere : NULL, &lines) !=
         STATUS_OK) {
         order_model_free(&lines);
-        turn_body(t, "text/html; charset=utf-8", NULL);
+        turn_body(turn, "text/html; charset=utf-8", NULL);
         return;
     }
-    if (deciding && v->shown == NULL) {
-        v->shown = known_after_page(&lines);
+    if (deciding && view->shown == NULL) {
+        view->shown = known_after_page(&lines);
     }
-    if (v->answer->basis_form != NULL) {
-        turn_frame(t, &p, _("Results of other hospitals"), v->asked);
-        basis_form_put(&p, t->session, v);
-        html_end(&p);
+    if (view->answer->basis_form != NULL) {
+        turn_frame(turn, &page, _("Results of other hospitals"), view->asked);
+        basis_form_put(&page, turn->session, view);
+        html_end(&page);
     } else {
-        json_auto_t *whole = json_array_size(elsewhere) == 0
-                                 ? NULL
-                                 : doctor_orders(t->session, v, o->policy(o->ctx));
-        put_page(t,
-                 &(struct desk){&p, t->session, v, &lines, &lines.answer, o->policy(o->ctx),
-                                t->token.member[0] == '\0' ? o->return_url : NULL, printed,
-                                deciding, elsewhere, whole},
+        json_auto_t *whole =
+            json_array_size(elsewhere) == 0
+                ? NULL
+                : doctor_orders(turn->session, view, options->policy(options->ctx));
+        put_page(turn,
+                 &(struct desk){&page, turn->session, view, &lines, &lines.answer,
+                                options->policy(options->ctx),
+                                turn->token.member[0] == '\0' ? options->return_url : NULL,
+                                printed, deciding, elsewhere, whole},
                  part);
     }
     order_model_free(&lines);
-    turn_body(t, "text/html; charset=utf-8", page_take(&p));
+    turn_body(turn, "text/html; charset=utf-8", page_take(&page));
 }
 
 void
-doctor_get_page(struct turn *t, const char *path)
+doctor_get_page(struct turn *turn, const char *path)
 {
     char id[LIVE_ID_CHARS];
     uint32_t row = 0;
@@ -197,69 +203,70 @@ doctor_get_page(struct turn *t, const char *path)
     const char *part = path + count;
     bool printed = strcmp(part, "/print") == 0;
     snprintf(id, sizeof id, "%.*s", (int)count, path);
-    struct live_view *v = live_view_find(t->session, id);
-    const bool is_chart = v != NULL && part[0] == '/' && strcmp(part + 1, "chart.zip") == 0 &&
-                          (v->settled || json_has_text(v->question, "encounter_id"));
-    const bool of_result = v != NULL && part[0] != '\0' &&
+    struct live_view *view = live_view_find(turn->session, id);
+    const bool is_chart = view != NULL && part[0] == '/' &&
+                          strcmp(part + 1, "chart.zip") == 0 &&
+                          (view->settled || json_has_text(view->question, "encounter_id"));
+    const bool of_result = view != NULL && part[0] != '\0' &&
                            text_to_u32(text_view(part + 1), &row) &&
-                           row < v->answer->told.answer->n_results;
-    if (of_result && v->successor[0] == '\0') {
-        fetch_history(t, v, row);
-    } else if (v != NULL && !doctor_refresh_orders(t, t->session, v)) {
-        turn_say(t, 503, _("The results could not be checked for corrections. Try again."));
+                           row < view->answer->told.answer->n_results;
+    if (of_result && view->successor[0] == '\0') {
+        fetch_history(turn, view, row);
+    } else if (view != NULL && !doctor_refresh_orders(turn, turn->session, view)) {
+        turn_say(turn, 503, _("The results could not be checked for corrections. Try again."));
         return;
     }
-    v = t->session == NULL ? NULL : live_view_find(t->session, id);
+    view = turn->session == NULL ? NULL : live_view_find(turn->session, id);
     const bool exists =
         part[0] == '\0' || printed || is_chart || of_result || strcmp(part, "/grounds") == 0;
-    if (v == NULL || !exists) {
-        turn_say(t, 404, _("This look-up has expired. Look up the patient again."));
+    if (view == NULL || !exists) {
+        turn_say(turn, 404, _("This look-up has expired. Look up the patient again."));
         return;
     }
-    v = part[0] == '\0' ? prepare_order_page(t, v) : doctor_refresh_page(t, v);
-    if (v == NULL) {
+    view = part[0] == '\0' ? prepare_order_page(turn, view) : doctor_refresh_page(turn, view);
+    if (view == NULL) {
         return;
     }
     if (is_chart) {
-        chart_copy_get(t, v);
+        chart_copy_get(turn, view);
         return;
     }
-    if (of_result && strcmp(v->id, id) != 0) {
-        doctor_go_to_same_result(t, id, row, v);
+    if (of_result && strcmp(view->id, id) != 0) {
+        doctor_go_to_same_result(turn, id, row, view);
         return;
     }
-    serve_view(t, v, part, of_result);
+    serve_view(turn, view, part, of_result);
 }
 
 void
-doctor_get_last_answer(struct turn *t)
+doctor_get_last_answer(struct turn *turn)
 {
-    const struct live_view *last = live_view_last(t->session);
+    const struct live_view *last = live_view_last(turn->session);
     char path[64];
     if (last == NULL) { /* The look-up that the first click started is still running. */
-        struct page p = {0};
-        turn_begin(t, &p, _("Results of other hospitals"));
-        page_html(&p, "<meta http-equiv=refresh content=1><p>%s</p>", _("Looking up ..."));
-        turn_page(t, &p);
+        struct page page = {0};
+        turn_begin(turn, &page, _("Results of other hospitals"));
+        page_html(&page, "<meta http-equiv=refresh content=1><p>%s</p>", _("Looking up ..."));
+        turn_page(turn, &page);
         return;
     }
     snprintf(path, sizeof path, "/lookup/%s", last->id);
-    turn_go(t, path);
+    turn_go(turn, path);
 }
 
 void
-doctor_ended(struct turn *t)
+doctor_ended(struct turn *turn)
 {
     char note[FIELD_CHARS];
-    struct page p = {0};
-    t->a->status = 404;
-    turn_begin(t, &p, _("Results of other hospitals"));
+    struct page page = {0};
+    turn->a->status = 404;
+    turn_begin(turn, &page, _("Results of other hospitals"));
     page_html(
-        &p, "<p class=alert>%s</p>",
+        &page, "<p class=alert>%s</p>",
         _("This page has expired. Open it again from the order in the hospital's system."));
-    if (t->q->post && turn_field(t, "note", note, sizeof note)[0] != '\0') {
-        page_html(&p, "<label>%s<textarea readonly rows=4>%s</textarea></label>",
+    if (turn->q->post && turn_field(turn, "note", note, sizeof note)[0] != '\0') {
+        page_html(&page, "<label>%s<textarea readonly rows=4>%s</textarea></label>",
                   _("What you typed (you can copy it)"), note);
     }
-    turn_page(t, &p);
+    turn_page(turn, &page);
 }

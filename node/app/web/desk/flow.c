@@ -50,9 +50,9 @@ is_of(const struct hr_item *item, const char *names)
 }
 
 static const char *
-report_name(const struct order_row *r, char out[REPORT_NAME_CHARS])
+report_name(const struct order_row *row, char out[REPORT_NAME_CHARS])
 {
-    snprintf(out, REPORT_NAME_CHARS, "%s/%lld", r->origin, r->leaf);
+    snprintf(out, REPORT_NAME_CHARS, "%s/%lld", row->origin, row->leaf);
     return out;
 }
 
@@ -73,21 +73,21 @@ find_cultures(struct order_rows results, const struct policy_set *policy)
 {
     json_t *reports = json_object();
     char name[REPORT_NAME_CHARS];
-    ROWS_EACH (r, results) {
-        if (r->germ[0] != '\0' || is_of(policy_set_item(policy, r->item), "microbiology")) {
-            json_object_set_new(reports, report_name(r, name), json_true());
+    ROWS_EACH (row, results) {
+        if (row->germ[0] != '\0' || is_of(policy_set_item(policy, row->item), "microbiology")) {
+            json_object_set_new(reports, report_name(row, name), json_true());
         }
     }
     return reports;
 }
 
 static bool
-is_text(const struct order_row *r, const json_t *cultures)
+is_text(const struct order_row *row, const json_t *cultures)
 {
     char name[REPORT_NAME_CHARS];
-    size_t bytes = strlen(r->value);
-    return !r->laboratory || bytes == 0 || bytes > VALUE_BYTES_MAX ||
-           json_object_get(cultures, report_name(r, name)) != NULL;
+    size_t bytes = strlen(row->value);
+    return !row->laboratory || bytes == 0 || bytes > VALUE_BYTES_MAX ||
+           json_object_get(cultures, report_name(row, name)) != NULL;
 }
 
 /* ---- sorting ---- */
@@ -99,11 +99,12 @@ compare(int64_t a, int64_t b)
 }
 
 static int
-newest_first(const void *x, const void *y)
+newest_first(const void *one, const void *other)
 {
-    const struct flow_row *a = x, *b = y;
-    return a->r->at_ms != b->r->at_ms ? compare(b->r->at_ms, a->r->at_ms)
-                                      : compare((int64_t)a->r->index, (int64_t)b->r->index);
+    const struct flow_row *first = one, *second = other;
+    return first->order_row->at_ms != second->order_row->at_ms
+               ? compare(second->order_row->at_ms, first->order_row->at_ms)
+               : compare((int64_t)first->order_row->index, (int64_t)second->order_row->index);
 }
 
 static int
@@ -111,7 +112,7 @@ by_test(const struct flow_row *a, const struct flow_row *b)
 {
     int order = a->group != b->group ? compare((int64_t)a->group, (int64_t)b->group)
                                      : compare(a->number, b->number);
-    order = order != 0 ? order : desk_compare_tests(a->r, b->r);
+    order = order != 0 ? order : desk_compare_tests(a->order_row, b->order_row);
     return order != 0 ? order : compare((int64_t)a->scale, (int64_t)b->scale);
 }
 
@@ -125,8 +126,8 @@ in_lines(const void *a, const void *b)
 static int
 by_report(const struct flow_row *a, const struct flow_row *b)
 {
-    int order = strcmp(a->r->origin, b->r->origin);
-    return order != 0 ? order : compare(a->r->leaf, b->r->leaf);
+    int order = strcmp(a->order_row->origin, b->order_row->origin);
+    return order != 0 ? order : compare(a->order_row->leaf, b->order_row->leaf);
 }
 
 static int
@@ -160,17 +161,18 @@ make_runs(const struct flow_row *rows, size_t count,
 /* Move the groups with a critical latest value to the front.  `spare` has room for all lines.
  */
 static void
-lift_critical(struct flow *f, struct flow_run *spare)
+lift_critical(struct flow *flow, struct flow_run *spare)
 {
     bool critical[GROUPS] = {false};
     size_t front = 0, back = 0;
-    for (size_t i = 0; i < f->line_count; i++) {
-        critical[f->lines[i].at->group] |= f->lines[i].at->r->alarm;
+    for (size_t i = 0; i < flow->line_count; i++) {
+        critical[flow->lines[i].at->group] |= flow->lines[i].at->order_row->alarm;
     }
-    for (size_t i = 0; i < f->line_count; i++) {
-        *(critical[f->lines[i].at->group] ? &f->lines[front++] : &spare[back++]) = f->lines[i];
+    for (size_t i = 0; i < flow->line_count; i++) {
+        *(critical[flow->lines[i].at->group] ? &flow->lines[front++] : &spare[back++]) =
+            flow->lines[i];
     }
-    memcpy(f->lines + front, spare, back * sizeof *spare);
+    memcpy(flow->lines + front, spare, back * sizeof *spare);
 }
 
 /* Number the scales of each test.  The rows are sorted by test. */
@@ -178,9 +180,10 @@ static void
 set_scales(struct flow_row *rows, size_t count)
 {
     for (size_t i = 0, first = 0; i < count; i++) {
-        first = desk_compare_tests(rows[first].r, rows[i].r) == 0 ? first : i;
+        first = desk_compare_tests(rows[first].order_row, rows[i].order_row) == 0 ? first : i;
         size_t k = first;
-        while (k < i && (rows[k].scale != k || !desk_same_scale(rows[k].r, rows[i].r))) {
+        while (k < i &&
+               (rows[k].scale != k || !desk_same_scale(rows[k].order_row, rows[i].order_row))) {
             k++;
         }
         rows[i].scale = k;
@@ -192,13 +195,13 @@ enum urgency { URGENT, RECENT_ABNORMAL, ABNORMAL, ORDINARY };
 static enum urgency
 urgency_of(const struct flow_run *test)
 {
-    const struct order_row *latest = test->at->r;
+    const struct order_row *latest = test->at->order_row;
     if (latest->critical || latest->corrected) {
         return URGENT;
     }
     for (size_t i = 1; i < test->count && !latest->too_old; i++) {
         /* The physician must see that a formerly critical value has recovered. */
-        if (test->at[i].r->critical) {
+        if (test->at[i].order_row->critical) {
             return RECENT_ABNORMAL;
         }
     }
@@ -211,16 +214,16 @@ urgency_of(const struct flow_run *test)
 /* A long flowsheet keeps its most urgent tests open, and folds those for which no room is left.
  * A test whose latest value is critical or corrected never folds. */
 static void
-fold_lines(struct flow *f)
+fold_lines(struct flow *flow)
 {
     size_t open = 0;
-    for (unsigned urgency = URGENT; f->line_count > OPEN_LINES_MAX && urgency <= ORDINARY;
+    for (unsigned urgency = URGENT; flow->line_count > OPEN_LINES_MAX && urgency <= ORDINARY;
          urgency++) {
         size_t room = urgency == ORDINARY ? OPEN_LINES_MAX / 2 : OPEN_LINES_MAX;
-        for (struct flow_run *l = f->lines; l < f->lines + f->line_count; l++) {
-            if (urgency_of(l) == urgency) {
-                l->folded = open++ >= room && urgency != URGENT;
-                f->folded_count += l->folded;
+        for (struct flow_run *run = flow->lines; run < flow->lines + flow->line_count; run++) {
+            if (urgency_of(run) == urgency) {
+                run->folded = open++ >= room && urgency != URGENT;
+                flow->folded_count += run->folded;
             }
         }
     }
@@ -229,9 +232,9 @@ fold_lines(struct flow *f)
 /* ---- columns ---- */
 
 static int64_t
-day_of(const struct order_row *r)
+day_of(const struct order_row *row)
 {
-    return (r->at_ms / 60000 + CIVIL_CHINA_MIN) / (24 * 60);
+    return (row->at_ms / 60000 + CIVIL_CHINA_MIN) / (24 * 60);
 }
 
 static bool
@@ -241,52 +244,53 @@ same_hospital(const struct order_row *a, const struct order_row *b)
 }
 
 size_t
-flow_column(const struct flow *f, const struct order_row *r)
+flow_column(const struct flow *flow, const struct order_row *row)
 {
-    for (size_t i = 0; i < f->column_count; i++) {
-        const struct flow_column *c = &f->columns[i];
-        if (same_hospital(c->last, r) && day_of(c->first) <= day_of(r) &&
-            day_of(r) <= day_of(c->last)) {
+    for (size_t i = 0; i < flow->column_count; i++) {
+        const struct flow_column *column = &flow->columns[i];
+        if (same_hospital(column->last, row) && day_of(column->first) <= day_of(row) &&
+            day_of(row) <= day_of(column->last)) {
             return i;
         }
     }
-    return f->column_count;
+    return flow->column_count;
 }
 
 /* Give the day of a result a column, if there is room. */
 static void
-add_column(struct flow *f, const struct order_row *r)
+add_column(struct flow *flow, const struct order_row *row)
 {
-    if (f->column_count == FLOW_COLUMNS_MAX || flow_column(f, r) < f->column_count) {
+    if (flow->column_count == FLOW_COLUMNS_MAX || flow_column(flow, row) < flow->column_count) {
         return;
     }
-    size_t at = f->column_count++;
-    for (; at > 0 && f->columns[at - 1].last->at_ms > r->at_ms; at--) {
-        f->columns[at] = f->columns[at - 1];
+    size_t at = flow->column_count++;
+    for (; at > 0 && flow->columns[at - 1].last->at_ms > row->at_ms; at--) {
+        flow->columns[at] = flow->columns[at - 1];
     }
-    f->columns[at] = (struct flow_column){r, r};
+    flow->columns[at] = (struct flow_column){row, row};
 }
 
 /* While there is room, each hospital's last day gets a column, and then the newest days do.  A
  * column then takes in the earlier days of its stay, because few tests are done on the last
  * day. */
 static void
-choose_columns(struct flow *f, size_t values)
+choose_columns(struct flow *flow, size_t values)
 {
     json_auto_t *hospitals = json_object();
-    qsort(f->rows, values, sizeof *f->rows, newest_first);
+    qsort(flow->rows, values, sizeof *flow->rows, newest_first);
     for (size_t i = 0; i < values; i++) {
-        if (desk_first_time(hospitals, f->rows[i].r->issuer)) {
-            add_column(f, f->rows[i].r);
+        if (desk_first_time(hospitals, flow->rows[i].order_row->issuer)) {
+            add_column(flow, flow->rows[i].order_row);
         }
     }
     for (size_t i = 0; i < values; i++) {
-        const struct order_row *r = f->rows[i].r;
-        add_column(f, r);
-        for (size_t k = 0; k < f->column_count && flow_column(f, r) == f->column_count; k++) {
-            int64_t gap = day_of(f->columns[k].first) - day_of(r);
-            if (same_hospital(f->columns[k].first, r) && gap > 0 && gap <= STAY_GAP_DAYS) {
-                f->columns[k].first = r;
+        const struct order_row *row = flow->rows[i].order_row;
+        add_column(flow, row);
+        for (size_t k = 0;
+             k < flow->column_count && flow_column(flow, row) == flow->column_count; k++) {
+            int64_t gap = day_of(flow->columns[k].first) - day_of(row);
+            if (same_hospital(flow->columns[k].first, row) && gap > 0 && gap <= STAY_GAP_DAYS) {
+                flow->columns[k].first = row;
             }
         }
     }
@@ -302,11 +306,11 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
     json_auto_t *cultures = find_cultures(answer->results, policy);
     /* Fill `rows` with the values from its front, and with the text reports from its back. */
     for (size_t i = 0; i < count; i++) {
-        const struct order_row *r = &answer->results.at[i];
-        const struct hr_item *item = policy_set_item(policy, r->item);
-        if (r->opened) {
-            out->rows[is_text(r, cultures) ? --texts : values++] = (struct flow_row){
-                r, 0, item == NULL ? UINT32_MAX : item->number, flow_group(item)};
+        const struct order_row *row = &answer->results.at[i];
+        const struct hr_item *item = policy_set_item(policy, row->item);
+        if (row->opened) {
+            out->rows[is_text(row, cultures) ? --texts : values++] = (struct flow_row){
+                row, 0, item == NULL ? UINT32_MAX : item->number, flow_group(item)};
         }
     }
     choose_columns(out, values);
@@ -317,7 +321,7 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
     lift_critical(out, out->texts);
     fold_lines(out);
     for (size_t i = 0; i < out->line_count; i++) {
-        out->earlier |= flow_column(out, out->lines[i].at->r) == out->column_count;
+        out->earlier |= flow_column(out, out->lines[i].at->order_row) == out->column_count;
     }
     qsort(out->rows + texts, count - texts, sizeof *out->rows, in_reports);
     out->text_count = make_runs(out->rows + texts, count - texts, by_report, out->texts);
@@ -325,10 +329,10 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
 }
 
 void
-flow_free(struct flow *f)
+flow_free(struct flow *flow)
 {
-    free(f->rows);
-    free(f->lines);
-    free(f->texts);
-    *f = (struct flow){.rows = NULL};
+    free(flow->rows);
+    free(flow->lines);
+    free(flow->texts);
+    *flow = (struct flow){.rows = NULL};
 }

@@ -10,7 +10,7 @@
 enum { FLOW_COLUMNS_MAX = 5 };
 
 struct flow_row {
-    const struct order_row *r;
+    const struct order_row *order_row;
     size_t scale;    /* an id shared by the values of one test that desk_same_scale matches */
     uint32_t number; /* the item's number in the catalog, or UINT32_MAX if it has none */
     size_t group;    /* the index of the flowsheet's section (flow_group_title) */
@@ -43,10 +43,10 @@ struct flow {
 /* `answer` must live as long as the flow. */
 void flow_make(const struct order_values *answer, const struct policy_set *policy,
                struct flow *out);
-void flow_free(struct flow *f);
+void flow_free(struct flow *flow);
 
 /* Return the index of a value's column, or column_count if it is in none. */
-size_t flow_column(const struct flow *f, const struct order_row *r);
+size_t flow_column(const struct flow *flow, const struct order_row *row);
 /* Return the flowsheet's group for an item.  `item` is NULL for an unmapped test. */
 size_t flow_group(const struct hr_item *item);
 const char *flow_group_title(size_t group);

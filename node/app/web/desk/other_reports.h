@@ -14,15 +14,15 @@ struct recent_day {
 
 /* Iterate over the recent reports that a CDS card lists, by hospital and day: the first group,
  * and all within the last 30 days.  Begin with *at = 0.  Return false after the last one. */
-bool desk_recent_day(const struct desk *d, size_t *at, struct recent_day *out);
+bool desk_recent_day(const struct desk *desk, size_t *at, struct recent_day *out);
 
 /* Write one list item with the other hospitals' reports that no line shows in full, if any. */
-void desk_inventory(const struct desk *d);
+void desk_inventory(const struct desk *desk);
 
 /* Return the line that shows an unresolved critical value without a banner, or NULL. */
-const struct line *desk_line_of_critical(const struct desk *d, const struct order_row *r);
-/* Write the reports in l->others, and the critical values that desk_line_of_critical assigns to
- * `l`. */
-void desk_other_reports(const struct desk *d, const struct line *l);
+const struct line *desk_line_of_critical(const struct desk *desk, const struct order_row *row);
+/* Write the reports in line->others, and the critical values that desk_line_of_critical assigns
+ * to `line`. */
+void desk_other_reports(const struct desk *desk, const struct line *line);
 
 #endif

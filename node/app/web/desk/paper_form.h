@@ -10,12 +10,12 @@
 #include "node/app/web/turn.h"
 
 /* Write the fields for a paper report, inside the order's form, unless the HIS has sent one. */
-void paper_form_put(const struct desk *d);
+void paper_form_put(const struct desk *desk);
 
 /* Save the posted fields of the paper report as a draft, whichever button sent them.  Return
  * whether such fields were sent and differ from the paper report that the order already has. */
-bool paper_form_keep(const struct turn *t, struct live_view *v);
+bool paper_form_keep(const struct turn *turn, struct live_view *view);
 /* Add the drafted report to the order, or let the form say why that is not possible. */
-void paper_form_post(struct turn *t, struct live_view *v);
+void paper_form_post(struct turn *turn, struct live_view *view);
 
 #endif

@@ -27,23 +27,23 @@ enum {
 /* ---- the clauses of one result ---- */
 
 static void
-put_clause(struct page *p, const char *label, const char *sign, const struct hr_rule *rule)
+put_clause(struct page *page, const char *label, const char *sign, const struct hr_rule *rule)
 {
-    page_html(p, "<div class=clause><span class=s>%s</span><p>%s", label, sign);
-    desk_rule(p, rule);
-    page_html(p, "</p></div>");
+    page_html(page, "<div class=clause><span class=s>%s</span><p>%s", label, sign);
+    desk_rule(page, rule);
+    page_html(page, "</p></div>");
 }
 
 /* Return the strongest clause that binds the two hospitals, or NULL.  One is reason enough. */
 static const struct hr_rule *
-binding_scope(const struct order_row *r)
+binding_scope(const struct order_row *row)
 {
     const struct hr_rule *found = NULL;
     enum hr_verdict strongest = HR_SHOULD;
-    for (size_t i = 0; i < hr_pack_scope_count(r->pack); i++) {
+    for (size_t i = 0; i < hr_pack_scope_count(row->pack); i++) {
         enum hr_verdict force;
-        const struct hr_rule *rule = hr_pack_scope_rule(r->pack, i, &force);
-        if (r->rules->scopes[i] == HR_TRUE && force >= strongest) {
+        const struct hr_rule *rule = hr_pack_scope_rule(row->pack, i, &force);
+        if (row->rules->scopes[i] == HR_TRUE && force >= strongest) {
             found = rule;
             strongest = force;
         }
@@ -52,46 +52,49 @@ binding_scope(const struct order_row *r)
 }
 
 static bool
-limits_verdict(const struct hr_decision *d, unsigned check)
+limits_verdict(const struct hr_decision *decision, unsigned check)
 {
-    const bool is_unmet = d->checks[check] == HR_FALSE || d->checks[check] == HR_UNKNOWN;
-    return is_unmet && d->verdict < HR_MUST && d->caps[check] == d->verdict;
+    const bool is_unmet =
+        decision->checks[check] == HR_FALSE || decision->checks[check] == HR_UNKNOWN;
+    return is_unmet && decision->verdict < HR_MUST &&
+           decision->caps[check] == decision->verdict;
 }
 
 /* Write the clauses that keep the verdict from being stronger.  If the item list is one of
  * them, the others only follow from it. */
 static void
-put_obstacles(struct page *p, const struct order_row *r)
+put_obstacles(struct page *page, const struct order_row *row)
 {
-    const struct hr_decision *d = r->rules;
-    const bool is_unlisted =
-        d->checks[HR_ITEM_LISTED] == HR_FALSE && limits_verdict(d, HR_ITEM_LISTED);
+    const struct hr_decision *decision = row->rules;
+    const bool is_unlisted = decision->checks[HR_ITEM_LISTED] == HR_FALSE &&
+                             limits_verdict(decision, HR_ITEM_LISTED);
     for (unsigned check = 0; check < HR_CHECK_COUNT; check++) {
-        const struct hr_rule *rule = hr_pack_check_rule(r->pack, (enum hr_check)check);
-        if (rule != NULL && limits_verdict(d, check) &&
+        const struct hr_rule *rule = hr_pack_check_rule(row->pack, (enum hr_check)check);
+        if (rule != NULL && limits_verdict(decision, check) &&
             (!is_unlisted || check == HR_ITEM_LISTED)) {
-            put_clause(p, d->shown >= HR_SHOULD ? _("However") : _("Grounds"),
-                       d->checks[check] == HR_FALSE ? _("not met: ") : _("not known: "), rule);
+            put_clause(page, decision->shown >= HR_SHOULD ? _("However") : _("Grounds"),
+                       decision->checks[check] == HR_FALSE ? _("not met: ") : _("not known: "),
+                       rule);
         }
     }
 }
 
 static void
-put_clauses(struct page *p, const struct order_row *r)
+put_clauses(struct page *page, const struct order_row *row)
 {
-    const struct hr_rule *scope = binding_scope(r);
-    if (r->rules->shown >= HR_SHOULD && scope != NULL) {
-        put_clause(p, _("Grounds"), "", scope);
+    const struct hr_rule *scope = binding_scope(row);
+    if (row->rules->shown >= HR_SHOULD && scope != NULL) {
+        put_clause(page, _("Grounds"), "", scope);
     }
-    put_obstacles(p, r);
+    put_obstacles(page, row);
 
-    if (r->rules->fee_if_recognized == NULL) {
-        page_html(p, "<div class=clause><span class=s>%s</span><p>%s</p></div>", _("The fee"),
-                  _("No clause on the fee applies."));
+    if (row->rules->fee_if_recognized == NULL) {
+        page_html(page, "<div class=clause><span class=s>%s</span><p>%s</p></div>",
+                  _("The fee"), _("No clause on the fee applies."));
         return;
     }
-    put_clause(p, _("If you accept"), "", &r->rules->fee_if_recognized->rule);
-    put_clause(p, _("If you repeat"), "", &r->rules->fee_if_repeated->rule);
+    put_clause(page, _("If you accept"), "", &row->rules->fee_if_recognized->rule);
+    put_clause(page, _("If you repeat"), "", &row->rules->fee_if_repeated->rule);
 }
 
 static void
@@ -117,30 +120,31 @@ colour_of(enum hr_verdict verdict)
 }
 
 static struct ground
-ground_of(const struct line *l, const struct line_entry *e)
+ground_of(const struct line *line, const struct line_entry *entry)
 {
-    const struct order_row *r = e->row;
-    const bool is_judged = r->standing == ROW_OPEN || r->standing == ROW_BARRED;
-    const bool is_past = e->role == ROLE_HISTORY || r->details->remeasured;
+    const struct order_row *row = entry->row;
+    const bool is_judged = row->standing == ROW_OPEN || row->standing == ROW_BARRED;
+    const bool is_past = entry->role == ROLE_HISTORY || row->details->remeasured;
     struct page heading = {0}, clauses = {0};
     int rank = RANK_UNDECIDED;
 
-    if (r->standing == ROW_OPEN && !is_past && r->too_old && !r->past_regulation) {
-        const bool stays_ordered = !line_has_choice(l) && l->choice != LINE_ACCEPT;
+    if (row->standing == ROW_OPEN && !is_past && row->too_old && !row->past_regulation) {
+        const bool stays_ordered = !line_has_choice(line) && line->choice != LINE_ACCEPT;
         rank = RANK_TOO_OLD;
-        page_html(&heading, "<h2 class=tag>%s</h2><p>%s</p>", phrase_too_old(r),
+        page_html(&heading, "<h2 class=tag>%s</h2><p>%s</p>", phrase_too_old(row),
                   stays_ordered ? _("Order as usual") : _("Accepting is not suggested."));
-        put_own_limit(&clauses, r);
+        put_own_limit(&clauses, row);
     } else if (is_judged && !is_past) {
-        rank = (int)r->rules->shown;
-        page_html(&heading, "<h2 class=\"tag %s\">%s</h2><p>%s</p>", colour_of(r->rules->shown),
-                  alerts_verdict(r->rules), hr_verdict_words(r->rules->shown, words_english()));
-        put_clauses(&clauses, r);
+        rank = (int)row->rules->shown;
+        page_html(&heading, "<h2 class=\"tag %s\">%s</h2><p>%s</p>",
+                  colour_of(row->rules->shown), alerts_verdict(row->rules),
+                  hr_verdict_words(row->rules->shown, words_english()));
+        put_clauses(&clauses, row);
     } else {
         page_html(&heading, "<h2 class=tag>%s</h2>",
-                  is_judged ? _("earlier result") : desk_verdict(r));
+                  is_judged ? _("earlier result") : desk_verdict(row));
     }
-    return (struct ground){l, r, rank, page_take(&heading), page_take(&clauses)};
+    return (struct ground){line, row, rank, page_take(&heading), page_take(&clauses)};
 }
 
 /* ---- groups ---- */
@@ -158,106 +162,111 @@ compare_groups(const struct ground *a, const struct ground *b)
 static int
 compare_grounds(const void *left, const void *right)
 {
-    const struct ground *a = left, *b = right;
-    const int by_group = compare_groups(a, b);
+    const struct ground *one = left, *other = right;
+    const int by_group = compare_groups(one, other);
     if (by_group != 0) {
         return by_group;
     }
-    return a->line != b->line ? (int)(a->line - b->line) : (int)(a->row - b->row);
+    return one->line != other->line ? (int)(one->line - other->line)
+                                    : (int)(one->row - other->row);
 }
 
 /* Write the tests and hospitals of one line's results, and why the physician may not follow the
  * verdict. */
 static void
-put_summary(const struct desk *d, const struct ground *first, const struct ground *end)
+put_summary(const struct desk *desk, const struct ground *first, const struct ground *end)
 {
     json_auto_t *seen = json_object();
     const char *separator = "";
-    (void)desk_first_time(seen, end - first == 1 ? phrase_heading(d, first->line).text : "");
-    for (const struct ground *g = first; g < end; g++) {
-        if (desk_first_time(seen, phrase_row(d, g->row).text)) {
-            page_html(d->p, "%s%s", separator, phrase_row(d, g->row).text);
+    (void)desk_first_time(seen, end - first == 1 ? phrase_heading(desk, first->line).text : "");
+    for (const struct ground *ground = first; ground < end; ground++) {
+        if (desk_first_time(seen, phrase_row(desk, ground->row).text)) {
+            page_html(desk->p, "%s%s", separator, phrase_row(desk, ground->row).text);
             separator = _(", ");
         }
     }
 
-    for (const struct ground *g = first; g < end; g++) {
-        if (desk_first_time(seen, desk_hospital(g->row))) {
-            page_html(d->p, " <span class=s>%s</span>", desk_hospital(g->row));
+    for (const struct ground *ground = first; ground < end; ground++) {
+        if (desk_first_time(seen, desk_hospital(ground->row))) {
+            page_html(desk->p, " <span class=s>%s</span>", desk_hospital(ground->row));
         }
     }
 
-    for (const struct ground *g = first; g < end && g->rank >= HR_SHOULD; g++) {
-        const char *caution = g->row->too_old ? phrase_too_old(g->row) : _("for you to judge");
-        if ((g->row->too_old || row_is_warned(g->row)) && desk_first_time(seen, caution)) {
-            page_html(d->p, " <span class=\"tag amber\">%s</span>", caution);
+    for (const struct ground *ground = first; ground < end && ground->rank >= HR_SHOULD;
+         ground++) {
+        const char *caution =
+            ground->row->too_old ? phrase_too_old(ground->row) : _("for you to judge");
+        if ((ground->row->too_old || row_is_warned(ground->row)) &&
+            desk_first_time(seen, caution)) {
+            page_html(desk->p, " <span class=\"tag amber\">%s</span>", caution);
         }
     }
 }
 
 /* Write one line of a group, with its results and their evidence files folded under it. */
 static void
-put_line(const struct desk *d, const struct ground *first, const struct ground *end)
+put_line(const struct desk *desk, const struct ground *first, const struct ground *end)
 {
-    page_html(d->p, "<div class=ruled><h3>%s</h3><details><summary><span>",
-              phrase_heading(d, first->line).text);
-    put_summary(d, first, end);
-    page_html(d->p, "</span> <i>%s</i></summary><ul>", _("Details and evidence"));
+    page_html(desk->p, "<div class=ruled><h3>%s</h3><details><summary><span>",
+              phrase_heading(desk, first->line).text);
+    put_summary(desk, first, end);
+    page_html(desk->p, "</span> <i>%s</i></summary><ul>", _("Details and evidence"));
 
-    for (const struct ground *g = first; g < end; g++) {
-        page_html(d->p, "<li><a href=\"");
-        desk_link(d, g->row);
-        page_html(d->p, "\">%s</a> <span class=s>", phrase_row(d, g->row).text);
-        desk_source(d, g->row);
-        page_html(d->p, "</span>");
-        if (g->row->result->has_evidence) {
-            page_html(d->p, " <a href=\"");
-            desk_link(d, g->row);
-            page_html(d->p, ".hre\">%s</a>", _("Download the evidence file"));
+    for (const struct ground *ground = first; ground < end; ground++) {
+        page_html(desk->p, "<li><a href=\"");
+        desk_link(desk, ground->row);
+        page_html(desk->p, "\">%s</a> <span class=s>", phrase_row(desk, ground->row).text);
+        desk_source(desk, ground->row);
+        page_html(desk->p, "</span>");
+        if (ground->row->result->has_evidence) {
+            page_html(desk->p, " <a href=\"");
+            desk_link(desk, ground->row);
+            page_html(desk->p, ".hre\">%s</a>", _("Download the evidence file"));
         }
     }
-    page_html(d->p, "</ul></details></div>");
+    page_html(desk->p, "</ul></details></div>");
 }
 
 /* Write the group that begins at `first` in a sorted list, and return where it ends. */
 static const struct ground *
-put_group(const struct desk *d, const struct ground *first, const struct ground *end)
+put_group(const struct desk *desk, const struct ground *first, const struct ground *end)
 {
-    page_html(d->p, "<section class=\"card rules\"><div class=hd>");
-    page_markup(d->p, first->heading);
-    page_html(d->p, "</div>");
+    page_html(desk->p, "<section class=\"card rules\"><div class=hd>");
+    page_markup(desk->p, first->heading);
+    page_html(desk->p, "</div>");
 
-    const struct ground *g = first;
-    while (g < end && compare_groups(g, first) == 0) {
-        const struct ground *of_line = g;
-        while (g < end && g->line == of_line->line && compare_groups(g, first) == 0) {
-            g++;
+    const struct ground *ground = first;
+    while (ground < end && compare_groups(ground, first) == 0) {
+        const struct ground *of_line = ground;
+        while (ground < end && ground->line == of_line->line &&
+               compare_groups(ground, first) == 0) {
+            ground++;
         }
-        put_line(d, of_line, g);
+        put_line(desk, of_line, ground);
     }
 
-    page_markup(d->p, first->clauses);
-    page_html(d->p, "</section>");
-    return g;
+    page_markup(desk->p, first->clauses);
+    page_html(desk->p, "</section>");
+    return ground;
 }
 
 static void
-put_groups(const struct desk *d)
+put_groups(const struct desk *desk)
 {
     struct ground *all = NULL;
     size_t count = 0, room = 0;
-    LINES_EACH (l, d->lines) {
-        LINE_ENTRIES (e, l) {
-            if (e->row->rules != NULL) {
+    LINES_EACH (line, desk->lines) {
+        LINE_ENTRIES (entry, line) {
+            if (entry->row->rules != NULL) {
                 list_grow(&all, &room, count + 1, sizeof *all);
-                all[count++] = ground_of(l, e);
+                all[count++] = ground_of(line, entry);
             }
         }
     }
     list_sort(all, count, sizeof *all, compare_grounds);
 
     for (size_t at = 0; at < count;) {
-        at = (size_t)(put_group(d, all + at, all + count) - all);
+        at = (size_t)(put_group(desk, all + at, all + count) - all);
     }
 
     for (size_t i = 0; i < count; i++) {
@@ -269,40 +278,40 @@ put_groups(const struct desk *d)
 
 /* Name the lines that are in no group. */
 static void
-put_lines_without_verdict(const struct desk *d)
+put_lines_without_verdict(const struct desk *desk)
 {
     size_t count = 0;
-    LINES_EACH (l, d->lines) {
+    LINES_EACH (line, desk->lines) {
         bool has_verdict = false;
-        LINE_ENTRIES (e, l) {
-            has_verdict |= e->row->rules != NULL;
+        LINE_ENTRIES (entry, line) {
+            has_verdict |= entry->row->rules != NULL;
         }
         if (has_verdict) {
             continue;
         }
 
         if (count++ == 0) {
-            page_html(d->p,
+            page_html(desk->p,
                       "<section class=\"card rules\"><div class=hd><h2 class=tag>%s</h2><p>",
                       _("no result with a verdict"));
         }
-        page_html(d->p, "%s%s", count == 1 ? "" : _(", "), phrase_heading(d, l).text);
+        page_html(desk->p, "%s%s", count == 1 ? "" : _(", "), phrase_heading(desk, line).text);
     }
     if (count > 0) {
-        page_html(d->p, "</p></div></section>");
+        page_html(desk->p, "</p></div></section>");
     }
 }
 
 void
-desk_grounds(const struct desk *d)
+desk_grounds(const struct desk *desk)
 {
-    page_html(d->p,
+    page_html(desk->p,
               "<div class=sum><h1>%s</h1><a class=btn href=\"%s/lookup/%s\">← %s</a></div>",
-              _("The rules for this order"), d->s->base, d->v->id, _("Back"));
-    basis_line_put(d->p, d->a->lookup->basis);
-    put_groups(d);
-    put_lines_without_verdict(d);
-    page_html(d->p, "<p class=s>%s %s</p>", desk_whose_limits(d),
+              _("The rules for this order"), desk->s->base, desk->v->id, _("Back"));
+    basis_line_put(desk->p, desk->a->lookup->basis);
+    put_groups(desk);
+    put_lines_without_verdict(desk);
+    page_html(desk->p, "<p class=s>%s %s</p>", desk_whose_limits(desk),
               _("An evidence file lets a regulator verify the result. It holds the patient's "
                 "whole report, so restricted and sensitive reports have none."));
 }

@@ -4,72 +4,75 @@
 #include "node/exchange/images/wording.h"
 
 json_t *
-viewer_film(const struct live_view *v, size_t row)
+viewer_film(const struct live_view *view, size_t row)
 {
     char name[24];
     snprintf(name, sizeof name, "%zu", row);
-    return v == NULL ? NULL : json_object_get(v->films, name);
+    return view == NULL ? NULL : json_object_get(view->films, name);
 }
 
 void
-viewer_begin_keep(struct page *p, const struct live_session *s, const char *view, size_t row)
+viewer_begin_keep(struct page *page, const struct live_session *session, const char *view,
+                  size_t row)
 {
-    page_html(p, "<form class=\"fields keep\" method=post action=\"%s/keep\">", s->base);
-    html_proof(p, s);
-    page_html(p, "<input type=hidden name=view value=%s><input type=hidden name=row value=%zu>",
+    page_html(page, "<form class=\"fields keep\" method=post action=\"%s/keep\">",
+              session->base);
+    html_proof(page, session);
+    page_html(page,
+              "<input type=hidden name=view value=%s><input type=hidden name=row value=%zu>",
               view, row);
 }
 
 /* Write a button for each series.  Only CT gets window presets, which are in Hounsfield units.
  * An older node applies them only to single-frame instances. */
 static void
-put_series(struct page *p, const json_t *film)
+put_series(struct page *page, const json_t *film)
 {
     const json_t *all = json_object_get(film, "series");
-    page_html(p, "<div class=series>");
-    JSON_EACH (s, all) {
-        const char *modality = json_text(s, "modality");
-        long long slices = json_number(s, "slices");
-        page_html(p,
+    page_html(page, "<div class=series>");
+    JSON_EACH (series, all) {
+        const char *modality = json_text(series, "modality");
+        long long slices = json_number(series, "slices");
+        page_html(page,
                   "<button type=button data-series=%zu data-slices=%lld%s%s><img alt=\"\" "
                   "hidden>%s %s",
-                  s_at, slices,
+                  series_at, slices,
                   strcmp(modality, "CT") == 0 &&
-                          (!json_flag(s, "frames") || json_flag(film, "free_window"))
+                          (!json_flag(series, "frames") || json_flag(film, "free_window"))
                       ? " data-ct"
                       : "",
-                  json_flag(s, "frames") &&
+                  json_flag(series, "frames") &&
                           (strcmp(modality, "US") == 0 || strcmp(modality, "XA") == 0)
                       ? " data-loop"
                       : "",
-                  modality, json_text(s, "text"));
-        page_html(p, _(" (%lld)"), slices);
-        page_html(p, "</button>");
+                  modality, json_text(series, "text"));
+        page_html(page, _(" (%lld)"), slices);
+        page_html(page, "</button>");
     }
-    page_html(p, "</div>");
+    page_html(page, "</div>");
 }
 
 static void
-put_windows(struct page *p)
+put_windows(struct page *page)
 {
     static const char *const windows[][2] = {{"auto", N_("as taken")},
                                              {"lung", N_("lung")},
                                              {"soft", N_("soft tissue")},
                                              {"bone", N_("bone")},
                                              {"brain", N_("brain")}};
-    page_html(p, "<span class=windows>");
+    page_html(page, "<span class=windows>");
     for (size_t i = 0; i < sizeof windows / sizeof *windows; i++) {
-        page_html(p, "<button type=button class=small data-window=%s>%s</button> ",
+        page_html(page, "<button type=button class=small data-window=%s>%s</button> ",
                   windows[i][0], _(windows[i][1]));
     }
-    page_html(p, "</span>");
+    page_html(page, "</span>");
 }
 
 static void
-put_tools(struct page *p)
+put_tools(struct page *page)
 {
     page_html(
-        p,
+        page,
         "<span><button type=button class=\"small measure\" aria-pressed=false "
         "hidden>%s</button> "
         "<button type=button class=small data-zoom=1.5>%s</button> "
@@ -80,9 +83,9 @@ put_tools(struct page *p)
 }
 
 static void
-put_light(struct page *p)
+put_light(struct page *page)
 {
-    page_html(p,
+    page_html(page,
               "<div class=light role=group tabindex=0 aria-label=\"%s\" data-wait=\"%s\" "
               "data-lost=\"%s\" data-unmarked=\"%s\" data-thickness=\"%s\" "
               "data-position=\"%s\" data-detector=\"%s\"><img alt=\"\" draggable=false>"
@@ -96,10 +99,10 @@ put_light(struct page *p)
 }
 
 static void
-put_place(struct page *p)
+put_place(struct page *page)
 {
     page_html(
-        p,
+        page,
         "<div class=tools title=\"%s %s\"><button type=button class=\"small play\" "
         "aria-pressed=false>%s</button><label class=place><output>1</output><input type=range "
         "min=0 value=0 max=0 aria-label=\"%s\"></label><span class=free><label>%s <input "
@@ -113,48 +116,48 @@ put_place(struct page *p)
 /* Write which patient the study belongs to, and warn of missing images or another date or
  * modality. */
 static void
-put_study(struct page *p, const json_t *film, const struct order_row *r)
+put_study(struct page *page, const json_t *film, const struct order_row *row)
 {
     const json_t *study = json_object_get(film, "study");
     char text[WORDING_CHARS];
-    page_html(p, "<p><span class=\"whose%s\">%s</span> ", study == NULL ? " alert" : "",
+    page_html(page, "<p><span class=\"whose%s\">%s</span> ", study == NULL ? " alert" : "",
               wording_study(study, text));
-    page_html(p, "<span class=%s>%s</span></p>",
+    page_html(page, "<span class=%s>%s</span></p>",
               json_number(study, "missing") > 0 ? "alert" : "s", wording_left_out(study, text));
-    if (wording_other_date(study, r->examined_at, text)[0] != '\0') {
-        page_html(p, "<p class=\"dated alert\">%s</p>", text);
+    if (wording_other_date(study, row->examined_at, text)[0] != '\0') {
+        page_html(page, "<p class=\"dated alert\">%s</p>", text);
     }
     if (wording_other_modality(film, text)[0] != '\0') {
-        page_html(p, "<p class=alert>%s</p>", text);
+        page_html(page, "<p class=alert>%s</p>", text);
     }
 }
 
 /* The links to the original files, for a diagnostic viewer. */
 static void
-put_originals(struct page *p, const json_t *film)
+put_originals(struct page *page, const json_t *film)
 {
     const char *handle = json_text(film, "door");
     if (json_flag(film, "has_viewer")) {
-        page_html(p, "<a href=\"/dicomweb/%s/viewer\" target=_blank rel=noopener>%s</a> ",
+        page_html(page, "<a href=\"/dicomweb/%s/viewer\" target=_blank rel=noopener>%s</a> ",
                   handle, _("Open in our viewer"));
     }
-    page_html(p, "<a href=\"/dicomweb/%s/study.zip\">%s</a>", handle,
+    page_html(page, "<a href=\"/dicomweb/%s/study.zip\">%s</a>", handle,
               _("Download as ZIP (a large study takes minutes)"));
 }
 
 /* Write the placeholder for the progress of a copy to the local PACS, if one was started, and
  * the form that starts a copy, if copying is possible. */
 static void
-put_keep(const struct desk *d, size_t row, const json_t *film)
+put_keep(const struct desk *desk, size_t row, const json_t *film)
 {
     if (json_object_get(film, "task") != NULL) {
-        page_html(d->p, "<p class=kept role=status></p>");
+        page_html(desk->p, "<p class=kept role=status></p>");
     }
     if (json_flag(film, "can_keep")) {
-        const char *number = json_text(d->v->question, "patient_number");
-        viewer_begin_keep(d->p, d->s, d->v->id, row);
+        const char *number = json_text(desk->v->question, "patient_number");
+        viewer_begin_keep(desk->p, desk->s, desk->v->id, row);
         page_html(
-            d->p,
+            desk->p,
             "<label>%s <input name=number required maxlength=64 "
             "autocomplete=off value=\"%s\"%s></label><button class=small>%s</button></form>",
             _("Number of the patient in our archive"), number,
@@ -163,28 +166,30 @@ put_keep(const struct desk *d, size_t row, const json_t *film)
 }
 
 void
-viewer_put(const struct desk *d, const struct order_row *r)
+viewer_put(const struct desk *desk, const struct order_row *row)
 {
-    const json_t *film = viewer_film(d->v, r->index), *study = json_object_get(film, "study");
-    struct page *p = d->p;
+    const json_t *film = viewer_film(desk->v, row->index),
+                 *study = json_object_get(film, "study");
+    struct page *page = desk->p;
     assert(film != NULL);
-    page_html(p, "<section class=\"card film\" data-at=\"%s/images/%s/%zu\" data-first=%lld%s>",
-              d->s->base, d->v->id, r->index, json_number(study, "first"),
+    page_html(page,
+              "<section class=\"card film\" data-at=\"%s/images/%s/%zu\" data-first=%lld%s>",
+              desk->s->base, desk->v->id, row->index, json_number(study, "first"),
               json_flag(film, "free_window") ? " data-free" : "");
-    page_html(p, "<div class=tools>");
-    put_windows(p);
-    put_tools(p);
-    page_html(p, "</div>");
-    put_study(p, film, r);
-    page_html(p, "<div class=dark>");
-    put_series(p, film);
-    put_light(p);
-    page_html(p, "</div>");
-    put_place(p);
-    page_html(p, "<div class=tools>");
-    put_keep(d, r->index, film);
+    page_html(page, "<div class=tools>");
+    put_windows(page);
+    put_tools(page);
+    page_html(page, "</div>");
+    put_study(page, film, row);
+    page_html(page, "<div class=dark>");
+    put_series(page, film);
+    put_light(page);
+    page_html(page, "</div>");
+    put_place(page);
+    page_html(page, "<div class=tools>");
+    put_keep(desk, row->index, film);
     if (study != NULL) {
-        put_originals(p, film);
+        put_originals(page, film);
     }
-    page_html(p, "</div></section><script src=/film.js></script>");
+    page_html(page, "</div></section><script src=/film.js></script>");
 }

@@ -15,20 +15,20 @@ struct drive_visit {
 /* ---- tasks and faulty files ---- */
 
 static void
-put_tasks(struct page *p, const struct turn *t, const json_t *tasks)
+put_tasks(struct page *page, const struct turn *turn, const json_t *tasks)
 {
     JSON_EACH (task, tasks) {
         if (json_says(task, "level", "now")) {
-            page_html(p, "<p class=\"tell alarm\" role=alert><b class=\"tag red\">%s",
+            page_html(page, "<p class=\"tell alarm\" role=alert><b class=\"tag red\">%s",
                       _("Now"));
         } else {
-            page_html(p, "<p class=tell role=alert><b class=\"tag amber\">%s", _("Soon"));
+            page_html(page, "<p class=tell role=alert><b class=\"tag amber\">%s", _("Soon"));
         }
-        page_html(p, "</b><span>%s</span>", json_text(task, "text"));
-        if (live_session_has(t->session, LIVE_OPERATOR)) {
-            page_html(p, "<a class=\"btn small\" href=/todo>%s</a></p>", _("To do"));
+        page_html(page, "</b><span>%s</span>", json_text(task, "text"));
+        if (live_session_has(turn->session, LIVE_OPERATOR)) {
+            page_html(page, "<a class=\"btn small\" href=/todo>%s</a></p>", _("To do"));
         } else {
-            page_html(p, "<b>%s</b></p>", _("Tell the operator now"));
+            page_html(page, "<b>%s</b></p>", _("Tell the operator now"));
         }
     }
 }
@@ -64,183 +64,185 @@ fault_of(const json_t *file)
 /* ---- reading and writing the drive ---- */
 
 static void
-put_reading(struct page *p, const struct turn *t, const struct drive_visit *v)
+put_reading(struct page *page, const struct turn *turn, const struct drive_visit *visit)
 {
     size_t read = 0, faults = 0;
-    page_html(p, "<section class=card><h2><i>1</i>%s<span class=\"tag %s\">%s</span></h2>",
-              _("Read the drive"), v->was_read ? "green" : "",
-              v->was_read ? _("Drive read") : _("Not done yet"));
-    page_html(p,
+    page_html(page, "<section class=card><h2><i>1</i>%s<span class=\"tag %s\">%s</span></h2>",
+              _("Read the drive"), visit->was_read ? "green" : "",
+              visit->was_read ? _("Drive read") : _("Not done yet"));
+    page_html(page,
               "<form class=in id=upload method=post action=/drive/read data-at=/drive/piece "
               "data-limit=%d data-most=%d data-too-many=\"%s\"><p>%s <b class=ask "
               "role=status></b></p>",
               DRIVE_FILE_BYTES_MAX, DRIVE_FILES_MAX, _("Choose at most 500 files at a time."),
               _("Plug the drive into this PC, and choose all files on it."));
-    html_proof(p, t->session);
-    JSON_EACH (file, v->files) {
+    html_proof(page, turn->session);
+    JSON_EACH (file, visit->files) {
         if (fault_of(file)[0] != '\0') {
             faults++;
-            page_html(p, "<p class=\"caveat warning\"><b>%s</b>%s%s</p>",
+            page_html(page, "<p class=\"caveat warning\"><b>%s</b>%s%s</p>",
                       json_text(file, "name"), _(": "), fault_of(file));
         } else {
             read += json_has_text(file, "state");
         }
     }
-    if (v->files != NULL) {
-        page_html(p, _("<p class=s>Files read: %zu. With a problem: %zu. For others: %zu.</p>"),
-                  read, faults, json_array_size(v->files) - read - faults);
+    if (visit->files != NULL) {
+        page_html(page,
+                  _("<p class=s>Files read: %zu. With a problem: %zu. For others: %zu.</p>"),
+                  read, faults, json_array_size(visit->files) - read - faults);
     }
-    page_html(p,
+    page_html(page,
               "<p class=acts><progress hidden></progress><label class=\"btn%s\">%s<input "
               "type=file multiple></label></p></form></section>",
-              v->was_read ? "" : " main", _("Choose the files"));
+              visit->was_read ? "" : " main", _("Choose the files"));
 }
 
 static void
-put_writing(struct page *p, const struct turn *t, const struct drive_visit *v)
+put_writing(struct page *page, const struct turn *turn, const struct drive_visit *visit)
 {
-    page_html(p, "<section class=card><h2><i>2</i>%s<span class=tag>%s</span></h2>",
+    page_html(page, "<section class=card><h2><i>2</i>%s<span class=tag>%s</span></h2>",
               _("Write the drive"),
-              v->names != NULL ? _("Save them on the drive") : _("Not done yet"));
-    page_html(p, "<form class=in method=post action=/drive/write><p>%s</p>",
+              visit->names != NULL ? _("Save them on the drive") : _("Not done yet"));
+    page_html(page, "<form class=in method=post action=/drive/write><p>%s</p>",
               _("Save the downloaded files on the drive, replace those of the same name, and "
                 "give the drive to the courier."));
-    html_proof(p, t->session);
-    if (v->was_read) {
-        page_html(p, "<input type=hidden name=received value=%u>", v->received);
+    html_proof(page, turn->session);
+    if (visit->was_read) {
+        page_html(page, "<input type=hidden name=received value=%u>", visit->received);
     }
-    if (v->names != NULL) {
-        page_html(p,
+    if (visit->names != NULL) {
+        page_html(page,
                   _("<p class=s>Encrypted files: %zu. If one does not download, click it.</p>"),
-                  json_array_size(v->names));
+                  json_array_size(visit->names));
     }
-    JSON_EACH (name, v->names) {
-        page_html(p, "<p><a download href=\"/drive/file/%s\">%s</a></p>",
+    JSON_EACH (name, visit->names) {
+        page_html(page, "<p><a download href=\"/drive/file/%s\">%s</a></p>",
                   json_string_value(name), json_string_value(name));
     }
-    const char *emphasis = v->was_read && v->names == NULL ? "main" : "";
-    page_html(p, "<p class=acts><button class=\"%s\"%s>%s</button></p></form></section>",
-              emphasis, v->stop ? " disabled" : "", _("Download our files"));
+    const char *emphasis = visit->was_read && visit->names == NULL ? "main" : "";
+    page_html(page, "<p class=acts><button class=\"%s\"%s>%s</button></p></form></section>",
+              emphasis, visit->stop ? " disabled" : "", _("Download our files"));
 }
 
 /* ---- the members ---- */
 
 static void
-put_acknowledged(struct page *p, const json_t *m)
+put_acknowledged(struct page *page, const json_t *member)
 {
-    if (json_number(m, "acknowledged_s") == 0) {
-        page_html(p, "%s", _("Nothing yet"));
+    if (json_number(member, "acknowledged_s") == 0) {
+        page_html(page, "%s", _("Nothing yet"));
         return;
     }
-    if (json_number(m, "lacks") > 0) {
-        page_html(p, _("All but the last %lld entries"), json_number(m, "lacks"));
+    if (json_number(member, "lacks") > 0) {
+        page_html(page, _("All but the last %lld entries"), json_number(member, "lacks"));
     } else {
-        page_html(p, "%s",
-                  json_flag(m, "lacks_charter") ? _("All but the newest charter")
-                                                : _("All our reports"));
+        page_html(page, "%s",
+                  json_flag(member, "lacks_charter") ? _("All but the newest charter")
+                                                     : _("All our reports"));
     }
-    page_html(p, " <span class=s>");
-    html_unix_time(p, json_number(m, "acknowledged_s"));
-    page_html(p, "</span>");
+    page_html(page, " <span class=s>");
+    html_unix_time(page, json_number(member, "acknowledged_s"));
+    page_html(page, "</span>");
 }
 
 static void
-put_member(struct page *p, const json_t *m, int64_t now_s)
+put_member(struct page *page, const json_t *member, int64_t now_s)
 {
-    const long long known_s = json_number(m, "known_s");
-    const bool late = json_flag(m, "late");
-    page_html(p, "<tr class=\"%s\"><th>%s", late ? "low" : "", json_text(m, "name"));
-    JSON_EACH (clinic, json_object_get(m, "clinics")) {
-        page_html(p, _(" <span class=s>with %s</span>"), json_string_value(clinic));
+    const long long known_s = json_number(member, "known_s");
+    const bool late = json_flag(member, "late");
+    page_html(page, "<tr class=\"%s\"><th>%s", late ? "low" : "", json_text(member, "name"));
+    JSON_EACH (clinic, json_object_get(member, "clinics")) {
+        page_html(page, _(" <span class=s>with %s</span>"), json_string_value(clinic));
     }
-    page_html(p, "<td>%s<td data-name=\"%s\">", json_text(m, "telephone"),
+    page_html(page, "<td>%s<td data-name=\"%s\">", json_text(member, "telephone"),
               _("Data received up to"));
     if (known_s > 0) {
-        html_unix_time(p, known_s);
+        html_unix_time(page, known_s);
     }
-    page_html(p, "<td data-name=\"%s\">", _("Our data that it has confirmed"));
-    put_acknowledged(p, m);
+    page_html(page, "<td data-name=\"%s\">", _("Our data that it has confirmed"));
+    put_acknowledged(page, member);
     if (known_s == 0) {
-        page_html(p, "<td class=%s>%s", late ? "ask" : "s", _("Nothing has arrived yet"));
+        page_html(page, "<td class=%s>%s", late ? "ask" : "s", _("Nothing has arrived yet"));
     } else if (late) {
-        page_html(p, _("<td class=ask>No news for %lld days: please telephone"),
+        page_html(page, _("<td class=ask>No news for %lld days: please telephone"),
                   (now_s - known_s) / 86400);
     } else {
-        page_html(p, "<td class=ok>%s", _("On time"));
+        page_html(page, "<td class=ok>%s", _("On time"));
     }
 }
 
 static void
-put_members(struct page *p, const json_t *members, int64_t now_s)
+put_members(struct page *page, const json_t *members, int64_t now_s)
 {
-    page_html(p, "<section class=card><div class=hd><h2>%s</h2><span class=s>%s",
+    page_html(page, "<section class=card><div class=hd><h2>%s</h2><span class=s>%s",
               _("Offline members"),
               _("Check the server's clock first, and ask the IT department to correct it if it "
                 "is wrong: "));
-    html_unix_time(p, now_s);
-    page_html(p,
+    html_unix_time(page, now_s);
+    page_html(page,
               "</span></div><div class=scroll tabindex=0><table "
               "class=stacked><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<tbody>",
               _("Institution"), _("Telephone"), _("Data received up to"),
               _("Our data that it has confirmed"), _("Punctuality"));
-    JSON_EACH (m, members) {
-        put_member(p, m, now_s);
+    JSON_EACH (member, members) {
+        put_member(page, member, now_s);
     }
-    page_html(p, "</table></div></section><p class=s>%s</p>",
+    page_html(page, "</table></div></section><p class=s>%s</p>",
               _("Images and attachments are large, so the operator exchanges them at the "
                 "server."));
 }
 
 static void
-put_heading(struct page *p, const struct drive_visit *v, const json_t *members)
+put_heading(struct page *page, const struct drive_visit *visit, const json_t *members)
 {
     long long most = 0;
-    JSON_EACH (m, members) {
-        most = json_number(m, "lacks") > most ? json_number(m, "lacks") : most;
+    JSON_EACH (member, members) {
+        most = json_number(member, "lacks") > most ? json_number(member, "lacks") : most;
     }
-    page_html(p, "<div class=sum><h1>");
+    page_html(page, "<div class=sum><h1>");
     /* Show no count of zero: the drive may have brought things that are not log entries, such
      * as an admission. */
-    if (v->was_read && v->received == 0) {
-        page_html(p, "<span class=ok>%s</span>", _("Drive read"));
-    } else if (v->was_read) {
-        page_html(p, _("<span class=ok>%u new entries have arrived</span>"), v->received);
+    if (visit->was_read && visit->received == 0) {
+        page_html(page, "<span class=ok>%s</span>", _("Drive read"));
+    } else if (visit->was_read) {
+        page_html(page, _("<span class=ok>%u new entries have arrived</span>"),
+                  visit->received);
     } else {
-        page_html(p, "%s", _("USB exchange"));
+        page_html(page, "%s", _("USB exchange"));
     }
     if (most > 0) {
-        page_html(p, _("; %lld entries of ours are not yet acknowledged by all"), most);
+        page_html(page, _("; %lld entries of ours are not yet acknowledged by all"), most);
     }
-    page_html(p, "</h1></div>");
+    page_html(page, "</h1></div>");
 }
 
 static void
-show(struct turn *t, const struct drive_visit *v)
+show(struct turn *turn, const struct drive_visit *visit)
 {
-    struct page p = {0};
+    struct page page = {0};
     char *why, *why_no_tasks;
     json_auto_t *tasks =
-        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, drive_tasks(t->cli)), &why_no_tasks);
-    json_auto_t *rows = turn_rows(turn_call(t, "drive-members", json_object()), &why);
+        turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, drive_tasks(turn->cli)), &why_no_tasks);
+    json_auto_t *rows = turn_rows(turn_call(turn, "drive-members", json_object()), &why);
     const json_t *members = json_object_get(json_array_get(rows, 0), "members");
-    if (t->session == NULL) {
-        turn_go(t, "/");
+    if (turn->session == NULL) {
+        turn_go(turn, "/");
     } else {
-        turn_frame(t, &p, _("USB exchange"), NULL);
-        html_why(&p, why != NULL ? why : why_no_tasks);
-        put_tasks(&p, t, tasks);
-        if (v->trouble != NULL && v->trouble[0] != '\0') {
-            page_html(&p, "<p class=\"tell stop text\" role=alert>%s</p>", v->trouble);
+        turn_frame(turn, &page, _("USB exchange"), NULL);
+        html_why(&page, why != NULL ? why : why_no_tasks);
+        put_tasks(&page, turn, tasks);
+        if (visit->trouble != NULL && visit->trouble[0] != '\0') {
+            page_html(&page, "<p class=\"tell stop text\" role=alert>%s</p>", visit->trouble);
         }
-        put_heading(&p, v, members);
-        page_html(&p, "<div class=row>");
-        put_reading(&p, t, v);
-        put_writing(&p, t, v);
-        page_html(&p, "</div>");
-        put_members(&p, members, t->q->now_s);
-        page_html(&p, "<script src=/drive.js></script>");
-        turn_page(t, &p);
-        t->a->scripts = true;
+        put_heading(&page, visit, members);
+        page_html(&page, "<div class=row>");
+        put_reading(&page, turn, visit);
+        put_writing(&page, turn, visit);
+        page_html(&page, "</div>");
+        put_members(&page, members, turn->q->now_s);
+        page_html(&page, "<script src=/drive.js></script>");
+        turn_page(turn, &page);
+        turn->a->scripts = true;
     }
     free(why);
     free(why_no_tasks);
@@ -249,92 +251,95 @@ show(struct turn *t, const struct drive_visit *v)
 /* ---- requests ---- */
 
 static void
-get_page(struct turn *t)
+get_page(struct turn *turn)
 {
-    show(t, &(struct drive_visit){0});
+    show(turn, &(struct drive_visit){0});
 }
 
 static bool
-read_number(const struct turn *t, const char *field, uint32_t *out)
+read_number(const struct turn *turn, const char *field, uint32_t *out)
 {
     char text[16];
-    return text_to_u32(text_view(turn_field(t, field, text, sizeof text)), out);
+    return text_to_u32(text_view(turn_field(turn, field, text, sizeof text)), out);
 }
 
 static void
-post_piece(struct turn *t)
+post_piece(struct turn *turn)
 {
     uint32_t number, offset;
     struct view piece = text_view("");
-    struct site_reply r = {.code = TURN_TROUBLE};
-    (void)turn_file(t, "piece", &piece);
-    if (read_number(t, "number", &number) && read_number(t, "offset", &offset)) {
-        r = TURN_SERVICE(t, SITE_TEXT, drive_store(t->cli, number, offset, piece));
+    struct site_reply reply = {.code = TURN_TROUBLE};
+    (void)turn_file(turn, "piece", &piece);
+    if (read_number(turn, "number", &number) && read_number(turn, "offset", &offset)) {
+        reply = TURN_SERVICE(turn, SITE_TEXT, drive_store(turn->cli, number, offset, piece));
     }
-    t->a->status = r.code == 0 ? 204 : 422;
-    site_reply_free(&r);
+    turn->a->status = reply.code == 0 ? 204 : 422;
+    site_reply_free(&reply);
 }
 
 /* Each field `file` holds the size and the name of a chosen file, in the order of the upload.
  */
 static void
-post_read(struct turn *t)
+post_read(struct turn *turn)
 {
     char text[1024], *name;
     json_auto_t *files = json_array();
-    struct drive_visit v = {.files = files};
-    for (size_t i = 0; live_form_value(t->q->body, "file", i, text, sizeof text) != NULL; i++) {
+    struct drive_visit visit = {.files = files};
+    for (size_t i = 0; live_form_value(turn->q->body, "file", i, text, sizeof text) != NULL;
+         i++) {
         if (i == DRIVE_FILES_MAX) {
-            t->a->failed = true;
-            show(t, &(struct drive_visit){.trouble = _("Choose at most 500 files at a time.")});
+            turn->a->failed = true;
+            show(turn,
+                 &(struct drive_visit){.trouble = _("Choose at most 500 files at a time.")});
             return;
         }
         const json_int_t bytes = strtoll(text, &name, 10);
         (void)json_array_append_new(
             files, json_pack("{s:I,s:s}", "bytes", bytes, "name", name + strspn(name, " ")));
     }
-    struct site_reply r = TURN_SERVICE(t, SITE_OBJECTS, drive_read(t->cli, files, &v.stop));
-    JSON_EACH (told, r.answers) {
-        v.was_read |= r.code < TURN_TROUBLE && !json_says(told, "state", "refused");
-        v.received += (uint32_t)json_number(told, "entries");
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_OBJECTS, drive_read(turn->cli, files, &visit.stop));
+    JSON_EACH (told, reply.answers) {
+        visit.was_read |= reply.code < TURN_TROUBLE && !json_says(told, "state", "refused");
+        visit.received += (uint32_t)json_number(told, "entries");
     }
-    t->a->failed |= r.code != 0 && !v.was_read;
-    v.trouble = r.why;
-    show(t, &v);
-    site_reply_free(&r);
+    turn->a->failed |= reply.code != 0 && !visit.was_read;
+    visit.trouble = reply.why;
+    show(turn, &visit);
+    site_reply_free(&reply);
 }
 
 static void
-post_write(struct turn *t)
+post_write(struct turn *turn)
 {
     json_auto_t *names = json_array();
-    struct site_reply r = turn_call(t, "drive-members", json_object());
-    if (r.code == 0) {
+    struct site_reply reply = turn_call(turn, "drive-members", json_object());
+    if (reply.code == 0) {
         json_auto_t *networks =
-            json_incref(json_object_get(json_array_get(r.answers, 0), "networks"));
-        site_reply_free(&r);
-        r = TURN_SERVICE(t, SITE_TEXT, drive_write(t->cli, networks, names));
+            json_incref(json_object_get(json_array_get(reply.answers, 0), "networks"));
+        site_reply_free(&reply);
+        reply = TURN_SERVICE(turn, SITE_TEXT, drive_write(turn->cli, networks, names));
     }
-    struct drive_visit v = {.names = r.code == 0 ? names : NULL, .trouble = r.why};
-    v.was_read = read_number(t, "received", &v.received);
-    show(t, &v);
-    site_reply_free(&r);
+    struct drive_visit visit = {.names = reply.code == 0 ? names : NULL, .trouble = reply.why};
+    visit.was_read = read_number(turn, "received", &visit.received);
+    show(turn, &visit);
+    site_reply_free(&reply);
 }
 
 static void
-get_file(struct turn *t)
+get_file(struct turn *turn)
 {
     uint8_t *bytes = NULL;
     size_t count = 0;
-    struct site_reply r =
-        TURN_SERVICE(t, SITE_TEXT, drive_fetch(t->cli, t->rest, &bytes, &count));
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT, drive_fetch(turn->cli, turn->rest, &bytes, &count));
     if (bytes != NULL) {
-        turn_download(t, "application/octet-stream", t->rest, bytes, count);
+        turn_download(turn, "application/octet-stream", turn->rest, bytes, count);
     } else {
-        snprintf(t->back, sizeof t->back, "/drive");
-        turn_say(t, 404, _("This file is no longer kept. Download our files again."));
+        snprintf(turn->back, sizeof turn->back, "/drive");
+        turn_say(turn, 404, _("This file is no longer kept. Download our files again."));
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 #define CARRIERS (ROUTE_FOR(LIVE_CLERK) | ROUTE_FOR(LIVE_OPERATOR))

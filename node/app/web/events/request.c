@@ -22,52 +22,54 @@ static const char reading_calls[] =
     "/api/v1/charter|/api/v1/recall";
 
 static bool
-only_reads(const struct turn *t)
+only_reads(const struct turn *turn)
 {
-    const struct view path = text_view(t->path);
-    if (!t->q->post) {
-        return t->a->disposition[0] == '\0';
+    const struct view path = text_view(turn->path);
+    if (!turn->q->post) {
+        return turn->a->disposition[0] == '\0';
     }
     if (text_begins(path, "/cds-services")) {
-        return strstr(t->path, "/feedback") == NULL;
+        return strstr(turn->path, "/feedback") == NULL;
     }
     return text_is_any(path, reading_calls) ||
-           (text_begins(path, "/fhir") && strcmp(strrchr(t->path, '/'), "/_search") == 0);
+           (text_begins(path, "/fhir") && strcmp(strrchr(turn->path, '/'), "/_search") == 0);
 }
 
 /* Return the route for the request's path, regardless of roles. */
 static const struct route *
-any_route(const struct turn *t)
+any_route(const struct turn *turn)
 {
-    const struct route *r = route_find(t->site->routes, t->q->post, t->path, ~ROUTE_CLINIC);
-    return r != NULL ? r : route_find(t->site->routes, t->q->post, t->path, ~0U);
+    const struct route *route =
+        route_find(turn->site->routes, turn->q->post, turn->path, ~ROUTE_CLINIC);
+    return route != NULL ? route
+                         : route_find(turn->site->routes, turn->q->post, turn->path, ~0U);
 }
 
 /* Return the known prefix of the request's path, or an empty view if the path is unknown. */
 static struct view
-known_start(const struct turn *t)
+known_start(const struct turn *turn)
 {
-    const struct view path = text_view(t->path);
-    const struct route *r = t->route != NULL ? t->route : any_route(t);
-    if (t->act != NULL || r != NULL) {
-        return text_view(t->act != NULL ? t->act : r->path);
+    const struct view path = text_view(turn->path);
+    const struct route *route = turn->route != NULL ? turn->route : any_route(turn);
+    if (turn->act != NULL || route != NULL) {
+        return text_view(turn->act != NULL ? turn->act : route->path);
     }
-    if (text_begins(path, "/api/v1/") && ask_find(t->path + strlen("/api/v1/")) != NULL) {
+    if (text_begins(path, "/api/v1/") && ask_find(turn->path + strlen("/api/v1/")) != NULL) {
         return path;
     }
     return (struct view){path.bytes, text_begins_any(path, other_paths)};
 }
 
 struct view
-request_logged_path(const struct turn *t)
+request_logged_path(const struct turn *turn)
 {
-    return view_or(known_start(t), text_view("?"));
+    return view_or(known_start(turn), text_view("?"));
 }
 
 /* Return which of a route's actions the form asked for, or "".  The result is a constant, never
  * text from the client. */
 static const char *
-form_action(const struct turn *t)
+form_action(const struct turn *turn)
 {
     static const struct {
         const char *path, *action;
@@ -75,15 +77,15 @@ form_action(const struct turn *t)
                    {"/erase", "erase"},        {"/quarantine", "retry"},
                    {"/quarantine", "drop"},    {"/sources/draft", "confirm"}};
     char pressed[16];
-    if (strcmp(t->path, "/tokens") == 0) {
-        return tokens_action(t);
+    if (strcmp(turn->path, "/tokens") == 0) {
+        return tokens_action(turn);
     }
-    if (strcmp(t->path, "/govern/do") == 0) {
-        return govern_form_action(t);
+    if (strcmp(turn->path, "/govern/do") == 0) {
+        return govern_form_action(turn);
     }
     for (size_t i = 0; i < sizeof buttons / sizeof *buttons; i++) {
-        if (strcmp(t->path, buttons[i].path) == 0 &&
-            strcmp(turn_field(t, "do", pressed, sizeof pressed), buttons[i].action) == 0) {
+        if (strcmp(turn->path, buttons[i].path) == 0 &&
+            strcmp(turn_field(turn, "do", pressed, sizeof pressed), buttons[i].action) == 0) {
             return buttons[i].action;
         }
     }
@@ -91,24 +93,24 @@ form_action(const struct turn *t)
 }
 
 static bool
-is_refused(const struct turn *t)
+is_refused(const struct turn *turn)
 {
-    const unsigned status = t->a->status;
-    const bool was_known = t->shown[0] != '\0';
-    if (t->token.role == LIVE_NOBODY && was_known) {
+    const unsigned status = turn->a->status;
+    const bool was_known = turn->shown[0] != '\0';
+    if (turn->token.role == LIVE_NOBODY && was_known) {
         return true;
     }
-    if (t->refusal == NULL && strcmp(t->path, "/healthz") == 0) {
+    if (turn->refusal == NULL && strcmp(turn->path, "/healthz") == 0) {
         return false; /* The node probes itself every minute, without a token. */
     }
-    if (status == 401 && !t->q->post && t->refusal == NULL) {
+    if (status == 401 && !turn->q->post && turn->refusal == NULL) {
         /* Ignore unknown paths, because browsers ask for /favicon.ico and the like. */
-        return known_start(t).count > 0;
+        return known_start(turn).count > 0;
     }
-    if (status == 404 && t->route == NULL) {
+    if (status == 404 && turn->route == NULL) {
         const bool may_ask =
-            t->session == NULL ? was_known : live_session_is_doctor(t->session);
-        return any_route(t) != NULL || (!may_ask && known_start(t).count > 0);
+            turn->session == NULL ? was_known : live_session_is_doctor(turn->session);
+        return any_route(turn) != NULL || (!may_ask && known_start(turn).count > 0);
     }
     return status == 401 || status == 403 || status == 429;
 }
@@ -116,12 +118,12 @@ is_refused(const struct turn *t)
 /* Log a typed user name only if it is the name of a token, because people also type passwords
  * and patients' numbers into that field. */
 static void
-take_typed_name(const struct live_tokens *tokens, struct view name, struct event *e)
+take_typed_name(const struct live_tokens *tokens, struct view name, struct event *event)
 {
-    for (size_t i = 0; name.count > 0 && !e->stated && i < tokens->count; i++) {
+    for (size_t i = 0; name.count > 0 && !event->stated && i < tokens->count; i++) {
         if (view_equal(name, text_view(tokens->at[i].name))) {
-            snprintf(e->user, sizeof e->user, "%s", tokens->at[i].name);
-            e->stated = true;
+            snprintf(event->user, sizeof event->user, "%s", tokens->at[i].name);
+            event->stated = true;
         }
     }
 }
@@ -133,72 +135,76 @@ struct claim {
 };
 
 static void
-take_claim(const struct live_session *s, struct claim *c)
+take_claim(const struct live_session *session, struct claim *claim)
 {
-    if (s != NULL) {
-        c->launched = s->launched;
-        memcpy(c->user, s->user, sizeof c->user);
+    if (session != NULL) {
+        claim->launched = session->launched;
+        memcpy(claim->user, session->user, sizeof claim->user);
     }
 }
 
 static void
-name_caller(const struct turn *t, struct claim *c, struct event *e)
+name_caller(const struct turn *turn, struct claim *claim, struct event *event)
 {
-    const struct site_options *o = &t->site->options;
-    const struct live_tokens *tokens = o->tokens(o->ctx);
-    e->stranger = t->token.role == LIVE_NOBODY;
+    const struct site_options *options = &turn->site->options;
+    const struct live_tokens *tokens = options->tokens(options->ctx);
+    event->stranger = turn->token.role == LIVE_NOBODY;
     const struct live_token *token =
-        e->stranger ? live_token_by_id(tokens, t->shown) : &t->token;
+        event->stranger ? live_token_by_id(tokens, turn->shown) : &turn->token;
     if (token != NULL) {
-        snprintf(e->token, sizeof e->token, "%s", token->id);
-        snprintf(e->user, sizeof e->user, "%s", token->name);
+        snprintf(event->token, sizeof event->token, "%s", token->id);
+        snprintf(event->user, sizeof event->user, "%s", token->name);
     } else {
-        turn_field(t, "user", c->user, sizeof c->user);
+        turn_field(turn, "user", claim->user, sizeof claim->user);
     }
-    if (c->launched && c->user[0] != '\0') {
+    if (claim->launched && claim->user[0] != '\0') {
         /* The HIS supplied this user name, so it is not typed text and may be logged. */
-        snprintf(e->user, sizeof e->user, "%s", c->user);
-        e->stated = true;
-    } else if (strcmp(c->user, e->user) != 0) {
-        take_typed_name(tokens, text_trim(text_view(c->user)), e);
+        snprintf(event->user, sizeof event->user, "%s", claim->user);
+        event->stated = true;
+    } else if (strcmp(claim->user, event->user) != 0) {
+        take_typed_name(tokens, text_trim(text_view(claim->user)), event);
     }
     /* Always log the peer's own address too, because anybody can forge a proxy's header. */
-    const char *client = t->q->forwarded_for;
-    snprintf(e->address, sizeof e->address, "%s%s%s", client, client[0] == '\0' ? "" : " via ",
-             t->q->address);
+    const char *client = turn->q->forwarded_for;
+    snprintf(event->address, sizeof event->address, "%s%s%s", client,
+             client[0] == '\0' ? "" : " via ", turn->q->address);
 }
 
 void
-request_record(struct turn *t, void (*answer)(struct turn *t))
+request_record(struct turn *turn, void (*answer)(struct turn *turn))
 {
-    const struct site_options *o = &t->site->options;
+    const struct site_options *options = &turn->site->options;
     struct claim claim = {0};
     /* Read the user before and after `answer`, which may end the session or begin one. */
-    take_claim(t->session, &claim);
-    const struct live_session *before = t->session;
-    answer(t);
-    take_claim(t->session, &claim);
-    const bool refused = is_refused(t), signs_in = t->session != NULL && t->session != before;
-    if (o->record == NULL || (only_reads(t) && !refused && !signs_in && t->act == NULL)) {
+    take_claim(turn->session, &claim);
+    const struct live_session *before = turn->session;
+    answer(turn);
+    take_claim(turn->session, &claim);
+    const bool refused = is_refused(turn),
+               signs_in = turn->session != NULL && turn->session != before;
+    if (options->record == NULL ||
+        (only_reads(turn) && !refused && !signs_in && turn->act == NULL)) {
         return;
     }
-    struct event e = {.outcome = t->a->failed || t->a->status >= 400 ? "failed" : "done"};
+    struct event event = {.outcome =
+                              turn->a->failed || turn->a->status >= 400 ? "failed" : "done"};
     if (refused) {
-        e.outcome = "refused";
-        e.reason = t->refusal;
+        event.outcome = "refused";
+        event.reason = turn->refusal;
     }
-    const struct view start = request_logged_path(t);
-    const int used = snprintf(e.act, sizeof e.act, "%s ", t->q->post ? "POST" : "GET");
+    const struct view start = request_logged_path(turn);
+    const int used =
+        snprintf(event.act, sizeof event.act, "%s ", turn->q->post ? "POST" : "GET");
     for (size_t i = 0; i < start.count; i++) {
         /* Lower-case the path, so that a flood of events is counted together however it is
          * spelled. */
-        e.act[(size_t)used + i] = (char)tolower(start.bytes[i]);
+        event.act[(size_t)used + i] = (char)tolower(start.bytes[i]);
     }
-    const char *action = t->q->post && !refused ? form_action(t) : "";
+    const char *action = turn->q->post && !refused ? form_action(turn) : "";
     if (action[0] != '\0') {
-        const size_t end = strlen(e.act);
-        snprintf(e.act + end, sizeof e.act - end, " %s", action);
+        const size_t end = strlen(event.act);
+        snprintf(event.act + end, sizeof event.act - end, " %s", action);
     }
-    name_caller(t, &claim, &e);
-    o->record(o->ctx, &e);
+    name_caller(turn, &claim, &event);
+    options->record(options->ctx, &event);
 }

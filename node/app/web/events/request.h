@@ -7,9 +7,9 @@
 
 /* Call `answer`, and record its outcome in the event log if it belongs there.  Other requests
  * may be answered meanwhile. */
-void request_record(struct turn *t, void (*answer)(struct turn *t));
+void request_record(struct turn *turn, void (*answer)(struct turn *turn));
 
 /* Return the part of the path that a log may have, which names no patient and no secret. */
-struct view request_logged_path(const struct turn *t);
+struct view request_logged_path(const struct turn *turn);
 
 #endif

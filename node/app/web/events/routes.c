@@ -4,7 +4,7 @@
 #include "node/core/events/event.h"
 
 static void
-put_outcome(struct page *p, const json_t *event)
+put_outcome(struct page *page, const json_t *event)
 {
     static const char *const outcomes[][3] = {{"started", "", N_("Was started")},
                                               {"done", "green", N_("Succeeded")},
@@ -13,20 +13,20 @@ put_outcome(struct page *p, const json_t *event)
                                               {"refused", "red", N_("Was refused")}};
     for (size_t i = 0; i < sizeof outcomes / sizeof *outcomes; i++) {
         if (json_says(event, "outcome", outcomes[i][0])) {
-            page_html(p, "<span class=\"tag %s\">%s</span> ", outcomes[i][1],
+            page_html(page, "<span class=\"tag %s\">%s</span> ", outcomes[i][1],
                       _(outcomes[i][2]));
         }
     }
     if (json_has_text(event, "reason")) {
-        page_html(p, "<small>%s</small> ", _(json_text(event, "reason")));
+        page_html(page, "<small>%s</small> ", _(json_text(event, "reason")));
     }
     if (json_number(event, "count") > 0) {
-        page_html(p, "× %lld", json_number(event, "count"));
+        page_html(page, "× %lld", json_number(event, "count"));
     }
 }
 
 static void
-put_event(struct page *p, const char *line)
+put_event(struct page *page, const char *line)
 {
     json_auto_t *event = json_loadb(line, strlen(line), 0, NULL);
     if (event != NULL) {
@@ -34,75 +34,77 @@ put_event(struct page *p, const char *line)
         snprintf(time, sizeof time, "%s", json_text(event, "time"));
         time[strlen("YYYY-MM-DD")] = ' ';
         page_html(
-            p, "<tr><td>%s<td>%s <small>%s</small><td>%s<td>%s<td>%s", time,
+            page, "<tr><td>%s<td>%s <small>%s</small><td>%s<td>%s<td>%s", time,
             json_text(event, "user"), json_flag(event, "stated") ? _("(only stated)") : "",
             json_text(event, "token"), json_text(event, "address"), json_text(event, "act"));
-        page_html(p, " <b>%s%s</b> %s <small>%s %s</small><td>", json_text(event, "holder"),
+        page_html(page, " <b>%s%s</b> %s <small>%s %s</small><td>", json_text(event, "holder"),
                   json_text(event, "level"), json_text(event, "roles"),
                   json_text(event, "member"), json_text(event, "id"));
-        put_outcome(p, event);
+        put_outcome(page, event);
     }
     if (event == NULL || json_flag(event, "gap")) {
-        page_html(p, "<tr><td colspan=6><b>%s</b>",
+        page_html(page, "<tr><td colspan=6><b>%s</b>",
                   _("Events are missing here. Look for them in syslog."));
     }
 }
 
 static void
-show(struct turn *t, const struct event_search *s)
+show(struct turn *turn, const struct event_search *search)
 {
-    struct page p = {0};
-    turn_begin(t, &p, _("Event log"));
-    page_html(&p, "<form class=\"card fields\" method=post action=/events>");
-    html_proof(&p, t->session);
-    page_html(&p, "<label>%s<select name=month><option>%s", _("Month of the log"), s->month);
-    JSON_EACH (month, s->months) {
-        if (strcmp(json_string_value(month), s->month) != 0) {
-            page_html(&p, "<option>%s", json_string_value(month));
+    struct page page = {0};
+    turn_begin(turn, &page, _("Event log"));
+    page_html(&page, "<form class=\"card fields\" method=post action=/events>");
+    html_proof(&page, turn->session);
+    page_html(&page, "<label>%s<select name=month><option>%s", _("Month of the log"),
+              search->month);
+    JSON_EACH (month, search->months) {
+        if (strcmp(json_string_value(month), search->month) != 0) {
+            page_html(&page, "<option>%s", json_string_value(month));
         }
     }
-    page_html(&p,
+    page_html(&page,
               "</select></label><label>%s<input name=text maxlength=40 value=\"%s\"></label>"
               "<button class=main>%s</button><button name=save value=1>%s</button></form><p>",
-              _("User, token, address, act or date"), s->text, _("Find events"),
+              _("User, token, address, act or date"), search->text, _("Find events"),
               _("Download all that match"));
-    page_html(&p, _("Matching events: %zu. Shown, newest first: %zu."), s->count,
-              json_array_size(s->found));
-    page_html(&p,
+    page_html(&page, _("Matching events: %zu. Shown, newest first: %zu."), search->count,
+              json_array_size(search->found));
+    page_html(&page,
               "</p><table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s"
               "<th scope=col>%s<th scope=col>%s<th scope=col>%s<th scope=col>%s</thead><tbody>",
               _("Time"), _("Acting user"), _("Token"), _("From address"), _("Act"),
               _("Its outcome"));
-    for (size_t i = json_array_size(s->found); i-- > 0;) {
-        put_event(&p, json_string_value(json_array_get(s->found, i)));
+    for (size_t i = json_array_size(search->found); i-- > 0;) {
+        put_event(&page, json_string_value(json_array_get(search->found, i)));
     }
-    page_html(&p, "</tbody></table>");
-    turn_page(t, &p);
+    page_html(&page, "</tbody></table>");
+    turn_page(turn, &page);
 }
 
 static void
-answer(struct turn *t)
+answer(struct turn *turn)
 {
-    const struct site_options *o = &t->site->options;
+    const struct site_options *options = &turn->site->options;
     char text[EVENT_TEXT_CHARS], name[32], *bytes = NULL;
     size_t size = 0;
-    const bool saves = turn_is_ticked(t, "save");
+    const bool saves = turn_is_ticked(turn, "save");
     json_auto_t *months = json_array(), *found = json_array();
-    struct event_search s = {.text = turn_field(t, "text", text, sizeof text),
-                             .copy = saves ? open_memstream(&bytes, &size) : NULL,
-                             .months = months,
-                             .found = found};
-    turn_field(t, "month", s.month, sizeof s.month);
-    s.month[strspn(s.month, "0123456789-")] = '\0';
-    const bool was_read = o->search_events != NULL && o->search_events(o->ctx, &s) == STATUS_OK;
-    if ((s.copy != NULL && fclose(s.copy) != 0) || !was_read) {
+    struct event_search search = {.text = turn_field(turn, "text", text, sizeof text),
+                                  .copy = saves ? open_memstream(&bytes, &size) : NULL,
+                                  .months = months,
+                                  .found = found};
+    turn_field(turn, "month", search.month, sizeof search.month);
+    search.month[strspn(search.month, "0123456789-")] = '\0';
+    const bool was_read = options->search_events != NULL &&
+                          options->search_events(options->ctx, &search) == STATUS_OK;
+    if ((search.copy != NULL && fclose(search.copy) != 0) || !was_read) {
         free(bytes);
-        turn_say(t, 503, _("The event log cannot be read. Tell the IT department."));
+        turn_say(turn, 503, _("The event log cannot be read. Tell the IT department."));
     } else if (saves) {
-        snprintf(name, sizeof name, "events-%s.jsonl", s.month);
-        turn_download(t, "application/x-ndjson", name, bytes, size);
+        snprintf(name, sizeof name, "events-%s.jsonl", search.month);
+        turn_download(turn, "application/x-ndjson", name, bytes, size);
     } else {
-        show(t, &s);
+        show(turn, &search);
     }
 }
 

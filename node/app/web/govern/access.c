@@ -4,38 +4,38 @@
 #include "proto/base.h"
 
 static void
-put_box(struct page *p, const char *name, bool checked, const char *label)
+put_box(struct page *page, const char *name, bool checked, const char *label)
 {
-    page_html(p, "<p><label><input type=checkbox name=%s value=yes%s> %s</label></p>", name,
+    page_html(page, "<p><label><input type=checkbox name=%s value=yes%s> %s</label></p>", name,
               checked ? " checked" : "", label);
 }
 
 static void
-put_rules(struct screen *s)
+put_rules(struct screen *screen)
 {
-    const struct govern_access *now = &s->view->access;
-    struct page *p = &s->p;
-    page_html(p, "<section class=card><div class=hd><h2>%s</h2></div>", _("Who may look"));
-    screen_form(s, "/govern/do");
-    page_html(p, "<div class=in>");
-    put_box(p, "basis_required", now->basis_required,
+    const struct govern_access *now = &screen->view->access;
+    struct page *page = &screen->out;
+    page_html(page, "<section class=card><div class=hd><h2>%s</h2></div>", _("Who may look"));
+    screen_form(screen, "/govern/do");
+    page_html(page, "<div class=in>");
+    put_box(page, "basis_required", now->basis_required,
             _("Every look-up must state a legal basis."));
-    put_box(p, "user_required", now->user_required, _("Every look-up must name its user."));
-    page_html(p, "<h3>%s</h3>", _("Accepted legal bases"));
+    put_box(page, "user_required", now->user_required, _("Every look-up must name its user."));
+    page_html(page, "<h3>%s</h3>", _("Accepted legal bases"));
     for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
-        put_box(p, basis_kind_name(kind), now->accepted[kind], basis_kind_words(kind));
+        put_box(page, basis_kind_name(kind), now->accepted[kind], basis_kind_words(kind));
     }
-    screen_change_buttons(s, "access", _("Add to the draft"));
-    page_html(p, "</div></div></form></section>");
+    screen_change_buttons(screen, "access", _("Add to the draft"));
+    page_html(page, "</div></div></form></section>");
 }
 
 static void
-put_format(struct screen *s)
+put_format(struct screen *screen)
 {
-    struct page *p = &s->p;
-    page_html(p, "<section class=card><div class=hd><h2>%s</h2></div>", _("Format 5"));
-    screen_form(s, "/govern/do");
-    page_html(p,
+    struct page *page = &screen->out;
+    page_html(page, "<section class=card><div class=hd><h2>%s</h2></div>", _("Format 5"));
+    screen_form(screen, "/govern/do");
+    page_html(page,
               "<div class=in><p>%s</p><button class=small name=do "
               "value=format>%s</button></div></form></section>",
               _("In format 5, only the issuing hospital can open a report's summary, and it "
@@ -45,22 +45,22 @@ put_format(struct screen *s)
 }
 
 void
-access_rules_show(struct screen *s)
+access_rules_show(struct screen *screen)
 {
-    if (!screen_begin(s, 1U << CHARTER_POLICY)) {
+    if (!screen_begin(screen, 1U << CHARTER_POLICY)) {
         return;
     }
-    const struct govern_access *now = &s->view->access;
-    page_html(&s->p, "<div class=sum><h1>%s</h1></div>",
+    const struct govern_access *now = &screen->view->access;
+    page_html(&screen->out, "<div class=sum><h1>%s</h1></div>",
               now->basis_required && now->user_required
                   ? _("Every look-up states its legal basis and its user")
                   : _("The network does not yet require both a legal basis and a named user "
                       "for look-ups"));
-    screen_notice(s);
-    screen_draft_card(s, &s->view->documents[CHARTER_POLICY]);
-    put_rules(s);
-    if (s->view->format < CHARTER_FORMAT_5) {
-        put_format(s);
+    screen_notice(screen);
+    screen_draft_card(screen, &screen->view->documents[CHARTER_POLICY]);
+    put_rules(screen);
+    if (screen->view->format < CHARTER_FORMAT_5) {
+        put_format(screen);
     }
-    screen_end(s);
+    screen_end(screen);
 }

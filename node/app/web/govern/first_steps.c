@@ -9,7 +9,7 @@ enum { FOUND, APPLY, ADMIT, ASSESS, PUBLISH, STEPS };
 
 /* List the hospitals that have applied, or those that have not, and return their number. */
 static size_t
-list_applicants(const struct govern_view *v, bool have_applied, struct page *p)
+list_applicants(const struct govern_view *view, bool have_applied, struct page *page)
 {
     static const char *const states[] = {[APPLICANT_INVITED] = N_("no request yet"),
                                          [APPLICANT_EXPIRED] = N_("its invitation has expired"),
@@ -17,29 +17,29 @@ list_applicants(const struct govern_view *v, bool have_applied, struct page *p)
                                          [APPLICANT_APPROVED] = N_("waiting for the signature"),
                                          [APPLICANT_DRAFTED] = N_("waiting for the signature")};
     size_t count = 0;
-    for (size_t i = 0; i < v->applicant_count; i++) {
-        const struct govern_hospital *h = &v->applicants[i];
-        if ((h->state >= APPLICANT_REQUESTED) == have_applied) {
-            page_html(p, count++ == 0 ? "<table>" : "");
-            page_html(p, "<tr><th scope=row>%s<td>%s<td class=s>%s", h->name, h->telephone,
-                      _(states[h->state]));
+    for (size_t i = 0; i < view->applicant_count; i++) {
+        const struct govern_hospital *hospital = &view->applicants[i];
+        if ((hospital->state >= APPLICANT_REQUESTED) == have_applied) {
+            page_html(page, count++ == 0 ? "<table>" : "");
+            page_html(page, "<tr><th scope=row>%s<td>%s<td class=s>%s", hospital->name,
+                      hospital->telephone, _(states[hospital->state]));
         }
     }
-    page_html(p, count > 0 ? "</table>" : "");
+    page_html(page, count > 0 ? "</table>" : "");
     return count;
 }
 
 /* Set the state of each step, and return how many hospitals await admission. */
 static size_t
-judge(const struct govern_view *v, const json_t *progress, struct step steps[STEPS])
+judge(const struct govern_view *view, const json_t *progress, struct step steps[STEPS])
 {
     const bool by_drive = json_flag(progress, "by_drive");
-    const size_t invited = list_applicants(v, false, &steps[APPLY].more);
-    const size_t waiting = list_applicants(v, true, &steps[ADMIT].more);
+    const size_t invited = list_applicants(view, false, &steps[APPLY].more);
+    const size_t waiting = list_applicants(view, true, &steps[ADMIT].more);
     size_t admitted = 0;
-    for (size_t i = 0; i < v->member_count; i++) {
-        admitted +=
-            !v->members[i].is_own && v->members[i].is_hospital && v->members[i].left[0] == '\0';
+    for (size_t i = 0; i < view->member_count; i++) {
+        admitted += !view->members[i].is_own && view->members[i].is_hospital &&
+                    view->members[i].left[0] == '\0';
     }
     if (invited == 0) {
         steps[APPLY].state = admitted + waiting > 0 ? STEP_DONE : STEP_YOURS;
@@ -63,7 +63,7 @@ judge(const struct govern_view *v, const json_t *progress, struct step steps[STE
         steps[PUBLISH].path = "/drive";
         steps[PUBLISH].button = _("USB exchange");
     }
-    if (v->pack_count == 0 && v->documents[CHARTER_POLICY].waiting_version == 0) {
+    if (view->pack_count == 0 && view->documents[CHARTER_POLICY].waiting_version == 0) {
         steps[FOUND].text = _(
             "The network is founded, but nothing is recognized until you load your item list.");
         steps[FOUND].path = "/govern/items";
@@ -76,12 +76,12 @@ judge(const struct govern_view *v, const json_t *progress, struct step steps[STE
 /* Show any reachability warnings.  Hospitals that cannot reach their witnesses publish nothing,
  * so the last step would never complete. */
 static void
-put_reachability(struct page *p, const json_t *status)
+put_reachability(struct page *page, const json_t *status)
 {
     json_auto_t *tasks = todo_list(status);
     JSON_EACH (task, tasks) {
         if (json_says(task, "kind", "reachability")) {
-            page_html(p,
+            page_html(page,
                       "<p class=\"tell stop\"><span>%s</span><a class=btn "
                       "href=\"/help/ports\">%s</a></p>",
                       json_text(task, "text"), _("How to do it"));
@@ -90,7 +90,8 @@ put_reachability(struct page *p, const json_t *status)
 }
 
 static void
-show(struct turn *t, const struct govern_view *v, const json_t *progress, const json_t *status)
+show(struct turn *turn, const struct govern_view *view, const json_t *progress,
+     const json_t *status)
 {
     struct step steps[STEPS] = {
         {_("Create the network"), _("The network is founded, and this node governs it."),
@@ -110,46 +111,46 @@ show(struct turn *t, const struct govern_view *v, const json_t *progress, const 
          _("The hospitals' IT departments do this. Physicians then see the others' results "
            "when they order."),
          "/help/hospital", _("Guide for hospitals"), .state = STEP_LATER}};
-    struct page p = {0};
-    const size_t waiting = judge(v, progress, steps);
+    struct page page = {0};
+    const size_t waiting = judge(view, progress, steps);
     size_t done = 0;
     for (size_t i = 0; i < STEPS; i++) {
         done += steps[i].state == STEP_DONE;
     }
-    t->path = "/";
-    turn_frame(t, &p, _("Getting started"), NULL);
-    page_html(&p, "<div class=first><div class=sum><h1>%s", _("Getting started"));
+    turn->path = "/";
+    turn_frame(turn, &page, _("Getting started"), NULL);
+    page_html(&page, "<div class=first><div class=sum><h1>%s", _("Getting started"));
     if (waiting > 0) {
-        page_html(&p, _(": <span class=ask>%zu hospitals to admit</span>"), waiting);
+        page_html(&page, _(": <span class=ask>%zu hospitals to admit</span>"), waiting);
     }
-    page_html(&p, _("</h1><span class=s>%zu of 5 steps are done</span></div>"), done);
-    put_reachability(&p, status);
-    steps_put(&p, t, steps, STEPS);
-    page_html(&p, "<p class=s>%s</p></div>",
+    page_html(&page, _("</h1><span class=s>%zu of 5 steps are done</span></div>"), done);
+    put_reachability(&page, status);
+    steps_put(&page, turn, steps, STEPS);
+    page_html(&page, "<p class=s>%s</p></div>",
               _("Once the first report is known here, the figures replace this page."));
-    turn_page(t, &p);
+    turn_page(turn, &page);
 }
 
 bool
-first_steps_answer(struct turn *t)
+first_steps_answer(struct turn *turn)
 {
-    if ((live_token_roles(&t->token) &
+    if ((live_token_roles(&turn->token) &
          (ROUTE_FOR(LIVE_OFFICIAL) | ROUTE_FOR(LIVE_COMMISSION))) == 0) {
         return false;
     }
-    json_auto_t *progress = steps_progress(t);
+    json_auto_t *progress = steps_progress(turn);
     if (!json_flag(progress, "is_authority") || !json_flag(progress, "is_unused")) {
         return false;
     }
-    struct govern_view *v = NULL;
-    struct site_reply status = turn_call(t, "status", json_object());
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, govern_show(t->cli, 0, &v));
-    const bool is_shown = v != NULL && t->session != NULL;
+    struct govern_view *view = NULL;
+    struct site_reply status = turn_call(turn, "status", json_object());
+    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, govern_show(turn->cli, 0, &view));
+    const bool is_shown = view != NULL && turn->session != NULL;
     if (is_shown) {
-        show(t, v, progress, json_array_get(status.answers, 0));
+        show(turn, view, progress, json_array_get(status.answers, 0));
     }
-    govern_view_free(v);
+    govern_view_free(view);
     site_reply_free(&status);
-    site_reply_free(&r);
+    site_reply_free(&reply);
     return is_shown;
 }

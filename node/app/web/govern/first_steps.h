@@ -6,6 +6,6 @@
 
 /* Respond with the five steps of founding a network.  Return false, without a response, if the
  * steps are complete, do not apply to this user or node, or cannot be shown. */
-bool first_steps_answer(struct turn *t);
+bool first_steps_answer(struct turn *turn);
 
 #endif

@@ -8,7 +8,7 @@ static const char *
 pack_title(const struct screen *screen, size_t pack, char out[TITLE_CHARS])
 {
     const struct policy_set *all =
-        screen->t->site->options.all_packs(screen->t->site->options.ctx);
+        screen->turn->site->options.all_packs(screen->turn->site->options.ctx);
     const char *id = screen->view->packs[pack];
     const size_t at = all == NULL ? SIZE_MAX : policy_set_find(all, id, strlen(id));
     if (at == SIZE_MAX) {
@@ -65,7 +65,7 @@ put_items(struct page *page, const json_t *items, size_t first, size_t end)
 static void
 put_list(struct screen *screen, size_t pack)
 {
-    struct page *page = &screen->p;
+    struct page *page = &screen->out;
     const json_t *items = items_of(screen, pack);
     const size_t count = json_array_size(items);
     char title[TITLE_CHARS];
@@ -98,14 +98,14 @@ put_fixed_note(struct screen *screen, const struct govern_table *sent)
         if (screen->view->fixed_list[i] &&
             (sent->pack == NULL || strcmp(sent->pack, screen->view->packs[i]) == 0)) {
             char title[TITLE_CHARS];
-            page_html(&screen->p, "<p class=\"note amber\">");
-            page_html(&screen->p,
+            page_html(&screen->out, "<p class=\"note amber\">");
+            page_html(&screen->out,
                       _("The rules \"%s\" come with a fixed item list. To recognize more tests "
                         "in your city or county, enter its division code below, and the mark "
                         "that its reports carry. Without these, your list only adds tests to "
                         "the catalog, and does not make them recognized."),
                       pack_title(screen, i, title));
-            page_html(&screen->p, "</p>");
+            page_html(&screen->out, "</p>");
         }
     }
 }
@@ -115,7 +115,7 @@ put_fixed_note(struct screen *screen, const struct govern_table *sent)
 static void
 put_owner(struct screen *screen, const struct govern_table *sent)
 {
-    struct page *page = &screen->p;
+    struct page *page = &screen->out;
     const bool is_first = screen->view->pack_count == 0;
     if (!is_first) {
         page_html(page, "<label>%s<select name=pack>", _("Rules that the list belongs to"));
@@ -143,7 +143,8 @@ static void
 put_first_day(struct screen *screen, const struct govern_table *sent)
 {
     screen_field(screen, _("Takes effect on (default: in a week)"), "date", "from", sent->from);
-    page_html(&screen->p, "<label class=tick><input type=checkbox name=announced%s> %s</label>",
+    page_html(&screen->out,
+              "<label class=tick><input type=checkbox name=announced%s> %s</label>",
               sent->announced ? " checked" : "",
               _("Take effect immediately; I confirm that the hospitals have had this list for "
                 "48 hours"));
@@ -168,19 +169,19 @@ begin_form(struct screen *screen, const char *task, const char *label)
     char sent[16];
     const bool was_refused =
         screen->notice.trouble != NULL &&
-        strcmp(turn_field(screen->t, "task", sent, sizeof sent), task) == 0;
-    page_html(&screen->p, "<details id=%s%s><summary class=btn>%s</summary>", task,
+        strcmp(turn_field(screen->turn, "task", sent, sizeof sent), task) == 0;
+    page_html(&screen->out, "<details id=%s%s><summary class=btn>%s</summary>", task,
               was_refused ? " open" : "", label);
 
     screen_form(screen, "/govern/table");
     screen_hidden(screen, "task", task);
-    page_html(&screen->p, "<div class=form>");
+    page_html(&screen->out, "<div class=form>");
 }
 
 static void
 end_form(struct screen *screen)
 {
-    page_html(&screen->p, "<p class=s>%s</p></div></form></details>",
+    page_html(&screen->out, "<p class=s>%s</p></div></form></details>",
               _("Nothing changes until the draft is signed and published."));
 }
 
@@ -193,7 +194,7 @@ put_clinical_task(struct screen *screen, const struct govern_table *sent, bool m
     } else if (screen->view->own_clinical_table) {
         whose = _("The network has changed some rows of the built-in clinical table.");
     }
-    page_html(&screen->p,
+    page_html(&screen->out,
               "<section class=\"card%s\"><h2>%s</h2><div class=in><p class=s>%s</p><a "
               "class=btn href=\"/govern/clinical.xlsx\">%s</a> ",
               screen->view->reviewed_clinical_table ? "" : " unreviewed",
@@ -201,29 +202,29 @@ put_clinical_task(struct screen *screen, const struct govern_table *sent, bool m
 
     if (may_change) {
         begin_form(screen, "clinical", _("Upload it"));
-        page_html(&screen->p, "<label>%s<input type=file name=file required></label>",
+        page_html(&screen->out, "<label>%s<input type=file name=file required></label>",
                   _("The workbook, as the laboratory directors corrected it"));
         put_first_day(screen, sent);
-        page_html(&screen->p, "<button class=main>%s</button>", _("Upload"));
+        page_html(&screen->out, "<button class=main>%s</button>", _("Upload"));
         end_form(screen);
     }
-    page_html(&screen->p, "</div></section>");
+    page_html(&screen->out, "</div></section>");
 }
 
 static void
 put_list_task(struct screen *screen, const struct govern_table *sent)
 {
-    page_html(&screen->p, "<section class=card><h2>%s</h2><div class=in><p class=s>%s</p>",
+    page_html(&screen->out, "<section class=card><h2>%s</h2><div class=in><p class=s>%s</p>",
               _("Recognize more tests in your area"),
               _("You need the whole list, its document's number and your mark."));
 
     begin_form(screen, "list", _("Upload a new item list"));
-    page_html(&screen->p, "<label>%s<input type=file name=file required></label>",
+    page_html(&screen->out, "<label>%s<input type=file name=file required></label>",
               _("The workbook or CSV file, as it was issued"));
     item_page_put_fields(screen, sent);
-    page_html(&screen->p, "<button class=main>%s</button>", _("Upload"));
+    page_html(&screen->out, "<button class=main>%s</button>", _("Upload"));
     end_form(screen);
-    page_html(&screen->p, "</div></section>");
+    page_html(&screen->out, "</div></section>");
 }
 
 static void
@@ -234,7 +235,7 @@ put_start_task(struct screen *screen, const struct govern_table *sent)
     if (!screen->view->starts[START_PROVINCE] && !screen->view->starts[START_ALL]) {
         return;
     }
-    page_html(&screen->p, "<section class=card><h2>%s</h2><div class=in><p class=s>%s</p>",
+    page_html(&screen->out, "<section class=card><h2>%s</h2><div class=in><p class=s>%s</p>",
               _("Put the townships under the duty"),
               _("A consortium's own list binds members of every level. You need no file, and "
                 "the province's time limits are kept."));
@@ -245,12 +246,12 @@ put_start_task(struct screen *screen, const struct govern_table *sent)
     item_page_put_fields(screen, &started);
     for (enum item_start start = 0; start < ITEM_STARTS; start++) {
         if (screen->view->starts[start]) {
-            page_html(&screen->p, "<button class=main name=start value=%s>%s</button>",
+            page_html(&screen->out, "<button class=main name=start value=%s>%s</button>",
                       item_start_names[start], _(labels[start]));
         }
     }
     end_form(screen);
-    page_html(&screen->p, "</div></section>");
+    page_html(&screen->out, "</div></section>");
 }
 
 void
@@ -259,19 +260,20 @@ item_page_put(struct screen *screen, const struct govern_table *sent)
     const struct document_state *policy = &screen->view->documents[CHARTER_POLICY];
     const bool may_change = policy->signed_count == 0 && !policy->outdated;
 
-    page_html(&screen->p, "<div class=\"row item-lists\"><div>");
+    page_html(&screen->out, "<div class=\"row item-lists\"><div>");
     for (size_t i = 0; i < screen->view->pack_count; i++) {
         put_list(screen, i);
     }
     if (item_page_count(screen) == 0) {
-        page_html(&screen->p, "<p class=\"card empty\">%s</p>", _("No item list is in force."));
+        page_html(&screen->out, "<p class=\"card empty\">%s</p>",
+                  _("No item list is in force."));
     }
 
-    page_html(&screen->p, "</div><div class=side>");
+    page_html(&screen->out, "</div><div class=side>");
     put_clinical_task(screen, sent, may_change);
     if (may_change) {
         put_list_task(screen, sent);
         put_start_task(screen, sent);
     }
-    page_html(&screen->p, "</div></div>");
+    page_html(&screen->out, "</div></div>");
 }

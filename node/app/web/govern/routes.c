@@ -51,10 +51,10 @@ find_action(const char *name)
 }
 
 const char *
-govern_form_action(const struct turn *t)
+govern_form_action(const struct turn *turn)
 {
     char name[GOVERN_WORD_BYTES];
-    const size_t i = find_action(turn_field(t, "do", name, sizeof name));
+    const size_t i = find_action(turn_field(turn, "do", name, sizeof name));
     return i < ACTIONS ? actions[i].name : "";
 }
 
@@ -72,50 +72,52 @@ find_page(const char *text)
 }
 
 static void
-show(struct turn *t, enum govern_page page, struct govern_notice notice)
+show(struct turn *turn, enum govern_page page, struct govern_notice notice)
 {
     static void (*const pages[GOVERN_PAGES])(struct screen *) = {
         admission_show, members_show,   table_show,
         table_show,     documents_show, access_rules_show};
-    pages[page](&(struct screen){.t = t, .page = page, .notice = notice});
+    pages[page](&(struct screen){.turn = turn, .page = page, .notice = notice});
 }
 
 static void
-get_page(struct turn *t)
+get_page(struct turn *turn)
 {
-    show(t, find_page(strrchr(t->route->path, '/') + 1), (struct govern_notice){0});
+    show(turn, find_page(strrchr(turn->route->path, '/') + 1), (struct govern_notice){0});
 }
 
 static void
-get_root(struct turn *t)
+get_root(struct turn *turn)
 {
-    if (!first_steps_answer(t)) {
-        turn_go(t, route_menu(t->site->routes, live_token_roles(&t->token)).entries[0]->path);
+    if (!first_steps_answer(turn)) {
+        turn_go(
+            turn,
+            route_menu(turn->site->routes, live_token_roles(&turn->token)).entries[0]->path);
     }
 }
 
 static void
-get_member(struct turn *t)
+get_member(struct turn *turn)
 {
-    members_show(&(struct screen){.t = t, .page = PAGE_MEMBERS, .pane = PANE_MEMBER});
+    members_show(&(struct screen){.turn = turn, .page = PAGE_MEMBERS, .pane = PANE_MEMBER});
 }
 
 static void
-get_clinic(struct turn *t)
+get_clinic(struct turn *turn)
 {
-    members_show(&(struct screen){.t = t, .page = PAGE_MEMBERS, .pane = PANE_CLINIC});
+    members_show(&(struct screen){.turn = turn, .page = PAGE_MEMBERS, .pane = PANE_CLINIC});
 }
 
 static void
-get_signer(struct turn *t)
+get_signer(struct turn *turn)
 {
-    members_show(&(struct screen){.t = t, .page = PAGE_MEMBERS, .pane = PANE_SIGNER});
+    members_show(&(struct screen){.turn = turn, .page = PAGE_MEMBERS, .pane = PANE_SIGNER});
 }
 
 static struct govern_notice
-notice_of(struct turn *t, size_t action)
+notice_of(struct turn *turn, size_t action)
 {
-    if (actions[action].action == GOVERN_PUBLISH && steps_flag(t, "by_drive")) {
+    if (actions[action].action == GOVERN_PUBLISH && steps_flag(turn, "by_drive")) {
         return (struct govern_notice){
             .needs_drive = true,
             .done = _("It is published. Offline members get it only with the next USB drive.")};
@@ -126,23 +128,24 @@ notice_of(struct turn *t, size_t action)
 /* Serve /govern/done/PAGE/ACTION.  A form that succeeded with nothing more to show redirects
  * here, so that a reload does not post a key again. */
 static void
-get_done(struct turn *t)
+get_done(struct turn *turn)
 {
-    const char *slash = strchr(t->rest, '/');
+    const char *slash = strchr(turn->rest, '/');
     size_t i = find_action(slash != NULL ? slash + 1 : "");
-    show(t, find_page(t->rest), i < ACTIONS ? notice_of(t, i) : (struct govern_notice){0});
+    show(turn, find_page(turn->rest),
+         i < ACTIONS ? notice_of(turn, i) : (struct govern_notice){0});
 }
 
 static void
-read_hospital(const struct turn *t, struct govern_hospital *h)
+read_hospital(const struct turn *turn, struct govern_hospital *hospital)
 {
-    turn_field(t, "name", h->name, sizeof h->name);
-    turn_field(t, "institution", h->institution, sizeof h->institution);
-    turn_field(t, "level", h->level, sizeof h->level);
-    turn_field(t, "ownership", h->ownership, sizeof h->ownership);
-    turn_field(t, "alliances", h->alliances, sizeof h->alliances);
-    turn_field(t, "telephone", h->telephone, sizeof h->telephone);
-    turn_field(t, "territory", h->territory, sizeof h->territory);
+    turn_field(turn, "name", hospital->name, sizeof hospital->name);
+    turn_field(turn, "institution", hospital->institution, sizeof hospital->institution);
+    turn_field(turn, "level", hospital->level, sizeof hospital->level);
+    turn_field(turn, "ownership", hospital->ownership, sizeof hospital->ownership);
+    turn_field(turn, "alliances", hospital->alliances, sizeof hospital->alliances);
+    turn_field(turn, "telephone", hospital->telephone, sizeof hospital->telephone);
+    turn_field(turn, "territory", hospital->territory, sizeof hospital->territory);
 }
 
 /* Buffers for the form fields that a govern_request points to. */
@@ -152,133 +155,140 @@ struct change_fields {
 };
 
 static void
-read_change(const struct turn *t, struct change_fields *f, struct govern_request *q)
+read_change(const struct turn *turn, struct change_fields *fields,
+            struct govern_request *request)
 {
     for (size_t i = 0; i < MEMBER_CELLS; i++) {
-        q->edit.cells[i] = turn_field(t, member_cell_names[i], f->cells[i], sizeof f->cells[i]);
+        request->edit.cells[i] =
+            turn_field(turn, member_cell_names[i], fields->cells[i], sizeof fields->cells[i]);
     }
-    if (q->action == GOVERN_EDIT && f->cells[MEMBER_CELL_NAME][0] != '\0' &&
-        f->cells[MEMBER_CELL_TELEPHONE][0] == '\0') {
-        q->edit.cells[MEMBER_CELL_TELEPHONE] = "-"; /* The official has emptied the field. */
+    if (request->action == GOVERN_EDIT && fields->cells[MEMBER_CELL_NAME][0] != '\0' &&
+        fields->cells[MEMBER_CELL_TELEPHONE][0] == '\0') {
+        request->edit.cells[MEMBER_CELL_TELEPHONE] =
+            "-"; /* The official has emptied the field. */
     }
-    q->edit.witness = turn_field(t, "witness", f->witness, sizeof f->witness);
-    turn_field(t, "status", q->standing.status, sizeof q->standing.status);
-    turn_field(t, "deadline", q->standing.deadline, sizeof q->standing.deadline);
-    turn_field(t, "reason", q->standing.reason, sizeof q->standing.reason);
-    q->successor = turn_field(t, "successor", f->successor, sizeof f->successor);
-    q->threshold = turn_field(t, "threshold", f->threshold, sizeof f->threshold);
-    q->access.basis_required = turn_is_ticked(t, "basis_required");
-    q->access.user_required = turn_is_ticked(t, "user_required");
+    request->edit.witness =
+        turn_field(turn, "witness", fields->witness, sizeof fields->witness);
+    turn_field(turn, "status", request->standing.status, sizeof request->standing.status);
+    turn_field(turn, "deadline", request->standing.deadline, sizeof request->standing.deadline);
+    turn_field(turn, "reason", request->standing.reason, sizeof request->standing.reason);
+    request->successor =
+        turn_field(turn, "successor", fields->successor, sizeof fields->successor);
+    request->threshold =
+        turn_field(turn, "threshold", fields->threshold, sizeof fields->threshold);
+    request->access.basis_required = turn_is_ticked(turn, "basis_required");
+    request->access.user_required = turn_is_ticked(turn, "user_required");
     for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
-        q->access.accepted[kind] = turn_is_ticked(t, basis_kind_name(kind));
+        request->access.accepted[kind] = turn_is_ticked(turn, basis_kind_name(kind));
     }
 }
 
 static void
-post_action(struct turn *t)
+post_action(struct turn *turn)
 {
     char name[GOVERN_WORD_BYTES], hash[GOVERN_HASH_CHARS], heard[GOVERN_WORD_BYTES];
     char subject[GOVERN_CELL_BYTES], note[GOVERN_CELL_BYTES], next[64];
     struct govern_hospital hospital = {.name = ""};
     struct change_fields fields;
     bool published = false;
-    enum govern_page page = find_page(turn_field(t, "page", name, sizeof name));
-    size_t i = find_action(turn_field(t, "do", name, sizeof name));
-    struct govern_request q = {.hash = turn_field(t, "hash", hash, sizeof hash),
-                               .subject = turn_field(t, "subject", subject, sizeof subject),
-                               .heard = turn_field(t, "heard", heard, sizeof heard),
-                               .note = turn_field(t, "note", note, sizeof note),
-                               .hospital = &hospital,
-                               .published = &published};
-    turn_field(t, "kind", name, sizeof name);
-    if (i == ACTIONS ||
-        (!charter_kind_parse(text_view(name), &q.kind) && actions[i].action >= GOVERN_RENEW)) {
-        turn_say(t, 400, _("This form is incomplete. Open the page again."));
+    enum govern_page page = find_page(turn_field(turn, "page", name, sizeof name));
+    size_t i = find_action(turn_field(turn, "do", name, sizeof name));
+    struct govern_request request = {.hash = turn_field(turn, "hash", hash, sizeof hash),
+                                     .subject =
+                                         turn_field(turn, "subject", subject, sizeof subject),
+                                     .heard = turn_field(turn, "heard", heard, sizeof heard),
+                                     .note = turn_field(turn, "note", note, sizeof note),
+                                     .hospital = &hospital,
+                                     .published = &published};
+    turn_field(turn, "kind", name, sizeof name);
+    if (i == ACTIONS || (!charter_kind_parse(text_view(name), &request.kind) &&
+                         actions[i].action >= GOVERN_RENEW)) {
+        turn_say(turn, 400, _("This form is incomplete. Open the page again."));
         return;
     }
-    q.action = actions[i].action;
-    read_hospital(t, &hospital);
-    read_change(t, &fields, &q);
+    request.action = actions[i].action;
+    read_hospital(turn, &hospital);
+    read_change(turn, &fields, &request);
     /* The secrets are not copied: they stay in the request's body, which the server wipes. */
-    (void)turn_file(t, "key", &q.key);
-    (void)turn_file(t, "passphrase", &q.passphrase);
-    (void)turn_file(t, "repeated", &q.repeated);
-    (void)turn_file(t, "file", &q.file);
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, govern_act(t->cli, &q));
-    if (r.code == 0 && q.action == GOVERN_SUCCESSOR) {
-        show(t, page,
-             (struct govern_notice){.key_name = q.successor,
-                                    .key = {(const uint8_t *)r.text, r.size}});
-    } else if (r.code == 0 && r.why != NULL && r.why[0] != '\0') {
-        struct govern_notice notice = notice_of(t, published ? find_action("publish") : i);
-        notice.remarks = r.why;
-        show(t, page, notice);
-    } else if (r.code == 0) {
+    (void)turn_file(turn, "key", &request.key);
+    (void)turn_file(turn, "passphrase", &request.passphrase);
+    (void)turn_file(turn, "repeated", &request.repeated);
+    (void)turn_file(turn, "file", &request.file);
+    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, govern_act(turn->cli, &request));
+    if (reply.code == 0 && request.action == GOVERN_SUCCESSOR) {
+        show(turn, page,
+             (struct govern_notice){.key_name = request.successor,
+                                    .key = {(const uint8_t *)reply.text, reply.size}});
+    } else if (reply.code == 0 && reply.why != NULL && reply.why[0] != '\0') {
+        struct govern_notice notice = notice_of(turn, published ? find_action("publish") : i);
+        notice.remarks = reply.why;
+        show(turn, page, notice);
+    } else if (reply.code == 0) {
         snprintf(next, sizeof next, "/govern/done/%s/%s", govern_page_name(page),
                  published ? "publish" : actions[i].name);
-        turn_go(t, next);
+        turn_go(turn, next);
     } else {
         /* Offer a retry if the action needs an official's key.  That can happen if a discarded
          * draft created a network key, which has since been encrypted. */
-        bool retry = q.key.count == 0 && strstr(turn_reason(r.why), "--key") != NULL;
-        t->a->status = 422;
-        show(t, page,
-             (struct govern_notice){.trouble = turn_reason(r.why),
+        bool retry = request.key.count == 0 && strstr(turn_reason(reply.why), "--key") != NULL;
+        turn->a->status = 422;
+        show(turn, page,
+             (struct govern_notice){.trouble = turn_reason(reply.why),
                                     .retry = retry ? actions[i].name : NULL});
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 static void
-post_table(struct turn *t)
+post_table(struct turn *turn)
 {
     char name[GOVERN_WORD_BYTES];
-    bool quality = find_page(turn_field(t, "page", name, sizeof name)) == PAGE_QUALITY;
-    table_post(&(struct screen){.t = t, .page = quality ? PAGE_QUALITY : PAGE_ITEMS});
+    bool quality = find_page(turn_field(turn, "page", name, sizeof name)) == PAGE_QUALITY;
+    table_post(&(struct screen){.turn = turn, .page = quality ? PAGE_QUALITY : PAGE_ITEMS});
 }
 
 static void
-download(struct turn *t, const struct govern_request *q, const char *ending)
+download(struct turn *turn, const struct govern_request *request, const char *ending)
 {
     char name[LIVE_PATH_CHARS_MAX + 16];
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, govern_act(t->cli, q));
-    if (r.code == 0) {
-        snprintf(name, sizeof name, "%s%s", t->rest, ending);
-        turn_download(t, "application/octet-stream", name, r.text, r.size);
-        r.text = NULL;
+    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, govern_act(turn->cli, request));
+    if (reply.code == 0) {
+        snprintf(name, sizeof name, "%s%s", turn->rest, ending);
+        turn_download(turn, "application/octet-stream", name, reply.text, reply.size);
+        reply.text = NULL;
     } else {
-        turn_say(t, 404, turn_reason(r.why));
+        turn_say(turn, 404, turn_reason(reply.why));
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 static void
-get_invitation(struct turn *t)
+get_invitation(struct turn *turn)
 {
-    download(t, &(struct govern_request){.action = GOVERN_INVITATION, .subject = t->rest},
+    download(turn, &(struct govern_request){.action = GOVERN_INVITATION, .subject = turn->rest},
              ".invitation");
 }
 
 static void
-get_clinical(struct turn *t)
+get_clinical(struct turn *turn)
 {
-    download(t, &(struct govern_request){.action = GOVERN_CLINICAL}, "clinical.xlsx");
+    download(turn, &(struct govern_request){.action = GOVERN_CLINICAL}, "clinical.xlsx");
 }
 
 static void
-get_notice(struct turn *t)
+get_notice(struct turn *turn)
 {
-    download(t, &(struct govern_request){.action = GOVERN_NOTICE}, "notice.html");
+    download(turn, &(struct govern_request){.action = GOVERN_NOTICE}, "notice.html");
 }
 
 static void
-get_draft(struct turn *t)
+get_draft(struct turn *turn)
 {
-    struct govern_request q = {.action = GOVERN_DOWNLOAD};
-    if (charter_kind_parse(text_view(t->rest), &q.kind)) {
-        download(t, &q, "-draft.charter");
+    struct govern_request request = {.action = GOVERN_DOWNLOAD};
+    if (charter_kind_parse(text_view(turn->rest), &request.kind)) {
+        download(turn, &request, "-draft.charter");
     } else {
-        turn_say(t, 404, _("There is no such draft."));
+        turn_say(turn, 404, _("There is no such draft."));
     }
 }
 

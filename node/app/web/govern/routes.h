@@ -7,6 +7,6 @@
 extern const struct route govern_routes[];
 
 /* What a form for /govern/do asks for, as a static word; "" if it is unknown. */
-const char *govern_form_action(const struct turn *t);
+const char *govern_form_action(const struct turn *turn);
 
 #endif

@@ -33,13 +33,13 @@ enum members_pane { PANE_NONE, PANE_MEMBER, PANE_CLINIC, PANE_SIGNER };
 
 /* A page under construction. */
 struct screen {
-    struct turn *t;
+    struct turn *turn;
     enum govern_page page;
     enum members_pane pane;
     struct govern_notice notice;
     struct govern_view *view;
     bool by_drive; /* USB drives are in use, so enrolment requests may arrive as files. */
-    struct page p;
+    struct page out;
 };
 
 /* Return the name by which forms identify a page, such as "members". */
@@ -47,51 +47,51 @@ const char *govern_page_name(enum govern_page page);
 
 /* Load the view and begin the page.  `described` has a bit for each charter kind whose drafted
  * changes are needed.  On failure, set an error response and return false. */
-MUST_USE bool screen_begin(struct screen *s, unsigned described);
-void screen_end(struct screen *s);
-/* Write s->notice.  Call this after the page's headline. */
-void screen_notice(struct screen *s);
+MUST_USE bool screen_begin(struct screen *screen, unsigned described);
+void screen_end(struct screen *screen);
+/* Write screen->notice.  Call this after the page's headline. */
+void screen_notice(struct screen *screen);
 /* Write a command's message on a page, without its hints at options such as "(--mark)". */
-void screen_message(struct page *p, struct view message);
+void screen_message(struct page *page, struct view message);
 
 /* Begin a form that posts to `path`.  Its buttons name the action in the field `do`. */
-void screen_form(struct screen *s, const char *path);
-void screen_hidden(struct screen *s, const char *name, const char *value);
+void screen_form(struct screen *screen, const char *path);
+void screen_hidden(struct screen *screen, const char *name, const char *value);
 void screen_field(struct screen *screen, const char *label, const char *type, const char *name,
                   const char *value);
 /* The fields for an official's key file and passphrase. */
-void screen_key_fields(struct screen *s);
+void screen_key_fields(struct screen *screen);
 /* Begin the row of buttons of a form that changes the draft.  The caller closes its div. */
-void screen_change_buttons(struct screen *s, const char *action, const char *label);
+void screen_change_buttons(struct screen *screen, const char *action, const char *label);
 /* Write the drop-down list of alliances.  `present` is the current one as ID:KIND, or "". */
-void screen_alliances(struct screen *s, const char *present);
+void screen_alliances(struct screen *screen, const char *present);
 /* Return an official's name.  The default names "official" and "recovery" get an
  * explanation. */
 const char *screen_official(const char *name);
 /* Write a hospital's level, grade and ownership. */
-void screen_facts(struct screen *s, const struct govern_hospital *h);
+void screen_facts(struct screen *screen, const struct govern_hospital *hospital);
 
 /* Write a draft's state, such as "ready to publish", as coloured text or as a tag. */
-void screen_draft_state(struct screen *s, const struct document_state *d, bool as_tag);
+void screen_draft_state(struct screen *screen, const struct document_state *state, bool as_tag);
 /* The body of a draft's card: its changes, its signatures, and the forms to sign, publish and
  * discard it. */
-void screen_draft(struct screen *s, const struct document_state *d);
+void screen_draft(struct screen *screen, const struct document_state *state);
 /* Like screen_draft, in a card of its own.  Write nothing if there is no draft. */
-void screen_draft_card(struct screen *s, const struct document_state *d);
-bool screen_is_publishable(const struct document_state *d);
+void screen_draft_card(struct screen *screen, const struct document_state *state);
+bool screen_is_publishable(const struct document_state *state);
 
 /* signers_card lists the officials. signer_form writes the form that replaces the official
  * `leaving`, or adds one if that is "". */
-void signers_card(struct screen *s);
-void signer_form(struct screen *s, const char *leaving);
+void signers_card(struct screen *screen);
+void signer_form(struct screen *screen, const char *leaving);
 
 /* Each of these functions responds with one whole page. */
-void access_rules_show(struct screen *s);
-void admission_show(struct screen *s);
-void members_show(struct screen *s);
-void table_show(struct screen *s); /* the page of the item list or of the quality rounds */
-void documents_show(struct screen *s);
+void access_rules_show(struct screen *screen);
+void admission_show(struct screen *screen);
+void members_show(struct screen *screen);
+void table_show(struct screen *screen); /* the page of the item list or of the quality rounds */
+void documents_show(struct screen *screen);
 /* Take an uploaded table, or the answers to its questions. */
-void table_post(struct screen *s);
+void table_post(struct screen *screen);
 
 #endif

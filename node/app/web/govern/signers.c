@@ -4,28 +4,31 @@
 #include "proto/base.h"
 
 void
-signers_card(struct screen *s)
+signers_card(struct screen *screen)
 {
-    const struct officials *all = &s->view->officials;
+    const struct officials *all = &screen->view->officials;
     const unsigned needed = all->thresholds[CHARTER_MEMBERS];
-    struct page *p = &s->p;
-    page_html(p, "<section class=card id=signers><div class=hd><h2>%s</h2><span class=s>",
+    struct page *page = &screen->out;
+    page_html(page, "<section class=card id=signers><div class=hd><h2>%s</h2><span class=s>",
               _("Officials"));
-    page_html(p, _("Signatures needed for a change: %u"), needed);
-    page_html(p, "</span> <a href=\"/govern/signer/\">%s</a></div><ul class=list>",
+    page_html(page, _("Signatures needed for a change: %u"), needed);
+    page_html(page, "</span> <a href=\"/govern/signer/\">%s</a></div><ul class=list>",
               _("Add an official"));
-    for (const struct official *o = all->at; o < all->at + all->count; o++) {
-        page_html(p,
+    for (const struct official *official = all->at; official < all->at + all->count;
+         official++) {
+        page_html(page,
                   "<li><p><b>%s</b> <span class=s>%s</span></p><a class=\"btn small\" "
                   "href=\"/govern/signer/%s\" aria-label=\"%s %s\">%s</a>",
-                  screen_official(o->name),
-                  official_is_reserve(o) ? _("can only be used to replace officials") : "",
-                  o->name, _("Replace the official"), o->name, _("Replace the official"));
+                  screen_official(official->name),
+                  official_is_reserve(official) ? _("can only be used to replace officials")
+                                                : "",
+                  official->name, _("Replace the official"), official->name,
+                  _("Replace the official"));
     }
-    page_html(p, "</ul><details class=in><summary>%s</summary>",
+    page_html(page, "</ul><details class=in><summary>%s</summary>",
               _("Change the number of signatures"));
-    screen_form(s, "/govern/do");
-    page_html(p,
+    screen_form(screen, "/govern/do");
+    page_html(page,
               "<div class=fields><label>%s<input type=number name=threshold min=1 value=%u "
               "required></label><button class=small name=do "
               "value=signers>%s</button></div></form></details></section>",
@@ -33,19 +36,19 @@ signers_card(struct screen *s)
 }
 
 void
-signer_form(struct screen *s, const char *leaving)
+signer_form(struct screen *screen, const char *leaving)
 {
-    struct page *p = &s->p;
+    struct page *page = &screen->out;
     const bool replaces = leaving[0] != '\0';
     page_html(
-        p,
+        page,
         "<section class=card id=edit><div class=hd><h2>%s %s</h2><span class=s>%s</span></div>",
         replaces ? _("Replace the official") : _("Add an official"), leaving,
         _("The new official should be present"));
-    screen_form(s, "/govern/do");
-    screen_hidden(s, "subject", leaving);
+    screen_form(screen, "/govern/do");
+    screen_hidden(screen, "subject", leaving);
     page_html(
-        p,
+        page,
         "<div class=in><div class=fields><label class=wide>%s<input type=text name=successor "
         "required maxlength=64 spellcheck=false placeholder=xu.wenhui></label></div>"
         "<div class=fields><label>%s<input type=password name=passphrase required "
@@ -57,11 +60,12 @@ signer_form(struct screen *s, const char *leaving)
         _("When you publish this change, the officials also sign all current and upcoming "
           "documents again. Each new official receives the network's keys. A departing "
           "official need not sign, as long as enough other officials do."));
-    screen_change_buttons(s, "successor", _("Make the key, and add to the draft"));
+    screen_change_buttons(screen, "successor", _("Make the key, and add to the draft"));
     if (replaces) {
         page_html(
-            p, "<button class=\"small bad\" name=do value=signers formnovalidate>%s</button>",
+            page,
+            "<button class=\"small bad\" name=do value=signers formnovalidate>%s</button>",
             _("Remove without a successor"));
     }
-    page_html(p, "</div></div></form></section>");
+    page_html(page, "</div></div></form></section>");
 }

@@ -10,86 +10,94 @@ enum { OVERDUE_S = 2 * OFFICE_DAY_S, LOG_MEGABYTES_MAX = 15 };
 _Static_assert(LOG_MEGABYTES_MAX * 1000000 < LIVE_BUNDLE_BYTES_MAX, "it can be uploaded");
 
 static const char *
-name_of(const struct office_view *v, const struct office_finding *f)
+name_of(const struct office_view *view, const struct office_finding *finding)
 {
-    return f->hospital[0] == '\0' ? _("This node") : office_member_name(v, f->hospital);
+    return finding->hospital[0] == '\0' ? _("This node")
+                                        : office_member_name(view, finding->hospital);
 }
 
 void
-audit_put_state(struct office *o)
+audit_put_state(struct office *office)
 {
-    const struct office_view *v = &o->v;
-    if (!o->q.commission) {
+    const struct office_view *view = &office->view;
+    if (!office->query.commission) {
         return;
     }
-    page_html(&o->p, "<p class=\"in %s\">",
-              o->q.now_s - v->audited_s > OVERDUE_S ? "ask" : "s");
-    if (v->audited_s == 0) {
-        page_html(&o->p, "%s %s", _("No audit has finished yet."),
+    page_html(&office->out, "<p class=\"in %s\">",
+              office->query.now_s - view->audited_s > OVERDUE_S ? "ask" : "s");
+    if (view->audited_s == 0) {
+        page_html(&office->out, "%s %s", _("No audit has finished yet."),
                   _("The audit runs every night on an auditor's node."));
     } else {
-        page_html(&o->p, _("The last audit was on %s."), office_time(v->audited_s).text);
+        page_html(&office->out, _("The last audit was on %s."),
+                  office_time(view->audited_s).text);
     }
-    page_html(&o->p, "</p>");
-    if (v->audit_error[0] != '\0') {
-        page_html(&o->p, "<p class=\"in bad\">%p</p>",
-                  office_html(o, _("The last audit failed: %s"), v->audit_error).html);
+    page_html(&office->out, "</p>");
+    if (view->audit_error[0] != '\0') {
+        page_html(&office->out, "<p class=\"in bad\">%p</p>",
+                  office_html(office, _("The last audit failed: %s"), view->audit_error).html);
     }
-    for (size_t i = 0; i < v->finding_count; i++) {
-        const struct office_finding *f = &v->findings[i];
-        const bool fits = o->q.hospital == NULL || strcmp(f->hospital, o->q.hospital) == 0;
-        if (f->grade == TRAIL_UNKNOWN && fits) {
-            page_html(&o->p, "<p class=in><b>%s</b> %s</p>", name_of(v, f), f->words);
+    for (size_t i = 0; i < view->finding_count; i++) {
+        const struct office_finding *finding = &view->findings[i];
+        const bool fits = office->query.hospital == NULL ||
+                          strcmp(finding->hospital, office->query.hospital) == 0;
+        if (finding->grade == TRAIL_UNKNOWN && fits) {
+            page_html(&office->out, "<p class=in><b>%s</b> %s</p>", name_of(view, finding),
+                      finding->words);
         }
     }
 }
 
 void
-audit_task(struct office *o)
+audit_task(struct office *office)
 {
-    const struct office_view *v = &o->v;
-    const struct markup button = office_details(o, office_month_url(o, "ledger", NULL));
-    if (v->audit_error[0] != '\0') {
-        office_task(o, "stop", TEXT(_("The last audit failed")), TEXT(v->audit_error), button);
-    } else if (v->audited_s == 0) {
-        office_task(o, "act", TEXT(_("No audit has finished yet")),
+    const struct office_view *view = &office->view;
+    const struct markup button =
+        office_details(office, office_month_url(office, "ledger", NULL));
+    if (view->audit_error[0] != '\0') {
+        office_task(office, "stop", TEXT(_("The last audit failed")), TEXT(view->audit_error),
+                    button);
+    } else if (view->audited_s == 0) {
+        office_task(office, "act", TEXT(_("No audit has finished yet")),
                     TEXT(_("The audit runs every night on an auditor's node.")), button);
-    } else if (o->q.now_s - v->audited_s > OVERDUE_S) {
-        office_task(
-            o, "warn", TEXT(_("The audit is overdue")),
-            office_html(o, _("The last audit was on %s."), office_time(v->audited_s).text),
-            button);
+    } else if (office->query.now_s - view->audited_s > OVERDUE_S) {
+        office_task(office, "warn", TEXT(_("The audit is overdue")),
+                    office_html(office, _("The last audit was on %s."),
+                                office_time(view->audited_s).text),
+                    button);
     }
 
     size_t count = 0;
-    for (size_t i = 0; i < v->finding_count; i++) {
-        const struct office_finding *f = &v->findings[i];
-        if (f->grade == TRAIL_UNKNOWN && office_task_fits(&count)) {
-            office_task(o, "warn", TEXT(name_of(v, f)), TEXT(f->words), button);
+    for (size_t i = 0; i < view->finding_count; i++) {
+        const struct office_finding *finding = &view->findings[i];
+        if (finding->grade == TRAIL_UNKNOWN && office_task_fits(&count)) {
+            office_task(office, "warn", TEXT(name_of(view, finding)), TEXT(finding->words),
+                        button);
         }
     }
-    office_task_rest(o, count, _("What the audit could not check"),
-                     office_month_url(o, "ledger", NULL));
+    office_task_rest(office, count, _("What the audit could not check"),
+                     office_month_url(office, "ledger", NULL));
 }
 
 void
-audit_put_letter(struct office *o, const char *hospital)
+audit_put_letter(struct office *office, const char *hospital)
 {
     size_t count = 0;
-    for (size_t i = 0; i < o->v.finding_count; i++) {
-        const struct office_finding *f = &o->v.findings[i];
+    for (size_t i = 0; i < office->view.finding_count; i++) {
+        const struct office_finding *finding = &office->view.findings[i];
         /* A letter leaves out other months, and the faults of this node. */
-        if (f->code == TRAIL_CACHE || strcmp(f->hospital, hospital) != 0 ||
-            (f->month >= 0 && f->month != o->v.month)) {
+        if (finding->code == TRAIL_CACHE || strcmp(finding->hospital, hospital) != 0 ||
+            (finding->month >= 0 && finding->month != office->view.month)) {
             continue;
         }
         if (count++ == 0) {
-            page_html(&o->p, "<h2>%s</h2><ul>", _("Audit findings"));
+            page_html(&office->out, "<h2>%s</h2><ul>", _("Audit findings"));
         }
-        page_html(&o->p, "<li><b>%s</b>%s%s %s", f->title, _(": "), f->words,
-                  f->grade == TRAIL_PROOF ? _("Proven: the records cannot all be true.") : "");
+        page_html(&office->out, "<li><b>%s</b>%s%s %s", finding->title, _(": "), finding->words,
+                  finding->grade == TRAIL_PROOF ? _("Proven: the records cannot all be true.")
+                                                : "");
     }
-    page_markup(&o->p, count > 0 ? "</ul>" : "");
+    page_markup(&office->out, count > 0 ? "</ul>" : "");
 }
 
 /* ---- the findings of one group ---- */
@@ -97,14 +105,14 @@ audit_put_letter(struct office *o, const char *hospital)
 /* Write the distinct values of `member` among an order's findings.  The text `what` is in the
  * language in which the audit ran, and is translated if it is a fixed message. */
 static void
-put_distinct(struct office *o, const json_t *order, const char *member)
+put_distinct(struct office *office, const json_t *order, const char *member)
 {
     json_auto_t *seen = json_object();
     JSON_EACH (finding, order) {
         const char *text = json_text(finding, member);
         text = strcmp(member, "what") == 0 ? words_text(text) : text;
         if (text[0] != '\0' && !json_flag(seen, text)) {
-            page_html(&o->p, "%s%s", json_object_size(seen) == 0 ? "" : _(", "), text);
+            page_html(&office->out, "%s%s", json_object_size(seen) == 0 ? "" : _(", "), text);
             json_set_flag(seen, text, true);
         }
     }
@@ -113,30 +121,30 @@ put_distinct(struct office *o, const json_t *order, const char *member)
 /* List the log entries of an order's findings.  For the commission, each one in the first
  * finding's log is a button that downloads its proof. */
 static void
-put_entries(struct office *o, const json_t *order)
+put_entries(struct office *office, const json_t *order)
 {
     const json_t *first = json_array_get(order, 0);
     if (json_object_get(first, "entry") == NULL) {
         return;
     }
-    html_form(&o->p, o->t->session, "/entry.proof");
-    page_html(&o->p, "<input type=hidden name=exch value=\"%s\">%s", json_text(first, "log"),
-              _("Log entries: "));
+    html_form(&office->out, office->turn->session, "/entry.proof");
+    page_html(&office->out, "<input type=hidden name=exch value=\"%s\">%s",
+              json_text(first, "log"), _("Log entries: "));
     JSON_EACH (finding, order) {
         const long long entry = json_number(finding, "entry");
-        if (o->q.commission && json_says(finding, "log", json_text(first, "log"))) {
-            page_html(&o->p,
+        if (office->query.commission && json_says(finding, "log", json_text(first, "log"))) {
+            page_html(&office->out,
                       "<button class=\"link entry\" name=entry value=%lld>%lld</button> ",
                       entry, entry);
         } else {
-            page_html(&o->p, "%lld ", entry);
+            page_html(&office->out, "%lld ", entry);
         }
     }
-    page_html(&o->p, "</form>");
+    page_html(&office->out, "</form>");
 }
 
 static void
-put_order(struct office *o, const json_t *order)
+put_order(struct office *office, const json_t *order)
 {
     const json_t *first = json_array_get(order, 0);
     const int64_t happened_s = json_number(first, "happened");
@@ -144,132 +152,138 @@ put_order(struct office *o, const json_t *order)
     JSON_EACH (finding, order) {
         state = problem_state(finding) < state ? problem_state(finding) : state;
     }
-    page_html(&o->p, "<tr><td>%s",
+    page_html(&office->out, "<tr><td>%s",
               happened_s > 0 ? office_time(happened_s).text : json_text(first, "month"));
     static const char *const members[] = {"item", "department", "what"};
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
-        page_html(&o->p, "<td class=w>");
-        put_distinct(o, order, members[i]);
+        page_html(&office->out, "<td class=w>");
+        put_distinct(office, order, members[i]);
     }
     if (json_number(first, "base") > 0 && json_number(first, "limit") > 0) {
-        page_html(&o->p, _(": %lld of %lld, where %lld%% are tolerated"),
+        page_html(&office->out, _(": %lld of %lld, where %lld%% are tolerated"),
                   json_number(first, "count"), json_number(first, "base"),
                   json_number(first, "limit"));
     }
-    page_html(&o->p, "<td class=w>%s <span class=s>", problem_state_name(state));
-    put_distinct(o, order, "note");
-    page_html(&o->p, "</span><td class=\"s w\">");
+    page_html(&office->out, "<td class=w>%s <span class=s>", problem_state_name(state));
+    put_distinct(office, order, "note");
+    page_html(&office->out, "</span><td class=\"s w\">");
     JSON_EACH (finding, order) {
-        if (o->q.commission && finding_is_improper_repeat(finding)) {
-            page_html(&o->p, "<div><a href=\"%p/x.%s\">%s %s</a></div>",
-                      office_url(o, "evidence", NULL, NULL).html, json_text(finding, "id"),
+        if (office->query.commission && finding_is_improper_repeat(finding)) {
+            page_html(&office->out, "<div><a href=\"%p/x.%s\">%s %s</a></div>",
+                      office_url(office, "evidence", NULL, NULL).html, json_text(finding, "id"),
                       _("Evidence of the repeat"),
                       json_array_size(order) > 1 ? json_text(finding, "item") : "");
         }
     }
-    put_entries(o, order);
+    put_entries(office, order);
 }
 
 void
-audit_put_orders(struct office *o, const json_t *problem)
+audit_put_orders(struct office *office, const json_t *problem)
 {
-    for (unsigned n = 1; o->q.commission && n <= 2; n++) {
+    for (unsigned n = 1; office->query.commission && n <= 2; n++) {
         if (((unsigned)json_number(problem, "files") & n) != 0) {
-            page_html(&o->p, "<p class=in><a href=\"%p/x.%s/n.%s\">%s %s</a></p>",
-                      office_url(o, "evidence", NULL, NULL).html, o->id, office_number(n).text,
-                      _("Evidence"), office_number(n).text);
+            page_html(&office->out, "<p class=in><a href=\"%p/x.%s/n.%s\">%s %s</a></p>",
+                      office_url(office, "evidence", NULL, NULL).html, office->id,
+                      office_number(n).text, _("Evidence"), office_number(n).text);
         }
     }
-    OFFICE_TABLE(o, _("Cases"), _("Time"), office_key_name(OFFICE_ITEM),
+    OFFICE_TABLE(office, _("Cases"), _("Time"), office_key_name(OFFICE_ITEM),
                  office_key_name(OFFICE_DEPARTMENT), _("Problem"), _("Progress"),
                  _("Evidence"));
-    page_html(&o->p, "<tbody>");
-    JSON_EACH (order, o->v.orders) {
-        put_order(o, order);
+    page_html(&office->out, "<tbody>");
+    JSON_EACH (order, office->view.orders) {
+        put_order(office, order);
     }
-    office_table_end(o);
-    office_pager(o, "ledger", office_html(o, "x.%s", o->id).html, o->v.order_count);
+    office_table_end(office);
+    office_pager(office, "ledger", office_html(office, "x.%s", office->id).html,
+                 office->view.order_count);
 }
 
 void
-audit_get(struct office *o)
+audit_get(struct office *office)
 {
-    turn_go(o->t, "/commission/ledger");
+    turn_go(office->turn, "/commission/ledger");
 }
 
 /* ---- downloads ---- */
 
 static struct markup
-log_limit(struct office *o)
+log_limit(struct office *office)
 {
-    return office_html(o,
+    return office_html(office,
                        _("If it is larger than %d MB, ask the IT department to run: huren log "
                          "tiles exch FOLDER%s%s"),
-                       LOG_MEGABYTES_MAX, o->q.has_several ? " --network " : "",
-                       o->q.has_several ? o->q.network : "");
+                       LOG_MEGABYTES_MAX, office->query.has_several ? " --network " : "",
+                       office->query.has_several ? office->query.network : "");
 }
 
 /* Write a hospital's card that downloads the exchange log.  A hosted clinic does not get it,
  * because the log covers the host and all of its clinics. */
 void
-log_card(struct office *o)
+log_card(struct office *office)
 {
-    if (o->q.commission || o->t->token.member[0] != '\0') {
+    if (office->query.commission || office->turn->token.member[0] != '\0') {
         return;
     }
-    const struct markup url = o->q.has_several
-                                  ? office_html(o, "/exchange-log/w.%s", o->q.network)
-                                  : TEXT("/exchange-log");
-    office_card(o, "screen", _("Exchange log for the regulator"), NOTHING, NOTHING);
-    page_html(&o->p, "<p class=in>%s</p><p class=in>%p <span class=s>%p</span></p></section>",
+    const struct markup url =
+        office->query.has_several
+            ? office_html(office, "/exchange-log/w.%s", office->query.network)
+            : TEXT("/exchange-log");
+    office_card(office, "screen", _("Exchange log for the regulator"), NOTHING, NOTHING);
+    page_html(&office->out,
+              "<p class=in>%s</p><p class=in>%p <span class=s>%p</span></p></section>",
               _("It records this node's look-ups, answers and decisions, without names or ID "
                 "numbers."),
-              office_button(o, url, _("Download the exchange log"), false).html,
-              log_limit(o).html);
+              office_button(office, url, _("Download the exchange log"), false).html,
+              log_limit(office).html);
 }
 
 void
-log_get(struct office *o)
+log_get(struct office *office)
 {
-    struct turn *t = o->t;
+    struct turn *turn = office->turn;
     char name[100 + NETWORK_CHARS_MAX];
-    if (!office_fetch(o, 0)) {
+    if (!office_fetch(office, 0)) {
         return;
     }
-    struct site_reply r = TURN_SERVICE(
-        t, SITE_TEXT, log_archive(t->cli, o->q.network, (size_t)LOG_MEGABYTES_MAX * 1000000));
-    snprintf(name, sizeof name, _("exchange-log-%s.zip"),
-             office_html(o, "%s%s%s", o->q.has_several ? o->q.network : "",
-                         o->q.has_several ? "-" : "", office_date(o->q.now_s).text)
-                 .html);
-    if (r.code == 0) {
-        turn_download(t, "application/zip", name, r.text, r.size);
-        r.text = NULL;
+    struct site_reply reply = TURN_SERVICE(
+        turn, SITE_TEXT,
+        log_archive(turn->cli, office->query.network, (size_t)LOG_MEGABYTES_MAX * 1000000));
+    snprintf(
+        name, sizeof name, _("exchange-log-%s.zip"),
+        office_html(office, "%s%s%s", office->query.has_several ? office->query.network : "",
+                    office->query.has_several ? "-" : "", office_date(office->query.now_s).text)
+            .html);
+    if (reply.code == 0) {
+        turn_download(turn, "application/zip", name, reply.text, reply.size);
+        reply.text = NULL;
     } else {
         json_auto_t *why =
-            json_sprintf("%s%s%s", turn_reason(r.why), _(". "), log_limit(o).html);
-        turn_say(t, 422, json_string_value(why));
+            json_sprintf("%s%s%s", turn_reason(reply.why), _(". "), log_limit(office).html);
+        turn_say(turn, 422, json_string_value(why));
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 void
-evidence_get(struct office *o)
+evidence_get(struct office *office)
 {
-    struct turn *t = o->t;
+    struct turn *turn = office->turn;
     char name[64] = "";
-    if (strlen(o->id) != TRAIL_ID_CHARS - 1 ||
-        o->id[strspn(o->id, "0123456789abcdef")] != '\0' || o->page > 1) {
-        turn_say(t, 404, _("The audit has kept no such evidence of this finding."));
+    if (strlen(office->id) != TRAIL_ID_CHARS - 1 ||
+        office->id[strspn(office->id, "0123456789abcdef")] != '\0' || office->page > 1) {
+        turn_say(turn, 404, _("The audit has kept no such evidence of this finding."));
         return;
     }
-    struct site_reply r =
-        TURN_SERVICE(t, SITE_TEXT, office_evidence(t->cli, o->id, (unsigned)o->page + 1, name));
-    if (r.code == 0) {
-        turn_download(t, "application/octet-stream", name, r.text, r.size);
-        r.text = NULL;
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT,
+                     office_evidence(turn->cli, office->id, (unsigned)office->page + 1, name));
+    if (reply.code == 0) {
+        turn_download(turn, "application/octet-stream", name, reply.text, reply.size);
+        reply.text = NULL;
     } else {
-        turn_say(t, 404, turn_reason(r.why));
+        turn_say(turn, 404, turn_reason(reply.why));
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }

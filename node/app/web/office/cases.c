@@ -10,16 +10,17 @@
 enum { WORKBOOK_CASES_MAX = 20000 };
 
 struct markup
-cases_path(struct office *o)
+cases_path(struct office *office)
 {
     struct markup path = NOTHING;
     for (size_t k = 0; k < OFFICE_MONTH; k++) {
-        if (o->q.filter.is[k] != NULL) {
-            path = office_html(o, "%p%s › ", path.html, o->v.names[k]);
+        if (office->query.filter.is[k] != NULL) {
+            path = office_html(office, "%p%s › ", path.html, office->view.names[k]);
         }
     }
-    if (o->q.filter.duty != OFFICE_ANY_DUTY) {
-        path = office_html(o, "%p%s › ", path.html, office_duty_name(o->q.filter.duty));
+    if (office->query.filter.duty != OFFICE_ANY_DUTY) {
+        path = office_html(office, "%p%s › ", path.html,
+                           office_duty_name(office->query.filter.duty));
     }
     return path;
 }
@@ -27,25 +28,28 @@ cases_path(struct office *o)
 /* Collect the warnings of office_doubts, and return their number.  For the monthly form, which
  * has no column for items without a price, add a warning about those. */
 static size_t
-caveats(struct office *o, const char *out[OFFICE_DOUBTS_MAX + 1])
+caveats(struct office *office, const char *out[OFFICE_DOUBTS_MAX + 1])
 {
-    size_t count = office_doubts(o, false, out);
-    if ((o->q.parts & OFFICE_FORM) != 0 && o->v.prices != NULL && o->v.total.unpriced > 0) {
+    size_t count = office_doubts(office, false, out);
+    if ((office->query.parts & OFFICE_FORM) != 0 && office->view.prices != NULL &&
+        office->view.total.unpriced > 0) {
         out[count++] =
             office_html(
-                o, _("Recognized items without a price, which add nothing to the savings: %s."),
-                office_number(o->v.total.unpriced).text)
+                office,
+                _("Recognized items without a price, which add nothing to the savings: %s."),
+                office_number(office->view.total.unpriced).text)
                 .html;
     }
     return count;
 }
 
 void
-cases_give(struct office *o, const char *name, const struct office_sheet *sheets, size_t count)
+cases_give(struct office *office, const char *name, const struct office_sheet *sheets,
+           size_t count)
 {
     struct office_sheet all[OFFICE_KEYS + 1];
     const char *lines[OFFICE_DOUBTS_MAX + 1];
-    const size_t line_count = caveats(o, lines);
+    const size_t line_count = caveats(office, lines);
     memcpy(all, sheets, count * sizeof *all);
     if (line_count > 0) {
         struct office_sheet *last = &all[count++];
@@ -56,34 +60,37 @@ cases_give(struct office *o, const char *name, const struct office_sheet *sheets
             OFFICE_CSV_ROW(&last->csv, lines[i]);
         }
     }
-    office_give_workbook(o, name, all, count);
+    office_give_workbook(office, name, all, count);
 }
 
 void
-cases_sheet(struct office *o, struct office_sheet *s, const char *what)
+cases_sheet(struct office *office, struct office_sheet *sheet, const char *what)
 {
     const char *lines[OFFICE_DOUBTS_MAX + 1];
     char title[2000];
-    size_t n = (size_t)snprintf(title, sizeof title, "%.200s %s ", turn_institution(o->t),
-                                office_month(o->v.month).text);
-    if (o->q.has_several) {
-        n += (size_t)snprintf(title + n, sizeof title - n, "%s ", o->q.network);
+    size_t length =
+        (size_t)snprintf(title, sizeof title, "%.200s %s ", turn_institution(office->turn),
+                         office_month(office->view.month).text);
+    if (office->query.has_several) {
+        length += (size_t)snprintf(title + length, sizeof title - length, "%s ",
+                                   office->query.network);
     }
     for (size_t k = 0; k < OFFICE_MONTH; k++) {
-        if (o->q.filter.is[k] != NULL) {
-            n += (size_t)snprintf(title + n, sizeof title - n, "%s ", o->v.names[k]);
+        if (office->query.filter.is[k] != NULL) {
+            length += (size_t)snprintf(title + length, sizeof title - length, "%s ",
+                                       office->view.names[k]);
         }
     }
-    if (o->q.filter.duty != OFFICE_ANY_DUTY) {
-        n += (size_t)snprintf(title + n, sizeof title - n, "%s ",
-                              office_duty_name(o->q.filter.duty));
+    if (office->query.filter.duty != OFFICE_ANY_DUTY) {
+        length += (size_t)snprintf(title + length, sizeof title - length, "%s ",
+                                   office_duty_name(office->query.filter.duty));
     }
-    snprintf(title + n, sizeof title - n,
-             caveats(o, lines) == 0 ? _("%s (as of %s)")
-                                    : _("%s (as of %s; incomplete, see the last sheet)"),
-             what, office_time(o->v.updated_s).text);
-    text_show(text_view(title), s->title, sizeof s->title);
-    s->name = what;
+    snprintf(title + length, sizeof title - length,
+             caveats(office, lines) == 0 ? _("%s (as of %s)")
+                                         : _("%s (as of %s; incomplete, see the last sheet)"),
+             what, office_time(office->view.updated_s).text);
+    text_show(text_view(title), sheet->title, sizeof sheet->title);
+    sheet->name = what;
 }
 
 /* Return the sheet's name for a set of states.  Programs read these names, so they do not
@@ -91,9 +98,9 @@ cases_sheet(struct office *o, struct office_sheet *s, const char *what)
 static const char *
 sheet_name(unsigned states)
 {
-    for (enum office_state s = 0; s < OFFICE_STATES; s++) {
-        if (states == OFFICE_BIT(s)) {
-            return office_state_name(s);
+    for (enum office_state state = 0; state < OFFICE_STATES; state++) {
+        if (states == OFFICE_BIT(state)) {
+            return office_state_name(state);
         }
     }
 
@@ -126,25 +133,26 @@ cases_title(unsigned states)
 /* Whether this list offers to record signatures for repeats.  The physician's page expires, so
  * medical affairs records late signatures until the month is closed. */
 static bool
-takes_signatures(const struct office *o)
+takes_signatures(const struct office *office)
 {
-    return o->q.filter.duty == OFFICE_UNSIGNED && !o->q.commission && !o->standalone &&
-           o->q.now_s <= office_due_s(o->v.month);
+    return office->query.filter.duty == OFFICE_UNSIGNED && !office->query.commission &&
+           !office->standalone && office->query.now_s <= office_due_s(office->view.month);
 }
 
 static bool
-has_evidence(const struct office *o, const struct office_case *c)
+has_evidence(const struct office *office, const struct office_case *office_case)
 {
-    return o->q.commission && !o->standalone && c->state == OFFICE_VIOLATION;
+    return office->query.commission && !office->standalone &&
+           office_case->state == OFFICE_VIOLATION;
 }
 
 /* A decision's ID has slashes, so a URL and a file name use its hash. */
 static struct office_text
-evidence_name(const struct office_case *c)
+evidence_name(const struct office_case *office_case)
 {
     struct office_text name;
     struct hash hash;
-    sha256((const uint8_t *)c->decision, strlen(c->decision), &hash);
+    sha256((const uint8_t *)office_case->decision, strlen(office_case->decision), &hash);
     sodium_bin2hex(name.text, sizeof name.text, hash.bytes, 8);
     return name;
 }
@@ -152,228 +160,247 @@ evidence_name(const struct office_case *c)
 /* Download the evidence of a repeat.  Only cases that this page lists as improper have such a
  * file, so no file accuses a hospital of a repeat that the figures do not count as improper. */
 static void
-give_evidence(struct office *o)
+give_evidence(struct office *office)
 {
-    struct turn *t = o->t;
-    for (size_t i = 0; i < o->v.case_count; i++) {
-        const struct office_case *c = &o->v.cases[i];
-        if (!has_evidence(o, c) || strcmp(evidence_name(c).text, o->id) != 0) {
+    struct turn *turn = office->turn;
+    for (size_t i = 0; i < office->view.case_count; i++) {
+        const struct office_case *office_case = &office->view.cases[i];
+        if (!has_evidence(office, office_case) ||
+            strcmp(evidence_name(office_case).text, office->id) != 0) {
             continue;
         }
 
-        struct site_reply r = TURN_SERVICE(t, SITE_TEXT, repeats_deliver(t->cli, c->decision));
-        if (office_succeeded(o, &r, 422)) {
-            turn_download(t, "application/octet-stream",
-                          office_html(o, "%s.repeat", o->id).html, r.text, r.size);
-            r.text = NULL;
-            site_reply_free(&r);
+        struct site_reply reply =
+            TURN_SERVICE(turn, SITE_TEXT, repeats_deliver(turn->cli, office_case->decision));
+        if (office_succeeded(office, &reply, 422)) {
+            turn_download(turn, "application/octet-stream",
+                          office_html(office, "%s.repeat", office->id).html, reply.text,
+                          reply.size);
+            reply.text = NULL;
+            site_reply_free(&reply);
         }
         return;
     }
-    office_refuse(o, 404, _("The list of cases has changed. Open it again."));
+    office_refuse(office, 404, _("The list of cases has changed. Open it again."));
 }
 
 static void
-put_case(struct office *o, const struct office_case *c, bool named)
+put_case(struct office *office, const struct office_case *office_case, bool named)
 {
     static const char *const looks[OFFICE_STATES] = {"green", "", "red", "amber", "green", ""};
-    if (takes_signatures(o)) {
-        page_html(&o->p,
+    if (takes_signatures(office)) {
+        page_html(&office->out,
                   "<tr><td><label><input type=checkbox name=decision value=\"%s\"> %s</label>",
-                  c->decision, office_date(c->at_s).text);
+                  office_case->decision, office_date(office_case->at_s).text);
     } else {
-        page_html(&o->p, "<tr><td>%s", office_date(c->at_s).text);
+        page_html(&office->out, "<tr><td>%s", office_date(office_case->at_s).text);
     }
-    if (o->q.commission || named) {
-        page_html(&o->p, o->q.commission ? "<td class=w>%s" : "<td class=\"w visit\">%s",
-                  o->q.commission ? c->names[OFFICE_HOSPITAL] : c->encounter);
+    if (office->query.commission || named) {
+        page_html(&office->out,
+                  office->query.commission ? "<td class=w>%s" : "<td class=\"w visit\">%s",
+                  office->query.commission ? office_case->names[OFFICE_HOSPITAL]
+                                           : office_case->encounter);
     }
-    page_html(&o->p, "<td class=w>%s <span class=s>%s</span><td class=w>%s<td class=w>%s",
-              c->names[OFFICE_PERSON], c->names[OFFICE_DEPARTMENT], c->names[OFFICE_ITEM],
-              c->issuer);
-    if (c->examined_s != 0 && c->examined_s <= c->at_s) {
-        const int64_t days = office_days(c->examined_s, c->at_s);
-        page_html(&o->p, days == 0 ? _(", same day") : _(", %s d before"),
+    page_html(&office->out,
+              "<td class=w>%s <span class=s>%s</span><td class=w>%s<td class=w>%s",
+              office_case->names[OFFICE_PERSON], office_case->names[OFFICE_DEPARTMENT],
+              office_case->names[OFFICE_ITEM], office_case->issuer);
+    if (office_case->examined_s != 0 && office_case->examined_s <= office_case->at_s) {
+        const int64_t days = office_days(office_case->examined_s, office_case->at_s);
+        page_html(&office->out, days == 0 ? _(", same day") : _(", %s d before"),
                   office_number((uint64_t)days).text);
     }
-    page_html(&o->p, "<td class=w><span class=\"tag %s\">%s</span> %s", looks[c->state],
-              cases_title(OFFICE_BIT(c->state)), c->names[OFFICE_REASON]);
-    if (has_evidence(o, c)) {
-        page_html(&o->p, " <a class=n href=\"%p/n.%zu/x.%s\">%s</a>",
-                  office_url(o, "cases", &o->q.filter, NULL).html, (size_t)o->page + 1,
-                  evidence_name(c).text, _("Evidence of the repeat"));
+    page_html(&office->out, "<td class=w><span class=\"tag %s\">%s</span> %s",
+              looks[office_case->state], cases_title(OFFICE_BIT(office_case->state)),
+              office_case->names[OFFICE_REASON]);
+    if (has_evidence(office, office_case)) {
+        page_html(&office->out, " <a class=n href=\"%p/n.%zu/x.%s\">%s</a>",
+                  office_url(office, "cases", &office->query.filter, NULL).html,
+                  (size_t)office->page + 1, evidence_name(office_case).text,
+                  _("Evidence of the repeat"));
     }
-    if (o->v.prices != NULL) {
-        page_html(&o->p, "<td class=r>%s",
-                  c->fen < 0 ? _("no price") : office_yuan((uint64_t)c->fen, true).text);
+    if (office->view.prices != NULL) {
+        page_html(&office->out, "<td class=r>%s",
+                  office_case->fen < 0 ? _("no price")
+                                       : office_yuan((uint64_t)office_case->fen, true).text);
     }
 }
 
 void
-cases_table(struct office *o)
+cases_table(struct office *office)
 {
     /* A downloaded document shows visit numbers only if it is about a single physician. */
-    const bool named = !o->standalone || o->q.filter.is[OFFICE_PERSON] != NULL;
-    OFFICE_TABLE(o, _("Cases"), _("Ordered on"));
-    if (o->q.commission || named) {
-        office_heading(
-            o, o->q.commission ? office_key_name(OFFICE_HOSPITAL) : _("Visit number"), false);
+    const bool named = !office->standalone || office->query.filter.is[OFFICE_PERSON] != NULL;
+    OFFICE_TABLE(office, _("Cases"), _("Ordered on"));
+    if (office->query.commission || named) {
+        office_heading(office,
+                       office->query.commission ? office_key_name(OFFICE_HOSPITAL)
+                                                : _("Visit number"),
+                       false);
     }
-    office_heading(o, office_key_name(o->q.commission ? OFFICE_DEPARTMENT : OFFICE_PERSON),
-                   false);
-    office_heading(o, office_key_name(OFFICE_ITEM), false);
-    office_heading(o, _("Result from"), false);
-    office_heading(o, _("What happened"), false);
-    if (o->v.prices != NULL) {
-        office_heading(o, _("Price, yuan"), true);
+    office_heading(
+        office, office_key_name(office->query.commission ? OFFICE_DEPARTMENT : OFFICE_PERSON),
+        false);
+    office_heading(office, office_key_name(OFFICE_ITEM), false);
+    office_heading(office, _("Result from"), false);
+    office_heading(office, _("What happened"), false);
+    if (office->view.prices != NULL) {
+        office_heading(office, _("Price, yuan"), true);
     }
-    page_html(&o->p, "<tbody>");
-    for (size_t i = 0; i < o->v.case_count; i++) {
-        put_case(o, &o->v.cases[i], named);
+    page_html(&office->out, "<tbody>");
+    for (size_t i = 0; i < office->view.case_count; i++) {
+        put_case(office, &office->view.cases[i], named);
     }
-    office_table_end(o);
+    office_table_end(office);
 }
 
 /* Links to the tables that break these cases down further. */
 static struct markup
-breakdowns(struct office *o)
+breakdowns(struct office *office)
 {
-    const struct office_filter f = office_here(o);
+    const struct office_filter filter = office_here(office);
     struct markup all = TEXT(_("Break down by:"));
     for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
-        if (f.is[key] == NULL && (key != OFFICE_CITY || o->v.has_cities) &&
-            key != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL)) {
-            all = office_html(o, "%p %p", all.html,
-                              office_link(o, office_url(o, "by", &f, office_key_word(key)),
-                                          office_key_name(key))
-                                  .html);
+        if (filter.is[key] == NULL && (key != OFFICE_CITY || office->view.has_cities) &&
+            key != (office->query.commission ? OFFICE_PERSON : OFFICE_HOSPITAL)) {
+            all = office_html(
+                office, "%p %p", all.html,
+                office_link(office, office_url(office, "by", &filter, office_key_word(key)),
+                            office_key_name(key))
+                    .html);
         }
     }
     return all;
 }
 
 static void
-give_workbook(struct office *o)
+give_workbook(struct office *office)
 {
     struct office_sheet sheet = {.name = NULL};
     /* First fetch only the count, so that too large a list is refused quickly. */
-    o->q.room = 0;
-    if (!office_fetch_figures(o, 0, _("Cases"))) {
+    office->query.room = 0;
+    if (!office_fetch_figures(office, 0, _("Cases"))) {
         return;
     }
-    if (office_count(&o->v.total, o->q.filter.states) > WORKBOOK_CASES_MAX) {
+    if (office_count(&office->view.total, office->query.filter.states) > WORKBOOK_CASES_MAX) {
         office_refuse(
-            o, 422,
+            office, 422,
             _("A workbook takes at most 20,000 cases. Choose one hospital, department "
               "or item, or ask the IT department for huren audit export."));
         return;
     }
-    office_view_free(&o->v);
-    o->q.room = WORKBOOK_CASES_MAX;
-    if (office_fetch_figures(o, OFFICE_CASES, _("Cases"))) {
-        cases_sheet(o, &sheet, sheet_name(o->q.filter.states));
-        office_csv_cases(&sheet.csv, &o->v, o->q.commission);
-        cases_give(o, sheet.title, &sheet, 1);
+    office_view_free(&office->view);
+    office->query.room = WORKBOOK_CASES_MAX;
+    if (office_fetch_figures(office, OFFICE_CASES, _("Cases"))) {
+        cases_sheet(office, &sheet, sheet_name(office->query.filter.states));
+        office_csv_cases(&sheet.csv, &office->view, office->query.commission);
+        cases_give(office, sheet.title, &sheet, 1);
     }
 }
 
 static void
-put_signature_form(struct office *o)
+put_signature_form(struct office *office)
 {
-    office_form_begin(o, office_url(o, "cases", &o->q.filter, NULL), false, NULL);
-    cases_table(o);
-    page_html(&o->p,
+    office_form_begin(office, office_url(office, "cases", &office->query.filter, NULL), false,
+                      NULL);
+    cases_table(office);
+    page_html(&office->out,
               "<div class=fields><label class=field>%s<input name=signer required "
               "maxlength=21></label><label class=field>%s<select name=title required><option "
               "value=\"\">%s",
               _("Signer's staff number"), _("Signer's title"), _("Please choose"));
-    desk_signing_titles(&o->p, "");
-    page_html(&o->p, "</label></div><p class=acts><button class=main>%s</button></p></form>",
+    desk_signing_titles(&office->out, "");
+    page_html(&office->out,
+              "</label></div><p class=acts><button class=main>%s</button></p></form>",
               _("Record the signature for the ticked repeats"));
 }
 
 void
-cases_post(struct office *o)
+cases_post(struct office *office)
 {
-    char decision[sizeof o->v.cases->decision], done[200];
-    struct turn *t = o->t;
-    const char *signer = office_field(o, "signer"), *title = office_field(o, "title");
+    char decision[sizeof office->view.cases->decision], done[200];
+    struct turn *turn = office->turn;
+    const char *signer = office_field(office, "signer"), *title = office_field(office, "title");
     size_t count = 0;
-    snprintf(t->back, sizeof t->back, "/affairs/cases/%.16s/s.%d/u.%d",
-             office_month_code(o->q.filter.month).text, OFFICE_REPEATS, OFFICE_UNSIGNED);
+    snprintf(turn->back, sizeof turn->back, "/affairs/cases/%.16s/s.%d/u.%d",
+             office_month_code(office->query.filter.month).text, OFFICE_REPEATS,
+             OFFICE_UNSIGNED);
     while (signer[0] != '\0' && count < OFFICE_PAGE_ROWS &&
-           live_form_value(t->q->body, "decision", count, decision, sizeof decision) != NULL) {
+           live_form_value(turn->q->body, "decision", count, decision, sizeof decision) !=
+               NULL) {
         const char *log = strstr(decision, "/exch/");
-        struct site_reply r =
-            turn_call(t, "outcome",
+        struct site_reply reply =
+            turn_call(turn, "outcome",
                       json_pack("{s:s,s:s,s:s,s:s,s:b}", "decision",
                                 log == NULL ? "" : log + strlen("/exch/"), "what", "repeated",
                                 "title", title, "signer", signer, "only_signs", true));
-        if (!office_succeeded(o, &r, 409)) {
+        if (!office_succeeded(office, &reply, 409)) {
             return;
         }
-        site_reply_free(&r);
+        site_reply_free(&reply);
         count++;
     }
     if (count == 0) {
-        office_refuse(o, 400, _("Tick the repeats, and enter who signed them."));
+        office_refuse(office, 400, _("Tick the repeats, and enter who signed them."));
         return;
     }
     snprintf(done, sizeof done,
              _("Signatures recorded: %zu. The list will show them in about a minute."), count);
-    turn_begin(t, &o->p, _("Cases"));
-    page_html(&o->p, "<p class=done>%s</p><p><a href=\"%p\">%s</a></p>", done,
-              office_url(o, "cases", &o->q.filter, NULL).html, _("Back"));
-    turn_page(t, &o->p);
-    o->p = (struct page){0};
+    turn_begin(turn, &office->out, _("Cases"));
+    page_html(&office->out, "<p class=done>%s</p><p><a href=\"%p\">%s</a></p>", done,
+              office_url(office, "cases", &office->query.filter, NULL).html, _("Back"));
+    turn_page(turn, &office->out);
+    office->out = (struct page){0};
 }
 
 void
-cases_get(struct office *o)
+cases_get(struct office *office)
 {
-    if (office_word_is(o, "xlsx")) {
-        give_workbook(o);
+    if (office_word_is(office, "xlsx")) {
+        give_workbook(office);
         return;
     }
-    o->q.from = o->page * OFFICE_PAGE_ROWS;
-    o->q.room = OFFICE_PAGE_ROWS;
-    if (!office_fetch_figures(o, OFFICE_CASES, _("Cases"))) {
+    office->query.from = office->page * OFFICE_PAGE_ROWS;
+    office->query.room = OFFICE_PAGE_ROWS;
+    if (!office_fetch_figures(office, OFFICE_CASES, _("Cases"))) {
         return;
     }
-    if (o->id[0] != '\0') {
-        give_evidence(o);
+    if (office->id[0] != '\0') {
+        give_evidence(office);
         return;
     }
-    office_begin(o, _("Cases"));
-    office_headline(o,
-                    office_html(o, "%s › %p%p", office_month(o->v.month).text,
-                                cases_path(o).html,
-                                office_html(o, _("%s: <span id=total>%s</span>"),
-                                            cases_title(o->q.filter.states),
-                                            office_number(o->v.case_total).text)
+    office_begin(office, _("Cases"));
+    office_headline(office,
+                    office_html(office, "%s › %p%p", office_month(office->view.month).text,
+                                cases_path(office).html,
+                                office_html(office, _("%s: <span id=total>%s</span>"),
+                                            cases_title(office->query.filter.states),
+                                            office_number(office->view.case_total).text)
                                     .html),
                     "cases",
-                    office_button(o, office_url(o, "cases", &o->q.filter, "xlsx"),
+                    office_button(office,
+                                  office_url(office, "cases", &office->query.filter, "xlsx"),
                                   _("Download workbook"), false));
-    office_card(o, "", _("Cases"),
-                TEXT(o->q.commission ? _("the rows name no patient or physician")
-                                     : _("one row for each item ordered in a visit")),
-                breakdowns(o));
-    if (o->v.case_total == 0) {
-        page_html(&o->p, "<p class=empty>%s</p>", _("There is no such case in this month."));
-    } else if (takes_signatures(o)) {
-        put_signature_form(o);
+    office_card(office, "", _("Cases"),
+                TEXT(office->query.commission ? _("the rows name no patient or physician")
+                                              : _("one row for each item ordered in a visit")),
+                breakdowns(office));
+    if (office->view.case_total == 0) {
+        page_html(&office->out, "<p class=empty>%s</p>",
+                  _("There is no such case in this month."));
+    } else if (takes_signatures(office)) {
+        put_signature_form(office);
     } else {
-        cases_table(o);
+        cases_table(office);
     }
-    if (o->q.filter.states == OFFICE_SAVINGS && o->v.prices != NULL) {
-        page_html(&o->p, "<p class=in>%p</p>",
-                  office_html(o, _("Saved in all: %s yuan. Items without a price: %s."),
-                              office_yuan(o->v.total.fen, true).text,
-                              office_number(o->v.total.unpriced).text)
+    if (office->query.filter.states == OFFICE_SAVINGS && office->view.prices != NULL) {
+        page_html(&office->out, "<p class=in>%p</p>",
+                  office_html(office, _("Saved in all: %s yuan. Items without a price: %s."),
+                              office_yuan(office->view.total.fen, true).text,
+                              office_number(office->view.total.unpriced).text)
                       .html);
     }
-    office_pager(o, "cases", "", o->v.case_total);
-    page_html(&o->p, "</section>");
-    office_end(o);
+    office_pager(office, "cases", "", office->view.case_total);
+    page_html(&office->out, "</section>");
+    office_end(office);
 }

@@ -17,16 +17,16 @@ unit_for(uint64_t fen)
 }
 
 static struct markup
-amount(struct office *o, uint64_t fen, uint64_t unit)
+amount(struct office *office, uint64_t fen, uint64_t unit)
 {
     const uint64_t tenths = (fen * 10 + unit / 2) / unit;
     return unit == 100 ? NUMBER((fen + 50) / 100)
-                       : office_html(o, "%s.%s", office_number(tenths / 10).text,
+                       : office_html(office, "%s.%s", office_number(tenths / 10).text,
                                      office_number(tenths % 10).text);
 }
 
 static struct markup
-unit_name(struct office *o, uint64_t unit)
+unit_name(struct office *office, uint64_t unit)
 {
     if (words_english()) {
         return TEXT(unit == 100 ? "yuan" : "k yuan");
@@ -35,18 +35,18 @@ unit_name(struct office *o, uint64_t unit)
 }
 
 static struct markup
-change(struct office *o)
+change(struct office *office)
 {
-    const int now = office_rate(&o->v.total);
-    const struct office_table *months = &o->v.tables[OFFICE_MONTH];
+    const int now = office_rate(&office->view.total);
+    const struct office_table *months = &office->view.tables[OFFICE_MONTH];
     const int before = months->count < 2 ? -1 : office_rate(&months->rows[months->count - 2]);
     if (now < 0 || before < 0) {
         return NOTHING;
     }
     if (now == before) {
-        return office_html(o, _("same as the month before"));
+        return office_html(office, _("same as the month before"));
     }
-    return office_html(o, now > before ? _("up %s points") : _("down %s points"),
+    return office_html(office, now > before ? _("up %s points") : _("down %s points"),
                        office_tenths(abs(now - before)).text);
 }
 
@@ -59,153 +59,157 @@ is_year_counted(const struct office_view *view)
 /* ---- the five figures ---- */
 
 static void
-put_figure(struct office *o, const char *name, struct markup value, struct markup unit,
+put_figure(struct office *office, const char *name, struct markup value, struct markup unit,
            struct markup note)
 {
-    page_html(&o->p,
+    page_html(&office->out,
               "<div><h2>%s</h2><p class=big>%p<small>%p</small></p><p class=s>%p</p></div>",
               name, value.html, unit.html, note.html);
 }
 
 /* Write a share, which opens the cases in `states` unless that is 0. */
 static void
-put_share(struct office *o, const char *name, struct portion p, unsigned states,
+put_share(struct office *office, const char *name, struct portion portion, unsigned states,
           struct markup note)
 {
-    if (p.whole == 0) {
-        put_figure(o, name, TEXT("–"), NOTHING, TEXT(_("no cases in this month")));
+    if (portion.whole == 0) {
+        put_figure(office, name, TEXT("–"), NOTHING, TEXT(_("no cases in this month")));
         return;
     }
-    const struct markup value = TEXT(office_percent(office_share(p)).text);
-    put_figure(o, name, states == 0 ? value : office_cases(o, office_all(o), states, value),
+    const struct markup value = TEXT(office_percent(office_share(portion)).text);
+    put_figure(office, name,
+               states == 0 ? value : office_cases(office, office_all(office), states, value),
                NOTHING, note);
 }
 
 static struct markup
-join(struct office *o, struct markup first, struct markup second)
+join(struct office *office, struct markup first, struct markup second)
 {
     return second.html[0] == '\0' ? first
-                                  : office_html(o, _("%p; %p"), first.html, second.html);
+                                  : office_html(office, _("%p; %p"), first.html, second.html);
 }
 
 static void
-put_rate(struct office *o, const struct office_row *r)
+put_rate(struct office *office, const struct office_row *row)
 {
-    const struct office_filter all = office_all(o);
+    const struct office_filter all = office_all(office);
     struct markup note =
-        office_html(o, _("%p of %p eligible items"),
-                    office_counted(o, all, r, OFFICE_BIT(OFFICE_RECOGNIZED)).html,
-                    office_counted(o, all, r, OFFICE_PROMPTS).html);
-    note = join(o, note, change(o));
-    if (r->advised_by_network + r->count[OFFICE_GREY] > 0) {
-        note = join(o, note,
-                    office_html(o, "%s %s", _("Adjusted rate"),
-                                office_percent(office_adjusted_rate(r)).text));
+        office_html(office, _("%p of %p eligible items"),
+                    office_counted(office, all, row, OFFICE_BIT(OFFICE_RECOGNIZED)).html,
+                    office_counted(office, all, row, OFFICE_PROMPTS).html);
+    note = join(office, note, change(office));
+    if (row->advised_by_network + row->count[OFFICE_GREY] > 0) {
+        note = join(office, note,
+                    office_html(office, "%s %s", _("Adjusted rate"),
+                                office_percent(office_adjusted_rate(row)).text));
     }
-    put_share(o, _("Recognition rate"),
-              (struct portion){r->count[OFFICE_RECOGNIZED], r->prompts}, OFFICE_PROMPTS, note);
+    put_share(office, _("Recognition rate"),
+              (struct portion){row->count[OFFICE_RECOGNIZED], row->prompts}, OFFICE_PROMPTS,
+              note);
 }
 
 static void
-put_savings(struct office *o, const struct office_row *r)
+put_savings(struct office *office, const struct office_row *row)
 {
-    if (o->v.prices == NULL) {
-        put_figure(o, _("Money saved"), TEXT("–"), NOTHING,
-                   office_link(o, office_url(o, "tables", NULL, NULL),
+    if (office->view.prices == NULL) {
+        put_figure(office, _("Money saved"), TEXT("–"), NOTHING,
+                   office_link(office, office_url(office, "tables", NULL, NULL),
                                _("Savings need a price list.")));
         return;
     }
 
-    const uint64_t year_fen = o->v.tables[OFFICE_MONTH].total.fen;
+    const uint64_t year_fen = office->view.tables[OFFICE_MONTH].total.fen;
     struct markup note = NOTHING;
-    if (r->unpriced > 0) {
-        note = office_html(o, _("Not included: %s items without a price"),
-                           office_number(r->unpriced).text);
-    } else if (is_year_counted(&o->v)) {
-        note = office_html(o, _("%p %p in 12 months"),
-                           amount(o, year_fen, unit_for(year_fen)).html,
-                           unit_name(o, unit_for(year_fen)).html);
+    if (row->unpriced > 0) {
+        note = office_html(office, _("Not included: %s items without a price"),
+                           office_number(row->unpriced).text);
+    } else if (is_year_counted(&office->view)) {
+        note = office_html(office, _("%p %p in 12 months"),
+                           amount(office, year_fen, unit_for(year_fen)).html,
+                           unit_name(office, unit_for(year_fen)).html);
     }
-    put_figure(
-        o, _("Money saved"),
-        office_cases(o, office_all(o), OFFICE_SAVINGS, amount(o, r->fen, unit_for(r->fen))),
-        unit_name(o, unit_for(r->fen)), note);
+    put_figure(office, _("Money saved"),
+               office_cases(office, office_all(office), OFFICE_SAVINGS,
+                            amount(office, row->fen, unit_for(row->fen))),
+               unit_name(office, unit_for(row->fen)), note);
 }
 
 static void
-put_improper(struct office *o, const struct office_row *r)
+put_improper(struct office *office, const struct office_row *row)
 {
-    if (r->prompts == 0) { /* A zero would read as a good result. */
-        put_share(o, cases_title(OFFICE_BIT(OFFICE_VIOLATION)), (struct portion){0}, 0,
+    if (row->prompts == 0) { /* A zero would read as a good result. */
+        put_share(office, cases_title(OFFICE_BIT(OFFICE_VIOLATION)), (struct portion){0}, 0,
                   NOTHING);
         return;
     }
 
-    const struct office_table *t = &o->v.tables[OFFICE_REASON];
+    const struct office_table *table = &office->view.tables[OFFICE_REASON];
     struct markup cause = NOTHING;
     uint64_t most = 0;
-    for (size_t i = 0; i < t->count; i++) {
-        const struct office_row *one = &t->rows[i];
+    for (size_t i = 0; i < table->count; i++) {
+        const struct office_row *one = &table->rows[i];
         if (one->count[OFFICE_VIOLATION] > most) {
             most = one->count[OFFICE_VIOLATION];
-            cause = office_html(o, _("%s: %s of them"), one->name, office_number(most).text);
+            cause =
+                office_html(office, _("%s: %s of them"), one->name, office_number(most).text);
         }
     }
-    put_figure(o, cases_title(OFFICE_BIT(OFFICE_VIOLATION)),
-               office_counted(o, office_all(o), r, OFFICE_BIT(OFFICE_VIOLATION)),
+    put_figure(office, cases_title(OFFICE_BIT(OFFICE_VIOLATION)),
+               office_counted(office, office_all(office), row, OFFICE_BIT(OFFICE_VIOLATION)),
                TEXT(words_english() ? "" : "项"), cause);
 }
 
 struct markup
-lookup_rate(struct office *o, const struct office_row *r)
+lookup_rate(struct office *office, const struct office_row *row)
 {
-    return TEXT(r->has_lookups ? office_percent(office_share(r->looked_up)).text
-                               : _("unknown"));
+    return TEXT(row->has_lookups ? office_percent(office_share(row->looked_up)).text
+                                 : _("unknown"));
 }
 
 static void
-put_lookups(struct office *o, const struct office_row *r)
+put_lookups(struct office *office, const struct office_row *row)
 {
-    if (!r->has_lookups) {
-        put_figure(o, _("Look-up rate"), TEXT("–"), NOTHING,
+    if (!row->has_lookups) {
+        put_figure(office, _("Look-up rate"), TEXT("–"), NOTHING,
                    TEXT(_("No count was logged for this month.")));
         return;
     }
-    put_share(o, _("Look-up rate"), r->looked_up, 0,
-              office_html(o,
-                          o->q.commission ? _("%s of %s patients, by the hospitals' own counts")
-                                          : _("%s of %s patients with results elsewhere"),
-                          office_number(r->looked_up.part).text,
-                          office_number(r->looked_up.whole).text));
+    put_share(office, _("Look-up rate"), row->looked_up, 0,
+              office_html(office,
+                          office->query.commission
+                              ? _("%s of %s patients, by the hospitals' own counts")
+                              : _("%s of %s patients with results elsewhere"),
+                          office_number(row->looked_up.part).text,
+                          office_number(row->looked_up.whole).text));
 }
 
 static void
-put_reordered(struct office *o, const struct office_row *r)
+put_reordered(struct office *office, const struct office_row *row)
 {
-    const struct portion again = office_reordered(r);
+    const struct portion again = office_reordered(row);
     struct markup note =
-        office_html(o, _("%s of %s items, within three days"), office_number(again.part).text,
-                    office_number(again.whole).text);
-    if (r->inpatient_repeats > 0) {
-        note = join(o, note,
-                    office_html(o, _("inpatients, with monitoring: %s"),
-                                office_number(r->inpatient_repeats).text));
+        office_html(office, _("%s of %s items, within three days"),
+                    office_number(again.part).text, office_number(again.whole).text);
+    if (row->inpatient_repeats > 0) {
+        note = join(office, note,
+                    office_html(office, _("inpatients, with monitoring: %s"),
+                                office_number(row->inpatient_repeats).text));
     }
-    put_share(o, _("Accepted, then done again"), again,
+    put_share(office, _("Accepted, then done again"), again,
               again.part == 0 ? 0 : OFFICE_BIT(OFFICE_REORDERED), note);
 }
 
 void
-figures_card(struct office *o)
+figures_card(struct office *office)
 {
-    const struct office_row *r = &o->v.whole;
-    page_html(&o->p, "<section class=\"card kpi\">");
-    put_rate(o, r);
-    put_savings(o, r);
-    put_improper(o, r);
-    put_lookups(o, r);
-    put_reordered(o, r);
-    page_html(&o->p, "</section>");
+    const struct office_row *row = &office->view.whole;
+    page_html(&office->out, "<section class=\"card kpi\">");
+    put_rate(office, row);
+    put_savings(office, row);
+    put_improper(office, row);
+    put_lookups(office, row);
+    put_reordered(office, row);
+    page_html(&office->out, "</section>");
 }
 
 /* ---- twelve months ---- */
@@ -229,105 +233,113 @@ struct scale {
 };
 
 static int
-height_of(const struct scale *s, int rate)
+height_of(const struct scale *scale, int rate)
 {
-    return s->bottom - (rate - s->low) * (s->bottom - TOP) / (s->high - s->low);
+    return scale->bottom -
+           (rate - scale->low) * (scale->bottom - TOP) / (scale->high - scale->low);
 }
 
 static struct scale
-scale_of(const struct office_view *v)
+scale_of(const struct office_view *view)
 {
-    const struct office_table *t = &v->tables[OFFICE_MONTH];
-    struct scale s = {.low = 1000, .bottom = v->prices != NULL ? TOP + HEIGHT : BASE - 8};
-    for (size_t i = 0; i < t->count; i++) {
-        const int rate = office_rate(&t->rows[i]);
-        s.low = rate >= 0 && rate < s.low ? rate : s.low;
-        s.high = rate > s.high ? rate : s.high;
-        s.most_fen = t->rows[i].fen > s.most_fen ? t->rows[i].fen : s.most_fen;
+    const struct office_table *table = &view->tables[OFFICE_MONTH];
+    struct scale scale = {.low = 1000,
+                          .bottom = view->prices != NULL ? TOP + HEIGHT : BASE - 8};
+    for (size_t i = 0; i < table->count; i++) {
+        const int rate = office_rate(&table->rows[i]);
+        scale.low = rate >= 0 && rate < scale.low ? rate : scale.low;
+        scale.high = rate > scale.high ? rate : scale.high;
+        scale.most_fen =
+            table->rows[i].fen > scale.most_fen ? table->rows[i].fen : scale.most_fen;
     }
     /* The axis spans at least 20 points, so that a small change does not look like a leap. */
-    s.low = s.low > 800 ? 800 : s.low / 100 * 100;
-    s.high = s.high < s.low + 200 ? s.low + 200 : (s.high + 99) / 100 * 100;
-    s.unit = unit_for(s.most_fen);
-    return s;
+    scale.low = scale.low > 800 ? 800 : scale.low / 100 * 100;
+    scale.high = scale.high < scale.low + 200 ? scale.low + 200 : (scale.high + 99) / 100 * 100;
+    scale.unit = unit_for(scale.most_fen);
+    return scale;
 }
 
 static void
-put_month(struct office *o, const struct scale *s, int i)
+put_month(struct office *office, const struct scale *scale, int month)
 {
-    const struct office_row *r = &o->v.tables[OFFICE_MONTH].rows[i];
-    const int x = LEFT + i * STEP, rate = office_rate(r), last = i == OFFICE_MONTHS - 1;
-    struct office_filter f = office_all(o);
-    f.month += i - (OFFICE_MONTHS - 1);
-    const struct markup saved = amount(o, r->fen, s->unit);
-    page_html(&o->p, "<a href=\"%p\"%p><title>%p%p</title>",
-              office_url(o, "cases", &f, NULL).html,
+    const struct office_row *row = &office->view.tables[OFFICE_MONTH].rows[month];
+    const int x = LEFT + month * STEP, rate = office_rate(row),
+              last = month == OFFICE_MONTHS - 1;
+    struct office_filter filter = office_all(office);
+    filter.month += month - (OFFICE_MONTHS - 1);
+    const struct markup saved = amount(office, row->fen, scale->unit);
+    page_html(&office->out, "<a href=\"%p\"%p><title>%p%p</title>",
+              office_url(office, "cases", &filter, NULL).html,
               ((struct markup){last ? " class=now" : ""}).html,
-              office_html(o, _("%s: rate %s"), r->name, office_percent(rate).text).html,
-              (o->v.prices == NULL
-                   ? NOTHING
-                   : office_html(o, _(", %p %p saved"), saved.html, unit_name(o, s->unit).html))
+              office_html(office, _("%s: rate %s"), row->name, office_percent(rate).text).html,
+              (office->view.prices == NULL ? NOTHING
+                                           : office_html(office, _(", %p %p saved"), saved.html,
+                                                         unit_name(office, scale->unit).html))
                   .html);
     if (rate >= 0) {
-        page_html(&o->p, "<circle cx=%d cy=%d r=%d /><text x=%d y=%d>%s</text>", x,
-                  height_of(s, rate), last ? 4 : 3, x, height_of(s, rate) - 9,
+        page_html(&office->out, "<circle cx=%d cy=%d r=%d /><text x=%d y=%d>%s</text>", x,
+                  height_of(scale, rate), last ? 4 : 3, x, height_of(scale, rate) - 9,
                   office_tenths(rate).text);
     }
-    if (r->fen > 0) {
-        const int high = (int)(1 + r->fen * BAR / s->most_fen);
-        page_html(&o->p, "<rect x=%d y=%d width=26 height=%d /><text x=%d y=%d>", x - 13,
+    if (row->fen > 0) {
+        const int high = (int)(1 + row->fen * BAR / scale->most_fen);
+        page_html(&office->out, "<rect x=%d y=%d width=26 height=%d /><text x=%d y=%d>", x - 13,
                   BASE - high, high, x, BASE - high - 4);
-        page_html(&o->p, "%p</text>", saved.html);
+        page_html(&office->out, "%p</text>", saved.html);
     }
-    page_html(&o->p, "<text class=month x=%d y=%d>%s</text></a>", x, BASE + 17,
-              i == 0 || (i > 1 && f.month % 12 == 0) ? office_month_code(f.month).text
-                                                     : office_month_short(f.month).text);
+    page_html(&office->out, "<text class=month x=%d y=%d>%s</text></a>", x, BASE + 17,
+              month == 0 || (month > 1 && filter.month % 12 == 0)
+                  ? office_month_code(filter.month).text
+                  : office_month_short(filter.month).text);
 }
 
 void
-chart_card(struct office *o)
+chart_card(struct office *office)
 {
-    if (!is_year_counted(&o->v)) {
+    if (!is_year_counted(&office->view)) {
         return; /* The warning at the top of the page says why. */
     }
 
-    const struct office_table *t = &o->v.tables[OFFICE_MONTH];
-    const struct scale s = scale_of(&o->v);
-    office_card(o, "trend", _("Last 12 months"), TEXT(_("recognition rate, %")),
-                office_link(o, office_month_url(o, "by", office_key_word(OFFICE_MONTH)),
+    const struct office_table *table = &office->view.tables[OFFICE_MONTH];
+    const struct scale scale = scale_of(&office->view);
+    office_card(office, "trend", _("Last 12 months"), TEXT(_("recognition rate, %")),
+                office_link(office,
+                            office_month_url(office, "by", office_key_word(OFFICE_MONTH)),
                             _("As a table")));
-    if (t->total.prompts == 0) {
-        page_html(&o->p, "<p class=empty>%s</p></section>",
+    if (table->total.prompts == 0) {
+        page_html(&office->out, "<p class=empty>%s</p></section>",
                   _("Figures appear here once physicians order items that another hospital has "
                     "already examined."));
         return;
     }
-    page_html(&o->p,
+    page_html(&office->out,
               "<div class=scroll><svg class=months viewBox=\"0 0 850 144\" role=group "
               "aria-label=\"%s\">",
               _("Last 12 months"));
     for (int i = 0; i <= 2; i++) {
-        const int rate = s.low + (s.high - s.low) * i / 2, y = height_of(&s, rate);
-        page_html(&o->p,
+        const int rate = scale.low + (scale.high - scale.low) * i / 2,
+                  y = height_of(&scale, rate);
+        page_html(&office->out,
                   "<path class=rule d=\"M%d %dH%d\"/><text class=axis x=%d y=%d>%d%%</text>",
                   AXIS + 6, y, RIGHT, AXIS, y + 4, rate / 10);
     }
-    page_html(&o->p, "<path class=base d=\"M%d %dH%d\"/><path class=line d=\"", AXIS + 6, BASE,
-              RIGHT);
+    page_html(&office->out, "<path class=base d=\"M%d %dH%d\"/><path class=line d=\"", AXIS + 6,
+              BASE, RIGHT);
     for (int i = 0; i < OFFICE_MONTHS; i++) { /* a month without a rate breaks the line */
-        if (t->rows[i].prompts > 0) {
-            page_html(&o->p, "%s%d %d", i > 0 && t->rows[i - 1].prompts > 0 ? "L" : "M",
-                      LEFT + i * STEP, height_of(&s, office_rate(&t->rows[i])));
+        if (table->rows[i].prompts > 0) {
+            page_html(&office->out, "%s%d %d",
+                      i > 0 && table->rows[i - 1].prompts > 0 ? "L" : "M", LEFT + i * STEP,
+                      height_of(&scale, office_rate(&table->rows[i])));
         }
     }
-    page_html(&o->p, "\"/>");
-    if (o->v.prices != NULL) {
-        page_html(&o->p, "<text class=unit x=12 y=%d>", BASE - 4);
-        page_html(&o->p, _("Saved, %p"), unit_name(o, s.unit).html);
-        page_html(&o->p, "</text>");
+    page_html(&office->out, "\"/>");
+    if (office->view.prices != NULL) {
+        page_html(&office->out, "<text class=unit x=12 y=%d>", BASE - 4);
+        page_html(&office->out, _("Saved, %p"), unit_name(office, scale.unit).html);
+        page_html(&office->out, "</text>");
     }
     for (int i = 0; i < OFFICE_MONTHS; i++) {
-        put_month(o, &s, i);
+        put_month(office, &scale, i);
     }
-    page_html(&o->p, "</svg></div></section>");
+    page_html(&office->out, "</svg></div></section>");
 }

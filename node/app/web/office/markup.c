@@ -15,109 +15,113 @@ office_key_word(enum office_key key)
 }
 
 static struct markup
-keep(struct office *o, struct page *p)
+keep(struct office *office, struct page *page)
 {
-    json_t *text = json_stringn_nocheck(p->size == 0 ? "" : p->bytes, p->size);
-    free(p->bytes);
-    json_array_append_new(o->kept, text);
+    json_t *text = json_stringn_nocheck(page->size == 0 ? "" : page->bytes, page->size);
+    free(page->bytes);
+    json_array_append_new(office->kept, text);
     return (struct markup){json_string_value(text)};
 }
 
 struct markup
-office_html(struct office *o, const char *format, ...)
+office_html(struct office *office, const char *format, ...)
 {
-    struct page p = {0};
+    struct page page = {0};
     va_list arguments;
     va_start(arguments, format);
-    page_vhtml(&p, format, arguments);
+    page_vhtml(&page, format, arguments);
     va_end(arguments);
-    return keep(o, &p);
+    return keep(office, &page);
 }
 
 struct markup
-office_url(struct office *o, const char *page, const struct office_filter *f, const char *last)
+office_url(struct office *office, const char *page, const struct office_filter *filter,
+           const char *last)
 {
-    struct page p = {0};
-    page_html(&p, "/%s/%s", o->q.commission ? "commission" : "affairs", page);
-    if (f != NULL) {
-        page_html(&p, "/%s", office_month_code(f->month).text);
+    struct page url = {0};
+    page_html(&url, "/%s/%s", office->query.commission ? "commission" : "affairs", page);
+    if (filter != NULL) {
+        page_html(&url, "/%s", office_month_code(filter->month).text);
     }
-    for (size_t k = 0; f != NULL && k < OFFICE_MONTH; k++) {
+    for (size_t k = 0; filter != NULL && k < OFFICE_MONTH; k++) {
         const char letter[2] = {office_key_letters[k], '\0'};
-        if (f->is[k] != NULL) {
-            page_html(&p, "/%s.%s", letter, f->is[k]);
+        if (filter->is[k] != NULL) {
+            page_html(&url, "/%s.%s", letter, filter->is[k]);
         }
     }
-    if (f != NULL && f->states != OFFICE_PROMPTS) {
-        page_html(&p, "/s.%d", (int)f->states);
+    if (filter != NULL && filter->states != OFFICE_PROMPTS) {
+        page_html(&url, "/s.%d", (int)filter->states);
     }
-    if (f != NULL && f->duty != OFFICE_ANY_DUTY) {
-        page_html(&p, "/u.%d", (int)f->duty);
+    if (filter != NULL && filter->duty != OFFICE_ANY_DUTY) {
+        page_html(&url, "/u.%d", (int)filter->duty);
     }
-    if (o->q.has_several) {
-        page_html(&p, "/w.%s", o->q.network);
+    if (office->query.has_several) {
+        page_html(&url, "/w.%s", office->query.network);
     }
     if (last != NULL) {
-        page_html(&p, "/%s", last);
+        page_html(&url, "/%s", last);
     }
-    return keep(o, &p);
+    return keep(office, &url);
 }
 
 struct markup
-office_month_url(struct office *o, const char *page, const char *last)
+office_month_url(struct office *office, const char *page, const char *last)
 {
-    const struct office_filter all = office_all(o);
-    return office_url(o, page, &all, last);
+    const struct office_filter all = office_all(office);
+    return office_url(office, page, &all, last);
 }
 
 struct markup
-office_link(struct office *o, struct markup url, const char *text)
+office_link(struct office *office, struct markup url, const char *text)
 {
-    return o->standalone ? TEXT(text) : office_html(o, "<a href=\"%p\">%s</a>", url.html, text);
+    return office->standalone ? TEXT(text)
+                              : office_html(office, "<a href=\"%p\">%s</a>", url.html, text);
 }
 
 struct office_filter
-office_here(const struct office *o)
+office_here(const struct office *office)
 {
-    struct office_filter f = o->q.filter;
-    f.states = OFFICE_PROMPTS;
-    return f;
+    struct office_filter filter = office->query.filter;
+    filter.states = OFFICE_PROMPTS;
+    return filter;
 }
 
 struct office_filter
-office_all(const struct office *o)
+office_all(const struct office *office)
 {
-    return (struct office_filter){.month = o->v.month, .states = OFFICE_PROMPTS};
+    return (struct office_filter){.month = office->view.month, .states = OFFICE_PROMPTS};
 }
 
 struct office_filter
-office_narrow(struct office_filter f, enum office_key key, const char *value)
+office_narrow(struct office_filter filter, enum office_key key, const char *value)
 {
-    f.is[key] = value;
-    return f;
+    filter.is[key] = value;
+    return filter;
 }
 
 struct markup
-office_cases(struct office *o, struct office_filter f, unsigned states, struct markup shown)
+office_cases(struct office *office, struct office_filter filter, unsigned states,
+             struct markup shown)
 {
-    f.states = states;
-    return o->standalone ? shown
-                         : office_html(o, "<a class=n href=\"%p\">%p</a>",
-                                       office_url(o, "cases", &f, NULL).html, shown.html);
+    filter.states = states;
+    return office->standalone
+               ? shown
+               : office_html(office, "<a class=n href=\"%p\">%p</a>",
+                             office_url(office, "cases", &filter, NULL).html, shown.html);
 }
 
 struct markup
-office_counted(struct office *o, struct office_filter f, const struct office_row *r,
+office_counted(struct office *office, struct office_filter filter, const struct office_row *row,
                unsigned states)
 {
-    const uint64_t n = office_count(r, states);
-    return n == 0 ? (struct markup){"<span class=zero>0</span>"}
-                  : office_cases(o, f, states, NUMBER(n));
+    const uint64_t count = office_count(row, states);
+    return count == 0 ? (struct markup){"<span class=zero>0</span>"}
+                      : office_cases(office, filter, states, NUMBER(count));
 }
 
 struct markup
-office_rated(struct office *o, struct office_filter f, const struct office_row *r)
+office_rated(struct office *office, struct office_filter filter, const struct office_row *row)
 {
-    const struct markup rate = TEXT(office_percent(office_rate(r)).text);
-    return r->prompts == 0 ? rate : office_cases(o, f, OFFICE_PROMPTS, rate);
+    const struct markup rate = TEXT(office_percent(office_rate(row)).text);
+    return row->prompts == 0 ? rate : office_cases(office, filter, OFFICE_PROMPTS, rate);
 }

@@ -5,253 +5,262 @@
 enum { NAME_CHARS = 240 };
 
 static bool
-read_option(struct office *o, char letter, const char *value)
+read_option(struct office *office, char letter, const char *value)
 {
     const char *key = strchr(office_key_letters, letter);
-    uint32_t n = 0;
+    uint32_t number = 0;
     if (key != NULL) {
         const size_t k = (size_t)(key - office_key_letters);
-        snprintf(o->values[k], sizeof o->values[k], "%.64s", value);
-        o->q.filter.is[k] = o->values[k];
+        snprintf(office->values[k], sizeof office->values[k], "%.64s", value);
+        office->query.filter.is[k] = office->values[k];
         return strlen(value) < OFFICE_KEY_CHARS &&
-               k != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
+               k != (office->query.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
     }
     if (letter == 'w') {
-        snprintf(o->q.network, sizeof o->q.network, "%s", value);
-        o->q.has_several = true;
-        return strlen(value) < sizeof o->q.network;
+        snprintf(office->query.network, sizeof office->query.network, "%s", value);
+        office->query.has_several = true;
+        return strlen(value) < sizeof office->query.network;
     }
     if (letter == 'x') {
-        snprintf(o->id, sizeof o->id, "%s", value);
+        snprintf(office->id, sizeof office->id, "%s", value);
         return true;
     }
-    if (!text_to_u32(text_view(value), &n) || n == 0) {
+    if (!text_to_u32(text_view(value), &number) || number == 0) {
         return false;
     }
-    if (letter == 'u' && n < OFFICE_DUTIES) {
-        o->q.filter.duty = (enum office_duty)n;
+    if (letter == 'u' && number < OFFICE_DUTIES) {
+        office->query.filter.duty = (enum office_duty)number;
         return true;
     }
-    o->page = letter == 'n' ? n - 1 : o->page;
-    o->q.filter.states = letter == 's' ? n : o->q.filter.states;
-    return letter == 'n' || (letter == 's' && n < OFFICE_BIT(OFFICE_STATES));
+    office->page = letter == 'n' ? number - 1 : office->page;
+    office->query.filter.states = letter == 's' ? number : office->query.filter.states;
+    return letter == 'n' || (letter == 's' && number < OFFICE_BIT(OFFICE_STATES));
 }
 
 static bool
-read_segment(struct office *o, const char *s)
+read_segment(struct office *office, const char *segment)
 {
-    if (s[strspn(s, "._-0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")] !=
+    if (segment[strspn(segment,
+                       "._-0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")] !=
         '\0') {
         return false;
     }
-    if (s[0] == '\0' || office_month_read(s, &o->q.filter.month)) {
+    if (segment[0] == '\0' || office_month_read(segment, &office->query.filter.month)) {
         return true;
     }
-    if (s[1] == '.') {
-        return read_option(o, s[0], s + 2);
+    if (segment[1] == '.') {
+        return read_option(office, segment[0], segment + 2);
     }
     for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
-        if (strcmp(s, office_key_word(key)) == 0) {
-            o->by = key;
-            return key != (o->q.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
+        if (strcmp(segment, office_key_word(key)) == 0) {
+            office->by = key;
+            return key != (office->query.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
         }
     }
-    const bool first = o->word[0] == '\0';
-    snprintf(o->word, sizeof o->word, "%.64s", s);
+    const bool first = office->word[0] == '\0';
+    snprintf(office->word, sizeof office->word, "%.64s", segment);
     return first;
 }
 
 static bool
-read_url(struct office *o, const char *rest)
+read_url(struct office *office, const char *rest)
 {
     char segment[OFFICE_RECORD_CHARS + 2];
     bool good = true;
     while (good && *rest != '\0') {
         const size_t count = strcspn(rest, "/");
         snprintf(segment, sizeof segment, "%.*s", (int)count, rest);
-        good = count < sizeof segment && read_segment(o, segment);
+        good = count < sizeof segment && read_segment(office, segment);
         rest += count + (rest[count] == '/');
     }
     return good;
 }
 
 void
-office_run(struct turn *t, void (*answer)(struct office *o))
+office_run(struct turn *turn, void (*answer)(struct office *office))
 {
-    struct office *o = xcalloc(1, sizeof *o);
-    o->t = t;
-    o->q = (struct office_query){.commission = t->route->roles == ROUTE_FOR(LIVE_COMMISSION),
-                                 .filter = {.month = -1, .states = OFFICE_PROMPTS},
-                                 .now_s = t->q->now_s};
-    o->by = OFFICE_KEYS;
-    o->kept = json_array();
-    o->typed = json_array();
-    if (read_url(o, t->rest)) {
-        answer(o);
+    struct office *office = xcalloc(1, sizeof *office);
+    office->turn = turn;
+    office->query =
+        (struct office_query){.commission = turn->route->roles == ROUTE_FOR(LIVE_COMMISSION),
+                              .filter = {.month = -1, .states = OFFICE_PROMPTS},
+                              .now_s = turn->q->now_s};
+    office->by = OFFICE_KEYS;
+    office->kept = json_array();
+    office->typed = json_array();
+    if (read_url(office, turn->rest)) {
+        answer(office);
     } else {
-        office_not_found(o);
+        office_not_found(office);
     }
-    office_view_free(&o->v);
-    json_decref(o->kept);
-    json_decref(o->typed);
-    free(o->p.bytes);
-    free(o);
+    office_view_free(&office->view);
+    json_decref(office->kept);
+    json_decref(office->typed);
+    free(office->out.bytes);
+    free(office);
 }
 
 void
-office_not_found(struct office *o)
+office_not_found(struct office *office)
 {
-    turn_say(o->t, 404, _("There is no such month, table or record."));
+    turn_say(office->turn, 404, _("There is no such month, table or record."));
 }
 
 bool
-office_word_is(const struct office *o, const char *word)
+office_word_is(const struct office *office, const char *word)
 {
-    return strcmp(o->word, word) == 0;
+    return strcmp(office->word, word) == 0;
 }
 
 bool
-office_succeeded(struct office *o, struct site_reply *r, unsigned refused)
+office_succeeded(struct office *office, struct site_reply *reply, unsigned refused)
 {
-    const bool good = r->code == 0 && o->t->session != NULL;
-    if (o->t->session == NULL) { /* The session ended during the call. */
-        turn_go(o->t, "/");
+    const bool good = reply->code == 0 && office->turn->session != NULL;
+    if (office->turn->session == NULL) { /* The session ended during the call. */
+        turn_go(office->turn, "/");
     } else if (!good) {
-        office_refuse(o, r->code == 1 ? refused : 503, turn_reason(r->why));
+        office_refuse(office, reply->code == 1 ? refused : 503, turn_reason(reply->why));
     }
     if (!good) {
-        site_reply_free(r);
+        site_reply_free(reply);
     }
     return good;
 }
 
 bool
-office_fetch(struct office *o, unsigned parts)
+office_fetch(struct office *office, unsigned parts)
 {
-    struct turn *t = o->t;
-    o->q.parts = parts;
-    struct site_reply r = TURN_SERVICE(t, SITE_OBJECTS, office_load(t->cli, &o->q, &o->v));
-    if (!office_succeeded(o, &r, 403)) {
+    struct turn *turn = office->turn;
+    office->query.parts = parts;
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_OBJECTS, office_load(turn->cli, &office->query, &office->view));
+    if (!office_succeeded(office, &reply, 403)) {
         return false;
     }
-    o->q.filter.month = o->v.month;
-    office_choose(&o->q, &o->v);
+    office->query.filter.month = office->view.month;
+    office_choose(&office->query, &office->view);
     /* Show the service's warning on the page. */
-    if (o->v.trouble[0] == '\0' && r.why != NULL && r.why[0] != '\0') {
-        text_show(text_view(turn_reason(r.why)), o->v.trouble, sizeof o->v.trouble);
+    if (office->view.trouble[0] == '\0' && reply.why != NULL && reply.why[0] != '\0') {
+        text_show(text_view(turn_reason(reply.why)), office->view.trouble,
+                  sizeof office->view.trouble);
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
     return true;
 }
 
 bool
-office_fetch_figures(struct office *o, unsigned parts, const char *title)
+office_fetch_figures(struct office *office, unsigned parts, const char *title)
 {
-    if (!office_fetch(o, parts)) {
+    if (!office_fetch(office, parts)) {
         return false;
     }
-    if (o->v.updated_s == 0 && o->t->q->post) {
-        office_refuse(o, 409, o->v.trouble);
-    } else if (o->v.updated_s == 0) {
-        office_begin(o, title);
-        office_headline(o, TEXT(title), NULL, NOTHING);
-        office_put_standing(o);
-        office_end(o);
+    if (office->view.updated_s == 0 && office->turn->q->post) {
+        office_refuse(office, 409, office->view.trouble);
+    } else if (office->view.updated_s == 0) {
+        office_begin(office, title);
+        office_headline(office, TEXT(title), NULL, NOTHING);
+        office_put_standing(office);
+        office_end(office);
     }
-    return o->v.updated_s != 0;
+    return office->view.updated_s != 0;
 }
 
 /* ---- forms ---- */
 
 const char *
-office_field(struct office *o, const char *name)
+office_field(struct office *office, const char *name)
 {
-    const size_t room = o->t->q->body.count + 1;
+    const size_t room = office->turn->q->body.count + 1;
     char *text = xmalloc(room);
     size_t count = 0;
-    for (const char *at = turn_field(o->t, name, text, room); *at != '\0'; at++) {
+    for (const char *at = turn_field(office->turn, name, text, room); *at != '\0'; at++) {
         text[count] = *at;
         count += *at != '\r'; /* browsers end the lines of a text area with CR LF */
     }
-    const struct view v = text_trim((struct view){(const uint8_t *)text, count});
-    json_t *kept = json_stringn_nocheck(v.count == 0 ? "" : (const char *)v.bytes, v.count);
+    const struct view trimmed = text_trim((struct view){(const uint8_t *)text, count});
+    json_t *kept = json_stringn_nocheck(trimmed.count == 0 ? "" : (const char *)trimmed.bytes,
+                                        trimmed.count);
     free(text);
-    json_array_append_new(o->typed, kept);
+    json_array_append_new(office->typed, kept);
     return json_string_value(kept);
 }
 
 void
-office_refuse(struct office *o, unsigned status, const char *why)
+office_refuse(struct office *office, unsigned status, const char *why)
 {
     struct page typed = {0};
-    for (size_t i = 0; i < json_array_size(o->typed); i++) {
-        const char *text = json_string_value(json_array_get(o->typed, i));
+    for (size_t i = 0; i < json_array_size(office->typed); i++) {
+        const char *text = json_string_value(json_array_get(office->typed, i));
         if (text[0] != '\0') {
             page_html(&typed, "%s\n", text);
         }
     }
-    o->t->a->status = status;
-    turn_begin(o->t, &o->p, _("Not done"));
-    page_html(&o->p, "<div class=office><p class=\"tell stop\" role=alert>%s</p>", why);
+    office->turn->a->status = status;
+    turn_begin(office->turn, &office->out, _("Not done"));
+    page_html(&office->out, "<div class=office><p class=\"tell stop\" role=alert>%s</p>", why);
     if (typed.size > 0) {
-        page_html(&o->p,
+        page_html(&office->out,
                   "<label class=field>%s<textarea readonly rows=10>%p</textarea></label>",
                   _("What you entered"), ((struct markup){typed.bytes}).html);
     }
-    page_html(&o->p, "<p>%p</p></div>",
-              office_link(o, TEXT(o->t->back[0] != '\0' ? o->t->back : "/"), _("Back")).html);
-    turn_page(o->t, &o->p);
-    o->p = (struct page){0};
+    page_html(&office->out, "<p>%p</p></div>",
+              office_link(office,
+                          TEXT(office->turn->back[0] != '\0' ? office->turn->back : "/"),
+                          _("Back"))
+                  .html);
+    turn_page(office->turn, &office->out);
+    office->out = (struct page){0};
     free(typed.bytes);
 }
 
 bool
-office_save(struct office *o, unsigned file, json_t *changes)
+office_save(struct office *office, unsigned file, json_t *changes)
 {
-    struct turn *t = o->t;
-    struct site_reply r =
-        TURN_SERVICE(t, SITE_OBJECTS, office_keep(t->cli, &o->q, file, changes));
+    struct turn *turn = office->turn;
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_OBJECTS, office_keep(turn->cli, &office->query, file, changes));
     json_decref(changes);
-    if (!office_succeeded(o, &r, 409)) {
+    if (!office_succeeded(office, &reply, 409)) {
         return false;
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
     return true;
 }
 
 bool
-office_save_document(struct office *o, const char *name, json_t *record)
+office_save_document(struct office *office, const char *name, json_t *record)
 {
     char revision[24];
-    turn_field(o->t, "revision", revision, sizeof revision);
+    turn_field(office->turn, "revision", revision, sizeof revision);
     json_set_number(record, "revision", strtoll(revision, NULL, 10));
-    return office_save(o, OFFICE_DOCUMENTS, json_pack("{s:o}", name, record));
+    return office_save(office, OFFICE_DOCUMENTS, json_pack("{s:o}", name, record));
 }
 
 void
-office_go(struct office *o, const char *page)
+office_go(struct office *office, const char *page)
 {
-    turn_go(o->t, office_month_url(o, page, NULL).html);
+    turn_go(office->turn, office_month_url(office, page, NULL).html);
 }
 
 bool
-office_uploaded(struct office *o, bool (*known)(struct view heading), struct site_reply *out)
+office_uploaded(struct office *office, bool (*known)(struct view heading),
+                struct site_reply *out)
 {
-    struct turn *t = o->t;
+    struct turn *turn = office->turn;
     struct view file;
-    if (!turn_file(t, "file", &file)) {
-        office_refuse(o, 400, _("Choose a file first."));
+    if (!turn_file(turn, "file", &file)) {
+        office_refuse(office, 400, _("Choose a file first."));
         return false;
     }
-    *out = TURN_SERVICE(t, SITE_TEXT, office_decode(t->cli, file, known));
-    return office_succeeded(o, out, 422);
+    *out = TURN_SERVICE(turn, SITE_TEXT, office_decode(turn->cli, file, known));
+    return office_succeeded(office, out, 422);
 }
 
 /* ---- downloads ---- */
 
 static void
-give(struct office *o, const char *type, const char *name, const char *extension, char *bytes,
-     size_t size)
+give(struct office *office, const char *type, const char *name, const char *extension,
+     char *bytes, size_t size)
 {
     char shown[NAME_CHARS], whole[NAME_CHARS + 16];
     text_show(text_view(name), shown, sizeof shown);
@@ -259,30 +268,31 @@ give(struct office *o, const char *type, const char *name, const char *extension
         *at = '_';
     }
     snprintf(whole, sizeof whole, "%s.%s", shown, extension);
-    turn_download(o->t, type, whole, bytes, size);
+    turn_download(office->turn, type, whole, bytes, size);
 }
 
 void
-office_give(struct office *o, struct page *p, const char *type, const char *name,
+office_give(struct office *office, struct page *page, const char *type, const char *name,
             const char *extension)
 {
-    const size_t size = p->size;
-    char *text = page_take(p);
-    *p = (struct page){0};
-    give(o, type, name, extension, text, size);
+    const size_t size = page->size;
+    char *text = page_take(page);
+    *page = (struct page){0};
+    give(office, type, name, extension, text, size);
 }
 
 void
-office_give_workbook(struct office *o, const char *name, struct office_sheet *sheets,
+office_give_workbook(struct office *office, const char *name, struct office_sheet *sheets,
                      size_t count)
 {
-    struct turn *t = o->t;
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, office_workbook(t->cli, sheets, count));
-    if (office_succeeded(o, &r, 422)) {
-        give(o, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", name,
-             "xlsx", r.text, r.size);
-        r.text = NULL;
-        site_reply_free(&r);
+    struct turn *turn = office->turn;
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT, office_workbook(turn->cli, sheets, count));
+    if (office_succeeded(office, &reply, 422)) {
+        give(office, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", name,
+             "xlsx", reply.text, reply.size);
+        reply.text = NULL;
+        site_reply_free(&reply);
     }
     for (size_t i = 0; i < count; i++) {
         free(sheets[i].csv.bytes);

@@ -5,40 +5,45 @@
 #include "node/app/web/steps.h"
 
 static struct markup
-title_of(struct office *o)
+title_of(struct office *office)
 {
-    const struct markup month =
-        office_html(o, o->v.month == office_month_of(o->q.now_s) ? _("%s so far") : "%s",
-                    office_month(o->v.month).text);
-    bool no_log = o->q.commission;
-    for (size_t i = 0; i < o->v.member_count; i++) {
-        no_log = no_log && !o->v.members[i].has_log;
+    const struct markup month = office_html(
+        office,
+        office->view.month == office_month_of(office->query.now_s) ? _("%s so far") : "%s",
+        office_month(office->view.month).text);
+    bool no_log = office->query.commission;
+    for (size_t i = 0; i < office->view.member_count; i++) {
+        no_log = no_log && !office->view.members[i].has_log;
     }
 
     if (no_log) {
-        return office_html(o, _("%p: this node has no hospital's log, so there is no rate"),
+        return office_html(
+            office, _("%p: this node has no hospital's log, so there is no rate"), month.html);
+    }
+    if (office->view.total.prompts == 0) {
+        return office_html(office,
+                           _("%p: no order had a result to recognize, so there is no rate"),
                            month.html);
     }
-    if (o->v.total.prompts == 0) {
-        return office_html(o, _("%p: no order had a result to recognize, so there is no rate"),
-                           month.html);
-    }
-    return office_html(o,
-                       o->q.commission ? _("%p: recognition in the region")
-                                       : _("%p: recognition at this hospital"),
+    return office_html(office,
+                       office->query.commission ? _("%p: recognition in the region")
+                                                : _("%p: recognition at this hospital"),
                        month.html);
 }
 
 static void
-put_headline(struct office *o)
+put_headline(struct office *office)
 {
-    const struct markup workbook =
-        office_button(o, office_month_url(o, "month", "xlsx"), _("Download workbook"), false);
+    const struct markup workbook = office_button(
+        office, office_month_url(office, "month", "xlsx"), _("Download workbook"), false);
     const struct markup main =
-        o->q.commission
-            ? office_button(o, office_month_url(o, "notice", NULL), _("Draft the notice"), true)
-            : office_button(o, office_month_url(o, "form", NULL), _("Check the form"), true);
-    office_headline(o, title_of(o), "month", office_html(o, "%p%p", workbook.html, main.html));
+        office->query.commission
+            ? office_button(office, office_month_url(office, "notice", NULL),
+                            _("Draft the notice"), true)
+            : office_button(office, office_month_url(office, "form", NULL), _("Check the form"),
+                            true);
+    office_headline(office, title_of(office), "month",
+                    office_html(office, "%p%p", workbook.html, main.html));
 }
 
 /* The subjects of each office's tasks, the most pressing first. */
@@ -51,82 +56,89 @@ static office_page *const affairs_subjects[] = {
 
 /* The heading counts the tasks, so they are first written to a page of their own. */
 static void
-put_tasks(struct office *o)
+put_tasks(struct office *office)
 {
-    const struct page outer = o->p;
-    o->p = (struct page){0};
-    for (office_page *const *subject = o->q.commission ? commission_subjects : affairs_subjects;
+    const struct page outer = office->out;
+    office->out = (struct page){0};
+    for (office_page *const *subject = office->query.commission ? commission_subjects
+                                                                : affairs_subjects;
          *subject != NULL; subject++) {
-        (*subject)(o);
+        (*subject)(office);
     }
-    char *tasks = page_take(&o->p);
-    o->p = outer;
+    char *tasks = page_take(&office->out);
+    office->out = outer;
 
-    page_html(&o->p, "<section class=todo><h2>%p</h2>%p",
-              office_html(o, o->task_count == 0 ? _("Nothing needs doing") : _("To do (%s)"),
-                          office_number(o->task_count).text)
+    page_html(&office->out, "<section class=todo><h2>%p</h2>%p",
+              office_html(office,
+                          office->task_count == 0 ? _("Nothing needs doing") : _("To do (%s)"),
+                          office_number(office->task_count).text)
                   .html,
               ((struct markup){tasks}).html);
     free(tasks);
-    if (o->all_clear != NULL) {
-        page_html(&o->p, "<p class=\"s clear\">%p</p>",
-                  office_html(o, _("%p."), ((struct markup){o->all_clear}).html).html);
+    if (office->all_clear != NULL) {
+        page_html(
+            &office->out, "<p class=\"s clear\">%p</p>",
+            office_html(office, _("%p."), ((struct markup){office->all_clear}).html).html);
     }
-    page_html(&o->p, "</section>");
+    page_html(&office->out, "</section>");
 }
 
 static void
-give_workbook(struct office *o)
+give_workbook(struct office *office)
 {
     struct office_sheet sheets[OFFICE_KEYS] = {{.name = NULL}}, name = {.name = NULL};
     size_t count = 0;
     for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
-        if ((o->q.parts & OFFICE_BIT(key)) != 0 && (key != OFFICE_CITY || o->v.has_cities)) {
-            cases_sheet(o, &sheets[count], office_key_name(key));
-            office_csv_table(&sheets[count++].csv, &o->v, key);
+        if ((office->query.parts & OFFICE_BIT(key)) != 0 &&
+            (key != OFFICE_CITY || office->view.has_cities)) {
+            cases_sheet(office, &sheets[count], office_key_name(key));
+            office_csv_table(&sheets[count++].csv, &office->view, key);
         }
     }
-    cases_sheet(o, &name, _("Recognition figures"));
-    cases_give(o, name.title, sheets, count);
+    cases_sheet(office, &name, _("Recognition figures"));
+    cases_give(office, name.title, sheets, count);
 }
 
 void
-overview_get(struct office *o)
+overview_get(struct office *office)
 {
-    const bool is_workbook = office_word_is(o, "xlsx");
+    const bool is_workbook = office_word_is(office, "xlsx");
     unsigned parts = OFFICE_BIT(OFFICE_ITEM) | OFFICE_BIT(OFFICE_REASON) |
                      OFFICE_BIT(OFFICE_MONTH) | OFFICE_LEDGER;
-    parts |= o->q.commission ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_BIT(OFFICE_CITY) |
-                                   OFFICE_FINDINGS | OFFICE_ISSUERS
-                             : OFFICE_BIT(OFFICE_DEPARTMENT);
+    parts |= office->query.commission ? OFFICE_BIT(OFFICE_HOSPITAL) | OFFICE_BIT(OFFICE_CITY) |
+                                            OFFICE_FINDINGS | OFFICE_ISSUERS
+                                      : OFFICE_BIT(OFFICE_DEPARTMENT);
     if (is_workbook) {
-        parts |= OFFICE_BIT(OFFICE_KIND) | (o->q.commission ? 0 : OFFICE_BIT(OFFICE_PERSON));
+        parts |= OFFICE_BIT(OFFICE_KIND) |
+                 (office->query.commission ? 0 : OFFICE_BIT(OFFICE_PERSON));
     }
-    o->q.groups = 1; /* The ledger's task names its most urgent problem. */
-    o->q.filter = (struct office_filter){.month = o->q.filter.month, .states = OFFICE_PROMPTS};
-    if (!office_fetch_figures(o, parts, _("Overview"))) {
+    office->query.groups = 1; /* The ledger's task names its most urgent problem. */
+    office->query.filter =
+        (struct office_filter){.month = office->query.filter.month, .states = OFFICE_PROMPTS};
+    if (!office_fetch_figures(office, parts, _("Overview"))) {
         return;
     }
     if (is_workbook) {
-        give_workbook(o);
+        give_workbook(office);
         return;
     }
 
-    office_begin(o, _("Overview"));
-    put_headline(o);
-    if (o->q.commission) {
-        steps_put_unsent(&o->p, o->t);
+    office_begin(office, _("Overview"));
+    put_headline(office);
+    if (office->query.commission) {
+        steps_put_unsent(&office->out, office->turn);
     }
-    figures_card(o);
-    page_html(&o->p, "<div class=\"row overview\"><div class=\"col wide\">");
-    ranking_card(o);
-    chart_card(o);
-    if (o->q.commission) {
-        page_html(&o->p, "<p class=\"s screen\"><a href=\"/govern/notice.html\">%s</a></p>",
+    figures_card(office);
+    page_html(&office->out, "<div class=\"row overview\"><div class=\"col wide\">");
+    ranking_card(office);
+    chart_card(office);
+    if (office->query.commission) {
+        page_html(&office->out,
+                  "<p class=\"s screen\"><a href=\"/govern/notice.html\">%s</a></p>",
                   _("Download the public notice"));
     }
-    page_html(&o->p, "</div>");
-    put_tasks(o);
-    page_html(&o->p, "</div>");
-    office_end(o);
+    page_html(&office->out, "</div>");
+    put_tasks(office);
+    page_html(&office->out, "</div>");
+    office_end(office);
 }

@@ -5,7 +5,7 @@
 
 #include "node/app/web/office/office.h"
 
-typedef void office_page(struct office *o);
+typedef void office_page(struct office *office);
 
 office_page overview_get;            /* the month's rate and the open tasks */
 office_page rates_get, cases_get;    /* a full table of rates, and a list of cases */
@@ -19,49 +19,49 @@ office_page uploads_get, uploads_post; /* the uploaded tables of names and price
 office_page audit_get;                 /* redirects /commission/audit to the ledger */
 office_page evidence_get, log_get, members_get;
 
-/* The cards of the overview and of other pages.  Fetch the parts of o->v that a card shows
- * before calling it. */
+/* The cards of the overview and of other pages.  Fetch the parts of office->view that a card
+ * shows before calling it. */
 office_page figures_card, ranking_card, chart_card, answers_card, log_card;
 
 /* For the commission: when the audit last ran, and what it could not check. */
 office_page audit_put_state;
 /* Write this hospital's open findings that belong to the view's month or to no month. */
-void audit_put_letter(struct office *o, const char *hospital);
+void audit_put_letter(struct office *office, const char *hospital);
 /* The findings behind a problem, with one row for each order. */
-void audit_put_orders(struct office *o, const json_t *problem);
+void audit_put_orders(struct office *office, const json_t *problem);
 
 /* Each of these writes the overview's tasks about one subject, or notes that all is well. */
 office_page mark_tasks, duty_tasks, reach_task, silent_tasks, answers_task, quality_tasks,
     document_tasks, audit_task, ledger_task, form_tasks, forms_task, notice_task;
 /* Return the monthly form's deadline in words, such as "due by 2026-12-15, 5 d left". */
-struct markup form_deadline(struct office *o);
+struct markup form_deadline(struct office *office);
 /* Has this hospital handed in the month's form? */
-bool forms_has(const struct office *o, const char *hospital);
+bool forms_has(const struct office *office, const char *hospital);
 /* Whether a hospital still owes the month's form.  None is due from one that has left, or for a
  * month before it joined. */
-bool forms_await(const struct office *o, const struct office_member *m);
+bool forms_await(const struct office *office, const struct office_member *member);
 
 /* The filter's names, such as "Orthopaedics › CT"; NOTHING without a filter. */
-struct markup cases_path(struct office *o);
+struct markup cases_path(struct office *office);
 /* Return the title that pages use for the cases in a set of states. */
 const char *cases_title(unsigned states);
 /* The view's cases as a table. */
-void cases_table(struct office *o);
+void cases_table(struct office *office);
 /* The title of a sheet: the institution, the month, the filter and `what`. */
-void cases_sheet(struct office *o, struct office_sheet *s, const char *what);
+void cases_sheet(struct office *office, struct office_sheet *sheet, const char *what);
 /* Respond with a workbook of at most OFFICE_KEYS sheets, and release them.  If the figures are
  * incomplete, add a last sheet that says why. */
-void cases_give(struct office *o, const char *name, const struct office_sheet *sheets,
+void cases_give(struct office *office, const char *name, const struct office_sheet *sheets,
                 size_t count);
 
 /* Return the row's look-up rate, or the word "unknown" (chart.c). */
-struct markup lookup_rate(struct office *o, const struct office_row *r);
+struct markup lookup_rate(struct office *office, const struct office_row *row);
 
 /* ---- the words for marks (marks.c) ---- */
 
 /* The tag behind a row's name if its rate is low, high or in doubt; else NOTHING. */
-struct markup marks_tag(struct office *o, const struct office_row *r);
+struct markup marks_tag(struct office *office, const struct office_row *row);
 /* Write a table row of `columns` cells for each of a hospital's marks, which explains it. */
-void marks_put_remarks(struct office *o, const struct office_row *r, int columns);
+void marks_put_remarks(struct office *office, const struct office_row *row, int columns);
 
 #endif

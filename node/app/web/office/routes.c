@@ -5,9 +5,9 @@
 #include "proto/base.h"
 
 #define HANDLER(page)                                                                          \
-    static void run_##page(struct turn *t)                                                     \
+    static void run_##page(struct turn *turn)                                                  \
     {                                                                                          \
-        office_run(t, page);                                                                   \
+        office_run(turn, page);                                                                \
     }
 HANDLER(overview_get)
 HANDLER(rates_get)
@@ -30,10 +30,10 @@ HANDLER(log_get)
 HANDLER(members_get)
 
 static void
-get_first_page(struct turn *t)
+get_first_page(struct turn *turn)
 {
-    if (!first_steps_answer(t)) {
-        run_overview_get(t);
+    if (!first_steps_answer(turn)) {
+        run_overview_get(turn);
     }
 }
 

@@ -7,13 +7,13 @@
 enum { TASKS_OF_A_KIND = 3, NOTICE_DAYS = 31 };
 
 void
-office_task(struct office *o, const char *look, struct markup title, struct markup detail,
+office_task(struct office *office, const char *look, struct markup title, struct markup detail,
             struct markup button)
 {
-    page_html(&o->p,
+    page_html(&office->out,
               "<p class=\"tell %s\"><span><b>%p</b> <span class=s>%p</span></span>%p</p>", look,
               title.html, detail.html, button.html);
-    o->task_count++;
+    office->task_count++;
 }
 
 bool
@@ -23,68 +23,71 @@ office_task_fits(size_t *count)
 }
 
 void
-office_task_rest(struct office *o, size_t count, const char *what, struct markup url)
+office_task_rest(struct office *office, size_t count, const char *what, struct markup url)
 {
     if (count > TASKS_OF_A_KIND) {
-        office_task(
-            o, "warn",
-            office_html(o, _("%s: %s more"), what, office_number(count - TASKS_OF_A_KIND).text),
-            NOTHING, office_details(o, url));
+        office_task(office, "warn",
+                    office_html(office, _("%s: %s more"), what,
+                                office_number(count - TASKS_OF_A_KIND).text),
+                    NOTHING, office_details(office, url));
     }
 }
 
 struct markup
-office_details(struct office *o, struct markup url)
+office_details(struct office *office, struct markup url)
 {
-    return office_button(o, url, _("See details"), false);
+    return office_button(office, url, _("See details"), false);
 }
 
 void
-office_all_clear(struct office *o, struct markup clause)
+office_all_clear(struct office *office, struct markup clause)
 {
-    o->all_clear =
-        o->all_clear == NULL
+    office->all_clear =
+        office->all_clear == NULL
             ? clause.html
-            : office_html(o, _("%p; %p"), ((struct markup){o->all_clear}).html, clause.html)
+            : office_html(office, _("%p; %p"), ((struct markup){office->all_clear}).html,
+                          clause.html)
                   .html;
 }
 
 /* Whether a reminder is about a mark that is lost only after more than a month. */
 static bool
-is_distant(const struct office *o, const json_t *reminder)
+is_distant(const struct office *office, const json_t *reminder)
 {
     const struct office_text horizon =
-        office_date(o->q.now_s + (int64_t)NOTICE_DAYS * OFFICE_DAY_S);
+        office_date(office->query.now_s + (int64_t)NOTICE_DAYS * OFFICE_DAY_S);
     return !json_says(reminder, "what", "rectifying") &&
            strcmp(json_text(reminder, "by"), horizon.text) >= 0;
 }
 
 static void
-put_reminders(struct office *o, const json_t *reminders, const char *level, const char *look)
+put_reminders(struct office *office, const json_t *reminders, const char *level,
+              const char *look)
 {
-    JSON_EACH (r, reminders) {
-        if (json_says(r, "level", level) && !is_distant(o, r)) {
-            office_task(o, look, TEXT(_("Recognition marks")),
-                        TEXT(json_text(r, words_english() ? "en" : "zh")), NOTHING);
+    JSON_EACH (reminder, reminders) {
+        if (json_says(reminder, "level", level) && !is_distant(office, reminder)) {
+            office_task(office, look, TEXT(_("Recognition marks")),
+                        TEXT(json_text(reminder, words_english() ? "en" : "zh")), NOTHING);
         }
     }
 }
 
 void
-office_put_standing(struct office *o)
+office_put_standing(struct office *office)
 {
-    if (o->q.commission) {
+    if (office->query.commission) {
         return;
     }
     struct site_reply reply =
-        turn_call(o->t, "standing",
-                  json_pack("{s:s*}", "network", o->q.has_several ? o->q.network : NULL));
+        turn_call(office->turn, "standing",
+                  json_pack("{s:s*}", "network",
+                            office->query.has_several ? office->query.network : NULL));
     if (reply.code != 0) {
-        office_task(o, "warn", TEXT(_("Recognition marks")), TEXT(reply.why), NOTHING);
+        office_task(office, "warn", TEXT(_("Recognition marks")), TEXT(reply.why), NOTHING);
     }
 
     const json_t *reminders = json_object_get(json_array_get(reply.answers, 0), "reminders");
-    put_reminders(o, reminders, "soon", "warn");
-    put_reminders(o, reminders, "watch", "act");
+    put_reminders(office, reminders, "soon", "warn");
+    put_reminders(office, reminders, "watch", "act");
     site_reply_free(&reply);
 }

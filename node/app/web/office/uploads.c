@@ -19,10 +19,10 @@ static const struct {
 
 /* The table that the URL names, if this office has it; OFFICE_LISTS otherwise. */
 static enum office_list
-list_of(const struct office *o)
+list_of(const struct office *office)
 {
-    enum office_list list = o->q.commission ? OFFICE_PRICES : 0;
-    while (list < OFFICE_LISTS && strcmp(o->id, office_list_name(list)) != 0) {
+    enum office_list list = office->query.commission ? OFFICE_PRICES : 0;
+    while (list < OFFICE_LISTS && strcmp(office->id, office_list_name(list)) != 0) {
         list++;
     }
     return list;
@@ -31,65 +31,68 @@ list_of(const struct office *o)
 /* Say how many rows of an upload were accepted, merged and refused, and list the refused rows
  * that were kept. */
 static void
-put_account(struct office *o, const json_t *table, bool open)
+put_account(struct office *office, const json_t *table, bool open)
 {
     const json_t *refusals = json_object_get(table, "refusals");
     const uint64_t refused = (uint64_t)json_number(table, "refused");
-    page_html(&o->p, "<p class=\"in account\">%p</p>",
-              office_html(o,
+    page_html(&office->out, "<p class=\"in account\">%p</p>",
+              office_html(office,
                           _("Of %s rows, %s were accepted, %s were merged with another row, "
                             "and %p were refused."),
                           office_number((uint64_t)json_number(table, "read")).text,
                           office_number(json_array_size(json_object_get(table, "rows"))).text,
                           office_number((uint64_t)json_number(table, "repeated")).text,
-                          office_html(o, refused > 0 ? "<b class=bad>%s</b>" : "%s",
+                          office_html(office, refused > 0 ? "<b class=bad>%s</b>" : "%s",
                                       office_number(refused).text)
                               .html)
                   .html);
-    page_html(&o->p, "<p class=\"s in\">%s %s</p>", json_text(table, "said"),
+    page_html(&office->out, "<p class=\"s in\">%s %s</p>", json_text(table, "said"),
               json_text(table, "sheets"));
     if (refused == 0) {
         return;
     }
-    page_html(&o->p, "<details%p><summary class=in>%p</summary>",
+    page_html(&office->out, "<details%p><summary class=in>%p</summary>",
               ((struct markup){open ? " open" : ""}).html,
-              office_html(o,
+              office_html(office,
                           refused > OFFICE_REFUSED_KEPT ? _("The first %s refused rows")
                                                         : _("Refused rows"),
                           office_number(OFFICE_REFUSED_KEPT).text)
                   .html);
-    OFFICE_TABLE(o, _("Refused rows"), _("Row"), _("Content"), _("Why it was refused"));
-    page_html(&o->p, "<tbody>");
-    JSON_EACH (r, refusals) {
-        page_html(&o->p, "<tr><td>%lld<td class=w>%s<td class=w>%s", json_number(r, "line"),
-                  json_text(r, "text"), words_text(json_text(r, "why")));
+    OFFICE_TABLE(office, _("Refused rows"), _("Row"), _("Content"), _("Why it was refused"));
+    page_html(&office->out, "<tbody>");
+    JSON_EACH (refusal, refusals) {
+        page_html(&office->out, "<tr><td>%lld<td class=w>%s<td class=w>%s",
+                  json_number(refusal, "line"), json_text(refusal, "text"),
+                  words_text(json_text(refusal, "why")));
     }
-    office_table_end(o);
-    page_html(&o->p, "</details>");
+    office_table_end(office);
+    page_html(&office->out, "</details>");
 }
 
 static void
-put_list(struct office *o, enum office_list list)
+put_list(struct office *office, enum office_list list)
 {
-    const json_t *table = o->v.lists[list];
-    const struct markup url = office_html(
-        o, "%p/x.%s", office_url(o, "tables", NULL, NULL).html, office_list_name(list));
-    office_card(o, "", _(lists[list].title),
-                table == NULL ? TEXT(_("not uploaded yet"))
-                              : office_html(o, _("uploaded on %s"),
-                                            office_time(json_number(table, "uploaded")).text),
-                office_html(o, "%p %p",
-                            office_link(o, office_html(o, "%p/xlsx", url.html),
-                                        table == NULL ? _("Download the template")
-                                                      : _("Download workbook"))
-                                .html,
-                            office_link(o, office_html(o, "%p/csv", url.html), "CSV").html));
-    page_html(&o->p, "<p class=\"s in\">%s</p>", _(lists[list].columns));
+    const json_t *table = office->view.lists[list];
+    const struct markup url =
+        office_html(office, "%p/x.%s", office_url(office, "tables", NULL, NULL).html,
+                    office_list_name(list));
+    office_card(
+        office, "", _(lists[list].title),
+        table == NULL ? TEXT(_("not uploaded yet"))
+                      : office_html(office, _("uploaded on %s"),
+                                    office_time(json_number(table, "uploaded")).text),
+        office_html(
+            office, "%p %p",
+            office_link(office, office_html(office, "%p/xlsx", url.html),
+                        table == NULL ? _("Download the template") : _("Download workbook"))
+                .html,
+            office_link(office, office_html(office, "%p/csv", url.html), "CSV").html));
+    page_html(&office->out, "<p class=\"s in\">%s</p>", _(lists[list].columns));
     if (table != NULL) {
-        put_account(o, table, list_of(o) == list);
+        put_account(office, table, list_of(office) == list);
     }
-    office_form_begin(o, url, true, NULL);
-    page_html(&o->p,
+    office_form_begin(office, url, true, NULL);
+    page_html(&office->out,
               "<div class=fields><label class=field>%s<input type=file name=file "
               "required></label><p class=acts><button>%s</button></p></div></form></section>",
               _("Workbook or CSV file"),
@@ -97,93 +100,94 @@ put_list(struct office *o, enum office_list list)
 }
 
 static void
-give_list(struct office *o, enum office_list list)
+give_list(struct office *office, enum office_list list)
 {
     struct office_sheet sheet = {.name = _(lists[list].title)};
-    if (office_word_is(o, "csv")) {
+    if (office_word_is(office, "csv")) {
         page_html(&sheet.csv, "\xef\xbb\xbf");
-        office_csv_list(&sheet.csv, list, o->v.lists[list]);
-        office_give(o, &sheet.csv, "text/csv; charset=utf-8", sheet.name, "csv");
+        office_csv_list(&sheet.csv, list, office->view.lists[list]);
+        office_give(office, &sheet.csv, "text/csv; charset=utf-8", sheet.name, "csv");
     } else {
-        office_csv_list(&sheet.csv, list, o->v.lists[list]);
-        office_give_workbook(o, sheet.name, &sheet, 1);
+        office_csv_list(&sheet.csv, list, office->view.lists[list]);
+        office_give_workbook(office, sheet.name, &sheet, 1);
     }
 }
 
 void
-uploads_get(struct office *o)
+uploads_get(struct office *office)
 {
-    const char *title = o->q.commission ? _("Price list") : _("Names and prices");
-    if (!office_fetch(o, 0)) {
+    const char *title = office->query.commission ? _("Price list") : _("Names and prices");
+    if (!office_fetch(office, 0)) {
         return;
     }
-    if (o->word[0] != '\0' && list_of(o) < OFFICE_LISTS) {
-        give_list(o, list_of(o));
+    if (office->word[0] != '\0' && list_of(office) < OFFICE_LISTS) {
+        give_list(office, list_of(office));
         return;
     }
-    office_begin(o, title);
-    office_headline(o,
-                    TEXT(o->q.commission
+    office_begin(office, title);
+    office_headline(office,
+                    TEXT(office->query.commission
                              ? _("Savings are counted with the prices that you upload")
                              : _("Upload the names of departments and physicians, and the "
                                  "prices for counting savings")),
                     NULL, NOTHING);
-    for (enum office_list list = o->q.commission ? OFFICE_PRICES : 0; list < OFFICE_LISTS;
-         list++) {
-        put_list(o, list);
+    for (enum office_list list = office->query.commission ? OFFICE_PRICES : 0;
+         list < OFFICE_LISTS; list++) {
+        put_list(office, list);
     }
-    office_end(o);
+    office_end(office);
 }
 
 /* Respond that no row of the upload was usable, so the earlier table stays in place. */
 static void
-refuse_all(struct office *o, const json_t *table)
+refuse_all(struct office *office, const json_t *table)
 {
-    o->t->a->status = 422;
-    office_begin(o, _("Not done"));
-    page_html(&o->p, "<p class=\"tell stop\" role=alert>%s</p><section class=card>",
+    office->turn->a->status = 422;
+    office_begin(office, _("Not done"));
+    page_html(&office->out, "<p class=\"tell stop\" role=alert>%s</p><section class=card>",
               _("No row could be used, so the earlier table stays in use."));
-    put_account(o, table, true);
-    page_html(&o->p, "</section><p>%p</p>",
-              office_link(o, office_url(o, "tables", NULL, NULL), _("Back")).html);
-    office_end(o);
+    put_account(office, table, true);
+    page_html(&office->out, "</section><p>%p</p>",
+              office_link(office, office_url(office, "tables", NULL, NULL), _("Back")).html);
+    office_end(office);
 }
 
 void
-uploads_post(struct office *o)
+uploads_post(struct office *office)
 {
-    const enum office_list list = list_of(o);
-    const struct site_options *site = &o->t->site->options;
+    const enum office_list list = list_of(office);
+    const struct site_options *site = &office->turn->site->options;
     char error[OFFICE_ERROR_CHARS], sheets[OFFICE_ERROR_CHARS];
     struct site_reply file;
-    struct sheet s = {.charset = NULL};
+    struct sheet sheet = {.charset = NULL};
     json_auto_t *table = NULL;
     if (list == OFFICE_LISTS) {
-        office_refuse(o, 400, _("Choose a file first."));
+        office_refuse(office, 400, _("Choose a file first."));
         return;
     }
-    if (!office_uploaded(o, office_list_is_heading, &file)) {
+    if (!office_uploaded(office, office_list_is_heading, &file)) {
         return;
     }
     const struct ordered_book *orders = site->orders(site->ctx);
     text_show(text_trim(text_view(file.why == NULL ? "" : file.why)), sheets, sizeof sheets);
     if (orders == NULL) {
-        turn_body(o->t, "", NULL);
+        turn_body(office->turn, "", NULL);
     } else if (sheet_read((struct view){(const uint8_t *)file.text, file.size}, _("The file"),
-                          &s, error, sizeof error) != STATUS_OK ||
-               office_list_read(list, &s, orders, &table, error) != STATUS_OK) {
-        office_refuse(o, 422, error);
+                          &sheet, error, sizeof error) != STATUS_OK ||
+               office_list_read(list, &sheet, orders, &table, error) != STATUS_OK) {
+        office_refuse(office, 422, error);
     } else if (json_array_size(json_object_get(table, "rows")) == 0) {
-        refuse_all(o, table);
+        refuse_all(office, table);
     } else {
-        json_set_number(table, "uploaded", o->q.now_s);
+        json_set_number(table, "uploaded", office->query.now_s);
         json_set_text(table, "sheets", sheets);
-        if (office_save(o, list, json_incref(table))) {
-            turn_go(o->t,
-                    office_html(o, "%p/x.%s", office_url(o, "tables", NULL, NULL).html, o->id)
+        if (office_save(office, list, json_incref(table))) {
+            turn_go(office->turn,
+                    office_html(office, "%p/x.%s",
+                                office_url(office, "tables", NULL, NULL).html, office->id)
                         .html);
         }
     }
-    sheet_free(&s);
+    sheet_free(&sheet);
     site_reply_free(&file);
 }

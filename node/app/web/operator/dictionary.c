@@ -5,14 +5,15 @@
 enum { FIELD_CHARS = 3100 };
 
 static void
-put_choice(struct page *p, size_t i, const char *type, const char *value, const char *label)
+put_choice(struct page *page, size_t index, const char *type, const char *value,
+           const char *label)
 {
-    page_html(p, "<label><input type=%s name=means%zu value=\"%s\"> %s</label>", type, i, value,
-              label);
+    page_html(page, "<label><input type=%s name=means%zu value=\"%s\"> %s</label>", type, index,
+              value, label);
 }
 
 static void
-put_question(const struct desk *d, struct page *p, const json_t *question, size_t i,
+put_question(const struct desk *desk, struct page *page, const json_t *question, size_t index,
              bool has_uses)
 {
     const bool is_word = json_has_text(question, "word");
@@ -26,73 +27,74 @@ put_question(const struct desk *d, struct page *p, const json_t *question, size_
         other = _("Its usual name, such as 胸部CT平扫");
     }
     const json_t *examples = json_object_get(question, "examples");
-    page_html(p,
+    page_html(page,
               "<tr><th scope=row><input type=hidden name=%s%zu value=\"%s\"><h2><b>%s</b> "
               "%s</h2><p class=s>",
-              field, i, text, text, asked);
+              field, index, text, text, asked);
     JSON_EACH (example, examples) {
-        page_html(p, "%s%s", example_at == 0 ? _("As in: ") : _(", "),
+        page_html(page, "%s%s", example_at == 0 ? _("As in: ") : _(", "),
                   json_string_value(example));
     }
-    page_html(p, "</p><td><div class=choices>");
+    page_html(page, "</p><td><div class=choices>");
     JSON_EACH (code, json_object_get(question, "choices")) {
-        put_choice(p, i, "checkbox", json_string_value(code),
-                   phrase_item(d, json_string_value(code)).text);
+        put_choice(page, index, "checkbox", json_string_value(code),
+                   phrase_item(desk, json_string_value(code)).text);
     }
     if (!is_word) {
-        put_choice(p, i, "checkbox", "-", _("It is not a test"));
+        put_choice(page, index, "checkbox", "-", _("It is not a test"));
     } else if (!json_flag(question, "needed")) {
-        put_choice(p, i, "radio", "ignore", _("Ignore this word"));
+        put_choice(page, index, "radio", "ignore", _("Ignore this word"));
     }
     if (is_word) {
-        put_choice(p, i, "radio", "-", _("Ask about each name"));
+        put_choice(page, index, "radio", "-", _("Ask about each name"));
     }
-    page_html(p,
+    page_html(page,
               "<input name=means%zu maxlength=300 placeholder=\"%s\" "
               "aria-label=\"%s\"></div><td class=r>%lld",
-              i, other, other, json_number(question, "orders"));
+              index, other, other, json_number(question, "orders"));
     if (has_uses) {
-        page_html(p, "<td class=r>%lld", json_number(question, "uses"));
+        page_html(page, "<td class=r>%lld", json_number(question, "uses"));
     }
 }
 
 static void
-put_questions(const struct desk *d, struct page *p, const json_t *questions)
+put_questions(const struct desk *desk, struct page *page, const json_t *questions)
 {
     /* Check two questions for a usage count, because the first may be a correction, which has
      * none. */
     const bool has_uses = json_number(json_array_get(questions, 0), "uses") > 0 ||
                           json_number(json_array_get(questions, 1), "uses") > 0;
-    page_html(p,
+    page_html(page,
               "<div class=card><table class=questions><thead><tr><th scope=col>%s<th "
               "scope=col>%s<th scope=col class=r>%s",
               _("Question (most used first)"), _("Your answer"), _("Orders settled"));
     if (has_uses) {
-        page_html(p, "<th scope=col class=r>%s", _("Times ordered"));
+        page_html(page, "<th scope=col class=r>%s", _("Times ordered"));
     }
-    page_html(p, "<tbody>");
+    page_html(page, "<tbody>");
     for (size_t i = 0; i < json_array_size(questions) && i < DICTIONARY_QUESTIONS_SHOWN; i++) {
-        put_question(d, p, json_array_get(questions, i), i, has_uses);
+        put_question(desk, page, json_array_get(questions, i), i, has_uses);
     }
-    page_html(p, "</table><p class=\"s empty\">%s",
+    page_html(page, "</table><p class=\"s empty\">%s",
               _("Skip a question if you are unsure. If Huren does not understand an order, it "
                 "shows the physician the names of other hospitals' recent reports."));
     if (json_array_size(questions) > DICTIONARY_QUESTIONS_SHOWN) {
-        page_html(p, " %s", _("Further questions appear as you answer these."));
+        page_html(page, " %s", _("Further questions appear as you answer these."));
     }
-    page_html(p, "</p></div>");
+    page_html(page, "</p></div>");
 }
 
 static void
-put_categories(struct page *p, json_t *categories)
+put_categories(struct page *page, json_t *categories)
 {
     const char *name;
     json_t *orders;
     json_object_foreach(categories, name, orders)
     {
-        page_html(p, "<p class=tell><span>");
-        page_html(p, _("Open orders in the category %s: %zu"), name, json_object_size(orders));
-        page_html(p, "</span><button name=category value=\"%s\">%s</button></p>", name,
+        page_html(page, "<p class=tell><span>");
+        page_html(page, _("Open orders in the category %s: %zu"), name,
+                  json_object_size(orders));
+        page_html(page, "</span><button name=category value=\"%s\">%s</button></p>", name,
                   _("None of them is a test"));
     }
 }
@@ -100,98 +102,100 @@ put_categories(struct page *p, json_t *categories)
 /* Finish a <details> list of orders whose <summary> is still open.  Each row has a button that
  * reopens its question. */
 static void
-put_folded(const struct desk *d, struct page *p, const json_t *orders, const char *action)
+put_folded(const struct desk *desk, struct page *page, const json_t *orders, const char *action)
 {
-    page_html(p, "</summary><table>");
+    page_html(page, "</summary><table>");
     JSON_EACH (order, orders) {
-        page_html(p, "<tr><td>%s<td>", json_text(order, "name"));
+        page_html(page, "<tr><td>%s<td>", json_text(order, "name"));
         JSON_EACH (code, json_object_get(order, "items")) {
-            page_html(p, "%s%s", code_at == 0 ? "" : _(", "),
-                      phrase_item(d, json_string_value(code)).text);
+            page_html(page, "%s%s", code_at == 0 ? "" : _(", "),
+                      phrase_item(desk, json_string_value(code)).text);
         }
-        page_html(p, "<td class=r><button class=link name=change value=\"%s\">%s</button>",
+        page_html(page, "<td class=r><button class=link name=change value=\"%s\">%s</button>",
                   json_text(order, "name"), action);
     }
-    page_html(p, "</table></details>");
+    page_html(page, "</table></details>");
 }
 
 static void
-put_survey(struct turn *t, struct page *p, const json_t *survey)
+put_survey(struct turn *turn, struct page *page, const json_t *survey)
 {
     const json_t *questions = json_object_get(survey, "questions");
     const json_t *understood = json_object_get(survey, "understood");
     const json_t *skipped = json_object_get(survey, "skipped");
-    const struct desk *d =
-        &(struct desk){.policy = t->site->options.policy(t->site->options.ctx)};
-    html_form(p, t->session, "/dictionary");
-    page_html(p, "<div class=sum><h1>");
+    const struct desk *desk =
+        &(struct desk){.policy = turn->site->options.policy(turn->site->options.ctx)};
+    html_form(page, turn->session, "/dictionary");
+    page_html(page, "<div class=sum><h1>");
     if (json_number(survey, "orders") == 0) {
-        page_html(p, "%s", _("Order dictionary"));
+        page_html(page, "%s", _("Order dictionary"));
     } else {
-        page_html(p, _("%lld orders, <span class=ok>%zu understood</span>"),
+        page_html(page, _("%lld orders, <span class=ok>%zu understood</span>"),
                   json_number(survey, "orders"), json_array_size(understood));
     }
     if (json_number(survey, "open") > 0) {
-        page_html(p, _("; <span class=ask>answer %zu questions</span> to settle %lld more"),
+        page_html(page, _("; <span class=ask>answer %zu questions</span> to settle %lld more"),
                   json_array_size(questions), json_number(survey, "open"));
     }
-    page_html(p, "</h1><a href=#table>%s</a>", _("Upload again"));
+    page_html(page, "</h1><a href=#table>%s</a>", _("Upload again"));
     if (json_array_size(questions) > 0) {
-        page_html(p, "<button class=main>%s</button></div>", _("Save the answers"));
-        put_categories(p, json_object_get(survey, "categories"));
-        put_questions(d, p, questions);
+        page_html(page, "<button class=main>%s</button></div>", _("Save the answers"));
+        put_categories(page, json_object_get(survey, "categories"));
+        put_questions(desk, page, questions);
     } else {
-        page_html(p, "</div>");
+        page_html(page, "</div>");
     }
-    page_html(p, "<details class=card><summary>%s", _("Show the orders that are understood"));
-    put_folded(d, p, understood, _("Correct it"));
+    page_html(page, "<details class=card><summary>%s",
+              _("Show the orders that are understood"));
+    put_folded(desk, page, understood, _("Correct it"));
     /* List the skipped rows only on request: they are the majority, and can take megabytes. */
-    const bool lists_skipped = turn_is_ticked(t, "skipped");
+    const bool lists_skipped = turn_is_ticked(turn, "skipped");
     page_html(
-        p, lists_skipped
-               ? "<details id=skipped class=card open><summary>"
-               : "<p><button class=link name=skipped value=1 formaction=/dictionary#skipped>");
-    page_html(p, _("Skipped as drugs, supplies or fees: %zu"), json_array_size(skipped));
+        page,
+        lists_skipped
+            ? "<details id=skipped class=card open><summary>"
+            : "<p><button class=link name=skipped value=1 formaction=/dictionary#skipped>");
+    page_html(page, _("Skipped as drugs, supplies or fees: %zu"), json_array_size(skipped));
     if (lists_skipped) {
-        put_folded(d, p, skipped, _("This is a test"));
+        put_folded(desk, page, skipped, _("This is a test"));
     } else {
-        page_html(p, "</button></p>");
+        page_html(page, "</button></p>");
     }
-    page_html(p, "</form>");
+    page_html(page, "</form>");
 }
 
 /* Show the dictionary page, headed by the HTML in `news`, which this frees.  `changed` is an
  * order name to ask about first, or "". */
 static void
-show(struct turn *t, struct page *news, const char *changed)
+show(struct turn *turn, struct page *news, const char *changed)
 {
     json_auto_t *survey = NULL, *sent = json_array();
-    struct site_reply status = turn_call(t, "status", json_object());
+    struct site_reply status = turn_call(turn, "status", json_object());
     JSON_EACH (name, json_object_get(json_array_get(status.answers, 0), "unknown_orders")) {
         json_array_append_new(sent, json_pack("{s:O}", "name", name));
     }
     site_reply_free(&status);
-    struct page p = {0};
-    struct site_reply r =
-        TURN_SERVICE(t, SITE_TEXT, dictionary_show(t->cli, changed, sent, &survey));
+    struct page page = {0};
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT, dictionary_show(turn->cli, changed, sent, &survey));
     const bool has_orders = json_number(survey, "orders") > 0 ||
                             json_array_size(json_object_get(survey, "questions")) > 0;
     char *markup = page_take(news);
     if (has_orders) {
-        turn_frame(t, &p, _("Order dictionary"), NULL);
+        turn_frame(turn, &page, _("Order dictionary"), NULL);
     } else {
-        turn_begin(t, &p, _("Order dictionary"));
+        turn_begin(turn, &page, _("Order dictionary"));
     }
-    page_markup(&p, markup);
-    html_why(&p, r.code == 0 ? NULL : r.why);
-    if (t->session != NULL && has_orders) {
-        put_survey(t, &p, survey);
+    page_markup(&page, markup);
+    html_why(&page, reply.code == 0 ? NULL : reply.why);
+    if (turn->session != NULL && has_orders) {
+        put_survey(turn, &page, survey);
     }
-    if (t->session != NULL) {
-        page_html(&p, "<form id=table class=\"card fields\" method=post "
-                      "action=/dictionary/file enctype=multipart/form-data>");
-        html_proof(&p, t->session);
-        page_html(&p,
+    if (turn->session != NULL) {
+        page_html(&page, "<form id=table class=\"card fields\" method=post "
+                         "action=/dictionary/file enctype=multipart/form-data>");
+        html_proof(&page, turn->session);
+        page_html(&page,
                   "<label class=wide>%s<input type=file name=file "
                   "required></label><button>%s</button></form>",
                   _("Upload the HIS's order dictionary as a workbook or CSV file. It needs the "
@@ -199,39 +203,39 @@ show(struct turn *t, struct page *news, const char *changed)
                     "and \"category\" are optional. It takes effect immediately."),
                   _("Upload"));
     }
-    turn_page(t, &p);
-    site_reply_free(&r);
+    turn_page(turn, &page);
+    site_reply_free(&reply);
     free(markup);
 }
 
 void
-dictionary_get(struct turn *t)
+dictionary_get(struct turn *turn)
 {
-    show(t, &(struct page){0}, "");
+    show(turn, &(struct page){0}, "");
 }
 
 void
-dictionary_post_file(struct turn *t)
+dictionary_post_file(struct turn *turn)
 {
     struct view file;
-    memcpy(t->back, "/dictionary", sizeof "/dictionary");
-    if (!turn_file(t, "file", &file)) {
-        turn_say(t, 400, _("Choose a file first."));
+    memcpy(turn->back, "/dictionary", sizeof "/dictionary");
+    if (!turn_file(turn, "file", &file)) {
+        turn_say(turn, 400, _("Choose a file first."));
         return;
     }
-    turn_go_back(t, TURN_SERVICE(t, SITE_TEXT, dictionary_upload(t->cli, file)));
+    turn_go_back(turn, TURN_SERVICE(turn, SITE_TEXT, dictionary_upload(turn->cli, file)));
 }
 
-/* Read question `i` and its answer into a row of the code map.  Return false if it is
+/* Read question `index` and its answer into a row of the code map.  Return false if it is
  * unanswered or the answer is too long. */
 static bool
-read_answer(const struct turn *t, size_t i, char text[FIELD_CHARS], char answer[FIELD_CHARS],
-            const char *row[CODEMAP_CELLS])
+read_answer(const struct turn *turn, size_t index, char text[FIELD_CHARS],
+            char answer[FIELD_CHARS], const char *row[CODEMAP_CELLS])
 {
     char field[32], value[FIELD_CHARS];
     answer[0] = '\0';
-    snprintf(field, sizeof field, "means%zu", i);
-    for (size_t n = 0; live_form_value(t->q->body, field, n, value, sizeof value) != NULL;
+    snprintf(field, sizeof field, "means%zu", index);
+    for (size_t n = 0; live_form_value(turn->q->body, field, n, value, sizeof value) != NULL;
          n++) {
         const size_t used = strlen(answer);
         const char *comma = used > 0 && value[0] != '\0' ? "、" : "";
@@ -240,11 +244,11 @@ read_answer(const struct turn *t, size_t i, char text[FIELD_CHARS], char answer[
             return false; /* The answer is longer than the form's fields allow. */
         }
     }
-    snprintf(field, sizeof field, "word%zu", i);
-    const bool is_word = turn_field(t, field, text, FIELD_CHARS)[0] != '\0';
-    snprintf(field, sizeof field, "%s%zu", is_word ? "word" : "name", i);
+    snprintf(field, sizeof field, "word%zu", index);
+    const bool is_word = turn_field(turn, field, text, FIELD_CHARS)[0] != '\0';
+    snprintf(field, sizeof field, "%s%zu", is_word ? "word" : "name", index);
     const char *const cells[CODEMAP_CELLS] = {
-        "", is_word ? "word" : "order", turn_field(t, field, text, FIELD_CHARS), answer, "",
+        "", is_word ? "word" : "order", turn_field(turn, field, text, FIELD_CHARS), answer, "",
         ""};
     memcpy(row, cells, sizeof cells);
     return answer[0] != '\0' && text[0] != '\0';
@@ -253,35 +257,36 @@ read_answer(const struct turn *t, size_t i, char text[FIELD_CHARS], char answer[
 /* Save rows to the code map, and return how many were saved.  Each save rewrites the whole map,
  * so all rows are sent together, and a refused batch is retried in halves. */
 static size_t
-save_rows(struct turn *t, const char *const *cells, size_t count, struct page *news)
+save_rows(struct turn *turn, const char *const *cells, size_t count, struct page *news)
 {
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, map_add(t->cli, cells, count));
+    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, map_add(turn->cli, cells, count));
     size_t saved = 0;
-    if (r.code == 0) {
+    if (reply.code == 0) {
         saved = count;
     } else if (count == 1) {
-        page_html(news, "<p class=alert>%s%s%s</p>", cells[2], _(": "), turn_reason(r.why));
+        page_html(news, "<p class=alert>%s%s%s</p>", cells[2], _(": "), turn_reason(reply.why));
     } else {
-        saved = save_rows(t, cells, count / 2, news);
-        saved += save_rows(t, cells + count / 2 * CODEMAP_CELLS, count - count / 2, news);
+        saved = save_rows(turn, cells, count / 2, news);
+        saved += save_rows(turn, cells + count / 2 * CODEMAP_CELLS, count - count / 2, news);
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
     return saved;
 }
 
 /* Mark all open orders of the chosen category as "not a test", and return how many were
  * saved. */
 static size_t
-save_category(struct turn *t, struct page *news)
+save_category(struct turn *turn, struct page *news)
 {
     char category[FIELD_CHARS];
     json_auto_t *survey = NULL;
-    if (turn_field(t, "category", category, sizeof category)[0] == '\0') {
+    if (turn_field(turn, "category", category, sizeof category)[0] == '\0') {
         return 0;
     }
-    struct site_reply r =
-        TURN_SERVICE(t, SITE_TEXT, dictionary_show(t->cli, "", NULL, &survey));
-    site_reply_free(&r); /* Ignore any error here: show() repeats this call and reports it. */
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT, dictionary_show(turn->cli, "", NULL, &survey));
+    site_reply_free(
+        &reply); /* Ignore any error here: show() repeats this call and reports it. */
     json_t *orders = json_object_get(json_object_get(survey, "categories"), category), *unused;
     const char **cells = xcalloc(CODEMAP_CELLS * json_object_size(orders) + 1, sizeof *cells),
                *name;
@@ -291,13 +296,13 @@ save_category(struct turn *t, struct page *news)
         const char *const row[CODEMAP_CELLS] = {"", "order", name, "-", "", ""};
         memcpy(cells + CODEMAP_CELLS * count++, row, sizeof row);
     }
-    const size_t saved = count == 0 ? 0 : save_rows(t, cells, count, news);
+    const size_t saved = count == 0 ? 0 : save_rows(turn, cells, count, news);
     free(cells);
     return saved;
 }
 
 void
-dictionary_post(struct turn *t)
+dictionary_post(struct turn *turn)
 {
     char changed[FIELD_CHARS];
     char(*texts)[2][FIELD_CHARS] = xcalloc(DICTIONARY_QUESTIONS_SHOWN, sizeof *texts);
@@ -305,15 +310,15 @@ dictionary_post(struct turn *t)
     struct page news = {0};
     size_t count = 0;
     for (size_t i = 0; i < DICTIONARY_QUESTIONS_SHOWN; i++) {
-        count += read_answer(t, i, texts[i][0], texts[i][1], cells + count * CODEMAP_CELLS);
+        count += read_answer(turn, i, texts[i][0], texts[i][1], cells + count * CODEMAP_CELLS);
     }
-    size_t saved = count == 0 ? 0 : save_rows(t, cells, count, &news);
-    saved += save_category(t, &news);
+    size_t saved = count == 0 ? 0 : save_rows(turn, cells, count, &news);
+    saved += save_category(turn, &news);
     free(texts);
     if (saved > 0) {
         page_html(&news, "<p class=done>");
         page_html(&news, _("Answers saved and in effect: %zu"), saved);
         page_html(&news, "</p>");
     }
-    show(t, &news, turn_field(t, "change", changed, sizeof changed));
+    show(turn, &news, turn_field(turn, "change", changed, sizeof changed));
 }

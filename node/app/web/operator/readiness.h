@@ -9,7 +9,7 @@ struct turn;
 
 /* Write the go-live checklist.  While the node has no charter, remove the tasks about admission
  * and signing from the task list `shown`, which may be NULL. */
-void readiness_put(struct turn *t, struct page *p, json_t *shown);
-void readiness_get_certificate(struct turn *t);
+void readiness_put(struct turn *turn, struct page *page, json_t *shown);
+void readiness_get_certificate(struct turn *turn);
 
 #endif

@@ -53,53 +53,53 @@ recalls_add_use(json_t *notices, const json_t *recall, const json_t *use)
 /* Write the value that was used beside the current one.  Consecutive uses that lack a new value
  * for the same reason share one explanation. */
 static void
-put_values(struct page *p, const json_t *use, const json_t *next)
+put_values(struct page *page, const json_t *use, const json_t *next)
 {
     const char *state = json_text(use, "state"), *now = recall_new_value(use);
-    page_html(p, " %s%s", quantity_text(json_text(use, "value")).text,
+    page_html(page, " %s%s", quantity_text(json_text(use, "value")).text,
               is_recognized(use) ? "" : _(" (looked at)"));
     if (text_is_any(text_view(state), "awaited|restricted|withdrawn") &&
         json_says(next, "state", state) &&
         json_flag(next, "critical") == json_flag(use, "critical")) {
-        page_html(p, "%s", _(", "));
+        page_html(page, "%s", _(", "));
         return;
     }
     if (now[0] != '\0') {
-        page_html(p, " → <b>%s</b>", quantity_text(now).text);
+        page_html(page, " → <b>%s</b>", quantity_text(now).text);
     }
     if (json_flag(use, "critical")) {
-        page_html(p, " <b class=no>%s</b>",
+        page_html(page, " <b class=no>%s</b>",
                   strcmp(state, "awaited") == 0
                       ? _("The new report has a critical value or an unclear result.")
                       : _("Critical value"));
     }
     if (now[0] == '\0' || strcmp(state, "changed") != 0) {
-        page_html(p, "<br><b>%s</b>", recall_state_words(use));
+        page_html(page, "<br><b>%s</b>", recall_state_words(use));
     }
     if (json_has_text(use, "new_impression")) {
-        page_html(p, "<br>%s", json_text(use, "new_impression"));
+        page_html(page, "<br>%s", json_text(use, "new_impression"));
     }
     if (json_has_text(use, "contact")) {
-        page_html(p, _("<br>Telephone: %s"), json_text(use, "contact"));
+        page_html(page, _("<br>Telephone: %s"), json_text(use, "contact"));
     }
-    page_html(p, "<br>");
+    page_html(page, "<br>");
 }
 
 /* Write a patient's identifier, such as "RI:4205…0023", with the document type in words. */
 static void
-put_patient(struct page *p, const char *patient)
+put_patient(struct page *page, const char *patient)
 {
     char type[8];
     size_t count = strcspn(patient, ":");
     snprintf(type, sizeof type, "%.*s", (int)count, patient);
-    page_html(p, " <small>%s %s</small>", html_card_name(type),
+    page_html(page, " <small>%s %s</small>", html_card_name(type),
               patient + count + (patient[count] == ':'));
 }
 
 void
-recalls_put_head(struct page *p)
+recalls_put_head(struct page *page)
 {
-    page_html(p,
+    page_html(page,
               "<table class=\"card "
               "stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s<th>%s</thead>",
               _("Value used, and new value"), _("What changed"), _("Used on"), _("Visit"),
@@ -107,54 +107,54 @@ recalls_put_head(struct page *p)
 }
 
 void
-recalls_put_notice(const struct turn *t, struct page *p, const json_t *notice)
+recalls_put_notice(const struct turn *turn, struct page *page, const json_t *notice)
 {
     const json_t *row = json_object_get(notice, "recall"),
                  *uses = json_object_get(notice, "uses"), *use = json_array_get(uses, 0);
-    const struct desk d = {.policy = t->site->options.policy(t->site->options.ctx)};
-    page_html(p, "<tr><td>");
+    const struct desk desk = {.policy = turn->site->options.policy(turn->site->options.ctx)};
+    page_html(page, "<tr><td>");
     JSON_EACH (one, uses) {
-        page_html(p, "%s", phrase_item(&d, json_text(one, "item")).text);
-        put_values(p, one, json_array_get(uses, one_at + 1));
+        page_html(page, "%s", phrase_item(&desk, json_text(one, "item")).text);
+        put_values(page, one, json_array_get(uses, one_at + 1));
     }
     page_html(
-        p, "<td>%s%s", json_text(row, json_has_text(row, "name") ? "name" : "institution"),
+        page, "<td>%s%s", json_text(row, json_has_text(row, "name") ? "name" : "institution"),
         json_says(use, "state", "withdrawn") ? _(" withdrew it on ") : _(" corrected it on "));
-    html_time(p, json_text(row, "heard_at"));
-    page_html(p, "<td>");
-    html_time(p, json_text(use, "at"));
-    page_html(p, "<td>%s", json_text(use, "encounter"));
-    put_patient(p, json_text(use, "patient"));
-    page_html(p, "<td>%s<td>", json_text(use, "person"));
+    html_time(page, json_text(row, "heard_at"));
+    page_html(page, "<td>");
+    html_time(page, json_text(use, "at"));
+    page_html(page, "<td>%s", json_text(use, "encounter"));
+    put_patient(page, json_text(use, "patient"));
+    page_html(page, "<td>%s<td>", json_text(use, "person"));
 }
 
 void
-recalls_put_seen(struct page *p, const json_t *notice)
+recalls_put_seen(struct page *page, const json_t *notice)
 {
     struct page seen = {0};
     JSON_EACH (use, json_object_get(notice, "uses")) {
         recall_seen_add(&seen, json_text(use, "state"), (uint64_t)json_number(use, "version"),
                         json_flag(use, "critical"));
     }
-    page_html(p, "<input type=hidden name=seen value=\"%s\">", seen.bytes);
+    page_html(page, "<input type=hidden name=seen value=\"%s\">", seen.bytes);
     free(seen.bytes);
 }
 
 void
-recalls_acknowledge(struct turn *t, json_t *question, json_t *decisions)
+recalls_acknowledge(struct turn *turn, json_t *question, json_t *decisions)
 {
     char seen[RECALL_SEEN_CHARS];
     json_set_text(question, "what", "read");
     json_object_set(question, "decision", json_array_get(decisions, 0));
     json_array_remove(decisions, 0);
     json_t *rest = json_pack("{s:o,s:s}", "also", decisions, "seen",
-                             turn_field(t, "seen", seen, sizeof seen));
-    turn_go_back(t, turn_ask(t, "outcome", question, rest));
+                             turn_field(turn, "seen", seen, sizeof seen));
+    turn_go_back(turn, turn_ask(turn, "outcome", question, rest));
     json_decref(question);
 }
 
 static void
-put_notice(struct page *p, const struct turn *t, const json_t *notice)
+put_notice(struct page *page, const struct turn *turn, const json_t *notice)
 {
     const json_t *uses = json_object_get(notice, "uses"), *first = json_array_get(uses, 0);
     struct page fields = {0};
@@ -164,25 +164,26 @@ put_notice(struct page *p, const struct turn *t, const json_t *notice)
                       json_text(use, "decided"));
         }
     }
-    recalls_put_notice(t, p, notice);
+    recalls_put_notice(turn, page, notice);
     if (json_has_text(first, "read_at")) {
-        page_html(p, "%s", _("read on "));
-        html_time(p, json_text(first, "read_at"));
-    } else if (live_session_has(t->session, LIVE_OPERATOR) && fields.size > 0) {
-        html_form(p, t->session, "/recalls");
-        page_markup(p, fields.bytes);
-        recalls_put_seen(p, notice);
-        page_html(p, "<button class=small>%s</button></form>",
+        page_html(page, "%s", _("read on "));
+        html_time(page, json_text(first, "read_at"));
+    } else if (live_session_has(turn->session, LIVE_OPERATOR) && fields.size > 0) {
+        html_form(page, turn->session, "/recalls");
+        page_markup(page, fields.bytes);
+        recalls_put_seen(page, notice);
+        page_html(page, "<button class=small>%s</button></form>",
                   _("Record that the physician was told"));
     }
     free(fields.bytes);
 }
 
 static const json_t *
-acting_row(const struct turn *t)
+acting_row(const struct turn *turn)
 {
-    JSON_EACH (row, t->site->members) {
-        if (t->token.member[0] == '\0' || json_says(row, "institution", t->token.member)) {
+    JSON_EACH (row, turn->site->members) {
+        if (turn->token.member[0] == '\0' ||
+            json_says(row, "institution", turn->token.member)) {
             return row;
         }
     }
@@ -192,7 +193,7 @@ acting_row(const struct turn *t)
 /* List the physicians who used a value that another hospital has corrected, unread notices
  * first.  The other uses of corrected reports are only counted. */
 static void
-put_heard(struct page *p, const struct turn *t, const json_t *list)
+put_heard(struct page *page, const struct turn *turn, const json_t *list)
 {
     size_t used = 0, seen = 0, unchanged = 0, lost = 0;
     /* The decisions already listed.  A report that was corrected twice names its uses twice. */
@@ -216,67 +217,68 @@ put_heard(struct page *p, const struct turn *t, const json_t *list)
                 continue;
             }
             if (used++ == 0) {
-                page_html(p, "<h2>%s</h2>",
+                page_html(page, "<h2>%s</h2>",
                           _("Tell these physicians: a value that they used has changed"));
-                recalls_put_head(p);
+                recalls_put_head(page);
             }
             recalls_add_use(notices, row, use);
         }
     }
     for (void *at = json_object_iter(notices); at != NULL;
          at = json_object_iter_next(notices, at)) {
-        put_notice(p, t, json_object_iter_value(at));
+        put_notice(page, turn, json_object_iter_value(at));
     }
     if (used == 0) {
-        page_html(p, "<h2>%s</h2>", _("Corrections that this hospital received"));
+        page_html(page, "<h2>%s</h2>", _("Corrections that this hospital received"));
     }
-    page_html(p, used > 0 ? "</table><p class=note>" : "<p class=note>");
+    page_html(page, used > 0 ? "</table><p class=note>" : "<p class=note>");
     if (used > 0) {
-        page_html(p, "%s",
+        page_html(page, "%s",
                   _("Every look-up of the patient also shows this to the physician, until the "
                     "physician acknowledges it. "));
-    } else if (lost == 0 && !json_has_text(acting_row(t), "other_hosts")) {
-        page_html(p, "%s",
+    } else if (lost == 0 && !json_has_text(acting_row(turn), "other_hosts")) {
+        page_html(page, "%s",
                   _("No correction so far has changed a value that physicians here used. "));
     }
     if (lost > 0) {
-        page_html(p,
+        page_html(page,
                   _("A restore lost some decisions, so this node cannot tell whether the "
                     "corrected values were used. Corrections affected: %zu. Ask the operator "
                     "to run huren recall list. "),
                   lost);
     }
     if (unchanged > 0) {
-        page_html(p, _("Used values that a correction left unchanged: %zu. "), unchanged);
+        page_html(page, _("Used values that a correction left unchanged: %zu. "), unchanged);
     }
     if (seen > 0) {
-        page_html(p, _("Values that were viewed but not used, and have since changed: %zu."),
+        page_html(page, _("Values that were viewed but not used, and have since changed: %zu."),
                   seen);
     }
-    page_html(p, "</p>");
+    page_html(page, "</p>");
 }
 
 /* For an operator, write the button that records a telephone call to the row's hospital.  The
  * telephone task of a critical correction names no hospital, so its button covers all of
  * them. */
 static void
-put_done_button(struct page *p, const struct turn *t, const json_t *row, const char *label)
+put_done_button(struct page *page, const struct turn *turn, const json_t *row,
+                const char *label)
 {
-    if (live_session_has(t->session, LIVE_OPERATOR)) {
-        html_form(p, t->session, "/recalls");
-        page_html(p, "<input type=hidden name=network value=\"%s\">",
+    if (live_session_has(turn->session, LIVE_OPERATOR)) {
+        html_form(page, turn->session, "/recalls");
+        page_html(page, "<input type=hidden name=network value=\"%s\">",
                   json_text(row, "network"));
-        page_html(p, "<input type=hidden name=hospital value=\"%s\">",
+        page_html(page, "<input type=hidden name=hospital value=\"%s\">",
                   json_text(row, "institution"));
-        page_html(p, "<button name=done value=%lld>%s</button></form>", json_number(row, "by"),
-                  label);
+        page_html(page, "<button name=done value=%lld>%s</button></form>",
+                  json_number(row, "by"), label);
     }
 }
 
 /* List the corrections that this hospital sent, and whether each recipient has acknowledged
  * them. */
 static void
-put_told(struct page *p, const struct turn *t, const json_t *list)
+put_told(struct page *page, const struct turn *turn, const json_t *list)
 {
     size_t count = 0;
     JSON_EACH (row, list) {
@@ -284,102 +286,103 @@ put_told(struct page *p, const struct turn *t, const json_t *list)
             continue;
         }
         if (count++ == 0) {
-            page_html(p,
+            page_html(page,
                       "<h2>%s</h2><table class=\"card "
                       "stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>",
                       _("Corrections that this hospital sent"), _("Hospital"), _("Report"),
                       _("Notice prepared on"), _("Acknowledged on"));
         }
-        page_html(p, "<tr><td>%s<td>",
+        page_html(page, "<tr><td>%s<td>",
                   json_text(row, json_has_text(row, "name") ? "name" : "institution"));
-        page_html(p, "%s <small>%s (#%lld)</small><td>", json_text(row, "report_id"),
+        page_html(page, "%s <small>%s (#%lld)</small><td>", json_text(row, "report_id"),
                   json_text(row, "day"), json_number(row, "leaf"));
-        html_time(p, json_text(row, "told_at"));
-        page_html(p, "<td>");
+        html_time(page, json_text(row, "told_at"));
+        page_html(page, "<td>");
         if (json_has_text(row, "moved")) {
-            page_html(p, "<b class=no>%s%s</b>", json_text(row, "moved"),
+            page_html(page, "<b class=no>%s%s</b>", json_text(row, "moved"),
                       _(" has changed its host: tell it by telephone"));
         } else if (json_has_text(row, "acknowledged_at")) {
-            html_time(p, json_text(row, "acknowledged_at"));
+            html_time(page, json_text(row, "acknowledged_at"));
         } else if (json_has_text(row, "telephoned_at")) {
-            page_html(p, _("not yet; telephoned by %s on "), json_text(row, "telephoned_by"));
-            html_time(p, json_text(row, "telephoned_at"));
+            page_html(page, _("not yet; telephoned by %s on "),
+                      json_text(row, "telephoned_by"));
+            html_time(page, json_text(row, "telephoned_at"));
         } else {
-            page_html(p, "<b class=%s>%s</b>", json_flag(row, "overdue") ? "no" : "open",
+            page_html(page, "<b class=%s>%s</b>", json_flag(row, "overdue") ? "no" : "open",
                       json_flag(row, "left") || json_flag(row, "overdue")
                           ? _("not yet: tell it by telephone")
                           : _("not yet"));
-            put_done_button(p, t, row, _("Record the call"));
+            put_done_button(page, turn, row, _("Record the call"));
         }
     }
-    page_markup(p, count > 0 ? "</table>" : "");
+    page_markup(page, count > 0 ? "</table>" : "");
 }
 
 /* Write the task to telephone the hospitals that a critical correction has not reached yet. */
 static void
-put_telephone(struct page *p, const struct turn *t, const json_t *row)
+put_telephone(struct page *page, const struct turn *turn, const json_t *row)
 {
-    page_html(p, "<h2>%s %s <small>%s</small></h2><p class=alert>%s%s</p>",
+    page_html(page, "<h2>%s %s <small>%s</small></h2><p class=alert>%s%s</p>",
               json_text(row, "cause_text"), json_text(row, "report_id"), json_text(row, "day"),
               _("Reach the patient's physician now. Then telephone: "),
               json_text(row, "contacts_first"));
     if (!json_says(row, "contacts_text", json_text(row, "contacts_first"))) {
-        page_html(p, "<details><summary>%s</summary><ul>", _("All hospitals to telephone"));
+        page_html(page, "<details><summary>%s</summary><ul>", _("All hospitals to telephone"));
         JSON_EACH (contact, json_object_get(row, "contacts")) {
-            page_html(p, "<li>%s %s", json_text(contact, "name"),
+            page_html(page, "<li>%s %s", json_text(contact, "name"),
                       json_text(contact, "telephone"));
         }
-        page_html(p, "</ul></details>");
+        page_html(page, "</ul></details>");
     }
-    put_done_button(p, t, row, _("Record that all were told"));
+    put_done_button(page, turn, row, _("Record that all were told"));
 }
 
 void
-recalls_put(struct turn *t, struct page *p, const json_t *list, const char *why)
+recalls_put(struct turn *turn, struct page *page, const json_t *list, const char *why)
 {
-    html_other_hosts(p, acting_row(t));
+    html_other_hosts(page, acting_row(turn));
     JSON_EACH (row, list) {
         if (json_says(row, "side", "telephone")) {
-            put_telephone(p, t, row);
+            put_telephone(page, turn, row);
         } else if (json_has_text(row, "caveat")) {
-            page_html(p, "<p class=alert>%s</p>", json_text(row, "caveat"));
+            page_html(page, "<p class=alert>%s</p>", json_text(row, "caveat"));
         }
     }
     if (why == NULL || json_array_size(list) > 0) {
-        put_heard(p, t, list);
-        put_told(p, t, list);
+        put_heard(page, turn, list);
+        put_told(page, turn, list);
     }
     const json_t *last = json_array_get(list, json_array_size(list) - 1);
     if (json_object_get(last, "left_out") != NULL) {
-        page_html(p, "<p class=alert>");
-        page_html(p, _("%lld more are not shown."), json_number(last, "left_out"));
-        page_html(p, "</p>");
+        page_html(page, "<p class=alert>");
+        page_html(page, _("%lld more are not shown."), json_number(last, "left_out"));
+        page_html(page, "</p>");
     }
 }
 
 void
-recalls_post(struct turn *t)
+recalls_post(struct turn *turn)
 {
     char done[24], network[NETWORK_CHARS_MAX + 1], hospital[INSTITUTION_CHARS_MAX + 1];
     uint64_t by;
-    snprintf(t->back, sizeof t->back, "/recalls");
-    turn_field(t, "done", done, sizeof done);
+    snprintf(turn->back, sizeof turn->back, "/recalls");
+    turn_field(turn, "done", done, sizeof done);
     if (line_decimal(text_view(done), INT64_MAX, &by) == STATUS_OK) {
         char token[sizeof "token:" + LIVE_TOKEN_ID_CHARS];
-        snprintf(token, sizeof token, "token:%s", t->token.id);
-        const char *person = t->session->user[0] != '\0' ? t->session->user : token;
+        snprintf(token, sizeof token, "token:%s", turn->token.id);
+        const char *person = turn->session->user[0] != '\0' ? turn->session->user : token;
         json_t *args =
             json_pack("{s:I,s:s,s:s,s:s}", "by", (json_int_t)by, "person_id", person, "network",
-                      turn_field(t, "network", network, sizeof network), "hospital",
-                      turn_field(t, "hospital", hospital, sizeof hospital));
-        turn_go_back(t, turn_call(t, "recall-done", args));
+                      turn_field(turn, "network", network, sizeof network), "hospital",
+                      turn_field(turn, "hospital", hospital, sizeof hospital));
+        turn_go_back(turn, turn_call(turn, "recall-done", args));
         return;
     }
     char decision[80];
     json_t *decisions = json_array();
-    while (live_form_value(t->q->body, "decision", json_array_size(decisions), decision,
+    while (live_form_value(turn->q->body, "decision", json_array_size(decisions), decision,
                            sizeof decision) != NULL) {
         json_array_append_new(decisions, json_string_nocheck(decision));
     }
-    recalls_acknowledge(t, json_object(), decisions);
+    recalls_acknowledge(turn, json_object(), decisions);
 }

@@ -8,73 +8,74 @@
 #include "node/app/web/turn.h"
 
 static void
-put_upload(struct page *p, const struct turn *t, const char *path, const char *title,
+put_upload(struct page *page, const struct turn *turn, const char *path, const char *title,
            const char *hint)
 {
     page_html(
-        p,
+        page,
         "<h2>%s</h2><p class=note>%s</p><form class=\"card fields\" method=post action=\"%s\" "
         "enctype=multipart/form-data>",
         title, hint, path);
-    html_proof(p, t->session);
-    page_html(p, "<label class=long>%s<input type=file name=file required></label>", _("File"));
+    html_proof(page, turn->session);
+    page_html(page, "<label class=long>%s<input type=file name=file required></label>",
+              _("File"));
 }
 
 /* Whether the user is a hosted clinic's.  A clinic sees only the uploads, and at /sources. */
 static bool
-is_clinic(const struct turn *t)
+is_clinic(const struct turn *turn)
 {
-    return t->token.member[0] != '\0';
+    return turn->token.member[0] != '\0';
 }
 
 static const char *
-title_of(const struct turn *t)
+title_of(const struct turn *turn)
 {
-    return is_clinic(t) ? _("Other uploads") : _("Setup");
+    return is_clinic(turn) ? _("Other uploads") : _("Setup");
 }
 
 static const char *
-path_of(const struct turn *t)
+path_of(const struct turn *turn)
 {
-    return is_clinic(t) ? "/sources" : "/setup";
+    return is_clinic(turn) ? "/sources" : "/setup";
 }
 
 void
-setup_get(struct turn *t)
+setup_get(struct turn *turn)
 {
-    struct page p = {0};
-    turn_begin(t, &p, title_of(t));
-    if (!is_clinic(t)) {
-        readiness_put(t, &p, NULL);
+    struct page page = {0};
+    turn_begin(turn, &page, title_of(turn));
+    if (!is_clinic(turn)) {
+        readiness_put(turn, &page, NULL);
     }
-    put_upload(&p, t, "/setup/results", _("Publish results"),
+    put_upload(&page, turn, "/setup/results", _("Publish results"),
                _("Upload an HL7, FHIR, WS/T 500, Excel or CSV file of at most 16 MiB. "
                  "Uploading a file twice publishes its reports once."));
-    page_html(&p,
+    page_html(&page,
               "<label><input type=checkbox name=hold value=1> %s</label>"
               "<button>%s</button></form>",
               _("Restrict these reports"), _("Upload and publish"));
     put_upload(
-        &p, t, "/setup/patients", _("Patient table"),
+        &page, turn, "/setup/patients", _("Patient table"),
         _("Upload a table with the columns 病历号 (record number), 身份证号 (ID number) and "
           "姓名 (name). Results that wait for a patient's ID number are then published."));
-    page_html(&p, "<button>%s</button></form>", _("Upload the table"));
-    review_put_share(t, &p);
-    if (is_clinic(t) || t->session == NULL) {
-        turn_page(t, &p);
+    page_html(&page, "<button>%s</button></form>", _("Upload the table"));
+    review_put_share(turn, &page);
+    if (is_clinic(turn) || turn->session == NULL) {
+        turn_page(turn, &page);
         return;
     }
-    page_html(&p,
+    page_html(&page,
               "<h2>%s</h2><p class=note>%s</p>"
               "<form class=do method=post action=/setup/test>",
               _("Test the connections"),
               _("The tests use the settings pacs and alarm in config.yaml."));
-    html_proof(&p, t->session);
-    page_html(&p,
+    html_proof(&page, turn->session);
+    page_html(&page,
               "<button name=test value=pacs>%s</button>"
               "<button name=test value=alarm>%s</button></form>",
               _("Test the PACS"), _("Send a test alarm"));
-    turn_page(t, &p);
+    turn_page(turn, &page);
 }
 
 /* Write the first lines of `text`, which may be NULL, as paragraphs. */
@@ -109,23 +110,24 @@ totals_of(const char *report)
 /* Begin the page that shows a service's report, and release the report.  With a `summary`, the
  * report is folded. */
 static void
-begin_report(struct turn *t, struct page *p, const char *verdict, const char *summary,
-             struct site_reply r)
+begin_report(struct turn *turn, struct page *page, const char *verdict, const char *summary,
+             struct site_reply reply)
 {
-    t->a->failed |= r.code != 0;
-    turn_begin(t, p, title_of(t));
-    page_html(p, "<p class=%s role=status>%s</p>", r.code == 0 ? "done" : "alert", verdict);
+    turn->a->failed |= reply.code != 0;
+    turn_begin(turn, page, title_of(turn));
+    page_html(page, "<p class=%s role=status>%s</p>", reply.code == 0 ? "done" : "alert",
+              verdict);
     if (summary != NULL) {
-        put_first_lines(p, "act", summary);
-        put_first_lines(p, "warn", r.why);
+        put_first_lines(page, "act", summary);
+        put_first_lines(page, "warn", reply.why);
     }
 
-    page_html(p,
+    page_html(page,
               "<details class=card%s><summary>%s</summary><div class=in><pre>%s</pre><pre "
               "class=no>%s</pre></div></details><p class=do>",
-              summary == NULL ? " open" : "", _("See details"), r.text, r.why);
-    page_html(p, "<a class=btn href=%s>%s</a>", path_of(t), _("Back"));
-    site_reply_free(&r);
+              summary == NULL ? " open" : "", _("See details"), reply.text, reply.why);
+    page_html(page, "<a class=btn href=%s>%s</a>", path_of(turn), _("Back"));
+    site_reply_free(&reply);
 }
 
 /* Does the importer's text, which may be NULL, advise a new or a saved source? */
@@ -146,49 +148,49 @@ import_words(int exit_code)
 }
 
 static void
-upload_post(struct turn *t)
+upload_post(struct turn *turn)
 {
-    const bool patients = strcmp(t->route->path, "/setup/patients") == 0;
-    struct page p = {0};
+    const bool patients = strcmp(turn->route->path, "/setup/patients") == 0;
+    struct page page = {0};
     struct view file;
-    if (!turn_file(t, "file", &file)) {
-        snprintf(t->back, sizeof t->back, "%s", path_of(t));
-        turn_say(t, 400, _("Choose a file that is not empty."));
+    if (!turn_file(turn, "file", &file)) {
+        snprintf(turn->back, sizeof turn->back, "%s", path_of(turn));
+        turn_say(turn, 400, _("Choose a file that is not empty."));
         return;
     }
-    bool hold = turn_is_ticked(t, "hold");
-    struct site_reply r =
-        TURN_SERVICE(t, SITE_TEXT, import_by_hand(t->cli, file, patients, hold));
-    const bool needs_source = names_source(r.text) || names_source(r.why);
-    begin_report(t, &p, import_words(r.code), totals_of(r.text), r);
+    bool hold = turn_is_ticked(turn, "hold");
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT, import_by_hand(turn->cli, file, patients, hold));
+    const bool needs_source = names_source(reply.text) || names_source(reply.why);
+    begin_report(turn, &page, import_words(reply.code), totals_of(reply.text), reply);
     if (needs_source) {
-        page_html(&p, "<a class=btn href=/sources>%s</a>", _("Sources"));
+        page_html(&page, "<a class=btn href=/sources>%s</a>", _("Sources"));
     }
-    if (r.code == 1) {
-        page_html(&p, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
+    if (reply.code == 1) {
+        page_html(&page, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
                   _("Codes"), _("Messages in quarantine"));
     }
-    page_html(&p, "</p>");
-    turn_page(t, &p);
+    page_html(&page, "</p>");
+    turn_page(turn, &page);
 }
 
 static void
-test_post(struct turn *t)
+test_post(struct turn *turn)
 {
-    struct page p = {0};
+    struct page page = {0};
     char what[8];
-    bool pacs = strcmp(turn_field(t, "test", what, sizeof what), "pacs") == 0;
+    bool pacs = strcmp(turn_field(turn, "test", what, sizeof what), "pacs") == 0;
     if (!pacs && strcmp(what, "alarm") != 0) {
-        turn_say(t, 400, _("There is no such test."));
+        turn_say(turn, 400, _("There is no such test."));
         return;
     }
-    struct site_reply r = pacs ? TURN_SERVICE(t, SITE_TEXT, images_check(t->cli))
-                               : TURN_SERVICE(t, SITE_TEXT, alarm_test(t->cli));
+    struct site_reply reply = pacs ? TURN_SERVICE(turn, SITE_TEXT, images_check(turn->cli))
+                                   : TURN_SERVICE(turn, SITE_TEXT, alarm_test(turn->cli));
     const char *success =
         pacs ? _("The PACS answers.") : _("The receiver accepted the test alarm.");
-    begin_report(t, &p, r.code != 0 ? _("The test failed.") : success, NULL, r);
-    page_html(&p, "</p>");
-    turn_page(t, &p);
+    begin_report(turn, &page, reply.code != 0 ? _("The test failed.") : success, NULL, reply);
+    page_html(&page, "</p>");
+    turn_page(turn, &page);
 }
 
 #define OPERATORS ROUTE_FOR(LIVE_OPERATOR)

@@ -7,11 +7,11 @@
 
 extern const struct route setup_routes[];
 
-void setup_get(struct turn *t);
-void tokens_get(struct turn *t);
-void tokens_post(struct turn *t);
+void setup_get(struct turn *turn);
+void tokens_get(struct turn *turn);
+void tokens_post(struct turn *turn);
 
 /* Return the action that a form posted to /tokens requests, as a static string. */
-const char *tokens_action(const struct turn *t);
+const char *tokens_action(const struct turn *turn);
 
 #endif

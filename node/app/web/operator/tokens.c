@@ -21,128 +21,131 @@ static const struct {
     [LIVE_PROXY] = {N_("Sign-on proxy"), N_("Identifies the user for single sign-on")}};
 
 static void
-put_time(struct page *p, const char *heading, long long at_s, const char *without)
+put_time(struct page *page, const char *heading, long long at_s, const char *without)
 {
-    page_html(p, "<td data-name=\"%s\">%s", heading, at_s == 0 ? without : "");
+    page_html(page, "<td data-name=\"%s\">%s", heading, at_s == 0 ? without : "");
     if (at_s != 0) {
-        html_unix_time(p, at_s);
+        html_unix_time(page, at_s);
     }
 }
 
 static const char *
-kind_of(const json_t *o)
+kind_of(const json_t *listed)
 {
-    if (json_flag(o, "locked")) {
+    if (json_flag(listed, "locked")) {
         return _("locked after five failures");
     }
-    if (json_says(o, "account", "half")) {
+    if (json_says(listed, "account", "half")) {
         return _("awaits a second operator's invitation");
     }
-    if (json_says(o, "account", "invited")) {
+    if (json_says(listed, "account", "invited")) {
         return _("has an invitation");
     }
-    if (json_has_text(o, "account")) {
-        return json_says(o, "account", "active") ? _("has a password") : _("has no password");
+    if (json_has_text(listed, "account")) {
+        return json_says(listed, "account", "active") ? _("has a password")
+                                                      : _("has no password");
     }
-    if (json_flag(o, "bound")) {
+    if (json_flag(listed, "bound")) {
         return _("bound to its holder");
     }
 
     struct live_token token = {0};
-    const bool is_shared =
-        live_token_add_roles(&token, json_text(o, "roles")) && live_token_is_personal(&token);
+    const bool is_shared = live_token_add_roles(&token, json_text(listed, "roles")) &&
+                           live_token_is_personal(&token);
     return is_shared ? _("shared token") : "";
 }
 
 static void
-put_action(struct page *p, const char *name, const char *id, const char *label)
+put_action(struct page *page, const char *name, const char *id, const char *label)
 {
-    page_html(p, "<button class=small name=%s value=\"%s\">%s</button> ", name, id, label);
+    page_html(page, "<button class=small name=%s value=\"%s\">%s</button> ", name, id, label);
 }
 
 static void
-put_actions(struct page *p, const struct turn *t, const json_t *o)
+put_actions(struct page *page, const struct turn *turn, const json_t *token)
 {
-    const long long expires_s = json_number(o, "expires");
-    const char *id = json_text(o, "id");
-    page_html(p, "<td>");
-    if (json_number(o, "revoked") != 0) {
-        page_html(p, "%s", _("revoked"));
+    const long long expires_s = json_number(token, "expires");
+    const char *id = json_text(token, "id");
+    page_html(page, "<td>");
+    if (json_number(token, "revoked") != 0) {
+        page_html(page, "%s", _("revoked"));
         return;
     }
-    if (expires_s != 0 && expires_s <= t->q->now_s) {
-        page_html(p, "<span class=no>%s</span> ", _("expired"));
+    if (expires_s != 0 && expires_s <= turn->q->now_s) {
+        page_html(page, "<span class=no>%s</span> ", _("expired"));
     }
     if (expires_s != 0) {
-        put_action(p, "extend", id, _("Extend by a year"));
+        put_action(page, "extend", id, _("Extend by a year"));
     }
-    if (strcmp(id, t->session->token) == 0) {
-        page_html(p, "%s", _("you are signed in with it"));
+    if (strcmp(id, turn->session->token) == 0) {
+        page_html(page, "%s", _("you are signed in with it"));
         return;
     }
-    if (json_has_text(o, "account")) {
-        put_action(p, "again", id, _("Invite again"));
+    if (json_has_text(token, "account")) {
+        put_action(page, "again", id, _("Invite again"));
     }
-    put_action(p, "revoke", id, _("Revoke"));
+    put_action(page, "revoke", id, _("Revoke"));
 }
 
 static void
-put_roles(struct page *p, const char *names)
+put_roles(struct page *page, const char *names)
 {
     struct live_token token = {0};
     const bool known = live_token_add_roles(&token, names);
     for (unsigned role = LIVE_DOCTOR; known && role < LIVE_ROLES; role++) {
         if ((live_token_roles(&token) & ROUTE_FOR(role)) != 0) {
-            page_html(p, "<span class=tag>%s</span> ", _(role_words[role].title));
+            page_html(page, "<span class=tag>%s</span> ", _(role_words[role].title));
         }
     }
 }
 
 static void
-put_token(struct page *p, const struct turn *t, const json_t *o)
+put_token(struct page *page, const struct turn *turn, const json_t *token)
 {
-    const long long expires_s = json_number(o, "expires");
-    page_html(p, "<tr><th scope=row>%s <small>%s %s %s</small><td data-name=\"%s\">",
-              json_text(o, "name"),
-              json_has_text(o, "member") ? turn_member_name(t, json_text(o, "member")) : "",
-              json_text(o, "id"), kind_of(o), _("Role"));
-    put_roles(p, json_text(o, "roles"));
-    if (json_has_text(o, "proposed") && json_number(o, "revoked") == 0) {
-        page_html(p, "<br><small>%s</small> ", _("Awaiting a second operator:"));
-        put_roles(p, json_text(o, "proposed"));
+    const long long expires_s = json_number(token, "expires");
+    page_html(page, "<tr><th scope=row>%s <small>%s %s %s</small><td data-name=\"%s\">",
+              json_text(token, "name"),
+              json_has_text(token, "member")
+                  ? turn_member_name(turn, json_text(token, "member"))
+                  : "",
+              json_text(token, "id"), kind_of(token), _("Role"));
+    put_roles(page, json_text(token, "roles"));
+    if (json_has_text(token, "proposed") && json_number(token, "revoked") == 0) {
+        page_html(page, "<br><small>%s</small> ", _("Awaiting a second operator:"));
+        put_roles(page, json_text(token, "proposed"));
     }
-    put_time(p, _("Last use"), json_number(o, "used"), _("not yet"));
-    put_time(p, _("Expires"), expires_s, _("never"));
-    put_actions(p, t, o);
+    put_time(page, _("Last use"), json_number(token, "used"), _("not yet"));
+    put_time(page, _("Expires"), expires_s, _("never"));
+    put_actions(page, turn, token);
 }
 
 /* On a node that hosts clinics, let the host's operator choose the institution of a new
  * token. */
 static void
-put_member_choice(struct page *p, const struct turn *t)
+put_member_choice(struct page *page, const struct turn *turn)
 {
-    if (t->token.member[0] != '\0' || json_array_size(t->site->members) < 2) {
+    if (turn->token.member[0] != '\0' || json_array_size(turn->site->members) < 2) {
         return;
     }
-    page_html(p, "<label>%s<select name=member>", _("Works for"));
-    JSON_EACH (one, t->site->members) {
-        html_option(p, json_text(one, "institution"), json_text(one, "name"), NULL);
+    page_html(page, "<label>%s<select name=member>", _("Works for"));
+    JSON_EACH (one, turn->site->members) {
+        html_option(page, json_text(one, "institution"), json_text(one, "name"), NULL);
     }
-    page_html(p, "</select></label>");
+    page_html(page, "</select></label>");
 }
 
 /* The form that invites a person, or else the one that creates a token. */
 static void
-put_new_form(struct page *p, const struct turn *t, size_t seen, bool invites)
+put_new_form(struct page *page, const struct turn *turn, size_t seen, bool invites)
 {
-    const unsigned hidden = (t->token.member[0] != '\0' ? LIVE_HOST_ROLES : 0U) |
+    const unsigned hidden = (turn->token.member[0] != '\0' ? LIVE_HOST_ROLES : 0U) |
                             (invites ? LIVE_SYSTEM_ROLES : 0U);
-    invitations_begin_form(p, t, invites ? "card fields" : "fields", seen);
-    put_member_choice(p, t);
-    page_html(p, "<fieldset><legend>%s</legend>", _("Roles (a person may hold several)"));
+    invitations_begin_form(page, turn, invites ? "card fields" : "fields", seen);
+    put_member_choice(page, turn);
+    page_html(page, "<fieldset><legend>%s</legend>", _("Roles (a person may hold several)"));
     for (unsigned role = LIVE_DOCTOR; role < LIVE_ROLES; role++) {
         if ((ROUTE_FOR(role) & hidden) == 0) {
-            page_html(p,
+            page_html(page,
                       "<label class=\"tick role\"><input type=checkbox name=role value=%s> "
                       "%s<small>%s</small></label>",
                       live_role_name((enum live_role)role), _(role_words[role].title),
@@ -150,90 +153,90 @@ put_new_form(struct page *p, const struct turn *t, size_t seen, bool invites)
         }
     }
     page_html(
-        p,
+        page,
         "</fieldset><label>%s<input name=name required maxlength=%d autocomplete=off></label>"
         "<label>%s<input name=days type=number min=1 max=3650 value=365></label>",
         invites ? _("Staff number") : _("Holder: a staff number or a system"),
         LIVE_TOKEN_NAME_CHARS - 1, _("Valid for days (empty: no limit)"));
     if (invites) {
-        page_html(p, "<button class=main name=invite value=1>%s</button></form>",
+        page_html(page, "<button class=main name=invite value=1>%s</button></form>",
                   _("Invite a person"));
         return;
     }
-    page_html(p,
+    page_html(page,
               "<label class=tick><input type=checkbox name=shared value=1> "
               "%s</label><button>%s</button></form>",
               _("Shared by several people"), _("Create a token"));
 }
 
 static void
-put_changes(struct page *p, const json_t *changes)
+put_changes(struct page *page, const json_t *changes)
 {
     enum { SHOWN = 50 };
     const size_t count = json_array_size(changes);
-    page_html(p,
+    page_html(page,
               "<h2>%s</h2><table class=\"card stacked\"><thead><tr><th scope=col>%s<th "
               "scope=col>%s<th "
               "scope=col>%s<th scope=col>%s</thead><tbody>",
               _("Latest changes of tokens"), _("Time"), _("Changed by"), _("Type of change"),
               _("Holder"));
     for (size_t i = 0; i < count && i < SHOWN; i++) {
-        const json_t *o = json_array_get(changes, count - 1 - i);
-        page_html(p, "<tr>");
-        put_time(p, _("Time"), json_number(o, "at"), "");
-        const char *by = json_text(o, "by");
+        const json_t *change = json_array_get(changes, count - 1 - i);
+        page_html(page, "<tr>");
+        put_time(page, _("Time"), json_number(change, "at"), "");
+        const char *by = json_text(change, "by");
         const size_t prefix = text_begins_any(text_view(by), "unix:");
-        page_html(p, "<td>%s%s <small>%s %s</small><td>%s<td>%s <small>%s</small>",
+        page_html(page, "<td>%s%s <small>%s %s</small><td>%s<td>%s <small>%s</small>",
                   prefix > 0 ? _("the server's account ") : "", by + prefix,
-                  json_text(o, "by_token"),
-                  json_flag(o, "typed") ? _("(typed, not verified)") : "",
-                  live_token_change_words(json_text(o, "what")), json_text(o, "name"),
-                  json_text(o, "id"));
+                  json_text(change, "by_token"),
+                  json_flag(change, "typed") ? _("(typed, not verified)") : "",
+                  live_token_change_words(json_text(change, "what")), json_text(change, "name"),
+                  json_text(change, "id"));
     }
-    page_html(p, "</tbody></table>");
+    page_html(page, "</tbody></table>");
 }
 
 /* List the newest tokens that match the search field. */
 static void
-put_tokens(struct page *p, const struct turn *t, const json_t *list, size_t seen)
+put_tokens(struct page *page, const struct turn *turn, const json_t *list, size_t seen)
 {
     enum { SHOWN = 200 };
     char wanted[LIVE_TOKEN_NAME_CHARS];
     size_t found = 0;
-    page_html(p, "<h2>%s</h2>", _("Tokens"));
-    invitations_begin_form(p, t, "", seen);
-    turn_field(t, "find", wanted, sizeof wanted);
+    page_html(page, "<h2>%s</h2>", _("Tokens"));
+    invitations_begin_form(page, turn, "", seen);
+    turn_field(turn, "find", wanted, sizeof wanted);
     if (json_array_size(list) > SHOWN) {
-        page_html(p,
+        page_html(page,
                   "<p class=fields><label>%s<input name=find value=\"%s\"></label>"
                   "<button name=search value=1>%s</button></p>",
                   _("Holder or ID"), wanted, _("Find tokens"));
     }
-    page_html(p,
+    page_html(page,
               "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s"
               "<th scope=col>%s<th scope=col>%s<th scope=col>%s</thead><tbody>",
               _("Holder"), _("Role"), _("Last use"), _("Expires"), _("Manage"));
     for (size_t i = json_array_size(list); i-- > 0;) {
-        const json_t *o = json_array_get(list, i);
-        const bool exact =
-            wanted[0] != '\0' && (json_says(o, "id", wanted) || json_says(o, "name", wanted));
-        const bool matches = exact || strstr(json_text(o, "name"), wanted) != NULL;
+        const json_t *token = json_array_get(list, i);
+        const bool exact = wanted[0] != '\0' &&
+                           (json_says(token, "id", wanted) || json_says(token, "name", wanted));
+        const bool matches = exact || strstr(json_text(token, "name"), wanted) != NULL;
         if (matches && (found++ < SHOWN || exact)) {
-            put_token(p, t, o);
+            put_token(page, turn, token);
         }
     }
-    page_html(p, "</tbody></table></form>");
+    page_html(page, "</tbody></table></form>");
     if (found > SHOWN) {
-        page_html(p, "<p class=note>");
-        page_html(p, _("Only the newest %d of %zu tokens are shown."), SHOWN, found);
-        page_html(p, "</p>");
+        page_html(page, "<p class=note>");
+        page_html(page, _("Only the newest %d of %zu tokens are shown."), SHOWN, found);
+        page_html(page, "</p>");
     }
 }
 
 /* Show the new token, invitations or change of roles in the service's answers `made`, which may
  * be NULL. */
 static void
-put_made(struct page *p, struct turn *t, const json_t *made)
+put_made(struct page *page, struct turn *turn, const json_t *made)
 {
     static const char *const outcomes[][2] = {
         {"changed",
@@ -247,55 +250,56 @@ put_made(struct page *p, struct turn *t, const json_t *made)
     const json_t *first = json_array_get(made, 0);
     for (size_t i = 0; i < sizeof outcomes / sizeof *outcomes; i++) {
         if (json_says(first, "outcome", outcomes[i][0])) {
-            page_html(p, "<p class=done role=status>%s</p>", _(outcomes[i][1]));
+            page_html(page, "<p class=done role=status>%s</p>", _(outcomes[i][1]));
         }
     }
     if (json_has_text(first, "invitation")) {
-        invitations_put_codes(p, t, made);
+        invitations_put_codes(page, turn, made);
     } else if (json_has_text(first, "token")) {
-        page_html(p, "<p class=done role=status>%s</p><p class=chart><code>%s</code></p>",
+        page_html(page, "<p class=done role=status>%s</p><p class=chart><code>%s</code></p>",
                   _("Copy the new token now. It is not shown again."),
                   json_text(first, "token"));
     }
 }
 
 static void
-show(struct turn *t, const json_t *made, const char *refusal)
+show(struct turn *turn, const json_t *made, const char *refusal)
 {
-    struct page p = {0};
+    struct page page = {0};
     char *why, *why_no_changes;
-    (void)turn_members(t);
-    json_auto_t *changes =
-        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, token_list_changes(t->cli)), &why_no_changes);
-    json_auto_t *list = turn_rows(TURN_SERVICE(t, SITE_OBJECTS, token_list_all(t->cli)), &why);
+    (void)turn_members(turn);
+    json_auto_t *changes = turn_rows(
+        TURN_SERVICE(turn, SITE_OBJECTS, token_list_changes(turn->cli)), &why_no_changes);
+    json_auto_t *list =
+        turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, token_list_all(turn->cli)), &why);
     const size_t seen = json_array_size(changes);
-    turn_begin(t, &p, _("People and tokens"));
+    turn_begin(turn, &page, _("People and tokens"));
     if (refusal != NULL) {
-        page_html(&p, "<p class=alert>%s</p>", refusal);
+        page_html(&page, "<p class=alert>%s</p>", refusal);
     }
-    html_why(&p, why);
-    put_made(&p, t, made);
-    if (t->session != NULL) {
-        page_html(&p, "<h2>%s</h2>", _("Invite a person, or change their roles"));
-        put_new_form(&p, t, seen, true);
-        invitations_put_physicians(&p, t, list, seen);
-        page_html(&p, "<details class=card><summary>%s</summary>",
+    html_why(&page, why);
+    put_made(&page, turn, made);
+    if (turn->session != NULL) {
+        page_html(&page, "<h2>%s</h2>", _("Invite a person, or change their roles"));
+        put_new_form(&page, turn, seen, true);
+        invitations_put_physicians(&page, turn, list, seen);
+        page_html(&page, "<details class=card><summary>%s</summary>",
                   _("Create a token for a system"));
-        put_new_form(&p, t, seen, false);
-        page_html(&p, "</details>");
-        put_tokens(&p, t, list, seen);
-        put_changes(&p, changes);
-        html_why(&p, why_no_changes);
+        put_new_form(&page, turn, seen, false);
+        page_html(&page, "</details>");
+        put_tokens(&page, turn, list, seen);
+        put_changes(&page, changes);
+        html_why(&page, why_no_changes);
     }
-    turn_page(t, &p);
+    turn_page(turn, &page);
     free(why);
     free(why_no_changes);
 }
 
 void
-tokens_get(struct turn *t)
+tokens_get(struct turn *turn)
 {
-    show(t, NULL, NULL);
+    show(turn, NULL, NULL);
 }
 
 static struct site_reply
@@ -305,32 +309,32 @@ refusal_of(const char *why)
 }
 
 static struct site_reply
-invite(struct turn *t, struct view name, const struct live_token *like, const char *user)
+invite(struct turn *turn, struct view name, const struct live_token *like, const char *user)
 {
     json_auto_t *staff = json_pack("{s%:b}", name.bytes, name.count, true);
-    return TURN_SERVICE(t, SITE_OBJECTS, token_invite_staff(t->cli, staff, like, user));
+    return TURN_SERVICE(turn, SITE_OBJECTS, token_invite_staff(turn->cli, staff, like, user));
 }
 
 static struct site_reply
-invite_again(struct turn *t, const char *id, const char *user)
+invite_again(struct turn *turn, const char *id, const char *user)
 {
-    const struct site_options *o = &t->site->options;
-    const struct live_token *found = live_token_by_id(o->tokens(o->ctx), id);
+    const struct site_options *options = &turn->site->options;
+    const struct live_token *found = live_token_by_id(options->tokens(options->ctx), id);
     if (found == NULL ||
-        (t->token.member[0] != '\0' && strcmp(t->token.member, found->member) != 0)) {
+        (turn->token.member[0] != '\0' && strcmp(turn->token.member, found->member) != 0)) {
         return refusal_of(_("It could not be done."));
     }
     struct live_token like = {0};
     memcpy(like.member, found->member, sizeof like.member);
-    return invite(t, text_view(found->name), &like, user);
+    return invite(turn, text_view(found->name), &like, user);
 }
 
 static bool
-read_roles(const struct turn *t, struct live_token *chosen)
+read_roles(const struct turn *turn, struct live_token *chosen)
 {
     char role[16];
     for (size_t i = 0;
-         i < LIVE_ROLES && live_form_value(t->q->body, "role", i, role, sizeof role) != NULL;
+         i < LIVE_ROLES && live_form_value(turn->q->body, "role", i, role, sizeof role) != NULL;
          i++) {
         if (!live_token_add_roles(chosen, role)) {
             return false;
@@ -340,71 +344,71 @@ read_roles(const struct turn *t, struct live_token *chosen)
 }
 
 static bool
-is_bound(const struct turn *t, const struct live_token *chosen)
+is_bound(const struct turn *turn, const struct live_token *chosen)
 {
-    return live_token_is_personal(chosen) && !turn_is_ticked(t, "shared");
+    return live_token_is_personal(chosen) && !turn_is_ticked(turn, "shared");
 }
 
 const char *
-tokens_action(const struct turn *t)
+tokens_action(const struct turn *turn)
 {
     static const char *const buttons[] = {"revoke", "extend", "again", "physicians", "search"};
     char value[LIVE_TOKEN_ID_CHARS];
     for (size_t i = 0; i < sizeof buttons / sizeof *buttons; i++) {
-        if (turn_field(t, buttons[i], value, sizeof value)[0] != '\0') {
+        if (turn_field(turn, buttons[i], value, sizeof value)[0] != '\0') {
             return buttons[i];
         }
     }
     struct live_token chosen = {0};
     const bool invites =
-        turn_is_ticked(t, "invite") && read_roles(t, &chosen) && is_bound(t, &chosen);
+        turn_is_ticked(turn, "invite") && read_roles(turn, &chosen) && is_bound(turn, &chosen);
     return invites ? "invite" : "create";
 }
 
 static struct site_reply
-create(struct turn *t, bool invites, const char *user)
+create(struct turn *turn, bool invites, const char *user)
 {
     char name[4 * LIVE_TOKEN_NAME_CHARS], roles[LIVE_ROLES_CHARS], days[8], *end;
     struct live_token chosen = {0};
-    if (!read_roles(t, &chosen)) {
+    if (!read_roles(turn, &chosen)) {
         return refusal_of(_("Choose roles of a person, or one role of a system."));
     }
-    const unsigned long count = strtoul(turn_field(t, "days", days, sizeof days), &end, 10);
-    if (turn_field(t, "name", name, sizeof name)[0] == '\0' || chosen.role == LIVE_NOBODY ||
+    const unsigned long count = strtoul(turn_field(turn, "days", days, sizeof days), &end, 10);
+    if (turn_field(turn, "name", name, sizeof name)[0] == '\0' || chosen.role == LIVE_NOBODY ||
         *end != '\0' || count > 3650 || (count == 0 && days[0] != '\0')) {
         return refusal_of(
             _("Enter the holder and a role. The number of days must be 1 to 3650, or empty."));
     }
-    turn_field(t, "member", chosen.member, sizeof chosen.member);
+    turn_field(turn, "member", chosen.member, sizeof chosen.member);
     if (invites) {
-        chosen.expires_s = count == 0 ? 0 : t->q->now_s + (int64_t)count * 86400;
-        return invite(t, text_trim(text_view(name)), &chosen, user);
+        chosen.expires_s = count == 0 ? 0 : turn->q->now_s + (int64_t)count * 86400;
+        return invite(turn, text_trim(text_view(name)), &chosen, user);
     }
-    return TURN_SERVICE(t, SITE_OBJECTS,
-                        token_create(t->cli, live_token_role_names(&chosen, roles), name,
-                                     (uint32_t)count, is_bound(t, &chosen), user,
+    return TURN_SERVICE(turn, SITE_OBJECTS,
+                        token_create(turn->cli, live_token_role_names(&chosen, roles), name,
+                                     (uint32_t)count, is_bound(turn, &chosen), user,
                                      chosen.member));
 }
 
 /* Whether this form is a resubmission, after a reload or the Back button.  That is assumed if
  * the same operator has changed this person's access since the form was shown. */
 static bool
-is_repeated(struct turn *t, const char *action, const char *id)
+is_repeated(struct turn *turn, const char *action, const char *id)
 {
-    const struct site_options *o = &t->site->options;
+    const struct site_options *options = &turn->site->options;
     char name[LIVE_TOKEN_NAME_CHARS], *why;
     uint32_t seen;
-    if (!text_to_u32(text_view(turn_field(t, "seen", name, sizeof name)), &seen)) {
+    if (!text_to_u32(text_view(turn_field(turn, "seen", name, sizeof name)), &seen)) {
         return false;
     }
     json_auto_t *changes =
-        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, token_list_changes(t->cli)), &why);
+        turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, token_list_changes(turn->cli)), &why);
     free(why);
-    const struct live_token *token = live_token_by_id(o->tokens(o->ctx), id);
-    turn_field(t, strcmp(action, "physicians") == 0 ? "staff" : "name", name, sizeof name);
+    const struct live_token *token = live_token_by_id(options->tokens(options->ctx), id);
+    turn_field(turn, strcmp(action, "physicians") == 0 ? "staff" : "name", name, sizeof name);
     const struct view holder = text_trim(text_view(token != NULL ? token->name : name));
     JSON_EACH (change, changes) {
-        if (change_at >= seen && json_says(change, "by_token", t->token.id) &&
+        if (change_at >= seen && json_says(change, "by_token", turn->token.id) &&
             view_equal(holder, text_trim(text_view(json_text(change, "name"))))) {
             return true;
         }
@@ -413,29 +417,30 @@ is_repeated(struct turn *t, const char *action, const char *id)
 }
 
 void
-tokens_post(struct turn *t)
+tokens_post(struct turn *turn)
 {
     char id[LIVE_TOKEN_ID_CHARS], user[LIVE_USER_CHARS];
-    struct site_reply r = {0};
+    struct site_reply reply = {0};
     /* Copy the user's name, because the session may end during a service call. */
-    memcpy(user, t->session->user, sizeof user);
-    const char *action = tokens_action(t);
-    turn_field(t, action, id, sizeof id);
-    if (strcmp(action, "search") != 0 && is_repeated(t, action, id)) {
-        r = refusal_of(_("This form was already sent, so nothing was changed. The list below "
+    memcpy(user, turn->session->user, sizeof user);
+    const char *action = tokens_action(turn);
+    turn_field(turn, action, id, sizeof id);
+    if (strcmp(action, "search") != 0 && is_repeated(turn, action, id)) {
+        reply =
+            refusal_of(_("This form was already sent, so nothing was changed. The list below "
                          "is up to date."));
     } else if (strcmp(action, "revoke") == 0) {
-        r = TURN_SERVICE(t, SITE_OBJECTS, token_revoke_id(t->cli, id, user));
+        reply = TURN_SERVICE(turn, SITE_OBJECTS, token_revoke_id(turn->cli, id, user));
     } else if (strcmp(action, "extend") == 0) {
-        r = TURN_SERVICE(t, SITE_OBJECTS, token_extend(t->cli, id, user));
+        reply = TURN_SERVICE(turn, SITE_OBJECTS, token_extend(turn->cli, id, user));
     } else if (strcmp(action, "again") == 0) {
-        r = invite_again(t, id, user);
+        reply = invite_again(turn, id, user);
     } else if (strcmp(action, "physicians") == 0) {
-        r = invitations_post_physicians(t, user);
+        reply = invitations_post_physicians(turn, user);
     } else if (strcmp(action, "search") != 0) {
-        r = create(t, strcmp(action, "invite") == 0, user);
+        reply = create(turn, strcmp(action, "invite") == 0, user);
     }
-    t->a->failed |= r.code != 0;
-    show(t, r.answers, r.code == 0 ? NULL : turn_reason(r.why));
-    site_reply_free(&r);
+    turn->a->failed |= reply.code != 0;
+    show(turn, reply.answers, reply.code == 0 ? NULL : turn_reason(reply.why));
+    site_reply_free(&reply);
 }

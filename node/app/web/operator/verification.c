@@ -33,10 +33,10 @@ add_point(struct page *list, const char *title, const char *format, ...)
 }
 
 static void
-add_fact(struct verdict *v, const char *label, const char *text)
+add_fact(struct verdict *verdict, const char *label, const char *text)
 {
     if (text[0] != '\0') {
-        page_html(&v->facts, "<p%s><span class=s>%s</span>%s</p>",
+        page_html(&verdict->facts, "<p%s><span class=s>%s</span>%s</p>",
                   strlen(text) > COLUMN_BYTES_MAX ? " class=whole" : "", label, text);
     }
 }
@@ -60,15 +60,15 @@ verdict_title(const json_t *decision)
 }
 
 static void
-add_witnesses(struct verdict *v, long long count)
+add_witnesses(struct verdict *verdict, long long count)
 {
     if (count > 0) {
-        add_point(&v->checked, _("Others have witnessed it"),
+        add_point(&verdict->checked, _("Others have witnessed it"),
                   _("Other institutions that signed this log: %lld. A later change would be "
                     "detected."),
                   count);
     } else {
-        add_point(&v->unproven, _("That others saw the same"), "%s",
+        add_point(&verdict->unproven, _("That others saw the same"), "%s",
                   _("No witness has signed this file. A later download may have a signature."));
     }
 }
@@ -76,376 +76,384 @@ add_witnesses(struct verdict *v, long long count)
 /* ---- a result ---- */
 
 static void
-add_standing(struct verdict *v, const json_t *o)
+add_standing(struct verdict *verdict, const json_t *answer)
 {
-    const json_t *recalled = json_object_get(o, "recalled");
+    const json_t *recalled = json_object_get(answer, "recalled");
     if (json_is_object(recalled)) {
-        page_html(&v->sentence, "%s",
+        page_html(&verdict->sentence, "%s",
                   json_says(recalled, "what", "withdrawn") ? _(", but it was withdrawn later")
                                                            : _(", but it was corrected later"));
-        add_point(&v->checked, _("This result is no longer current"), "%s",
+        add_point(&verdict->checked, _("This result is no longer current"), "%s",
                   _("The issuer's log says so. Ask for the evidence of the current result."));
     } else if (!json_is_false(recalled)) {
-        page_html(&v->sentence, "%s",
+        page_html(&verdict->sentence, "%s",
                   _("; this node cannot tell whether it was corrected later"));
-        add_point(&v->unproven, _("Whether it is still current"), "%s",
+        add_point(&verdict->unproven, _("Whether it is still current"), "%s",
                   _("This part of the issuer's log has not arrived here."));
     } else {
-        page_html(&v->sentence, "%s", _(", and no correction or withdrawal is known"));
-        add_point(&v->checked, _("The issuer's later entries were searched"),
-                  json_has_text(v->node, "heard")
+        page_html(&verdict->sentence, "%s", _(", and no correction or withdrawal is known"));
+        add_point(&verdict->checked, _("The issuer's later entries were searched"),
+                  json_has_text(verdict->node, "heard")
                       ? _("This node has them up to %s.")
                       : _("The search covered the entries that this node has.%s"),
-                  time_text(json_text(v->node, "heard")).text);
+                  time_text(json_text(verdict->node, "heard")).text);
     }
-    v->grade = json_is_false(recalled) ? v->grade : GRADE_LIMITED;
+    verdict->grade = json_is_false(recalled) ? verdict->grade : GRADE_LIMITED;
 }
 
 static void
-add_decisions(struct verdict *v, const json_t *o)
+add_decisions(struct verdict *verdict, const json_t *answer)
 {
-    JSON_EACH (d, json_object_get(o, "decisions")) {
-        if (json_flag(d, "replayed")) {
-            add_point(&v->checked, _("The verdict was recomputed, and is the same"),
-                      _("\"%s\" for %s, by the rules of that time."), verdict_title(d),
-                      json_text(d, "receiver_name"));
+    JSON_EACH (decision, json_object_get(answer, "decisions")) {
+        if (json_flag(decision, "replayed")) {
+            add_point(&verdict->checked, _("The verdict was recomputed, and is the same"),
+                      _("\"%s\" for %s, by the rules of that time."), verdict_title(decision),
+                      json_text(decision, "receiver_name"));
         } else {
-            add_point(&v->unproven, _("Whether the verdict is right"),
-                      _("This node cannot recompute \"%s\"."), verdict_title(d));
+            add_point(&verdict->unproven, _("Whether the verdict is right"),
+                      _("This node cannot recompute \"%s\"."), verdict_title(decision));
         }
     }
 }
 
 static void
-describe_report(struct verdict *v, const json_t *o)
+describe_report(struct verdict *verdict, const json_t *answer)
 {
-    const json_t *items = json_object_get(o, "items"), *first = json_array_get(items, 0);
-    const struct phrase item =
-        phrase_item(&v->desk, json_text(first, json_has_text(first, "item") ? "item" : "name"));
-    struct phrase day = time_text(json_text(o, "reported_at"));
+    const json_t *items = json_object_get(answer, "items"), *first = json_array_get(items, 0);
+    const struct phrase item = phrase_item(
+        &verdict->desk, json_text(first, json_has_text(first, "item") ? "item" : "name"));
+    struct phrase day = time_text(json_text(answer, "reported_at"));
     day.text[strcspn(day.text, " ")] = '\0';
-    page_html(&v->sentence,
+    page_html(&verdict->sentence,
               day.text[0] != '\0' ? _("this result of %s was issued by %s on %s")
                                   : _("this result of %s was issued by %s%s"),
-              item.text, v->author, day.text);
-    add_fact(v, _("Patient's name"), json_text(o, "patient"));
-    add_fact(v, _("Date of birth"),
-             json_text(json_object_get(o, "patient_detail"), "birth_date"));
+              item.text, verdict->author, day.text);
+    add_fact(verdict, _("Patient's name"), json_text(answer, "patient"));
+    add_fact(verdict, _("Date of birth"),
+             json_text(json_object_get(answer, "patient_detail"), "birth_date"));
     JSON_EACH (row, items) {
         const char *unit = json_text(row, "unit");
         json_auto_t *value =
             json_sprintf("%s%s%s", json_text(row, "value"), unit_gap(unit), unit_text(unit));
-        add_fact(v, _("Result"), json_string_value(value));
+        add_fact(verdict, _("Result"), json_string_value(value));
     }
-    add_fact(v, _("Diagnostic impression"), json_text(o, "impression"));
-    add_fact(v, _("Sampled or examined"), time_text(json_text(first, "examined_at")).text);
-    add_fact(v, _("Report number"), json_text(o, "report_id"));
+    add_fact(verdict, _("Diagnostic impression"), json_text(answer, "impression"));
+    add_fact(verdict, _("Sampled or examined"),
+             time_text(json_text(first, "examined_at")).text);
+    add_fact(verdict, _("Report number"), json_text(answer, "report_id"));
 }
 
 static void
-describe_result(struct verdict *v, const json_t *o)
+describe_result(struct verdict *verdict, const json_t *answer)
 {
-    const bool is_whole = json_flag(o, "opened");
-    v->author = json_text(o, json_has_text(o, "issuer_name") ? "issuer_name" : "issuer");
+    const bool is_whole = json_flag(answer, "opened");
+    verdict->author =
+        json_text(answer, json_has_text(answer, "issuer_name") ? "issuer_name" : "issuer");
     if (is_whole) {
-        describe_report(v, o);
+        describe_report(verdict, answer);
     } else {
-        v->grade = GRADE_LIMITED;
-        page_html(&v->sentence, _("this proves only that %s published some result"), v->author);
-        add_point(&v->unproven, _("The patient, the result and the verdict"), "%s",
+        verdict->grade = GRADE_LIMITED;
+        page_html(&verdict->sentence, _("this proves only that %s published some result"),
+                  verdict->author);
+        add_point(&verdict->unproven, _("The patient, the result and the verdict"), "%s",
                   _("The report was removed from this file. Ask for the whole file."));
     }
-    add_standing(v, o);
-    add_point(&v->checked, _("Nothing was altered"), "%s",
+    add_standing(verdict, answer);
+    add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
-    add_point(&v->checked, _("The hospital was a member then"), "%s",
+    add_point(&verdict->checked, _("The hospital was a member then"), "%s",
               _("The signed list of members says so."));
-    add_witnesses(v, json_number(json_object_get(o, "cosigned"), "by"));
-    add_decisions(v, o);
-    add_point(&v->unproven, _("Whether it was measured correctly"), "%s",
+    add_witnesses(verdict, json_number(json_object_get(answer, "cosigned"), "by"));
+    add_decisions(verdict, answer);
+    add_point(&verdict->unproven, _("Whether it was measured correctly"), "%s",
               _("The file proves only what the hospital published."));
     add_point(
-        &v->unproven, _("What the physician ordered, and when"), "%s",
+        &verdict->unproven, _("What the physician ordered, and when"), "%s",
         _("The file states the order and the time of the verdict, but cannot prove them."));
-    add_point(&v->unproven, _("Whether the physician accepted the result"), "%s",
+    add_point(&verdict->unproven, _("Whether the physician accepted the result"), "%s",
               _("The ordering hospital's exchange log records that."));
 }
 
 /* ---- logs and their entries ---- */
 
 static void
-add_limits_of_log(struct verdict *v)
+add_limits_of_log(struct verdict *verdict)
 {
-    add_point(&v->unproven, _("Whether the entries tell what really happened"), "%s",
+    add_point(&verdict->unproven, _("Whether the entries tell what really happened"), "%s",
               _("The nightly audit recomputes the verdicts and compares the hospitals' logs. "
                 "To check more, compare a sample with the medical records."));
 }
 
 static void
-describe_log(struct verdict *v, const json_t *o)
+describe_log(struct verdict *verdict, const json_t *answer)
 {
-    const json_t *log = json_object_get(o, "counts");
+    const json_t *log = json_object_get(answer, "counts");
     const long long size = json_number(log, "size"), held = json_number(log, "home_size");
-    if (json_number(o, "damages") > 0) {
-        v->grade = GRADE_FAILED;
-        page_html(&v->sentence, _("this log is damaged, or is not what %s signed before"),
-                  v->author);
+    if (json_number(answer, "damages") > 0) {
+        verdict->grade = GRADE_FAILED;
+        page_html(&verdict->sentence, _("this log is damaged, or is not what %s signed before"),
+                  verdict->author);
         return;
     }
-    if (!json_flag(o, "sound")) {
-        v->grade = GRADE_UNKNOWN;
-        page_html(&v->sentence,
+    if (!json_flag(answer, "sound")) {
+        verdict->grade = GRADE_UNKNOWN;
+        page_html(&verdict->sentence,
                   _("this node cannot tell whether this is the log of %s. If that log has not "
                     "arrived here yet, check again when it has"),
-                  v->author);
+                  verdict->author);
         return;
     }
-    if (v->grade != GRADE_PASSED) {
-        page_html(&v->sentence,
+    if (verdict->grade != GRADE_PASSED) {
+        page_html(&verdict->sentence,
                   _("%s signed this log of %lld entries, but it has the faults below"),
-                  v->author, size);
+                  verdict->author, size);
     } else if (held > size) {
-        v->grade = GRADE_LIMITED;
+        verdict->grade = GRADE_LIMITED;
         page_html(
-            &v->sentence,
+            &verdict->sentence,
             _("%s signed this log of %lld entries, but the file lacks %lld later ones that "
               "this node has"),
-            v->author, size, held - size);
+            verdict->author, size, held - size);
     } else {
-        page_html(&v->sentence,
+        page_html(&verdict->sentence,
                   _("%s signed this log of %lld entries, and none was altered or left out"),
-                  v->author, size);
+                  verdict->author, size);
     }
-    add_point(&v->checked, _("Nothing was altered"), "%s",
+    add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
     if (held > 0) {
-        add_point(&v->checked, _("It agrees with what this node received before"),
+        add_point(&verdict->checked, _("It agrees with what this node received before"),
                   _("This node has %lld entries of the log."), held);
     }
     if (held < size) {
-        add_point(&v->unproven, _("That its newest entries were never rewritten"),
+        add_point(&verdict->unproven, _("That its newest entries were never rewritten"),
                   _("This node has no copy of %lld entries, so it could not compare them."),
                   size - held);
     }
-    add_limits_of_log(v);
+    add_limits_of_log(verdict);
     add_point(
-        &v->unproven, _("That the hospital logged nothing else"),
+        &verdict->unproven, _("That the hospital logged nothing else"),
         _("Later entries are not in the file. This node knows %zu other logs of the hospital."),
         json_array_size(json_object_get(log, "others")));
 }
 
 static void
-describe_entry(struct verdict *v, const json_t *o)
+describe_entry(struct verdict *verdict, const json_t *answer)
 {
-    const json_t *entry = json_object_get(o, "entry");
+    const json_t *entry = json_object_get(answer, "entry");
     if (entry == NULL) {
-        page_html(&v->sentence, _("%s signed that its log had %lld entries"), v->author,
-                  json_number(o, "size"));
+        page_html(&verdict->sentence, _("%s signed that its log had %lld entries"),
+                  verdict->author, json_number(answer, "size"));
     } else {
-        page_html(&v->sentence, _("%s wrote this entry into its log"), v->author);
+        page_html(&verdict->sentence, _("%s wrote this entry into its log"), verdict->author);
     }
-    add_fact(v, _("Time"), time_text(json_text(entry, "at")).text);
+    add_fact(verdict, _("Time"), time_text(json_text(entry, "at")).text);
     if (json_has_text(entry, "item")) {
-        add_fact(v, _("Examination"), phrase_item(&v->desk, json_text(entry, "item")).text);
-        add_fact(v, _("Verdict of the rules"), verdict_title(entry));
+        add_fact(verdict, _("Examination"),
+                 phrase_item(&verdict->desk, json_text(entry, "item")).text);
+        add_fact(verdict, _("Verdict of the rules"), verdict_title(entry));
     } else if (json_flag(entry, "repeated")) {
-        add_fact(v, _("The physician's choice"),
+        add_fact(verdict, _("The physician's choice"),
                  json_number(entry, "reasons") > 0 ? _("Repeated, with a reason")
                                                    : _("Repeated, without a reason"));
     } else if (json_says(entry, "kind", "outcome")) {
-        add_fact(v, _("The physician's choice"), _("Accepted the result"));
+        add_fact(verdict, _("The physician's choice"), _("Accepted the result"));
     }
-    add_point(&v->checked, _("Nothing was altered"), "%s",
+    add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
-    add_witnesses(v, json_number(o, "cosigned_by"));
-    add_limits_of_log(v);
+    add_witnesses(verdict, json_number(answer, "cosigned_by"));
+    add_limits_of_log(verdict);
 }
 
 /* Describe the evidence of a repeat, using the sentences that `huren verify` supplies. */
 static void
-describe_repeat(struct verdict *v, const json_t *o)
+describe_repeat(struct verdict *verdict, const json_t *answer)
 {
-    page_html(&v->sentence, "%s", json_text(o, "conclusion"));
-    JSON_EACH (line, json_object_get(o, "statement")) {
-        add_fact(v, json_text(line, "label"), json_text(line, "text"));
+    page_html(&verdict->sentence, "%s", json_text(answer, "conclusion"));
+    JSON_EACH (line, json_object_get(answer, "statement")) {
+        add_fact(verdict, json_text(line, "label"), json_text(line, "text"));
     }
-    add_point(&v->checked, _("Nothing was altered"), "%s",
+    add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
-    if (json_flag(o, "confirmed")) {
-        add_point(&v->checked, _("The verdict was recomputed, and is the same"),
-                  _("\"%s\" for %s, by the rules of that time."), verdict_title(o),
-                  json_text(o, "hospital_name"));
+    if (json_flag(answer, "confirmed")) {
+        add_point(&verdict->checked, _("The verdict was recomputed, and is the same"),
+                  _("\"%s\" for %s, by the rules of that time."), verdict_title(answer),
+                  json_text(answer, "hospital_name"));
     } else {
-        v->grade = GRADE_LIMITED;
+        verdict->grade = GRADE_LIMITED;
     }
-    add_witnesses(v, json_number(o, "cosigned_by"));
-    JSON_EACH (line, json_object_get(o, "not_proven")) {
-        add_point(&v->unproven, json_text(line, "label"), "%s", json_text(line, "text"));
+    add_witnesses(verdict, json_number(answer, "cosigned_by"));
+    JSON_EACH (line, json_object_get(answer, "not_proven")) {
+        add_point(&verdict->unproven, json_text(line, "label"), "%s", json_text(line, "text"));
     }
 }
 
 static void
-describe_fork(struct verdict *v, const json_t *o)
+describe_fork(struct verdict *verdict, const json_t *answer)
 {
-    v->grade = GRADE_LIMITED;
-    if (json_has_text(o, "pack")) {
-        page_html(&v->sentence, "%s",
+    verdict->grade = GRADE_LIMITED;
+    if (json_has_text(answer, "pack")) {
+        page_html(&verdict->sentence, "%s",
                   _("the authority signed two different texts as one version of its rules"));
     } else {
-        page_html(&v->sentence,
+        page_html(&verdict->sentence,
                   _("%s signed two versions of its log that contradict each other"),
-                  json_text(o, "name"));
+                  json_text(answer, "name"));
     }
-    add_point(&v->checked, _("Both signatures are genuine"), "%s",
+    add_point(&verdict->checked, _("Both signatures are genuine"), "%s",
               _("The two versions cannot both be true."));
-    add_point(&v->unproven, _("Who signed, and why"), "%s",
+    add_point(&verdict->unproven, _("Who signed, and why"), "%s",
               _("A stolen key or a restored backup can cause this too."));
 }
 
 /* ---- the page ---- */
 
 static void
-find_author(struct verdict *v, const json_t *status, const char *log)
+find_author(struct verdict *verdict, const json_t *status, const char *log)
 {
-    struct origin o;
-    if (origin_parse(text_view(log), &o) != STATUS_OK) {
+    struct origin origin;
+    if (origin_parse(text_view(log), &origin) != STATUS_OK) {
         return;
     }
     JSON_EACH (network, json_object_get(status, "networks")) {
         JSON_EACH (member, json_object_get(network, "members")) {
-            if (json_says(network, "network", o.network) &&
-                json_says(member, "institution", o.institution)) {
-                v->node = member;
+            if (json_says(network, "network", origin.network) &&
+                json_says(member, "institution", origin.institution)) {
+                verdict->node = member;
             }
         }
     }
-    v->author = json_has_text(v->node, "name") ? json_text(v->node, "name") : log;
+    verdict->author =
+        json_has_text(verdict->node, "name") ? json_text(verdict->node, "name") : log;
 }
 
-/* Describe the verified file by its kind.  `o` is the last object that `huren verify` returned,
- * or NULL. */
+/* Describe the verified file by its kind.  `answer` is the last object that `huren verify`
+ * returned, or NULL. */
 static void
-describe(struct verdict *v, const json_t *status, const json_t *o, int code)
+describe(struct verdict *verdict, const json_t *status, const json_t *answer, int code)
 {
-    v->grade = code == 0 ? GRADE_PASSED : GRADE_LIMITED;
-    if (json_object_get(o, "summary") != NULL) {
-        find_author(v, status, json_text(json_object_get(o, "counts"), "log"));
-        describe_log(v, o);
-    } else if (json_says(o, "kind", "repeat")) {
-        describe_repeat(v, o);
-    } else if (json_has_text(o, "issuer")) {
-        find_author(v, status, json_text(o, "origin"));
-        describe_result(v, o);
+    verdict->grade = code == 0 ? GRADE_PASSED : GRADE_LIMITED;
+    if (json_object_get(answer, "summary") != NULL) {
+        find_author(verdict, status, json_text(json_object_get(answer, "counts"), "log"));
+        describe_log(verdict, answer);
+    } else if (json_says(answer, "kind", "repeat")) {
+        describe_repeat(verdict, answer);
+    } else if (json_has_text(answer, "issuer")) {
+        find_author(verdict, status, json_text(answer, "origin"));
+        describe_result(verdict, answer);
     } else if (code == 1) {
-        v->grade = GRADE_FAILED;
-        page_html(&v->sentence, "%s",
+        verdict->grade = GRADE_FAILED;
+        page_html(&verdict->sentence, "%s",
                   _("the file does not match what was signed or what this node knows, so it "
                     "proves nothing"));
     } else if (code != 0) {
-        v->grade = GRADE_UNKNOWN;
-        page_html(&v->sentence, "%s",
+        verdict->grade = GRADE_UNKNOWN;
+        page_html(&verdict->sentence, "%s",
                   _("this node cannot read the file, or lacks what the check needs"));
-    } else if (json_has_text(o, "log")) {
-        find_author(v, status, json_text(o, "log"));
-        describe_entry(v, o);
+    } else if (json_has_text(answer, "log")) {
+        find_author(verdict, status, json_text(answer, "log"));
+        describe_entry(verdict, answer);
     } else {
-        describe_fork(v, o);
+        describe_fork(verdict, answer);
     }
 }
 
 static void
-add_caveats_and_root(struct verdict *v, const json_t *o)
+add_caveats_and_root(struct verdict *verdict, const json_t *answer)
 {
-    JSON_EACH (caveat, json_object_get(o, "caveats")) {
-        add_point(&v->unproven, json_text(caveat, "label"), "%s", json_text(caveat, "text"));
+    JSON_EACH (caveat, json_object_get(answer, "caveats")) {
+        add_point(&verdict->unproven, json_text(caveat, "label"), "%s",
+                  json_text(caveat, "text"));
     }
-    if (json_flag(o, "disputed")) {
-        v->grade = GRADE_DISPUTED;
+    if (json_flag(answer, "disputed")) {
+        verdict->grade = GRADE_DISPUTED;
     }
 
-    const json_t *root = json_object_get(o, "root");
+    const json_t *root = json_object_get(answer, "root");
     if (root != NULL) {
-        add_point(&v->checked, _("The keys follow from this node's root"),
+        add_point(&verdict->checked, _("The keys follow from this node's root"),
                   _("Version %lld, fingerprint <code>%s</code>"), json_number(root, "version"),
                   json_text(root, "fingerprint"));
     }
 }
 
 static void
-put_part(struct page *p, const char *look, const char *title, struct page *points)
+put_part(struct page *page, const char *look, const char *title, struct page *points)
 {
     if (points->size > 0) {
-        page_html(p, "<section class=\"card checks %s\"><h2>%s</h2><ul class=list>", look,
+        page_html(page, "<section class=\"card checks %s\"><h2>%s</h2><ul class=list>", look,
                   title);
-        page_markup(p, points->bytes);
-        page_html(p, "</ul></section>");
+        page_markup(page, points->bytes);
+        page_html(page, "</ul></section>");
     }
     free(points->bytes);
 }
 
-/* Write the verdict, and free the texts of `v`. */
+/* Write the verdict, and free the texts of `verdict`. */
 static void
-put_verdict(struct page *p, struct verdict *v, const json_t *answers)
+put_verdict(struct page *page, struct verdict *verdict, const json_t *answers)
 {
     static const char *const leads[][2] = {[GRADE_PASSED] = {"ok", N_("Verified: ")},
                                            [GRADE_LIMITED] = {"ask", N_("Take note: ")},
                                            [GRADE_DISPUTED] = {"bad", N_("Disputed: ")},
                                            [GRADE_UNKNOWN] = {"ask", N_("Not checked: ")},
                                            [GRADE_FAILED] = {"bad", N_("Not verified: ")}};
-    page_html(p, "<div class=sum><h1><span class=%s>%s</span>", leads[v->grade][0],
-              _(leads[v->grade][1]));
-    page_markup(p, v->sentence.bytes);
-    page_html(p, "</h1><button class=main id=print>%s</button></div>",
+    page_html(page, "<div class=sum><h1><span class=%s>%s</span>", leads[verdict->grade][0],
+              _(leads[verdict->grade][1]));
+    page_markup(page, verdict->sentence.bytes);
+    page_html(page, "</h1><button class=main id=print>%s</button></div>",
               _("Print the conclusion"));
-    JSON_EACH (f, answers) {
-        if (json_has_text(f, "finding") && f_at < FINDINGS_SHOWN) {
-            page_html(p, "<p class=tell><span>%s</span></p>", json_text(f, "what"));
+    JSON_EACH (file_answer, answers) {
+        if (json_has_text(file_answer, "finding") && file_answer_at < FINDINGS_SHOWN) {
+            page_html(page, "<p class=tell><span>%s</span></p>",
+                      json_text(file_answer, "what"));
         }
     }
-    if (v->facts.size > 0) {
-        page_html(p, "<div class=\"card stated\">");
-        page_markup(p, v->facts.bytes);
-        page_html(p, "</div>");
+    if (verdict->facts.size > 0) {
+        page_html(page, "<div class=\"card stated\">");
+        page_markup(page, verdict->facts.bytes);
+        page_html(page, "</div>");
     }
-    page_html(p, "<div class=row>");
-    put_part(p, "proven", _("What was checked"), &v->checked);
-    put_part(p, "", _("What is not proven"), &v->unproven);
-    page_html(p, "</div>");
-    free(v->sentence.bytes);
-    free(v->facts.bytes);
+    page_html(page, "<div class=row>");
+    put_part(page, "proven", _("What was checked"), &verdict->checked);
+    put_part(page, "", _("What is not proven"), &verdict->unproven);
+    page_html(page, "</div>");
+    free(verdict->sentence.bytes);
+    free(verdict->facts.bytes);
 }
 
 void
-verification_post(struct turn *t)
+verification_post(struct turn *turn)
 {
     struct view file;
-    struct page p = {0};
+    struct page page = {0};
     char *why;
-    memcpy(t->back, "/oversight", sizeof "/oversight");
-    if (!turn_file(t, "file", &file)) {
-        turn_say(t, 400, _("Choose a file first."));
+    memcpy(turn->back, "/oversight", sizeof "/oversight");
+    if (!turn_file(turn, "file", &file)) {
+        turn_say(turn, 400, _("Choose a file first."));
         return;
     }
-    json_auto_t *status = turn_list(t, "status", json_object(), &why);
-    struct site_reply found = TURN_SERVICE(t, SITE_OBJECTS, verify_upload(t->cli, file));
-    struct site_reply printed = TURN_SERVICE(t, SITE_TEXT, verify_upload(t->cli, file));
-    struct verdict v = {.desk.policy = t->site->options.policy(t->site->options.ctx),
-                        .author = _("its hospital")};
+    json_auto_t *status = turn_list(turn, "status", json_object(), &why);
+    struct site_reply found = TURN_SERVICE(turn, SITE_OBJECTS, verify_upload(turn->cli, file));
+    struct site_reply printed = TURN_SERVICE(turn, SITE_TEXT, verify_upload(turn->cli, file));
+    struct verdict verdict = {.desk.policy =
+                                  turn->site->options.policy(turn->site->options.ctx),
+                              .author = _("its hospital")};
     const json_t *last = json_array_get(found.answers, json_array_size(found.answers) - 1);
-    describe(&v, json_array_get(status, 0), last, found.code);
-    add_caveats_and_root(&v, last);
-    turn_frame(t, &p, _("Check evidence"), NULL);
-    page_html(&p, "<div class=verified>");
-    put_verdict(&p, &v, found.answers);
-    page_html(&p,
+    describe(&verdict, json_array_get(status, 0), last, found.code);
+    add_caveats_and_root(&verdict, last);
+    turn_frame(turn, &page, _("Check evidence"), NULL);
+    page_html(&page, "<div class=verified>");
+    put_verdict(&page, &verdict, found.answers);
+    page_html(&page,
               "<details class=card%s><summary>%s</summary><pre class=in>%s%s</pre></details>"
               "<p class=screen><a class=btn href=/oversight>%s</a></p></div>"
               "<script src=/clinic.js></script>",
               found.code != 0 && json_array_size(found.answers) == 0 ? " open" : "",
               _("Technical details, for auditors"), printed.text, printed.why,
               _("Check another file"));
-    turn_page(t, &p);
-    t->a->scripts = true;
+    turn_page(turn, &page);
+    turn->a->scripts = true;
     site_reply_free(&found);
     site_reply_free(&printed);
     free(why);

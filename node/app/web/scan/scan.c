@@ -15,38 +15,38 @@ static const char too_long[] = N_("This is more than the codes of a report. Scan
                                   "time, or upload a photograph.");
 
 void
-scan_put_field(struct page *p, const struct live_session *s)
+scan_put_field(struct page *page, const struct live_session *session)
 {
     const char *hint = _("Scan a printed report's QR code");
-    page_html(p,
+    page_html(page,
               "<span id=scan class=screen data-at=\"%s/photo\" data-failed=\"%s\" "
               "data-limit=%d data-too-long=\"%s\"><b class=ask role=status></b> <input name=qr "
               "size=30 autocomplete=one-time-code aria-label=\"%s\" placeholder=\"%s\">",
-              s->base, _("The photograph was not sent. It may have at most 16 MB."),
+              session->base, _("The photograph was not sent. It may have at most 16 MB."),
               CODES_MAX * (CODE_CHARS + 1), _(too_long), hint, hint);
-    page_html(p,
+    page_html(page,
               " <button class=link formnovalidate formaction=\"%s/scan\">%s</button> <label "
               "class=link>%s<input class=heard type=file accept=\"image/jpeg,image/png\">"
               "</label></span><script src=/scan.js></script>",
-              s->base, _("Read the QR code"), _("Upload a photograph"));
+              session->base, _("Read the QR code"), _("Upload a photograph"));
 }
 
 void
-scan_put_note(struct page *p, const struct live_view *v)
+scan_put_note(struct page *page, const struct live_view *view)
 {
-    if (json_has_text(v->asked, "scan_note")) {
-        page_html(p, "<p class=\"tell warning\" role=alert>%s</p>",
-                  json_text(v->asked, "scan_note"));
-        (void)json_object_del(v->asked, "scan_note");
+    if (json_has_text(view->asked, "scan_note")) {
+        page_html(page, "<p class=\"tell warning\" role=alert>%s</p>",
+                  json_text(view->asked, "scan_note"));
+        (void)json_object_del(view->asked, "scan_note");
     }
 }
 
 bool
-scan_was_sent(const struct turn *t)
+scan_was_sent(const struct turn *turn)
 {
     /* Even a value that does not fit leaves its first byte in this buffer. */
     char first[2] = "";
-    (void)live_form_value(t->q->body, "qr", 0, first, sizeof first);
+    (void)live_form_value(turn->q->body, "qr", 0, first, sizeof first);
     return first[0] != '\0';
 }
 
@@ -60,17 +60,19 @@ scan_refuse(json_t *asked, const char *why)
 /* Append the posted QR codes, which are separated by commas, to `texts`.  Normalize case and
  * width, because Caps Lock and a Chinese input method alter a scanner's keystrokes. */
 static enum status
-add_typed(const struct turn *t, struct scan *s, json_t *texts)
+add_typed(const struct turn *turn, struct scan *scan, json_t *texts)
 {
     char *rest;
-    if (turn_field(t, "qr", s->typed, sizeof s->typed)[0] == '\0' && scan_was_sent(t)) {
+    if (turn_field(turn, "qr", scan->typed, sizeof scan->typed)[0] == '\0' &&
+        scan_was_sent(turn)) {
         return STATUS_TOO_BIG;
     }
-    const size_t count = text_narrow(text_trim(text_view(s->typed)), (uint8_t *)s->narrow);
+    const size_t count =
+        text_narrow(text_trim(text_view(scan->typed)), (uint8_t *)scan->narrow);
     for (size_t i = 0; i < count; i++) {
-        s->narrow[i] = (char)toupper((uint8_t)s->narrow[i]);
+        scan->narrow[i] = (char)toupper((uint8_t)scan->narrow[i]);
     }
-    for (const char *one = strtok_r(s->narrow, ",", &rest); one != NULL;
+    for (const char *one = strtok_r(scan->narrow, ",", &rest); one != NULL;
          one = strtok_r(NULL, ",", &rest)) {
         (void)json_array_append_new(texts, json_string(one));
     }
@@ -80,16 +82,16 @@ add_typed(const struct turn *t, struct scan *s, json_t *texts)
 /* Add the QR codes of each complete report to `whole`.  If a report is incomplete, save all
  * `texts` in `asked` for the next scan. */
 static enum status
-join(struct scan *s, json_t *texts, json_t *asked, json_t *whole)
+join(struct scan *scan, json_t *texts, json_t *asked, json_t *whole)
 {
     char text[CODE_CHARS + 1];
     struct codes_slip slip;
     size_t next = 0;
     enum status st;
     JSON_EACH (one, texts) {
-        TRY(codes_add(&s->codes, text_view(json_string_value(one))));
+        TRY(codes_add(&scan->codes, text_view(json_string_value(one))));
     }
-    while ((st = codes_next(&s->codes, &next, s->slip, &slip)) == STATUS_OK) {
+    while ((st = codes_next(&scan->codes, &next, scan->slip, &slip)) == STATUS_OK) {
         if (slip.missing > 0) {
             (void)json_object_set(asked, "scan_parts", texts);
             (void)json_object_set_new(
@@ -119,36 +121,37 @@ refusal_of(enum status st)
 }
 
 json_t *
-scan_question(const struct turn *t, struct live_view *v)
+scan_question(const struct turn *turn, struct live_view *view)
 {
-    json_t *known = json_object_get(v->question, "qr_codes");
-    json_t *parts = json_object_get(v->asked, "scan_parts");
+    json_t *known = json_object_get(view->question, "qr_codes");
+    json_t *parts = json_object_get(view->asked, "scan_parts");
     json_auto_t *texts = json_array(), *whole = json_array();
-    struct scan *s = xcalloc(1, sizeof *s);
+    struct scan *scan = xcalloc(1, sizeof *scan);
     (void)json_array_extend(texts, parts != NULL ? parts : known);
-    (void)json_object_del(v->asked, "scan_parts");
-    enum status st = add_typed(t, s, texts);
-    THEN(st, join(s, texts, v->asked, whole));
-    free_secret(s, sizeof *s);
+    (void)json_object_del(view->asked, "scan_parts");
+    enum status st = add_typed(turn, scan, texts);
+    THEN(st, join(scan, texts, view->asked, whole));
+    free_secret(scan, sizeof *scan);
     if (st != STATUS_OK) {
-        scan_refuse(v->asked, refusal_of(st));
+        scan_refuse(view->asked, refusal_of(st));
     }
     if (st != STATUS_OK || json_array_size(whole) <= json_array_size(known)) {
         return NULL;
     }
-    json_t *question = json_deep_copy(v->question);
+    json_t *question = json_deep_copy(view->question);
     (void)json_object_set(question, "qr_codes", whole);
     return question;
 }
 
 static void
-post_photo(struct turn *t)
+post_photo(struct turn *turn)
 {
     struct view photo = text_view("");
-    (void)turn_file(t, "photo", &photo);
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, slips_scan_photo(t->cli, photo));
-    turn_plain(t, r.code == 0 ? 200 : 422, r.code == 0 ? r.text : turn_reason(r.why));
-    site_reply_free(&r);
+    (void)turn_file(turn, "photo", &photo);
+    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, slips_scan_photo(turn->cli, photo));
+    turn_plain(turn, reply.code == 0 ? 200 : 422,
+               reply.code == 0 ? reply.text : turn_reason(reply.why));
+    site_reply_free(&reply);
 }
 
 const struct route scan_routes[] = {{ROUTE_UPLOAD, "/photo",

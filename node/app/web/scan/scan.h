@@ -12,15 +12,15 @@
 extern const struct route scan_routes[];
 
 /* Write the input for QR codes.  Call this once per page, inside the order's form. */
-void scan_put_field(struct page *p, const struct live_session *s);
+void scan_put_field(struct page *page, const struct live_session *session);
 /* Write the message about the last scan, if any, and clear it. */
-void scan_put_note(struct page *p, const struct live_view *v);
+void scan_put_note(struct page *page, const struct live_view *view);
 
 /* Whether the posted form contains a QR code. */
-bool scan_was_sent(const struct turn *t);
+bool scan_was_sent(const struct turn *turn);
 /* Return a copy of the view's request with the posted QR codes added.  Return NULL if a code is
  * refused or they complete no new report; scan_put_note then shows any reason. */
-json_t *scan_question(const struct turn *t, struct live_view *v);
+json_t *scan_question(const struct turn *turn, struct live_view *view);
 /* Save the reason for a refusal in a view's `asked` object, for scan_put_note, and discard any
  * partial scan. */
 void scan_refuse(json_t *asked, const char *why);

@@ -8,90 +8,92 @@
 #include "node/exchange/paper/qr.h"
 
 static void
-begin_page(struct turn *t, struct page *p, const char *title, const char *alert)
+begin_page(struct turn *turn, struct page *page, const char *title, const char *alert)
 {
-    turn_begin(t, p, title);
+    turn_begin(turn, page, title);
     if (alert != NULL) {
-        page_html(p, "<p class=alert role=alert>%s</p>", alert);
+        page_html(page, "<p class=alert role=alert>%s</p>", alert);
     }
 }
 
 static void
-begin_form(struct page *p, const char *action)
+begin_form(struct page *page, const char *action)
 {
-    page_html(p, "<form class=\"card in form narrow\" method=post action=%s>", action);
+    page_html(page, "<form class=\"card in form narrow\" method=post action=%s>", action);
 }
 
 static void
-put_password(struct page *p, const char *label, const char *name, bool required)
+put_password(struct page *page, const char *label, const char *name, bool required)
 {
-    page_html(p, "<label>%s<input name=%s type=password autocomplete=off%s></label>", label,
+    page_html(page, "<label>%s<input name=%s type=password autocomplete=off%s></label>", label,
               name, required ? " required" : "");
 }
 
 /* Write the field for the authenticator's code.  Show the server's time too, since the user
  * cannot otherwise tell that its clock has drifted. */
 static void
-put_code(const struct turn *t, struct page *p, const char *label)
+put_code(const struct turn *turn, struct page *page, const char *label)
 {
     char now[CHARTER_TIME_CHARS];
-    charter_time_text(t->q->now_s, now);
+    charter_time_text(turn->q->now_s, now);
     now[strlen("YYYY-MM-DD")] = ' ';
     now[strlen("YYYY-MM-DD hh:mm:ss")] = '\0';
     page_html(
-        p,
+        page,
         "<label>%s<input name=code inputmode=numeric autocomplete=off></label><p class=note>",
         label);
-    page_html(p,
+    page_html(page,
               _("The server's time was %s (Beijing) when this page opened. If it is half a "
                 "minute off, codes fail: tell the IT department."),
               now);
-    page_html(p, "</p>");
+    page_html(page, "</p>");
 }
 
 /* Let the user choose her institution, because staff numbers are unique only within one. */
 static void
-put_institutions(struct turn *t, struct page *p)
+put_institutions(struct turn *turn, struct page *page)
 {
-    const json_t *members = turn_members(t);
-    char chosen[sizeof t->token.member];
+    const json_t *members = turn_members(turn);
+    char chosen[sizeof turn->token.member];
     if (json_array_size(members) < 2) {
         return;
     }
-    turn_field(t, "member", chosen, sizeof chosen);
-    page_html(p, "<label>%s<select name=member>", _("Works for"));
+    turn_field(turn, "member", chosen, sizeof chosen);
+    page_html(page, "<label>%s<select name=member>", _("Works for"));
     JSON_EACH (one, members) {
         const char *code = one_at == 0 ? "" : json_text(one, "institution");
-        html_option(p, code, json_text(one, "name"), chosen);
+        html_option(page, code, json_text(one, "name"), chosen);
     }
-    page_html(p, "</select></label>");
+    page_html(page, "</select></label>");
 }
 
 void
-forms_sign_in(struct turn *t, const char *alert, const char *done)
+forms_sign_in(struct turn *turn, const char *alert, const char *done)
 {
-    const enum account_level level = gate_accounts(t)->level;
-    const bool has_accounts = json_object_size(gate_accounts(t)->rows) > 0;
-    struct page p = {0};
-    begin_page(t, &p, _("Sign in"), alert);
+    const enum account_level level = gate_accounts(turn)->level;
+    const bool has_accounts = json_object_size(gate_accounts(turn)->rows) > 0;
+    struct page page = {0};
+    begin_page(turn, &page, _("Sign in"), alert);
     if (done != NULL) {
-        page_html(&p, "<p class=done role=status>%s</p>", done);
+        page_html(&page, "<p class=done role=status>%s</p>", done);
     }
     if (has_accounts) {
-        begin_form(&p, "/login/password");
-        put_institutions(t, &p);
-        page_html(&p, "<label>%s<input name=user required autofocus autocomplete=off></label>",
+        begin_form(&page, "/login/password");
+        put_institutions(turn, &page);
+        page_html(&page,
+                  "<label>%s<input name=user required autofocus autocomplete=off></label>",
                   _("Staff number"));
-        put_password(&p, _("Password"), "password", true);
+        put_password(&page, _("Password"), "password", true);
         if (level != LEVEL_2) {
-            put_code(t, &p, _("Code from your authenticator, if you have one"));
+            put_code(turn, &page, _("Code from your authenticator, if you have one"));
         }
-        page_html(&p, "<button class=main>%s</button> <a href=/login/invitation>%s</a></form>",
+        page_html(&page,
+                  "<button class=main>%s</button> <a href=/login/invitation>%s</a></form>",
                   _("Sign in"), _("I have an invitation"));
     }
     if (level != LEVEL_3) {
         page_html(
-            &p,
+            &page,
             "<form class=\"card fields\" method=post action=/login><label>%s<input "
             "name=token type=password required%s autocomplete=off></label><label>%s<input "
             "name=user maxlength=21 autocomplete=off></label><button%s>%s</button></form>",
@@ -100,34 +102,34 @@ forms_sign_in(struct turn *t, const char *alert, const char *done)
             has_accounts ? "" : " class=main", _("Sign in"));
     }
     page_html(
-        &p, "<p class=note>%s</p>",
+        &page, "<p class=note>%s</p>",
         _("Physicians open this page from the order in the hospital's system. If you need "
           "an account or have forgotten your password, ask the IT department for an "
           "invitation."));
-    root_offer(t, &p);
-    turn_page(t, &p);
+    root_offer(turn, &page);
+    turn_page(turn, &page);
 }
 
 /* Write the TOTP secret as a hidden field.  A redisplayed form keeps its secret, which the user
  * may have scanned already. */
 static void
-put_secret(const struct turn *t, struct page *p, char secret[TOTP_SECRET_CHARS])
+put_secret(const struct turn *turn, struct page *page, char secret[TOTP_SECRET_CHARS])
 {
-    if (turn_field(t, "secret", secret, TOTP_SECRET_CHARS)[0] == '\0') {
-        totp_make_secret(t->q->chance + LIVE_CHANCE_BYTES / 2, secret);
+    if (turn_field(turn, "secret", secret, TOTP_SECRET_CHARS)[0] == '\0') {
+        totp_make_secret(turn->q->chance + LIVE_CHANCE_BYTES / 2, secret);
     }
-    page_html(p, "<input type=hidden name=secret value=\"%s\">", secret);
+    page_html(page, "<input type=hidden name=secret value=\"%s\">", secret);
 }
 
 static void
 put_encoded(struct page *uri, const char *before, const char *text)
 {
     page_markup(uri, before);
-    for (const uint8_t *c = (const uint8_t *)text; *c != '\0'; c++) {
-        if (isalnum(*c)) {
-            page_html(uri, "%s", (char[]){(char)*c, 0});
+    for (const uint8_t *at = (const uint8_t *)text; *at != '\0'; at++) {
+        if (isalnum(*at)) {
+            page_html(uri, "%s", (char[]){(char)*at, 0});
         } else {
-            page_put(uri, "%%%02X", *c);
+            page_put(uri, "%%%02X", *at);
         }
     }
 }
@@ -135,84 +137,85 @@ put_encoded(struct page *uri, const char *before, const char *text)
 /* Write the QR code that sets up an authenticator app.  Its label names both the institution
  * and the person, because some apps overwrite an entry of the same name. */
 static void
-put_authenticator(struct turn *t, struct page *p, const struct live_token *account)
+put_authenticator(struct turn *turn, struct page *page, const struct live_token *account)
 {
     char secret[TOTP_SECRET_CHARS];
     struct page uri = {0};
     struct qr qr;
-    (void)turn_members(t);
-    put_secret(t, p, secret);
-    put_encoded(&uri, "otpauth://totp/", turn_member_name(t, account->member));
+    (void)turn_members(turn);
+    put_secret(turn, page, secret);
+    put_encoded(&uri, "otpauth://totp/", turn_member_name(turn, account->member));
     put_encoded(&uri, ":", account->name);
     put_encoded(&uri, "?secret=", secret);
-    put_encoded(&uri, "&issuer=", turn_member_name(t, account->member));
+    put_encoded(&uri, "&issuer=", turn_member_name(turn, account->member));
     char *link = page_take(&uri);
     char *svg = qr_make_link(link, &qr) == STATUS_OK ? qr_svg(&qr) : NULL;
     free(link);
-    page_html(p, "<p>%s <code>%s</code></p>",
+    page_html(page, "<p>%s <code>%s</code></p>",
               _("Scan this with an authenticator app, or type this key into it:"), secret);
-    page_html(p, "<p class=authenticator>");
-    page_markup(p, svg == NULL ? "" : svg);
-    page_html(p, "</p>");
+    page_html(page, "<p class=authenticator>");
+    page_markup(page, svg == NULL ? "" : svg);
+    page_html(page, "</p>");
     free(svg);
     qr_free(&qr);
 }
 
 /* `enrols` is the account that gets an authenticator, or NULL. */
 static void
-end_with_new_password(struct turn *t, struct page *p, bool required,
+end_with_new_password(struct turn *turn, struct page *page, bool required,
                       const struct live_token *enrols)
 {
-    put_password(p, required ? _("New password") : _("New password, if you want to change it"),
+    put_password(page,
+                 required ? _("New password") : _("New password, if you want to change it"),
                  "new", required);
-    put_password(p, _("New password again"), "again", required);
-    page_html(p, "<p class=note>%s</p>", password_rule());
-    if (gate_accounts(t)->level != LEVEL_2) {
+    put_password(page, _("New password again"), "again", required);
+    page_html(page, "<p class=note>%s</p>", password_rule());
+    if (gate_accounts(turn)->level != LEVEL_2) {
         if (enrols != NULL) {
-            put_authenticator(t, p, enrols);
+            put_authenticator(turn, page, enrols);
         }
-        put_code(t, p, _("Code from your authenticator"));
+        put_code(turn, page, _("Code from your authenticator"));
     }
-    page_html(p, "<button class=main>%s</button></form>", _("Save"));
-    turn_page(t, p);
+    page_html(page, "<button class=main>%s</button></form>", _("Save"));
+    turn_page(turn, page);
 }
 
 void
-forms_invitation(struct turn *t, const struct live_token *account, const char *alert)
+forms_invitation(struct turn *turn, const struct live_token *account, const char *alert)
 {
     char typed[2 * ACCOUNT_INVITATION_CHARS], secret[TOTP_SECRET_CHARS];
-    struct page p = {0};
-    begin_page(t, &p, _("Set your password"), alert);
-    begin_form(&p, "/login/invitation");
-    page_html(&p,
+    struct page page = {0};
+    begin_page(turn, &page, _("Set your password"), alert);
+    begin_form(&page, "/login/invitation");
+    page_html(&page,
               "<label>%s<input name=invitation value=\"%s\" required%s "
               "autocomplete=off></label>",
-              _("Invitation code"), turn_field(t, "invitation", typed, sizeof typed),
+              _("Invitation code"), turn_field(turn, "invitation", typed, sizeof typed),
               account == NULL ? " autofocus" : "");
-    if (account != NULL || gate_accounts(t)->level == LEVEL_2) {
-        end_with_new_password(t, &p, true, account);
+    if (account != NULL || gate_accounts(turn)->level == LEVEL_2) {
+        end_with_new_password(turn, &page, true, account);
         return;
     }
     /* The secret's QR code is drawn in the next step, once the account is known. */
-    put_secret(t, &p, secret);
-    page_html(&p, "<button class=main name=next value=1>%s</button></form>",
+    put_secret(turn, &page, secret);
+    page_html(&page, "<button class=main name=next value=1>%s</button></form>",
               _("Go on to the password"));
-    turn_page(t, &p);
+    turn_page(turn, &page);
 }
 
 void
-forms_renewal(struct turn *t, const struct live_token *account, const char *alert)
+forms_renewal(struct turn *turn, const struct live_token *account, const char *alert)
 {
-    const struct accounts *all = gate_accounts(t);
+    const struct accounts *all = gate_accounts(turn);
     const bool enrols = all->level != LEVEL_2 &&
                         !json_has_text(json_object_get(all->rows, account->id), "secret");
-    struct page p = {0};
-    begin_page(t, &p, _("Change your password"), alert);
-    begin_form(&p, "/login/password");
-    page_html(&p,
+    struct page page = {0};
+    begin_page(turn, &page, _("Change your password"), alert);
+    begin_form(&page, "/login/password");
+    page_html(&page,
               "<input type=hidden name=user value=\"%s\"><input type=hidden name=member "
               "value=\"%s\">",
               account->name, account->member);
-    put_password(&p, _("Current password"), "password", true);
-    end_with_new_password(t, &p, !enrols, enrols ? account : NULL);
+    put_password(&page, _("Current password"), "password", true);
+    end_with_new_password(turn, &page, !enrols, enrols ? account : NULL);
 }

@@ -6,10 +6,10 @@
 
 #include "node/app/web/turn.h"
 
-void forms_sign_in(struct turn *t, const char *alert, const char *done);
+void forms_sign_in(struct turn *turn, const char *alert, const char *done);
 /* `account` is NULL until a valid invitation has been entered. */
-void forms_invitation(struct turn *t, const struct live_token *account, const char *alert);
+void forms_invitation(struct turn *turn, const struct live_token *account, const char *alert);
 /* This form changes the password of an account, and adds an authenticator if it needs one. */
-void forms_renewal(struct turn *t, const struct live_token *account, const char *alert);
+void forms_renewal(struct turn *turn, const struct live_token *account, const char *alert);
 
 #endif

@@ -8,6 +8,6 @@
 
 /* Handle /login/password and /login/invitation.  Return false if the request was not
  * handled. */
-bool passwords_answer(struct turn *t);
+bool passwords_answer(struct turn *turn);
 
 #endif

@@ -33,55 +33,60 @@ struct attempt {
 
 /* `token` is NULL if there is no such account. */
 static void
-read_attempt(struct turn *t, const struct accounts *all, const struct live_token *token,
-             struct attempt *a)
+read_attempt(struct turn *turn, const struct accounts *all, const struct live_token *token,
+             struct attempt *attempt)
 {
-    *a = (struct attempt){.level = all->level, .now_s = t->q->now_s};
+    *attempt = (struct attempt){.level = all->level, .now_s = turn->q->now_s};
     if (token != NULL) {
-        a->token = *token;
-        memcpy(t->shown, token->id, sizeof t->shown);
+        attempt->token = *token;
+        memcpy(turn->shown, token->id, sizeof turn->shown);
     }
-    const json_t *row = json_object_get(all->rows, a->token.id);
-    snprintf(a->credential, sizeof a->credential, "%s", json_text(row, "credential"));
-    snprintf(a->hash, sizeof a->hash, "%s", json_text(row, "password"));
-    snprintf(a->secret, sizeof a->secret, "%s", json_text(row, "secret"));
-    a->since_s = json_number(row, "since");
-    turn_field(t, "password", a->password, sizeof a->password);
-    turn_field(t, "again", a->again, sizeof a->again);
-    a->changes = turn_field(t, "new", a->fresh, sizeof a->fresh)[0] != '\0';
-    if (a->level == LEVEL_2) {
+    const json_t *row = json_object_get(all->rows, attempt->token.id);
+    snprintf(attempt->credential, sizeof attempt->credential, "%s",
+             json_text(row, "credential"));
+    snprintf(attempt->hash, sizeof attempt->hash, "%s", json_text(row, "password"));
+    snprintf(attempt->secret, sizeof attempt->secret, "%s", json_text(row, "secret"));
+    attempt->since_s = json_number(row, "since");
+    turn_field(turn, "password", attempt->password, sizeof attempt->password);
+    turn_field(turn, "again", attempt->again, sizeof attempt->again);
+    attempt->changes =
+        turn_field(turn, "new", attempt->fresh, sizeof attempt->fresh)[0] != '\0';
+    if (attempt->level == LEVEL_2) {
         return;
     }
-    char *blank = strchr(sign_in_field(t, "code", a->code, sizeof a->code), ' ');
+    char *blank = strchr(sign_in_field(turn, "code", attempt->code, sizeof attempt->code), ' ');
     if (blank != NULL) { /* Remove the blank, because apps show a code as "123 456". */
         memmove(blank, blank + 1, strlen(blank));
     }
-    a->enrols = a->secret[0] == '\0' && (a->level == LEVEL_3 || a->code[0] != '\0');
-    if (a->enrols) {
-        turn_field(t, "secret", a->secret, sizeof a->secret);
+    attempt->enrols =
+        attempt->secret[0] == '\0' && (attempt->level == LEVEL_3 || attempt->code[0] != '\0');
+    if (attempt->enrols) {
+        turn_field(turn, "secret", attempt->secret, sizeof attempt->secret);
     }
-    a->step = totp_step(a->secret, a->code, a->now_s);
+    attempt->step = totp_step(attempt->secret, attempt->code, attempt->now_s);
 }
 
 /* Return a message about what the user must still correct or add in the form, or NULL. */
 static const char *
-find_lack(const struct attempt *a)
+find_lack(const struct attempt *attempt)
 {
-    const bool is_aged = a->level == LEVEL_3 && a->since_s <= a->now_s - ACCOUNT_PASSWORD_S;
-    if (is_aged && !a->changes) {
+    const bool is_aged =
+        attempt->level == LEVEL_3 && attempt->since_s <= attempt->now_s - ACCOUNT_PASSWORD_S;
+    if (is_aged && !attempt->changes) {
         return _("Your password is 90 days old. Choose a new one.");
     }
-    if (strcmp(a->fresh, a->again) != 0) {
+    if (strcmp(attempt->fresh, attempt->again) != 0) {
         return _("The two new passwords differ.");
     }
-    const char *fault = a->changes ? password_fault(a->fresh, a->token.name) : NULL;
+    const char *fault =
+        attempt->changes ? password_fault(attempt->fresh, attempt->token.name) : NULL;
     if (fault != NULL) {
         return fault;
     }
-    if (a->changes && strcmp(a->fresh, a->password) == 0) {
+    if (attempt->changes && strcmp(attempt->fresh, attempt->password) == 0) {
         return _("The new password must differ from the present one.");
     }
-    if (a->enrols && a->step == 0) {
+    if (attempt->enrols && attempt->step == 0) {
         return _("Add the key below to your authenticator, and enter its code. If the code is "
                  "refused, check the clocks of the phone and the server.");
     }
@@ -93,10 +98,10 @@ find_lack(const struct attempt *a)
 static void
 check_password(const char *home, void *attempt)
 {
-    struct attempt *a = attempt;
-    json_auto_t *locks = accounts_locks(home, a->now_s);
-    a->was_locked = account_is_locked(locks, a->credential, a->now_s);
-    a->matches = password_matches(a->password, a->hash);
+    struct attempt *checked = attempt;
+    json_auto_t *locks = accounts_locks(home, checked->now_s);
+    checked->was_locked = account_is_locked(locks, checked->credential, checked->now_s);
+    checked->matches = password_matches(checked->password, checked->hash);
 }
 
 /* Write the file of locked accounts after every failure, so that the response time does not
@@ -104,46 +109,53 @@ check_password(const char *home, void *attempt)
 static void
 save_failure(const char *home, void *attempt)
 {
-    struct attempt *a = attempt;
-    const bool locks = a->is_last && !a->was_locked;
-    a->saved = accounts_lock(home, locks ? a->credential : "", a->now_s, a->error);
+    struct attempt *failed = attempt;
+    const bool locks = failed->is_last && !failed->was_locked;
+    failed->saved =
+        accounts_lock(home, locks ? failed->credential : "", failed->now_s, failed->error);
 }
 
 static enum status
 replace_credential(json_t *rows, void *attempt)
 {
-    struct attempt *a = attempt;
-    if (!json_says(json_object_get(rows, a->token.id), "credential", a->credential)) {
+    struct attempt *accepted = attempt;
+    if (!json_says(json_object_get(rows, accepted->token.id), "credential",
+                   accepted->credential)) {
         return STATUS_REFUSED; /* Another request has replaced the credential meanwhile. */
     }
-    account_replace(rows, a->token.id,
-                    json_pack("{s:s,s:s,s:I}", "password", a->hash, "secret", a->secret,
-                              "since", (json_int_t)a->since_s));
-    snprintf(a->credential, sizeof a->credential, "%s",
-             json_text(json_object_get(rows, a->token.id), "credential"));
+    account_replace(rows, accepted->token.id,
+                    json_pack("{s:s,s:s,s:I}", "password", accepted->hash, "secret",
+                              accepted->secret, "since", (json_int_t)accepted->since_s));
+    snprintf(accepted->credential, sizeof accepted->credential, "%s",
+             json_text(json_object_get(rows, accepted->token.id), "credential"));
     return STATUS_OK;
 }
 
 static void
 save_attempt(const char *home, void *attempt)
 {
-    struct attempt *a = attempt;
-    const bool runs_node = (live_token_roles(&a->token) & ROUTE_FOR(LIVE_OPERATOR)) != 0 &&
-                           a->token.member[0] == '\0';
-    if (a->changes) {
-        a->since_s = a->now_s;
-        a->saved = password_hash(a->fresh, a->hash) ? STATUS_OK : STATUS_NO_MEMORY;
+    struct attempt *accepted = attempt;
+    const bool runs_node =
+        (live_token_roles(&accepted->token) & ROUTE_FOR(LIVE_OPERATOR)) != 0 &&
+        accepted->token.member[0] == '\0';
+    if (accepted->changes) {
+        accepted->since_s = accepted->now_s;
+        accepted->saved =
+            password_hash(accepted->fresh, accepted->hash) ? STATUS_OK : STATUS_NO_MEMORY;
     }
-    if (a->step != 0) {
-        THEN(a->saved, accounts_spend_code(home, a->token.id, a->step, a->error));
-        a->is_reused = a->saved == STATUS_REFUSED;
+    if (accepted->step != 0) {
+        THEN(accepted->saved,
+             accounts_spend_code(home, accepted->token.id, accepted->step, accepted->error));
+        accepted->is_reused = accepted->saved == STATUS_REFUSED;
     }
-    if (a->changes || a->enrols) {
-        THEN(a->saved, accounts_change(home, replace_credential, a, a->error));
+    if (accepted->changes || accepted->enrols) {
+        THEN(accepted->saved,
+             accounts_change(home, replace_credential, accepted, accepted->error));
     }
-    a->sets_level = a->level == LEVEL_3_PENDING && runs_node && a->matches && a->step != 0;
-    if (a->sets_level) {
-        THEN(a->saved, accounts_set_level(home, LEVEL_3, a->error));
+    accepted->sets_level = accepted->level == LEVEL_3_PENDING && runs_node &&
+                           accepted->matches && accepted->step != 0;
+    if (accepted->sets_level) {
+        THEN(accepted->saved, accounts_set_level(home, LEVEL_3, accepted->error));
     }
 }
 
@@ -152,219 +164,224 @@ save_attempt(const char *home, void *attempt)
 /* Save the attempt's changes.  On failure, set an error response and return false; `refuse`
  * sets it if the code or credential was already used up. */
 static bool
-save(struct turn *t, struct attempt *a, void (*refuse)(struct turn *, const char *))
+save(struct turn *turn, struct attempt *attempt, void (*refuse)(struct turn *, const char *))
 {
-    const struct site_options *o = &t->site->options;
-    o->unlocked(o->ctx, save_attempt, a);
-    if (a->saved == STATUS_REFUSED) {
-        refuse(t, a->is_reused ? N_("its code was used before")
-                               : N_("another request has replaced its password"));
-    } else if (a->saved != STATUS_OK) {
-        o->log(o->ctx, a->error[0] != '\0' ? a->error : status_text(a->saved));
-        turn_say(t, 503, _("Your account could not be saved. Tell the IT department."));
+    const struct site_options *options = &turn->site->options;
+    options->unlocked(options->ctx, save_attempt, attempt);
+    if (attempt->saved == STATUS_REFUSED) {
+        refuse(turn, attempt->is_reused ? N_("its code was used before")
+                                        : N_("another request has replaced its password"));
+    } else if (attempt->saved != STATUS_OK) {
+        options->log(options->ctx,
+                     attempt->error[0] != '\0' ? attempt->error : status_text(attempt->saved));
+        turn_say(turn, 503, _("Your account could not be saved. Tell the IT department."));
     }
 
-    return a->saved == STATUS_OK;
+    return attempt->saved == STATUS_OK;
 }
 
 /* An attempt counts as failed until it succeeds, so parallel guesses gain nothing.  The count
  * belongs to the credential, so a new invitation lifts a lock.  False: the account is locked.
  */
 static bool
-count_attempt(struct gate *g, struct attempt *a)
+count_attempt(struct gate *gate, struct attempt *attempt)
 {
-    if (g->attempts == NULL) {
-        g->attempts = json_object();
+    if (gate->attempts == NULL) {
+        gate->attempts = json_object();
     }
-    const json_t *last = json_object_get(g->attempts, a->credential);
-    const bool is_recent = llabs(a->now_s - json_number(last, "at")) < ACCOUNT_LOCK_S;
+    const json_t *last = json_object_get(gate->attempts, attempt->credential);
+    const bool is_recent = llabs(attempt->now_s - json_number(last, "at")) < ACCOUNT_LOCK_S;
     const json_int_t count = is_recent ? json_number(last, "count") : 0;
-    a->is_last = count + 1 == FAILURES_MAX;
+    attempt->is_last = count + 1 == FAILURES_MAX;
     if (count < FAILURES_MAX) {
         json_object_set_new(
-            g->attempts, a->credential,
-            json_pack("{s:I,s:I}", "count", count + 1, "at", (json_int_t)a->now_s));
+            gate->attempts, attempt->credential,
+            json_pack("{s:I,s:I}", "count", count + 1, "at", (json_int_t)attempt->now_s));
     }
     return count < FAILURES_MAX;
 }
 
 /* Why the attempt fails, for the event log, or NULL. */
 static const char *
-find_refusal(const struct attempt *a, bool is_open)
+find_refusal(const struct attempt *attempt, bool is_open)
 {
-    if (a->token.role == LIVE_NOBODY) {
+    if (attempt->token.role == LIVE_NOBODY) {
         return N_("its staff number has no account, or a revoked one");
     }
-    if (!is_open || a->was_locked) {
+    if (!is_open || attempt->was_locked) {
         return N_("its account is locked");
     }
-    if (!a->matches) {
-        return a->hash[0] == '\0' ? N_("its account has no password")
-                                  : N_("its password is wrong");
+    if (!attempt->matches) {
+        return attempt->hash[0] == '\0' ? N_("its account has no password")
+                                        : N_("its password is wrong");
     }
-    const bool needs_code = !a->enrols && (a->level == LEVEL_3 || a->code[0] != '\0');
-    if (!needs_code || a->step != 0) {
+    const bool needs_code =
+        !attempt->enrols && (attempt->level == LEVEL_3 || attempt->code[0] != '\0');
+    if (!needs_code || attempt->step != 0) {
         return NULL;
     }
     for (int64_t drift_s = -DRIFT_S; drift_s <= DRIFT_S; drift_s += 60) {
-        if (totp_step(a->secret, a->code, a->now_s + drift_s) != 0) {
+        if (totp_step(attempt->secret, attempt->code, attempt->now_s + drift_s) != 0) {
             return drift_s > 0 ? N_("its code is early, so the server's clock may be slow")
                                : N_("its code is late, so the server's clock may be fast");
         }
     }
-    return a->code[0] == '\0' ? N_("its code is missing") : N_("its code is wrong");
+    return attempt->code[0] == '\0' ? N_("its code is missing") : N_("its code is wrong");
 }
 
 static void
-record_level(struct turn *t, const struct attempt *a)
+record_level(struct turn *turn, const struct attempt *attempt)
 {
-    const struct site_options *o = &t->site->options;
+    const struct site_options *options = &turn->site->options;
     json_auto_t *details = json_pack("{s:s}", "level", account_level_name(LEVEL_3));
-    struct event e = {.act = "level set", .outcome = "done", .details = details};
-    snprintf(e.user, sizeof e.user, "%s", a->token.name);
-    snprintf(e.token, sizeof e.token, "%s", a->token.id);
-    if (o->record != NULL) {
-        o->record(o->ctx, &e);
+    struct event event = {.act = "level set", .outcome = "done", .details = details};
+    snprintf(event.user, sizeof event.user, "%s", attempt->token.name);
+    snprintf(event.token, sizeof event.token, "%s", attempt->token.id);
+    if (options->record != NULL) {
+        options->record(options->ctx, &event);
     }
 }
 
 /* Refuse a sign-in.  The response is the same for every `reason`, so it does not reveal which
  * accounts exist. */
 static void
-refuse_password(struct turn *t, const char *reason)
+refuse_password(struct turn *turn, const char *reason)
 {
-    t->token = (struct live_token){.role = LIVE_NOBODY};
-    t->refusal = reason;
-    t->a->status = 401;
+    turn->token = (struct live_token){.role = LIVE_NOBODY};
+    turn->refusal = reason;
+    turn->a->status = 401;
     forms_sign_in(
-        t,
+        turn,
         _("The staff number, password or code is wrong, or the account is locked. Five "
           "failures lock it for ten minutes. Each code works only once."),
         NULL);
 }
 
 static void
-sign_in(struct turn *t, struct attempt *a)
+sign_in(struct turn *turn, struct attempt *attempt)
 {
-    const struct site_options *o = &t->site->options;
-    const bool is_open = count_attempt(&t->site->gate, a);
-    o->unlocked(o->ctx, check_password, a);
-    if (a->was_locked) { /* Attempts during a lock do not prolong it. */
-        json_object_del(t->site->gate.attempts, a->credential);
+    const struct site_options *options = &turn->site->options;
+    const bool is_open = count_attempt(&turn->site->gate, attempt);
+    options->unlocked(options->ctx, check_password, attempt);
+    if (attempt->was_locked) { /* Attempts during a lock do not prolong it. */
+        json_object_del(turn->site->gate.attempts, attempt->credential);
     }
-    const char *refusal = find_refusal(a, is_open);
+    const char *refusal = find_refusal(attempt, is_open);
     if (refusal != NULL) {
-        refuse_password(t, refusal);
+        refuse_password(turn, refusal);
         return;
     }
-    if (!gate_id(t, a->token.id) || !sign_in_admit_member(t)) {
-        t->a->status = 401;
-        forms_sign_in(t, _("This account has expired. Ask the IT department to extend it."),
+    if (!gate_id(turn, attempt->token.id) || !sign_in_admit_member(turn)) {
+        turn->a->status = 401;
+        forms_sign_in(turn, _("This account has expired. Ask the IT department to extend it."),
                       NULL);
         return;
     }
-    if (a->changes || a->enrols) {
-        t->act = "/login/password/change";
+    if (attempt->changes || attempt->enrols) {
+        turn->act = "/login/password/change";
     }
-    const char *lack = find_lack(a);
-    if (lack == NULL && !save(t, a, refuse_password)) {
+    const char *lack = find_lack(attempt);
+    if (lack == NULL && !save(turn, attempt, refuse_password)) {
         return;
     }
-    json_object_del(t->site->gate.attempts, a->credential);
+    json_object_del(turn->site->gate.attempts, attempt->credential);
     if (lack != NULL) {
-        t->a->status = 422;
-        forms_renewal(t, &a->token, lack);
+        turn->a->status = 422;
+        forms_renewal(turn, &attempt->token, lack);
         return;
     }
-    if (a->sets_level) {
-        record_level(t, a);
+    if (attempt->sets_level) {
+        record_level(turn, attempt);
     }
-    sign_in_begin(t, a->step != 0 ? SIGNED_IN_BY_CODE : SIGNED_IN_BY_PASSWORD);
-    memcpy(t->session->credential, a->credential, sizeof a->credential);
-    t->session->password_ends_s = a->level == LEVEL_3 ? a->since_s + ACCOUNT_PASSWORD_S : 0;
-    turn_go(t, "/");
+    sign_in_begin(turn, attempt->step != 0 ? SIGNED_IN_BY_CODE : SIGNED_IN_BY_PASSWORD);
+    memcpy(turn->session->credential, attempt->credential, sizeof attempt->credential);
+    turn->session->password_ends_s =
+        attempt->level == LEVEL_3 ? attempt->since_s + ACCOUNT_PASSWORD_S : 0;
+    turn_go(turn, "/");
 }
 
 static void
-post_password(struct turn *t)
+post_password(struct turn *turn)
 {
-    const struct site_options *o = &t->site->options;
-    char staff[2 * LIVE_TOKEN_NAME_CHARS], member[sizeof t->token.member];
-    struct attempt a;
-    sign_in_field(t, "user", staff, sizeof staff);
-    turn_field(t, "member", member, sizeof member);
-    const struct accounts *all = gate_accounts(t);
-    read_attempt(t, all, account_by_name(all->rows, o->tokens(o->ctx), member, staff), &a);
-    sign_in(t, &a);
-    if (t->a->status == 401) {
-        o->unlocked(o->ctx, save_failure, &a);
-        if (a.saved != STATUS_OK && a.is_last) {
-            o->log(o->ctx, a.error);
+    const struct site_options *options = &turn->site->options;
+    char staff[2 * LIVE_TOKEN_NAME_CHARS], member[sizeof turn->token.member];
+    struct attempt attempt;
+    sign_in_field(turn, "user", staff, sizeof staff);
+    turn_field(turn, "member", member, sizeof member);
+    const struct accounts *all = gate_accounts(turn);
+    read_attempt(turn, all,
+                 account_by_name(all->rows, options->tokens(options->ctx), member, staff),
+                 &attempt);
+    sign_in(turn, &attempt);
+    if (turn->a->status == 401) {
+        options->unlocked(options->ctx, save_failure, &attempt);
+        if (attempt.saved != STATUS_OK && attempt.is_last) {
+            options->log(options->ctx, attempt.error);
         }
     }
-    sodium_memzero(&a, sizeof a);
+    sodium_memzero(&attempt, sizeof attempt);
 }
 
 static void
-refuse_invitation(struct turn *t, const char *reason)
+refuse_invitation(struct turn *turn, const char *reason)
 {
-    t->token = (struct live_token){.role = LIVE_NOBODY};
-    t->refusal = reason;
-    t->a->status = 401;
-    forms_invitation(t, NULL,
+    turn->token = (struct live_token){.role = LIVE_NOBODY};
+    turn->refusal = reason;
+    turn->a->status = 401;
+    forms_invitation(turn, NULL,
                      _("This invitation is mistyped, used or expired. Check it, or ask the IT "
                        "department for a new one."));
 }
 
 static void
-post_invitation(struct turn *t)
+post_invitation(struct turn *turn)
 {
     char invitation[2 * ACCOUNT_INVITATION_CHARS];
-    struct attempt a;
-    turn_field(t, "invitation", invitation, sizeof invitation);
-    const struct accounts *all = gate_accounts(t);
-    const char *id = account_by_invitation(all->rows, invitation, t->q->now_s);
-    if (id == NULL || !gate_id(t, id)) {
-        refuse_invitation(t, id == NULL ? N_("its invitation is not valid") : t->refusal);
+    struct attempt attempt;
+    turn_field(turn, "invitation", invitation, sizeof invitation);
+    const struct accounts *all = gate_accounts(turn);
+    const char *id = account_by_invitation(all->rows, invitation, turn->q->now_s);
+    if (id == NULL || !gate_id(turn, id)) {
+        refuse_invitation(turn, id == NULL ? N_("its invitation is not valid") : turn->refusal);
         return;
     }
-    if (turn_is_ticked(t, "next")) {
-        t->act = "/login/invitation/next";
-        forms_invitation(t, &t->token, NULL);
+    if (turn_is_ticked(turn, "next")) {
+        turn->act = "/login/invitation/next";
+        forms_invitation(turn, &turn->token, NULL);
         return;
     }
-    read_attempt(t, all, &t->token, &a);
-    a.changes = true;
-    const char *lack = find_lack(&a);
+    read_attempt(turn, all, &turn->token, &attempt);
+    attempt.changes = true;
+    const char *lack = find_lack(&attempt);
     if (lack != NULL) {
-        t->a->status = 422;
-        forms_invitation(t, &a.token, lack);
-    } else if (save(t, &a, refuse_invitation)) {
-        json_auto_t *done =
-            json_sprintf(a.enrols ? _("Your password is set. Sign in as %s with the next code.")
-                                  : _("Your password is set. Sign in as %s."),
-                         a.token.name);
-        forms_sign_in(t, NULL, json_string_value(done));
+        turn->a->status = 422;
+        forms_invitation(turn, &attempt.token, lack);
+    } else if (save(turn, &attempt, refuse_invitation)) {
+        json_auto_t *done = json_sprintf(
+            attempt.enrols ? _("Your password is set. Sign in as %s with the next code.")
+                           : _("Your password is set. Sign in as %s."),
+            attempt.token.name);
+        forms_sign_in(turn, NULL, json_string_value(done));
     }
-    sodium_memzero(&a, sizeof a);
+    sodium_memzero(&attempt, sizeof attempt);
 }
 
 bool
-passwords_answer(struct turn *t)
+passwords_answer(struct turn *turn)
 {
-    const bool post = t->q->post;
-    const bool invitation = strcmp(t->q->path, "/login/invitation") == 0;
-    const bool password = strcmp(t->q->path, "/login/password") == 0;
+    const bool post = turn->q->post;
+    const bool invitation = strcmp(turn->q->path, "/login/invitation") == 0;
+    const bool password = strcmp(turn->q->path, "/login/password") == 0;
     if (invitation && post) {
-        t->act = "/login/invitation";
-        post_invitation(t);
+        turn->act = "/login/invitation";
+        post_invitation(turn);
     } else if (invitation) {
-        forms_invitation(t, NULL, NULL);
+        forms_invitation(turn, NULL, NULL);
     } else if (password && post) {
-        t->act = "/login/password";
-        post_password(t);
-    } else if (password && t->session != NULL && t->session->credential[0] != '\0') {
-        forms_renewal(t, &t->token, NULL);
+        turn->act = "/login/password";
+        post_password(turn);
+    } else if (password && turn->session != NULL && turn->session->credential[0] != '\0') {
+        forms_renewal(turn, &turn->token, NULL);
 
     } else {
         return false;

@@ -5,159 +5,163 @@
 #include "node/app/web/sign_in/forms.h"
 
 char *
-sign_in_field(const struct turn *t, const char *name, char *out, size_t cap)
+sign_in_field(const struct turn *turn, const char *name, char *out, size_t cap)
 {
-    const struct view trimmed = text_trim(text_view(turn_field(t, name, out, cap)));
+    const struct view trimmed = text_trim(text_view(turn_field(turn, name, out, cap)));
     memmove(out, trimmed.bytes, trimmed.count);
     out[trimmed.count] = '\0';
     return out;
 }
 
 bool
-sign_in_admit_member(struct turn *t)
+sign_in_admit_member(struct turn *turn)
 {
-    const json_t *members = t->token.member[0] == '\0' ? NULL : turn_members(t);
+    const json_t *members = turn->token.member[0] == '\0' ? NULL : turn_members(turn);
     bool left = false;
     JSON_EACH (one, members) {
-        left |= json_says(one, "institution", t->token.member) && json_flag(one, "left");
+        left |= json_says(one, "institution", turn->token.member) && json_flag(one, "left");
     }
     if (!left) {
         return true;
     }
-    if (t->session != NULL) {
-        live_session_end(t->session);
-        t->session = NULL;
+    if (turn->session != NULL) {
+        live_session_end(turn->session);
+        turn->session = NULL;
     }
-    t->token = (struct live_token){.role = LIVE_NOBODY};
-    t->refusal = N_("its clinic has left the network");
+    turn->token = (struct live_token){.role = LIVE_NOBODY};
+    turn->refusal = N_("its clinic has left the network");
     return false;
 }
 
 void
-sign_in_begin(struct turn *t, enum live_sign_in how)
+sign_in_begin(struct turn *turn, enum live_sign_in how)
 {
-    t->session = live_session_begin(&t->site->sessions, &t->token, t->q->chance, t->q->now_s);
-    t->session->how = how;
-    snprintf(t->session->user, sizeof t->session->user, "%s",
-             t->token.role == LIVE_INTEGRATION ? "" : t->token.name);
-    turn_remember(t);
+    turn->session = live_session_begin(&turn->site->sessions, &turn->token, turn->q->chance,
+                                       turn->q->now_s);
+    turn->session->how = how;
+    snprintf(turn->session->user, sizeof turn->session->user, "%s",
+             turn->token.role == LIVE_INTEGRATION ? "" : turn->token.name);
+    turn_remember(turn);
 }
 
 /* Chromium keeps even a no-store page for its Back button, until a cookie changes. */
 static void
-delete_cookie(struct turn *t)
+delete_cookie(struct turn *turn)
 {
     char name[TURN_COOKIE_CHARS];
-    turn_cookie(t, name);
-    turn_set_cookie(t, name, "", "", "Max-Age=0; HttpOnly; SameSite=Lax");
+    turn_cookie(turn, name);
+    turn_set_cookie(turn, name, "", "", "Max-Age=0; HttpOnly; SameSite=Lax");
 }
 
 void
-sign_in_end(struct turn *t)
+sign_in_end(struct turn *turn)
 {
-    if (!t->session->launched) {
-        delete_cookie(t);
+    if (!turn->session->launched) {
+        delete_cookie(turn);
     }
-    live_session_end(t->session);
-    t->session = NULL;
-    turn_go(t, "/");
+    live_session_end(turn->session);
+    turn->session = NULL;
+    turn_go(turn, "/");
 }
 
 void
-sign_in_by_token(struct turn *t)
+sign_in_by_token(struct turn *turn)
 {
-    t->act = "/login";
+    turn->act = "/login";
     char text[LIVE_TOKEN_CHARS + 8], user[LIVE_USER_CHARS];
-    const bool is_valid =
-        gate_text(t, sign_in_field(t, "token", text, sizeof text)) && sign_in_admit_member(t);
+    const bool is_valid = gate_text(turn, sign_in_field(turn, "token", text, sizeof text)) &&
+                          sign_in_admit_member(turn);
     sodium_memzero(text, sizeof text);
     if (!is_valid) {
-        t->a->status = 401;
-        forms_sign_in(t,
-                      t->expired
+        turn->a->status = 401;
+        forms_sign_in(turn,
+                      turn->expired
                           ? _("This token has expired. Ask the IT department for a new one.")
                           : _("This token is not valid, or was revoked."),
                       NULL);
         return;
     }
-    sign_in_begin(t, SIGNED_IN_BY_TOKEN);
-    if (!t->token.bound && sign_in_field(t, "user", user, sizeof user)[0] != '\0') {
-        snprintf(t->session->user, sizeof t->session->user, "%s", user);
+    sign_in_begin(turn, SIGNED_IN_BY_TOKEN);
+    if (!turn->token.bound && sign_in_field(turn, "user", user, sizeof user)[0] != '\0') {
+        snprintf(turn->session->user, sizeof turn->session->user, "%s", user);
     }
-    turn_go(t, "/");
+    turn_go(turn, "/");
 }
 
 bool
-sign_in_hashes(const struct live_request *q)
+sign_in_hashes(const struct live_request *request)
 {
-    return q->post && (strcmp(q->path, "/login/password") == 0 ||
-                       strcmp(q->path, "/login/invitation") == 0);
+    return request->post && (strcmp(request->path, "/login/password") == 0 ||
+                             strcmp(request->path, "/login/invitation") == 0);
 }
 
 bool
-sign_in_is_posted(const struct live_request *q)
+sign_in_is_posted(const struct live_request *request)
 {
-    return sign_in_hashes(q) || (q->post && strcmp(q->path, "/login") == 0);
+    return sign_in_hashes(request) || (request->post && strcmp(request->path, "/login") == 0);
 }
 
 /* ---- single sign-on through a proxy ---- */
 
 static bool
-names_user(const struct live_request *q)
+names_user(const struct live_request *request)
 {
-    return q->proxy_user != NULL && q->proxy_user[0] != '\0';
+    return request->proxy_user != NULL && request->proxy_user[0] != '\0';
 }
 
 /* The account is searched for only in the institution that the proxy's token belongs to. */
 const struct live_token *
-sign_in_proxied_account(struct turn *t)
+sign_in_proxied_account(struct turn *turn)
 {
-    const struct site_options *o = &t->site->options;
-    char member[sizeof t->token.member];
-    if (!names_user(t->q) || !gate_proxy(t, member)) {
+    const struct site_options *options = &turn->site->options;
+    char member[sizeof turn->token.member];
+    if (!names_user(turn->q) || !gate_proxy(turn, member)) {
         return NULL;
     }
-    return account_by_name(gate_accounts(t)->rows, o->tokens(o->ctx), member, t->q->proxy_user);
+    return account_by_name(gate_accounts(turn)->rows, options->tokens(options->ctx), member,
+                           turn->q->proxy_user);
 }
 
 bool
-sign_in_by_proxy(struct turn *t)
+sign_in_by_proxy(struct turn *turn)
 {
-    if (!names_user(t->q)) {
-        if (t->session_id[0] != '\0') { /* The cookie names a session that has ended. */
-            delete_cookie(t);
+    if (!names_user(turn->q)) {
+        if (turn->session_id[0] != '\0') { /* The cookie names a session that has ended. */
+            delete_cookie(turn);
         }
         /* The first page gets status 200, because browsers would report a 401 as an error. */
-        t->a->status = strcmp(t->q->path, "/") == 0 ? 200 : 401;
-        forms_sign_in(t, NULL, NULL);
+        turn->a->status = strcmp(turn->q->path, "/") == 0 ? 200 : 401;
+        forms_sign_in(turn, NULL, NULL);
         return false;
     }
-    const struct live_token *account = sign_in_proxied_account(t);
-    const struct live_token named = account == NULL ? t->token : *account;
-    t->act = "/login/proxy";
-    if (account == NULL || !gate_id(t, named.id) || !sign_in_admit_member(t)) {
-        t->refusal = t->refusal != NULL ? t->refusal : N_("its proxy names no account");
-        turn_say(t, 403,
+    const struct live_token *account = sign_in_proxied_account(turn);
+    const struct live_token named = account == NULL ? turn->token : *account;
+    turn->act = "/login/proxy";
+    if (account == NULL || !gate_id(turn, named.id) || !sign_in_admit_member(turn)) {
+        turn->refusal =
+            turn->refusal != NULL ? turn->refusal : N_("its proxy names no account");
+        turn_say(turn, 403,
                  _("Single sign-on failed: you have no valid account here, or the proxy has no "
                    "valid token. Ask the IT department."));
         return false;
     }
-    sign_in_begin(t, SIGNED_IN_BY_PROXY);
+    sign_in_begin(turn, SIGNED_IN_BY_PROXY);
     return true;
 }
 
 bool
-sign_in_holds(struct turn *t, const struct live_session *s)
+sign_in_holds(struct turn *turn, const struct live_session *session)
 {
-    if (s->how == SIGNED_IN_BY_PROXY || names_user(t->q)) {
-        const struct live_token *account = sign_in_proxied_account(t);
-        return account != NULL && strcmp(account->id, s->token) == 0;
+    if (session->how == SIGNED_IN_BY_PROXY || names_user(turn->q)) {
+        const struct live_token *account = sign_in_proxied_account(turn);
+        return account != NULL && strcmp(account->id, session->token) == 0;
     }
-    const struct accounts *all = gate_accounts(t);
-    const bool is_person = (s->roles & LIVE_SYSTEM_ROLES) == 0;
-    if (all->level == LEVEL_3 && is_person && s->how != SIGNED_IN_BY_CODE) {
+    const struct accounts *all = gate_accounts(turn);
+    const bool is_person = (session->roles & LIVE_SYSTEM_ROLES) == 0;
+    if (all->level == LEVEL_3 && is_person && session->how != SIGNED_IN_BY_CODE) {
         return false;
     }
-    return s->how == SIGNED_IN_BY_TOKEN ||
-           json_says(json_object_get(all->rows, s->token), "credential", s->credential);
+    return session->how == SIGNED_IN_BY_TOKEN ||
+           json_says(json_object_get(all->rows, session->token), "credential",
+                     session->credential);
 }

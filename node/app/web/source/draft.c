@@ -20,10 +20,10 @@
 enum { FIELD_CHARS = 16 * 1024, CHOICE_CHARS = 80 };
 
 static void
-take_field(const struct turn *t, json_t *to, const char *name)
+take_field(const struct turn *turn, json_t *to, const char *name)
 {
     char text[FIELD_CHARS];
-    struct view value = text_view(turn_field(t, name, text, sizeof text));
+    struct view value = text_view(turn_field(turn, name, text, sizeof text));
     if (strcmp(name, "password") != 0) {
         value = text_trim(value);
     }
@@ -42,33 +42,33 @@ succeeded(json_t *draft, struct site_reply reply)
 
 /* Store the draft in the session and show it.  NULL ends the setup. */
 static void
-keep(struct turn *t, json_t *draft)
+keep(struct turn *turn, json_t *draft)
 {
     char revision[17];
-    sodium_bin2hex(revision, sizeof revision, t->q->chance, 8);
+    sodium_bin2hex(revision, sizeof revision, turn->q->chance, 8);
     json_set_text(draft, "revision", revision);
-    t->a->failed |= json_has_text(draft, "error");
-    if (t->session != NULL) {
-        json_decref(t->session->source_draft);
-        t->session->source_draft = json_incref(draft);
+    turn->a->failed |= json_has_text(draft, "error");
+    if (turn->session != NULL) {
+        json_decref(turn->session->source_draft);
+        turn->session->source_draft = json_incref(draft);
     }
-    turn_go(t, draft == NULL ? "/sources" : "/sources/draft");
+    turn_go(turn, draft == NULL ? "/sources" : "/sources/draft");
 }
 
 /* Return a copy of the session's draft.  If the form is of another revision, respond with 409
  * and return NULL. */
 static json_t *
-draft_of_form(struct turn *t)
+draft_of_form(struct turn *turn)
 {
     char revision[CHOICE_CHARS];
-    const json_t *draft = t->session->source_draft;
+    const json_t *draft = turn->session->source_draft;
     json_t *copy =
-        json_says(draft, "revision", turn_field(t, "revision", revision, sizeof revision))
+        json_says(draft, "revision", turn_field(turn, "revision", revision, sizeof revision))
             ? json_deep_copy(draft)
             : NULL;
     if (copy == NULL) {
-        snprintf(t->back, sizeof t->back, "/sources/draft");
-        turn_say(t, 409, _("This form is out of date. Open the setup again."));
+        snprintf(turn->back, sizeof turn->back, "/sources/draft");
+        turn_say(turn, 409, _("This form is out of date. Open the setup again."));
     }
     return copy;
 }
@@ -82,9 +82,10 @@ key_of_test(const json_t *test)
 
 /* Read the sample again with the present answers. */
 static bool
-try_draft(struct turn *t, json_t *draft)
+try_draft(struct turn *turn, json_t *draft)
 {
-    if (!succeeded(draft, TURN_SERVICE(t, SITE_TEXT, source_try_draft(t->cli, draft, false)))) {
+    if (!succeeded(draft,
+                   TURN_SERVICE(turn, SITE_TEXT, source_try_draft(turn->cli, draft, false)))) {
         return false;
     }
     size_t i;
@@ -110,35 +111,35 @@ new_draft(bool exists, bool database)
 }
 
 void
-setup_new(struct turn *t)
+setup_new(struct turn *turn)
 {
-    json_auto_t *draft = new_draft(false, strcmp(t->rest, "file") != 0);
-    (void)succeeded(draft, TURN_SERVICE(t, SITE_TEXT, source_open_draft(t->cli, draft)));
-    keep(t, draft);
+    json_auto_t *draft = new_draft(false, strcmp(turn->rest, "file") != 0);
+    (void)succeeded(draft, TURN_SERVICE(turn, SITE_TEXT, source_open_draft(turn->cli, draft)));
+    keep(turn, draft);
 }
 
 void
-setup_open(struct turn *t)
+setup_open(struct turn *turn)
 {
     json_auto_t *draft = new_draft(true, false);
-    take_field(t, draft, "name");
-    if (succeeded(draft, TURN_SERVICE(t, SITE_TEXT, source_open_draft(t->cli, draft)))) {
-        (void)try_draft(t, draft);
+    take_field(turn, draft, "name");
+    if (succeeded(draft, TURN_SERVICE(turn, SITE_TEXT, source_open_draft(turn->cli, draft)))) {
+        (void)try_draft(turn, draft);
     }
-    keep(t, draft);
+    keep(turn, draft);
 }
 
 static void
-take_login(const struct turn *t, json_t *draft)
+take_login(const struct turn *turn, json_t *draft)
 {
     char password[FIELD_CHARS];
     json_t *login = json_object();
-    take_field(t, login, "driver");
-    take_field(t, login, "address");
-    take_field(t, login, "user");
-    bool typed = turn_field(t, "password", password, sizeof password)[0] != '\0';
+    take_field(turn, login, "driver");
+    take_field(turn, login, "address");
+    take_field(turn, login, "user");
+    bool typed = turn_field(turn, "password", password, sizeof password)[0] != '\0';
     if (typed || !json_equal(login, json_object_get(draft, "login"))) {
-        take_field(t, draft, "password");
+        take_field(turn, draft, "password");
     }
     json_object_set_new(draft, "login", login);
 }
@@ -147,17 +148,17 @@ take_login(const struct turn *t, json_t *draft)
  * (`changed`) may be the cause, so try without it.  That setting is restored unless the column
  * no longer exists. */
 static void
-try_new_sample(struct turn *t, json_t *draft)
+try_new_sample(struct turn *turn, json_t *draft)
 {
     json_t *settings = json_object_get(draft, "settings");
     json_auto_t *changed = json_incref(json_object_get(settings, "changed"));
     const bool failed_before = json_object_del(draft, "trial") != 0;
     if (!failed_before || changed == NULL) {
-        (void)try_draft(t, draft);
+        (void)try_draft(turn, draft);
         return;
     }
     json_set_text(settings, "changed", "");
-    bool stays = !try_draft(t, draft);
+    bool stays = !try_draft(turn, draft);
     JSON_EACH (column, json_object_get(json_object_get(draft, "trial"), "columns")) {
         stays = stays || text_is_nocase(text_view(json_text(column, "heading")),
                                         json_string_value(changed));
@@ -168,51 +169,51 @@ try_new_sample(struct turn *t, json_t *draft)
 }
 
 void
-setup_sample(struct turn *t)
+setup_sample(struct turn *turn)
 {
-    json_auto_t *draft = draft_of_form(t);
+    json_auto_t *draft = draft_of_form(turn);
     json_t *settings = json_object_get(draft, "settings");
     struct view file;
     if (draft == NULL) {
         return;
     }
     if (!json_flag(draft, "exists")) {
-        take_field(t, draft, "name");
+        take_field(turn, draft, "name");
     }
     if (json_flag(draft, "database")) {
-        take_login(t, draft);
-        take_field(t, settings, "query");
-        take_field(t, settings, "patient_query");
+        take_login(turn, draft);
+        take_field(turn, settings, "query");
+        take_field(turn, settings, "patient_query");
     } else {
-        take_field(t, settings, "folder");
+        take_field(turn, settings, "folder");
     }
-    if (turn_file(t, "file", &file)) {
+    if (turn_file(turn, "file", &file)) {
         json_object_set_new(draft, "file",
                             json_stringn_nocheck((const char *)file.bytes, file.count));
     }
-    try_new_sample(t, draft);
-    keep(t, draft);
+    try_new_sample(turn, draft);
+    keep(turn, draft);
 }
 
 /* Read the answer to row `number` of a list.  False: the operator has not chosen. */
 static bool
-chosen(const struct turn *t, const char *list, size_t number, char choice[CHOICE_CHARS])
+chosen(const struct turn *turn, const char *list, size_t number, char choice[CHOICE_CHARS])
 {
     char name[40];
     snprintf(name, sizeof name, "%s%zu", list, number);
-    return turn_field(t, name, choice, CHOICE_CHARS)[0] != '\0';
+    return turn_field(turn, name, choice, CHOICE_CHARS)[0] != '\0';
 }
 
 /* Save the changes to the table of meanings in the draft, and return whether there are any.  A
  * row's answer is the index of a column, or "-" for none. */
 static bool
-take_table(const struct turn *t, json_t *draft)
+take_table(const struct turn *turn, json_t *draft)
 {
     const json_t *trial = json_object_get(draft, "trial");
     json_auto_t *changes = json_object();
     char choice[CHOICE_CHARS];
     JSON_EACH (row, json_object_get(trial, "meanings")) {
-        if (!chosen(t, "meaning", row_at, choice)) {
+        if (!chosen(turn, "meaning", row_at, choice)) {
             continue;
         }
         json_auto_t *headings = json_array();
@@ -238,16 +239,16 @@ take_table(const struct turn *t, json_t *draft)
 /* Save the answers about the columns in the draft.  Return whether they set a constant, or
  * changed a column's field or `fill_down`. */
 static bool
-take_layout(const struct turn *t, json_t *draft)
+take_layout(const struct turn *turn, json_t *draft)
 {
     const json_t *trial = json_object_get(draft, "trial");
     char choice[CHOICE_CHARS], text[FIELD_CHARS];
-    bool fill_down = turn_is_ticked(t, "fill_down");
+    bool fill_down = turn_is_ticked(turn, "fill_down");
     bool changed = fill_down != json_flag(trial, "fill_down");
     json_set_flag(draft, "fill_down", fill_down);
-    json_set_flag(draft, "hospital_numbers", turn_is_ticked(t, "hospital_numbers"));
+    json_set_flag(draft, "hospital_numbers", turn_is_ticked(turn, "hospital_numbers"));
     JSON_EACH (column, json_object_get(trial, "columns")) {
-        if (chosen(t, "column", column_at, choice)) {
+        if (chosen(turn, "column", column_at, choice)) {
             const char *before =
                 json_has_text(column, "field") ? json_text(column, "field") : "-";
             changed = changed || strcmp(choice, before) != 0;
@@ -260,49 +261,50 @@ take_layout(const struct turn *t, json_t *draft)
                           choice);
         }
     }
-    if (turn_field(t, "constant", choice, sizeof choice)[0] != '\0') {
+    if (turn_field(turn, "constant", choice, sizeof choice)[0] != '\0') {
         json_set_text(json_object_get(draft, "constants"), choice,
-                      turn_field(t, "constant_text", text, sizeof text));
+                      turn_field(turn, "constant_text", text, sizeof text));
         changed = true;
     }
     if (json_flag(draft, "database")) {
-        take_field(t, json_object_get(draft, "settings"), "changed");
+        take_field(turn, json_object_get(draft, "settings"), "changed");
     }
     return changed;
 }
 
 static void
-take_codes_tests_and_notes(const struct turn *t, json_t *draft)
+take_codes_tests_and_notes(const struct turn *turn, json_t *draft)
 {
     const json_t *trial = json_object_get(draft, "trial");
     char choice[CHOICE_CHARS];
     JSON_EACH (code, json_object_get(trial, "codes")) {
         json_auto_t *key =
             json_sprintf("%s:%s", json_text(code, "field"), json_text(code, "text"));
-        if (chosen(t, "code", code_at, choice)) {
+        if (chosen(turn, "code", code_at, choice)) {
             json_set_text(json_object_get(draft, "codes"), json_string_value(key), choice);
         }
     }
     char text[FIELD_CHARS];
-    const char *equals = strchr(turn_field(t, "further_meaning", choice, sizeof choice), '=');
-    if (equals != NULL && turn_field(t, "further_code", text, sizeof text)[0] != '\0') {
+    const char *equals =
+        strchr(turn_field(turn, "further_meaning", choice, sizeof choice), '=');
+    if (equals != NULL && turn_field(turn, "further_code", text, sizeof text)[0] != '\0') {
         json_auto_t *key = json_sprintf("%.*s:%s", (int)(equals - choice), choice, text);
         json_set_text(json_object_get(draft, "codes"), json_string_value(key), equals + 1);
     }
     JSON_EACH (test, json_object_get(trial, "tests")) {
         json_auto_t *key = key_of_test(test);
-        if (chosen(t, "test", test_at, choice)) {
+        if (chosen(turn, "test", test_at, choice)) {
             json_set_text(json_object_get(draft, "tests"), json_string_value(key), choice);
         }
     }
     JSON_EACH (note, json_object_get(trial, "notes")) {
-        if (chosen(t, "note", note_at, choice)) {
+        if (chosen(turn, "note", note_at, choice)) {
             json_set_flag(json_object_get(draft, "notes"), json_text(note, "text"),
                           strcmp(choice, "routine") == 0);
         }
     }
     JSON_EACH (wording, json_object_get(trial, "wordings")) {
-        if (chosen(t, "wording", wording_at, choice)) {
+        if (chosen(turn, "wording", wording_at, choice)) {
             json_set_flag(json_object_in(draft, "wordings"), json_text(wording, "text"),
                           strcmp(choice, "routine") == 0);
         }
@@ -322,9 +324,9 @@ count_changes(const json_t *draft, const char *kind)
 }
 
 void
-setup_answer(struct turn *t)
+setup_answer(struct turn *turn)
 {
-    json_auto_t *draft = draft_of_form(t);
+    json_auto_t *draft = draft_of_form(turn);
     char action[CHOICE_CHARS];
     if (draft == NULL) {
         return;
@@ -335,20 +337,20 @@ setup_answer(struct turn *t)
     const long long changes_seen = count_changes(draft, "corrects"),
                     withdrawals_seen = count_changes(draft, "withdraws");
     json_auto_t *before = json_incref(json_object_get(draft, "trial"));
-    const bool table_changed = take_table(t, draft);
-    const bool layout_changed = take_layout(t, draft) || table_changed;
-    take_codes_tests_and_notes(t, draft);
-    if (strcmp(turn_field(t, "do", action, sizeof action), "next") == 0) {
+    const bool table_changed = take_table(turn, draft);
+    const bool layout_changed = take_layout(turn, draft) || table_changed;
+    take_codes_tests_and_notes(turn, draft);
+    if (strcmp(turn_field(turn, "do", action, sizeof action), "next") == 0) {
         json_set_number(draft, "report", json_number(draft, "report") + 1);
     }
-    const bool tried = try_draft(t, draft);
+    const bool tried = try_draft(turn, draft);
     if (table_changed) {
         const size_t report =
             meaning_table_changed_report(before, json_object_get(draft, "trial"));
         json_set_number(draft, "report", (json_int_t)report);
     }
     if (!tried || strcmp(action, "confirm") != 0) {
-        keep(t, draft);
+        keep(turn, draft);
         return;
     }
     bool stored = false;
@@ -361,8 +363,8 @@ setup_answer(struct turn *t)
         json_set_text(draft, "error",
                       _("Your answers changed the preview. Check it, then confirm again."));
     } else {
-        stored =
-            succeeded(draft, TURN_SERVICE(t, SITE_TEXT, source_try_draft(t->cli, draft, true)));
+        stored = succeeded(
+            draft, TURN_SERVICE(turn, SITE_TEXT, source_try_draft(turn->cli, draft, true)));
     }
-    keep(t, stored ? NULL : draft);
+    keep(turn, stored ? NULL : draft);
 }

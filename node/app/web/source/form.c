@@ -108,43 +108,43 @@ setup_open_questions(const json_t *draft)
 /* ---- controls ---- */
 
 static void
-begin_step(struct page *p, int number, const char *title, const char *hint)
+begin_step(struct page *page, int number, const char *title, const char *hint)
 {
-    page_html(p,
+    page_html(page,
               "<section class=card><div class=hd><h2><span class=step>%d</span>%s</h2><span "
               "class=s>%s</span>",
               number, title, hint);
 }
 
 static void
-begin_table(struct page *p, const char *first, const char *second)
+begin_table(struct page *page, const char *first, const char *second)
 {
-    page_html(p, "</div><table><thead><tr><th>%s<th>%s<th>%s<tbody>", first, second,
+    page_html(page, "</div><table><thead><tr><th>%s<th>%s<th>%s<tbody>", first, second,
               _("Meaning"));
 }
 
 static void
-put_prompt(struct page *p, const char *suggestion)
+put_prompt(struct page *page, const char *suggestion)
 {
-    page_html(p, "<option value=\"\">");
-    page_html(p,
+    page_html(page, "<option value=\"\">");
+    page_html(page,
               suggestion[0] == '\0' ? _("Please choose%s") : _("Please choose (suggested: %s)"),
               suggestion);
 }
 
 static void
-put_question_tag(struct page *p, bool open)
+put_question_tag(struct page *page, bool open)
 {
     if (open) {
-        page_html(p, " <span class=\"tag amber\">%s</span>", _("Please confirm"));
+        page_html(page, " <span class=\"tag amber\">%s</span>", _("Please confirm"));
     }
 }
 
 static void
-put_input(struct page *p, const char *label, const json_t *values, const char *name,
+put_input(struct page *page, const char *label, const json_t *values, const char *name,
           const char *example)
 {
-    page_html(p,
+    page_html(page,
               "<label class=%s>%s<input name=%s value=\"%s\" placeholder=\"%s\" maxlength=4000 "
               "autocomplete=off></label>",
               example[0] == '\0' ? "narrow" : "wide", label, name, json_text(values, name),
@@ -152,113 +152,115 @@ put_input(struct page *p, const char *label, const json_t *values, const char *n
 }
 
 static void
-put_hidden_fields(struct page *p, const struct live_session *session)
+put_hidden_fields(struct page *page, const struct live_session *session)
 {
-    html_proof(p, session);
-    page_html(p, "<input type=hidden name=revision value=\"%s\">",
+    html_proof(page, session);
+    page_html(page, "<input type=hidden name=revision value=\"%s\">",
               json_text(session->source_draft, "revision"));
 }
 
 /* ---- the steps ---- */
 
 static void
-put_login(struct page *p, const json_t *draft)
+put_login(struct page *page, const json_t *draft)
 {
     const json_t *login = json_object_get(draft, "login"),
                  *settings = json_object_get(draft, "settings");
     bool has_password = json_flag(draft, "exists") || json_has_text(draft, "password");
-    page_html(p, "<label>%s<select name=driver>", _("Database"));
+    page_html(page, "<label>%s<select name=driver>", _("Database"));
     JSON_EACH (driver, json_object_get(draft, "drivers")) {
-        html_option(p, json_string_value(driver), json_string_value(driver),
+        html_option(page, json_string_value(driver), json_string_value(driver),
                     json_text(login, "driver"));
     }
-    page_html(p, "</select></label>");
-    put_input(p, _("Address"), login, "address",
+    page_html(page, "</select></label>");
+    put_input(page, _("Address"), login, "address",
               json_flag(draft, "exists") ? _("as before") : _("HOST:PORT/DATABASE"));
-    put_input(p, _("View or query"), settings, "query", "V_LIS_RESULT");
-    put_input(p, _("Patient view (optional)"), settings, "patient_query", "");
-    put_input(p, _("Read-only account"), login, "user", "");
-    page_html(p,
+    put_input(page, _("View or query"), settings, "query", "V_LIS_RESULT");
+    put_input(page, _("Patient view (optional)"), settings, "patient_query", "");
+    put_input(page, _("Read-only account"), login, "user", "");
+    page_html(page,
               "<label>%s<input name=password type=password placeholder=\"%s\" "
               "autocomplete=new-password></label>",
               _("Password"), has_password ? _("as before") : "");
 }
 
 static void
-put_origin(struct page *p, const struct live_session *session)
+put_origin(struct page *page, const struct live_session *session)
 {
     const json_t *draft = session->source_draft;
     bool database = json_flag(draft, "database"),
          read = json_object_get(draft, "trial") != NULL;
     page_html(
-        p, "<form class=row method=post action=/sources/sample enctype=multipart/form-data>");
+        page,
+        "<form class=row method=post action=/sources/sample enctype=multipart/form-data>");
     if (database) {
         bool has_driver = json_array_size(json_object_get(draft, "drivers")) > 0;
         begin_step(
-            p, 1, _("Connect a database view"),
+            page, 1, _("Connect a database view"),
             has_driver
                 ? _("Huren only reads the database, and fetches new reports automatically")
                 : _("This node has no ODBC driver yet. Install the one for your database."));
     } else {
-        begin_step(p, 1, _("Choose a sample file"),
+        begin_step(page, 1, _("Choose a sample file"),
                    _("Excel, CSV, XML, JSON or HL7. Give an HL7 source the name that its "
                      "messages have in MSH-3."));
     }
     if (read && database) {
-        page_html(p, "<span class=\"s ok\">✓ %s</span>", _("Connected"));
+        page_html(page, "<span class=\"s ok\">✓ %s</span>", _("Connected"));
     }
     if (!json_flag(draft, "exists")) {
-        page_html(p, "<a class=aside href=/sources/new/%s>%s</a>",
+        page_html(page, "<a class=aside href=/sources/new/%s>%s</a>",
                   database ? "file" : "database",
                   database ? _("Use a sample file or HL7 messages instead")
                            : _("Use a database instead"));
     }
     page_html(
-        p, "</div><div class=fields><label>%s<input name=name value=\"%s\" required%s></label>",
+        page,
+        "</div><div class=fields><label>%s<input name=name value=\"%s\" required%s></label>",
         _("Name of the source"), json_text(draft, "name"),
         json_flag(draft, "exists") ? " readonly" : "");
     if (database) {
-        put_login(p, draft);
+        put_login(page, draft);
     } else {
-        page_html(p, "<label class=wide>%s<input type=file name=file></label>",
+        page_html(page, "<label class=wide>%s<input type=file name=file></label>",
                   read ? _("Another sample") : _("File"));
-        put_input(p, _("Watched folder on this node (optional)"),
+        put_input(page, _("Watched folder on this node (optional)"),
                   json_object_get(draft, "settings"), "folder", _("Full path"));
     }
-    put_hidden_fields(p, session);
-    page_html(p, "<button class=%s>%s</button></div></section></form>", read ? "" : "main",
+    put_hidden_fields(page, session);
+    page_html(page, "<button class=%s>%s</button></div></section></form>", read ? "" : "main",
               _("Read a sample"));
 }
 
 static void
-put_layout_options(struct page *p, const json_t *draft, const json_t *trial)
+put_layout_options(struct page *page, const json_t *draft, const json_t *trial)
 {
     const char *field;
     json_t *text;
     json_object_foreach(json_object_get(trial, "constants"), field, text)
     {
-        page_html(p, "<tr><th>%s<td>%s<td>%s", _("Constant"), json_string_value(text),
+        page_html(page, "<tr><th>%s<td>%s<td>%s", _("Constant"), json_string_value(text),
                   field_label(field_find(text_view(field))));
     }
     page_html(
-        p,
+        page,
         "<tr><th>%s<td class=set><input name=constant_text maxlength=200 aria-label=\"%s\"><td "
         "class=set><select name=constant aria-label=\"%s\"><option value=\"\">—",
         _("Constant"), _("Constant"), _("Meaning"));
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        html_option(p, field_name(i), field_label(i), "");
+        html_option(page, field_name(i), field_label(i), "");
     }
-    html_option(p, field_name(FIELD_INSTITUTION), field_label(FIELD_INSTITUTION), "");
-    page_html(p, "</select>");
+    html_option(page, field_name(FIELD_INSTITUTION), field_label(FIELD_INSTITUTION), "");
+    page_html(page, "</select>");
     if (json_flag(trial, "asks_numbers") || json_flag(trial, "hospital_numbers")) {
-        page_html(p,
+        page_html(page,
                   "<tr><td colspan=3><label><input type=checkbox name=hospital_numbers "
                   "value=1%s> %s</label>",
                   json_flag(trial, "hospital_numbers") ? " checked" : "",
                   _("These patient numbers are used throughout the hospital"));
     }
     if (json_says(trial, "kind", "table")) {
-        page_html(p,
+        page_html(page,
                   "<tr><td colspan=3><label><input type=checkbox name=fill_down value=1%s> "
                   "%s</label>",
                   json_flag(trial, "fill_down") ? " checked" : "",
@@ -266,143 +268,145 @@ put_layout_options(struct page *p, const json_t *draft, const json_t *trial)
     } else if (json_flag(draft, "database")) {
         const char *changed = json_text(json_object_get(draft, "settings"), "changed");
         const char *label = _("Column with the time of the last change");
-        page_html(p, "<tr class=\"%s\"><th colspan=2>%s", changed[0] == '\0' ? "low" : "",
+        page_html(page, "<tr class=\"%s\"><th colspan=2>%s", changed[0] == '\0' ? "low" : "",
                   label);
-        put_question_tag(p, changed[0] == '\0');
-        page_html(p, "<td class=set><select name=changed required aria-label=\"%s\">", label);
-        put_prompt(p, "");
+        put_question_tag(page, changed[0] == '\0');
+        page_html(page, "<td class=set><select name=changed required aria-label=\"%s\">",
+                  label);
+        put_prompt(page, "");
         JSON_EACH (column, json_object_get(trial, "columns")) {
             const char *heading = json_text(column, "heading");
-            html_option(p, text_is_nocase(text_view(heading), changed) ? changed : heading,
+            html_option(page, text_is_nocase(text_view(heading), changed) ? changed : heading,
                         heading, changed);
         }
-        page_html(p, "</select>");
+        page_html(page, "</select>");
         if (json_has_text(trial, "encoding")) {
-            page_html(p, "<tr><th colspan=2>%s<td>%s", _("Encoding of the texts"),
+            page_html(page, "<tr><th colspan=2>%s<td>%s", _("Encoding of the texts"),
                       json_text(trial, "encoding"));
         }
     }
 }
 
 static void
-put_examples(struct page *p, const json_t *column)
+put_examples(struct page *page, const json_t *column)
 {
     JSON_EACH (example, json_object_get(column, "examples")) {
-        page_html(p, "%s%s", example_at > 0 ? "、" : "", json_string_value(example));
+        page_html(page, "%s%s", example_at > 0 ? "、" : "", json_string_value(example));
     }
 }
 
 static void
-put_columns(struct page *p, const json_t *draft, const json_t *trial)
+put_columns(struct page *page, const json_t *draft, const json_t *trial)
 {
     const json_t *missing = json_object_get(trial, "missing");
     if (json_says(trial, "kind", "messages")) {
-        begin_step(p, 3, _("Meaning of the columns"),
+        begin_step(page, 3, _("Meaning of the columns"),
                    _("The standard defines the fields of these messages"));
-        page_html(p, "</div></section>");
+        page_html(page, "</div></section>");
         return;
     }
-    begin_step(p, 3, _("Meaning of the columns"),
+    begin_step(page, 3, _("Meaning of the columns"),
                json_array_size(missing) == 0 ? _("All required columns were found") : "");
     const json_t *questions = json_object_get(trial, "questions");
     if (json_object_size(questions) > 0) {
-        page_html(p, "<p class=warn>%s %s</p>", json_text(questions, "name"),
+        page_html(page, "<p class=warn>%s %s</p>", json_text(questions, "name"),
                   json_text(questions, "drugs"));
     }
-    begin_table(p, _("Heading"), _("Values read"));
+    begin_table(page, _("Heading"), _("Values read"));
     JSON_EACH (heading, json_object_get(trial, "dropped")) {
-        page_html(p, "<tr class=fails><td colspan=3>");
-        page_html(p, _("The sample lacks the column %s, which will no longer be read.\n"),
+        page_html(page, "<tr class=fails><td colspan=3>");
+        page_html(page, _("The sample lacks the column %s, which will no longer be read.\n"),
                   json_string_value(heading));
     }
     JSON_EACH (sentence, missing) {
-        page_html(p, "<tr class=fails><td colspan=3>%s", json_string_value(sentence));
+        page_html(page, "<tr class=fails><td colspan=3>%s", json_string_value(sentence));
     }
     JSON_EACH (column, json_object_get(trial, "columns")) {
         const char *heading = json_text(column, "heading"), *slash = strrchr(heading, '/');
         bool is_path = slash != NULL && json_says(trial, "kind", "document");
         bool known = json_has_text(column, "field"), open = json_has_text(column, "suggestion");
-        page_html(p, "<tr class=\"%s\"><th><code title=\"%s\">%s</code>", known ? "" : "low",
+        page_html(page, "<tr class=\"%s\"><th><code title=\"%s\">%s</code>", known ? "" : "low",
                   heading, is_path ? slash + 1 : heading);
-        put_question_tag(p, open);
-        page_html(p, "<td class=examples>");
-        put_examples(p, column);
-        page_html(p, "<td class=set><select name=column%zu required aria-label=\"%s\">",
+        put_question_tag(page, open);
+        page_html(page, "<td class=examples>");
+        put_examples(page, column);
+        page_html(page, "<td class=set><select name=column%zu required aria-label=\"%s\">",
                   column_at, heading);
         if (open) {
-            put_prompt(p, field_label(field_find(text_view(json_text(column, "suggestion")))));
+            put_prompt(page,
+                       field_label(field_find(text_view(json_text(column, "suggestion")))));
         }
-        html_option(p, "-", known || open ? _("Do not read") : _("Not recognized: do not read"),
-                    "");
+        html_option(page, "-",
+                    known || open ? _("Do not read") : _("Not recognized: do not read"), "");
         for (size_t i = 0; i <= FIELD_TEST; i++) {
-            html_option(p, field_name(i), field_label(i), json_text(column, "field"));
+            html_option(page, field_name(i), field_label(i), json_text(column, "field"));
         }
-        page_html(p, "</select>");
+        page_html(page, "</select>");
         if (json_has_text(column, "why")) {
-            page_html(p, "<tr class=low><td class=s colspan=3>%s", json_text(column, "why"));
+            page_html(page, "<tr class=low><td class=s colspan=3>%s", json_text(column, "why"));
         }
     }
-    put_layout_options(p, draft, trial);
-    page_html(p, "</table></section>");
+    put_layout_options(page, draft, trial);
+    page_html(page, "</table></section>");
 }
 
 /* Write a row for defining a code that the sample lacks.  Such a rare code could hold reports
  * back. */
 static void
-put_further_code(struct page *p)
+put_further_code(struct page *page)
 {
     static const size_t fields[] = {COLUMN_STATUS, COLUMN_FLAGS, COLUMN_SPECIMEN};
     page_html(
-        p,
+        page,
         "<tr><th>%s<td class=set><input name=further_code maxlength=200 aria-label=\"%s\"><td "
         "class=set><select name=further_meaning aria-label=\"%s\"><option value=\"\">—",
         _("Another code"), _("Another code"), _("Meaning"));
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        page_html(p, "<optgroup label=\"%s\">", field_label(fields[i]));
+        page_html(page, "<optgroup label=\"%s\">", field_label(fields[i]));
         for (const char *const *one = offered_meanings(fields[i]); *one != NULL; one++) {
-            page_html(p, "<option value=\"%s=%s\">%s", field_name(fields[i]), *one,
+            page_html(page, "<option value=\"%s=%s\">%s", field_name(fields[i]), *one,
                       meaning_label(*one));
         }
     }
-    page_html(p, "</select>");
+    page_html(page, "</select>");
 }
 
 static void
-put_codes(struct page *p, const json_t *codes)
+put_codes(struct page *page, const json_t *codes)
 {
-    begin_step(p, 4, _("Statuses, flags and specimens"),
+    begin_step(page, 4, _("Statuses, flags and specimens"),
                json_array_size(codes) > 0 ? _("The meaning of each code")
                                           : _("The sample has none"));
-    begin_table(p, _("Code"), _("Occurrences"));
+    begin_table(page, _("Code"), _("Occurrences"));
     JSON_EACH (code, codes) {
         size_t field = field_find(text_view(json_text(code, "field")));
         const char *meaning = json_text(code, "meaning"), *text = json_text(code, "text");
         bool open = meaning[0] == '\0';
-        page_html(p, "<tr class=\"%s\"><th>%s <code>= %s</code><td>%lld", open ? "low" : "",
+        page_html(page, "<tr class=\"%s\"><th>%s <code>= %s</code><td>%lld", open ? "low" : "",
                   field_label(field), text[0] == '\0' ? _("(empty)") : text,
                   json_number(code, "count"));
-        put_question_tag(p, open);
-        page_html(p, "<td class=set><select name=code%zu required aria-label=\"%s %s\">",
+        put_question_tag(page, open);
+        page_html(page, "<td class=set><select name=code%zu required aria-label=\"%s %s\">",
                   code_at, field_label(field), text);
         if (open) {
-            put_prompt(p, meaning_label(json_text(code, "suggestion")));
+            put_prompt(page, meaning_label(json_text(code, "suggestion")));
         } else {
-            html_option(p, meaning, meaning_label(meaning), meaning);
+            html_option(page, meaning, meaning_label(meaning), meaning);
         }
         for (const char *const *other = offered_meanings(field);
              other != NULL && *other != NULL; other++) {
             if (strcmp(*other, meaning) != 0) {
-                html_option(p, *other, meaning_label(*other), meaning);
+                html_option(page, *other, meaning_label(*other), meaning);
             }
         }
-        page_html(p, "</select>");
+        page_html(page, "</select>");
     }
-    put_further_code(p);
-    page_html(p, "</table></section>");
+    put_further_code(page);
+    page_html(page, "</table></section>");
 }
 
 static void
-put_test(struct page *p, const struct policy_set *policy, const json_t *test, size_t number)
+put_test(struct page *page, const struct policy_set *policy, const json_t *test, size_t number)
 {
     static const struct {
         const char *row, *colour, *label;
@@ -414,29 +418,29 @@ put_test(struct page *p, const struct policy_set *policy, const json_t *test, si
     const char *name = json_text(test, json_has_text(test, "name") ? "name" : "code");
     const char *code = json_text(test, json_has_text(test, "item") ? "item" : "suggestion");
     const struct phrase label = phrase_item(&(struct desk){.policy = policy}, code);
-    page_html(p,
+    page_html(page,
               "<tr class=\"%s\"><th>%s<td>%s<td>%s<td class=r>%s<td><span class=\"tag "
               "%s\">%s</span><td class=set>",
               looks[state].row, name, json_text(test, "unit"), json_text(test, "specimen"),
               json_text(test, "example"), looks[state].colour, _(looks[state].label));
     if (code[0] == '\0') {
-        page_html(p, "%s", _("Show under its own name"));
+        page_html(page, "%s", _("Show under its own name"));
     } else {
-        page_html(p, "<select name=test%zu required aria-label=\"%s\">", number, name);
+        page_html(page, "<select name=test%zu required aria-label=\"%s\">", number, name);
         if (state == TEST_OPEN) {
-            put_prompt(p, label.text);
+            put_prompt(page, label.text);
         }
-        html_option(p, code, label.text, json_text(test, "choice"));
-        html_option(p, "no", _("Show under its own name"), json_text(test, "choice"));
-        page_html(p, "</select>");
+        html_option(page, code, label.text, json_text(test, "choice"));
+        html_option(page, "no", _("Show under its own name"), json_text(test, "choice"));
+        page_html(page, "</select>");
     }
     if (state == TEST_CONTRADICTED) {
-        page_html(p, "<tr class=fails><td class=s colspan=6>%s", json_text(test, "reason"));
+        page_html(page, "<tr class=fails><td class=s colspan=6>%s", json_text(test, "reason"));
     }
 }
 
 static void
-put_tests(struct page *p, const struct policy_set *policy, const json_t *tests)
+put_tests(struct page *page, const struct policy_set *policy, const json_t *tests)
 {
     size_t counts[TEST_STATES] = {0};
     char hint[300];
@@ -448,8 +452,8 @@ put_tests(struct page *p, const struct policy_set *policy, const json_t *tests)
         _("%zu tests: %zu mapped, %zu to confirm, %zu do not fit, %zu without an item"),
         json_array_size(tests), counts[TEST_MAPPED], counts[TEST_OPEN],
         counts[TEST_CONTRADICTED], counts[TEST_UNMAPPED]);
-    begin_step(p, 5, _("Mapping of tests"), hint);
-    page_html(p,
+    begin_step(page, 5, _("Mapping of tests"), hint);
+    page_html(page,
               "</div><div class=scroll tabindex=0><table><thead><tr><th>%s<th>%s<th>%s<th "
               "class=r>%s<th>%s<th>%s<tbody>",
               _("Local name"), _("Unit"), _("Specimen"), _("Example result"), _("Comparison"),
@@ -457,32 +461,32 @@ put_tests(struct page *p, const struct policy_set *policy, const json_t *tests)
     for (unsigned state = 0; state < TEST_STATES; state++) {
         JSON_EACH (test, tests) {
             if (state_of_test(test) == state) {
-                put_test(p, policy, test, test_at);
+                put_test(page, policy, test, test_at);
             }
         }
     }
-    page_html(p, "</table></div></section>");
+    page_html(page, "</table></div></section>");
 }
 
 static void
-put_notes(struct page *p, const json_t *notes)
+put_notes(struct page *page, const json_t *notes)
 {
-    begin_step(p, 6, _("Recurring notes"),
+    begin_step(page, 6, _("Recurring notes"),
                json_array_size(notes) > 0 ? _("A result with a warning is not preselected")
                                           : _("The sample has none"));
-    page_html(p, "</div><ul class=list>");
+    page_html(page, "</div><ul class=list>");
     JSON_EACH (note, notes) {
         bool open = note_is_open(note), routine = json_flag(note, "routine");
-        page_html(p, "<li class=\"%s\"><p>%s <span class=s>× %lld</span>", open ? "low" : "",
+        page_html(page, "<li class=\"%s\"><p>%s <span class=s>× %lld</span>", open ? "low" : "",
                   json_text(note, "text"), json_number(note, "count"));
-        put_question_tag(p, open);
+        put_question_tag(page, open);
         if (json_flag(note, "quality")) {
-            page_html(p, "</p><span class=s>%s</span>",
+            page_html(page, "</p><span class=s>%s</span>",
                       _("About the specimen's quality: always a warning"));
         } else if (remark_is_harmless(text_view(json_text(note, "text")))) {
-            page_html(p, "</p><span class=ok>✓ %s</span>", _("Routine note"));
+            page_html(page, "</p><span class=ok>✓ %s</span>", _("Routine note"));
         } else {
-            page_html(p,
+            page_html(page,
                       "</p><span class=toggle role=radiogroup aria-label=\"%s\"><label><input "
                       "type=radio name=note%zu value=routine%s%s><span>%s</span></label>"
                       "<label><input type=radio name=note%zu "
@@ -493,7 +497,7 @@ put_notes(struct page *p, const json_t *notes)
                       _("Warn the physician"));
         }
     }
-    page_html(p, "</ul></section>");
+    page_html(page, "</ul></section>");
 }
 
 /* An answer is optional, because the operator may have to ask the laboratory first. */
@@ -533,135 +537,135 @@ put_wordings(struct page *page, const json_t *wordings)
 
 /* Write the control that changes a row of the table of meanings. */
 static void
-put_column_choice(struct page *p, const json_t *trial, const json_t *row, size_t index)
+put_column_choice(struct page *page, const json_t *trial, const json_t *row, size_t index)
 {
     const bool adds = json_flag(row, "adds"),
                has_column = json_array_size(json_object_get(row, "columns")) > 0;
     const char *prompt = adds ? _("Add a column") : _("Replace with another column");
-    page_html(p, "<select name=meaning%zu aria-label=\"%s\"><option value=\"\">%s", index,
+    page_html(page, "<select name=meaning%zu aria-label=\"%s\"><option value=\"\">%s", index,
               meaning_table_label(row), has_column ? prompt : _("Choose a column"));
     if (has_column && !adds) {
-        html_option(p, "-", _("No column"), "");
+        html_option(page, "-", _("No column"), "");
     }
 
     JSON_EACH (column, json_object_get(trial, "columns")) {
-        page_html(p, "<option value=%zu>%s　%s", column_at, json_text(column, "heading"),
+        page_html(page, "<option value=%zu>%s　%s", column_at, json_text(column, "heading"),
                   json_string_value(json_array_get(json_object_get(column, "examples"), 0)));
     }
-    page_html(p, "</select>");
+    page_html(page, "</select>");
 }
 
 static void
-put_meaning(struct page *p, const json_t *trial, const json_t *row, size_t index)
+put_meaning(struct page *page, const json_t *trial, const json_t *row, size_t index)
 {
     const json_t *columns = json_object_get(row, "columns");
-    page_html(p, "<tr><th>%s<td>", meaning_table_label(row));
+    page_html(page, "<tr><th>%s<td>", meaning_table_label(row));
     JSON_EACH (column, columns) {
-        page_html(p, "<div><code>%s</code> <span class=s>", json_text(column, "heading"));
-        put_examples(p, column);
-        page_html(p, "</span></div>");
+        page_html(page, "<div><code>%s</code> <span class=s>", json_text(column, "heading"));
+        put_examples(page, column);
+        page_html(page, "</span></div>");
     }
     if (json_array_size(columns) == 0) {
-        page_html(p, "<b>%s</b> %s",
+        page_html(page, "<b>%s</b> %s",
                   json_has_text(row, "constant") ? _("Constant") : _("No column"),
                   json_text(row, "constant"));
     }
     JSON_EACH (heading, json_object_get(row, "suggested")) {
-        page_html(p, "<div class=warn>%s<code>%s</code></div>", _("suggested, but not read: "),
-                  json_string_value(heading));
+        page_html(page, "<div class=warn>%s<code>%s</code></div>",
+                  _("suggested, but not read: "), json_string_value(heading));
     }
 
-    page_html(p, "<td class=set>");
-    put_column_choice(p, trial, row, index);
+    page_html(page, "<td class=set>");
+    put_column_choice(page, trial, row, index);
 }
 
 static void
-put_meanings(struct page *p, const json_t *trial)
+put_meanings(struct page *page, const json_t *trial)
 {
     const json_t *rows = json_object_get(trial, "meanings");
     if (json_array_size(rows) == 0) {
         return;
     }
 
-    page_html(p, "<div class=row>");
-    begin_step(p, 7, _("Which column holds each meaning?"),
+    page_html(page, "<div class=row>");
+    begin_step(page, 7, _("Which column holds each meaning?"),
                _("Physicians do not see a meaning that has no column"));
-    page_html(p,
+    page_html(page,
               "<button class=\"link aside\" name=do value=refresh formnovalidate>%s</button>"
               "</div><table><thead><tr><th>%s<th>%s<th>%s<tbody>",
               _("Apply my choices"), _("Meaning"), _("Column and sample cells"),
               _("Your correction"));
     JSON_EACH (row, rows) {
-        put_meaning(p, trial, row, row_at);
+        put_meaning(page, trial, row, row_at);
     }
-    page_html(p, "</table></section></div>");
+    page_html(page, "</table></section></div>");
 }
 
 static void
-put_trial(struct page *p, const struct turn *t, const json_t *draft, const json_t *trial)
+put_trial(struct page *page, const struct turn *turn, const json_t *draft, const json_t *trial)
 {
-    const struct site_options *options = &t->site->options;
-    page_html(p, "<form method=post action=/sources/draft>");
-    put_hidden_fields(p, t->session);
-    put_wordings(p, json_object_get(trial, "wordings"));
-    page_html(p, "<div class=row>");
-    begin_step(p, 2, _("Preview"), _("What a physician at another hospital receives"));
+    const struct site_options *options = &turn->site->options;
+    page_html(page, "<form method=post action=/sources/draft>");
+    put_hidden_fields(page, turn->session);
+    put_wordings(page, json_object_get(trial, "wordings"));
+    page_html(page, "<div class=row>");
+    begin_step(page, 2, _("Preview"), _("What a physician at another hospital receives"));
     page_html(
-        p,
+        page,
         "<button class=\"link aside\" name=do value=refresh formnovalidate>%s</button><button "
         "class=link name=do value=next formnovalidate>%s</button></div>",
         _("Apply my choices"), _("Show another"));
-    setup_put_preview(p, draft);
-    page_html(p, "</section></div>");
-    page_html(p, "<div class=\"row split\">");
-    put_columns(p, draft, trial);
-    page_html(p, "<div class=col>");
-    put_codes(p, json_object_get(trial, "codes"));
-    put_tests(p, options->policy(options->ctx), json_object_get(trial, "tests"));
-    page_html(p, "</div></div><div class=row>");
-    put_notes(p, json_object_get(trial, "notes"));
-    page_html(p, "</div>");
-    put_meanings(p, trial);
-    setup_put_balance(p, trial);
-    page_html(p, "</form>");
+    setup_put_preview(page, draft);
+    page_html(page, "</section></div>");
+    page_html(page, "<div class=\"row split\">");
+    put_columns(page, draft, trial);
+    page_html(page, "<div class=col>");
+    put_codes(page, json_object_get(trial, "codes"));
+    put_tests(page, options->policy(options->ctx), json_object_get(trial, "tests"));
+    page_html(page, "</div></div><div class=row>");
+    put_notes(page, json_object_get(trial, "notes"));
+    page_html(page, "</div>");
+    put_meanings(page, trial);
+    setup_put_balance(page, trial);
+    page_html(page, "</form>");
 }
 
 void
-setup_show(struct turn *t)
+setup_show(struct turn *turn)
 {
-    const json_t *draft = t->session->source_draft, *trial = json_object_get(draft, "trial");
-    struct page p = {0};
+    const json_t *draft = turn->session->source_draft, *trial = json_object_get(draft, "trial");
+    struct page page = {0};
     if (draft == NULL) {
-        turn_go(t, "/sources");
+        turn_go(turn, "/sources");
         return;
     }
-    turn_frame(t, &p, _("Set up a source"), NULL);
-    page_html(&p, "<div class=sources><div class=sum><h1>");
+    turn_frame(turn, &page, _("Set up a source"), NULL);
+    page_html(&page, "<div class=sources><div class=sum><h1>");
     if (trial == NULL) {
-        page_html(&p, "%s", _("Set up a source"));
+        page_html(&page, "%s", _("Set up a source"));
     } else {
         size_t open = setup_open_questions(draft);
-        page_html(&p, _("%s: %lld reports read in a trial run, "), json_text(draft, "name"),
+        page_html(&page, _("%s: %lld reports read in a trial run, "), json_text(draft, "name"),
                   json_number(json_object_get(trial, "counts"), "read"));
-        page_html(&p, "<span class=%s>", open > 0 ? "warn" : "ok");
+        page_html(&page, "<span class=%s>", open > 0 ? "warn" : "ok");
         if (open > 0) {
-            page_html(&p, _("%zu questions for you"), open);
+            page_html(&page, _("%zu questions for you"), open);
         } else {
-            page_html(&p, "%s", _("please check the preview"));
+            page_html(&page, "%s", _("please check the preview"));
         }
-        page_html(&p, "</span>");
+        page_html(&page, "</span>");
     }
-    page_html(&p, "</h1><span class=s>%s</span></div>",
+    page_html(&page, "</h1><span class=s>%s</span></div>",
               json_flag(draft, "exists") ? _("Nothing changes until you confirm")
                                          : _("Nothing is published until you confirm"));
     if (json_has_text(draft, "error")) {
-        page_html(&p, "<div class=row><p class=\"tell stop\" role=alert>%s</p></div>",
+        page_html(&page, "<div class=row><p class=\"tell stop\" role=alert>%s</p></div>",
                   json_text(draft, "error"));
     }
-    put_origin(&p, t->session);
+    put_origin(&page, turn->session);
     if (trial != NULL) {
-        put_trial(&p, t, draft, trial);
+        put_trial(&page, turn, draft, trial);
     }
-    page_html(&p, "</div>");
-    turn_page(t, &p);
+    page_html(&page, "</div>");
+    turn_page(turn, &page);
 }

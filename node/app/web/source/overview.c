@@ -52,54 +52,54 @@ key_of(const char *name, char key[KEY_CHARS])
 }
 
 static void
-put_time(struct page *p, int64_t at_s)
+put_time(struct page *page, int64_t at_s)
 {
     if (at_s == 0) {
-        page_html(p, "%s", _("not yet"));
+        page_html(page, "%s", _("not yet"));
     } else {
-        html_unix_time(p, at_s);
+        html_unix_time(page, at_s);
     }
 }
 
 static void
-begin_form(struct page *p, const struct turn *t, const char *path, const json_t *source)
+begin_form(struct page *page, const struct turn *turn, const char *path, const json_t *source)
 {
-    page_html(p,
+    page_html(page,
               "<form method=post action=%s enctype=multipart/form-data><input type=hidden "
               "name=name value=\"%s\">",
               path, json_text(source, "name"));
-    html_proof(p, t->session);
+    html_proof(page, turn->session);
 }
 
 static void
-put_button(struct page *p, const char *action, const char *label)
+put_button(struct page *page, const char *action, const char *label)
 {
-    page_html(p, "<button class=small name=do value=%s>%s</button>", action, label);
+    page_html(page, "<button class=small name=do value=%s>%s</button>", action, label);
 }
 
 static void
-put_headline(struct page *p, const struct turn *t, const json_t *sources)
+put_headline(struct page *page, const struct turn *turn, const json_t *sources)
 {
     size_t counts[HEALTHS] = {0};
     JSON_EACH (source, sources) {
         counts[health_of(source)]++;
     }
-    page_html(p, "<div class=sum><h1>");
+    page_html(page, "<div class=sum><h1>");
     if (json_array_size(sources) == 0) {
-        page_html(p, "%s", _("No source is set up yet"));
+        page_html(page, "%s", _("No source is set up yet"));
     } else {
-        page_html(p, _("Sources: %zu in all, <span class=ok>%zu working</span>"),
+        page_html(page, _("Sources: %zu in all, <span class=ok>%zu working</span>"),
                   json_array_size(sources), counts[HEALTHY]);
     }
     if (counts[INTERRUPTED] > 0) {
-        page_html(p, _(", <span class=bad>%zu interrupted</span>"), counts[INTERRUPTED]);
+        page_html(page, _(", <span class=bad>%zu interrupted</span>"), counts[INTERRUPTED]);
     }
     if (counts[ASKING] > 0) {
-        page_html(p, _(", <span class=warn>%zu to confirm</span>"), counts[ASKING]);
+        page_html(page, _(", <span class=warn>%zu to confirm</span>"), counts[ASKING]);
     }
-    page_html(p, "</h1><span class=s>%s", _("As of "));
-    put_time(p, t->q->now_s);
-    page_html(p, "</span><a class=\"btn main\" href=/sources/new/database>%s</a></div>",
+    page_html(page, "</h1><span class=s>%s", _("As of "));
+    put_time(page, turn->q->now_s);
+    page_html(page, "</span><a class=\"btn main\" href=/sources/new/database>%s</a></div>",
               _("Add a source"));
 }
 
@@ -115,24 +115,25 @@ sources_without_command(char *text)
 }
 
 static void
-put_notice(struct page *p, const struct turn *t, const json_t *source, const json_t *notice)
+put_notice(struct page *page, const struct turn *turn, const json_t *source,
+           const json_t *notice)
 {
     char text[SOURCE_NOTICE_CHARS];
     bool interrupted = health_of_notice(notice) == INTERRUPTED;
     source_notice_text(json_text(source, "name"), notice, text);
-    page_html(p, "<div class=\"tell%s\"><p>%s<br><span class=s>%s", interrupted ? " stop" : "",
-              sources_without_command(text), _("since "));
-    put_time(p, json_number(notice, "since"));
-    page_html(p, "</span></p>");
+    page_html(page, "<div class=\"tell%s\"><p>%s<br><span class=s>%s",
+              interrupted ? " stop" : "", sources_without_command(text), _("since "));
+    put_time(page, json_number(notice, "since"));
+    page_html(page, "</span></p>");
     if (json_says(notice, "kind", "vanished")) {
-        begin_form(p, t, "/sources/act", source);
-        put_button(p, "keep", _("Keep them"));
-        put_button(p, "withdraw", _("Withdraw them"));
+        begin_form(page, turn, "/sources/act", source);
+        put_button(page, "keep", _("Keep them"));
+        put_button(page, "withdraw", _("Withdraw them"));
     } else {
-        begin_form(p, t, "/sources/open", source);
-        put_button(p, "open", interrupted ? _("Check the connection") : _("Confirm now"));
+        begin_form(page, turn, "/sources/open", source);
+        put_button(page, "open", interrupted ? _("Check the connection") : _("Confirm now"));
     }
-    page_html(p, "</form></div>");
+    page_html(page, "</form></div>");
 }
 
 static void
@@ -153,23 +154,24 @@ put_wordings_notice(struct page *page, const struct turn *turn, const json_t *so
 /* Write the cells with a source's counts.  The waiting, refused and unmapped counts link to
  * their lists on the page at `path`. */
 static void
-put_counts(struct page *p, const long long counts[COUNTS], const char *path)
+put_counts(struct page *page, const long long counts[COUNTS], const char *path)
 {
     enum { BAR_PIXELS = 90 };
     for (size_t i = 0; i < COUNTS; i++) {
-        page_html(p, "<td class=r>");
+        page_html(page, "<td class=r>");
         if (i == RESULTS && counts[RESULTS] > 0) {
             long long permille = 1000 * (counts[RESULTS] - counts[UNMAPPED]) / counts[RESULTS];
             page_html(
-                p,
+                page,
                 "<b>%lld.%lld%%</b> <svg aria-hidden=true><rect width=%lld height=8 /></svg>",
                 permille / 10, permille % 10, permille * BAR_PIXELS / 1000);
         } else if (i == RESULTS) {
-            page_html(p, "—");
+            page_html(page, "—");
         } else if (i >= WAITING && counts[i] > 0) {
-            page_html(p, "<a class=n href=\"%s#%s\">%lld</a>", path, count_names[i], counts[i]);
+            page_html(page, "<a class=n href=\"%s#%s\">%lld</a>", path, count_names[i],
+                      counts[i]);
         } else {
-            page_html(p, "%lld", counts[i]);
+            page_html(page, "%lld", counts[i]);
         }
     }
 }
@@ -196,42 +198,42 @@ way_of(const json_t *source)
 }
 
 static void
-put_source(struct page *p, const struct turn *t, const json_t *source)
+put_source(struct page *page, const struct turn *turn, const json_t *source)
 {
     long long counts[COUNTS] = {0};
     char key[KEY_CHARS], path[KEY_CHARS + 16];
     enum health health = health_of(source);
     snprintf(path, sizeof path, "/sources/of/%s", key_of(json_text(source, "name"), key));
     add_counts(source, counts);
-    page_html(p,
+    page_html(page,
               "<tr class=\"%s\"><th><a class=n href=\"%s\"><b>%s</b></a><td><span "
               "class=\"tag %s\">%s</span><td>%s<td>",
               looks[health].row, path, json_text(source, "name"), looks[health].colour,
               _(looks[health].label), way_of(source));
-    put_time(p, json_number(source, "last"));
-    put_counts(p, counts, path);
-    page_html(p, "<td class=r>");
-    begin_form(p, t, "/sources/open", source);
+    put_time(page, json_number(source, "last"));
+    put_counts(page, counts, path);
+    page_html(page, "<td class=r>");
+    begin_form(page, turn, "/sources/open", source);
     if (json_says(source, "way", "file")) {
-        page_html(p, "<a href=\"%s\">%s</a>　", path, _("Upload"));
+        page_html(page, "<a href=\"%s\">%s</a>　", path, _("Upload"));
     }
-    page_html(p, "<button class=link>%s</button></form>", _("Settings"));
+    page_html(page, "<button class=link>%s</button></form>", _("Settings"));
 }
 
 static void
-put_table(struct page *p, const struct turn *t, const json_t *sources,
+put_table(struct page *page, const struct turn *turn, const json_t *sources,
           const long long total[COUNTS])
 {
-    page_html(p, "<div class=row><section class=card><div class=hd>");
+    page_html(page, "<div class=row><section class=card><div class=hd>");
     page_html(
-        p,
+        page,
         _("<h2>Last %d days</h2><span><b>%lld</b> reports read = <b class=ok>%lld</b> "
           "published + <b class=warn>%lld</b> waiting + <b class=bad>%lld</b> refused</span>"),
         SOURCE_DAYS, total[READ], total[PUBLISHED], total[WAITING], total[REFUSED]);
-    page_html(p, "<span class=\"s aside\">");
-    page_html(p, _("Mapping rate = %lld mapped of %lld published results"),
+    page_html(page, "<span class=\"s aside\">");
+    page_html(page, _("Mapping rate = %lld mapped of %lld published results"),
               total[RESULTS] - total[UNMAPPED], total[RESULTS]);
-    page_html(p,
+    page_html(page,
               "</span></div><table class=roomy><thead><tr><th>%s<th>%s<th>%s<th>%s<th "
               "class=r>%s<th class=r>%s<th class=r>%s<th class=r>%s<th class=r>%s<th "
               "class=r>%s<th class=r>%s<tbody>",
@@ -240,7 +242,7 @@ put_table(struct page *p, const struct turn *t, const json_t *sources,
               _("Unmapped results"), _("Actions"));
     JSON_EACH (source, sources) {
         if (!json_has_text(source, "member")) {
-            put_source(p, t, source);
+            put_source(page, turn, source);
         }
     }
     size_t hosted = 0;
@@ -249,24 +251,26 @@ put_table(struct page *p, const struct turn *t, const json_t *sources,
             continue;
         }
         if (hosted++ == 0) {
-            page_html(p, "<tr class=group><th colspan=11>%s", _("Sources of hosted clinics"));
+            page_html(page, "<tr class=group><th colspan=11>%s",
+                      _("Sources of hosted clinics"));
         }
-        put_source(p, t, source);
+        put_source(page, turn, source);
     }
-    page_html(p, "<tfoot><tr><th colspan=4>%s", _("Total"));
-    put_counts(p, total, "");
-    page_html(p, "<td></table></section></div>");
+    page_html(page, "<tfoot><tr><th colspan=4>%s", _("Total"));
+    put_counts(page, total, "");
+    page_html(page, "<td></table></section></div>");
 }
 
 static void
-put_reasons(struct page *p, const json_t *sources, enum count kind, long long total)
+put_reasons(struct page *page, const json_t *sources, enum count kind, long long total)
 {
     bool waiting = kind == WAITING, quarantined = false;
-    page_html(p, "<section class=card id=%s><div class=hd><h2>", count_names[kind]);
-    page_html(
-        p, waiting ? _("%lld reports waiting in the sources above") : _("%lld reports refused"),
-        total);
-    page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
+    page_html(page, "<section class=card id=%s><div class=hd><h2>", count_names[kind]);
+    page_html(page,
+              waiting ? _("%lld reports waiting in the sources above")
+                      : _("%lld reports refused"),
+              total);
+    page_html(page, "</h2><span class=s>%s</span></div><ul class=list>",
               waiting ? _("They are published once they are ready")
                       : _("Correct them in the source system"));
     JSON_EACH (source, sources) {
@@ -274,7 +278,7 @@ put_reasons(struct page *p, const json_t *sources, enum count kind, long long to
             if (json_flag(reason, "waiting") == waiting) {
                 char detail[SOURCE_NOTICE_CHARS];
                 words_translate_stored(json_text(reason, "detail"), detail, sizeof detail);
-                page_html(p, "<li><p>%s<br><span class=s>%s　%s</span></p><b>%lld</b>",
+                page_html(page, "<li><p>%s<br><span class=s>%s　%s</span></p><b>%lld</b>",
                           source_reason_text(json_text(reason, "reason")),
                           json_text(source, "name"), sources_without_command(detail),
                           json_number(reason, "count"));
@@ -282,26 +286,27 @@ put_reasons(struct page *p, const json_t *sources, enum count kind, long long to
             }
         }
         if (waiting && json_number(source, "undated") > 0) {
-            page_html(p, "<li class=s>");
+            page_html(page, "<li class=s>");
             page_html(
-                p, _("%s also has %lld rows without a time of change, which are not read yet."),
+                page,
+                _("%s also has %lld rows without a time of change, which are not read yet."),
                 json_text(source, "name"), json_number(source, "undated"));
         }
     }
     if (quarantined) {
-        page_html(p, "<li><a href=/quarantine>%s</a>", _("Show details"));
+        page_html(page, "<li><a href=/quarantine>%s</a>", _("Show details"));
     }
-    page_html(p, "</ul></section>");
+    page_html(page, "</ul></section>");
 }
 
 /* Write the card of unmapped results.  It counts per source and not per code, because `codes`
  * is not limited to the recent days that the page covers. */
 static void
-put_unmapped(struct page *p, const json_t *sources, const json_t *codes, long long total)
+put_unmapped(struct page *page, const json_t *sources, const json_t *codes, long long total)
 {
-    page_html(p, "<section class=card id=unmapped><div class=hd><h2>");
-    page_html(p, _("%lld results not mapped"), total);
-    page_html(p, "</h2><span class=s>%s</span></div><ul class=list>",
+    page_html(page, "<section class=card id=unmapped><div class=hd><h2>");
+    page_html(page, _("%lld results not mapped"), total);
+    page_html(page, "</h2><span class=s>%s</span></div><ul class=list>",
               _("Physicians can look these results up, but Huren does not suggest them for an "
                 "order"));
     JSON_EACH (source, sources) {
@@ -309,93 +314,95 @@ put_unmapped(struct page *p, const json_t *sources, const json_t *codes, long lo
         if (json_number(source, "unmapped") == 0) {
             continue;
         }
-        page_html(p, "<li><p>%s<br><span class=s>", json_text(source, "name"));
+        page_html(page, "<li><p>%s<br><span class=s>", json_text(source, "name"));
         JSON_EACH (code, codes) {
             if (shown < UNMAPPED_SHOWN &&
                 json_says(code, "sender", json_text(source, "name"))) {
-                page_html(p, "%s%s", shown++ > 0 ? "、" : "",
+                page_html(page, "%s%s", shown++ > 0 ? "、" : "",
                           json_text(code, json_has_text(code, "name") ? "name" : "local_code"));
             }
         }
-        page_html(p, "</span></p><b>%lld</b><a class=\"btn small\" href=/codes>%s</a>",
+        page_html(page, "</span></p><b>%lld</b><a class=\"btn small\" href=/codes>%s</a>",
                   json_number(source, "unmapped"), _("Map them"));
     }
-    page_html(p, "</ul></section>");
+    page_html(page, "</ul></section>");
 }
 
 static void
-put_tools(struct page *p, const struct turn *t, const json_t *source)
+put_tools(struct page *page, const struct turn *turn, const json_t *source)
 {
     bool database = json_says(source, "way", "database");
-    page_html(p, "<div class=row><section class=card><div class=hd><h2>%s</h2></div>",
+    page_html(page, "<div class=row><section class=card><div class=hd><h2>%s</h2></div>",
               json_text(source, "name"));
-    begin_form(p, t, "/sources/act", source);
-    page_html(p, "<div class=fields><label>%s<input type=file name=file></label>", _("File"));
+    begin_form(page, turn, "/sources/act", source);
+    page_html(page, "<div class=fields><label>%s<input type=file name=file></label>",
+              _("File"));
     if (!database) {
-        put_button(p, "results", _("Upload and publish"));
+        put_button(page, "results", _("Upload and publish"));
     }
-    put_button(p, "patients", _("Upload a patient table"));
+    put_button(page, "patients", _("Upload a patient table"));
     if (!database) {
-        put_button(p, "token", _("Create a token for posting"));
+        put_button(page, "token", _("Create a token for posting"));
     }
     if (database || json_says(source, "way", "folder")) {
-        put_button(p, "read", _("Read now"));
+        put_button(page, "read", _("Read now"));
     }
-    page_html(p, "</div><details><summary>%s</summary>%s", _("Remove this source"),
+    page_html(page, "</div><details><summary>%s</summary>%s", _("Remove this source"),
               _("This deletes the source's settings. Its published reports remain."));
-    put_button(p, "remove", _("Remove this source"));
-    page_html(p, "</details></form></section></div>");
+    put_button(page, "remove", _("Remove this source"));
+    page_html(page, "</details></form></section></div>");
 }
 
 static void
-put_sources(struct page *p, const struct turn *t, const json_t *sources, const json_t *codes)
+put_sources(struct page *page, const struct turn *turn, const json_t *sources,
+            const json_t *codes)
 {
     long long total[COUNTS] = {0};
-    page_html(p, "<div class=notices>");
+    page_html(page, "<div class=notices>");
     JSON_EACH (source, sources) {
         add_counts(source, total);
         JSON_EACH (notice, json_object_get(source, "notices")) {
-            put_notice(p, t, source, notice);
+            put_notice(page, turn, source, notice);
         }
-        put_wordings_notice(p, t, source);
+        put_wordings_notice(page, turn, source);
     }
-    page_html(p, "</div>");
-    put_table(p, t, sources, total);
-    if (t->rest[0] != '\0') {
-        put_tools(p, t, json_array_get(sources, 0));
+    page_html(page, "</div>");
+    put_table(page, turn, sources, total);
+    if (turn->rest[0] != '\0') {
+        put_tools(page, turn, json_array_get(sources, 0));
     }
-    page_html(p, "<div class=row>");
-    put_reasons(p, sources, WAITING, total[WAITING]);
-    put_reasons(p, sources, REFUSED, total[REFUSED]);
-    put_unmapped(p, sources, codes, total[UNMAPPED]);
-    page_html(p, "</div>");
+    page_html(page, "<div class=row>");
+    put_reasons(page, sources, WAITING, total[WAITING]);
+    put_reasons(page, sources, REFUSED, total[REFUSED]);
+    put_unmapped(page, sources, codes, total[UNMAPPED]);
+    page_html(page, "</div>");
 }
 
 /* Show the number of quarantined records.  The sources' own counts omit old records and those
  * that came without a source. */
 static void
-put_quarantine(struct page *p, const json_t *status)
+put_quarantine(struct page *page, const json_t *status)
 {
     enum { STATUS_COUNTS_UP_TO = 1000 };
     long long records = json_number(json_object_get(status, "quarantine"), "records");
     if (records == 0) {
         return;
     }
-    page_html(p, "<div class=notices><div class=tell><p>");
-    page_html(p,
+    page_html(page, "<div class=notices><div class=tell><p>");
+    page_html(page,
               _("Records in quarantine: %lld%s. This includes any that were imported without a "
                 "source."),
               records, records >= STATUS_COUNTS_UP_TO ? "+" : "");
-    page_html(p, "</p><a class=\"btn small\" href=/quarantine>%s</a></div></div>",
+    page_html(page, "</p><a class=\"btn small\" href=/quarantine>%s</a></div></div>",
               _("Show details"));
 }
 
 void
-sources_get(struct turn *t)
+sources_get(struct turn *turn)
 {
-    struct page p = {0};
+    struct page page = {0};
     char *why = NULL, *why_no_codes = NULL, key[KEY_CHARS];
-    json_auto_t *status = turn_list(t, "status", json_object(), &why);
+    json_auto_t *status = turn_list(turn, "status", json_object(), &why);
     json_auto_t *sources = json_array(), *codes = NULL;
     const json_t *network = NULL;
     JSON_EACH (one, json_object_get(json_array_get(status, 0), "networks")) {
@@ -405,50 +412,52 @@ sources_get(struct turn *t)
     }
     bool unmapped = false;
     JSON_EACH (source, json_object_get(network, "sources")) {
-        if (t->rest[0] == '\0' ||
-            strcmp(t->rest, key_of(json_text(source, "name"), key)) == 0) {
+        if (turn->rest[0] == '\0' ||
+            strcmp(turn->rest, key_of(json_text(source, "name"), key)) == 0) {
             json_array_append_new(sources, json_deep_copy(source));
             unmapped = unmapped || json_number(source, "unmapped") > 0;
         }
     }
     if (unmapped) {
-        codes = turn_rows(TURN_SERVICE(t, SITE_OBJECTS, import_list_unmapped(t->cli, true)),
-                          &why_no_codes);
+        codes =
+            turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, import_list_unmapped(turn->cli, true)),
+                      &why_no_codes);
     }
-    turn_frame(t, &p, _("Sources"), NULL);
-    html_why(&p, why != NULL ? why : why_no_codes);
-    page_html(&p, "<div class=sources>");
+    turn_frame(turn, &page, _("Sources"), NULL);
+    html_why(&page, why != NULL ? why : why_no_codes);
+    page_html(&page, "<div class=sources>");
     if (why == NULL) {
-        put_headline(&p, t, sources);
-        put_quarantine(&p, json_array_get(status, 0));
+        put_headline(&page, turn, sources);
+        put_quarantine(&page, json_array_get(status, 0));
     }
-    if (t->session != NULL && json_array_size(sources) > 0) {
-        put_sources(&p, t, sources, codes);
+    if (turn->session != NULL && json_array_size(sources) > 0) {
+        put_sources(&page, turn, sources, codes);
     }
-    page_html(&p, "</div>");
-    turn_page(t, &p);
+    page_html(&page, "</div>");
+    turn_page(turn, &page);
     free(why);
     free(why_no_codes);
 }
 
 /* Show what a button has done, and release the reply. */
 static void
-show_reply(struct turn *t, struct site_reply reply, const char *success)
+show_reply(struct turn *turn, struct site_reply reply, const char *success)
 {
-    struct page p = {0};
+    struct page page = {0};
     const json_t *made = json_array_get(reply.answers, 0);
-    t->a->failed |= reply.code != 0;
-    turn_begin(t, &p, _("Sources"));
-    page_html(&p, "<p class=%s role=status>%s</p><pre>%s</pre><pre class=no>%s</pre>",
+    turn->a->failed |= reply.code != 0;
+    turn_begin(turn, &page, _("Sources"));
+    page_html(&page, "<p class=%s role=status>%s</p><pre>%s</pre><pre class=no>%s</pre>",
               reply.code == 0 ? "done" : "alert",
               reply.code == 0 ? success : _("This needs your attention:"), reply.text,
               reply.why);
     if (json_has_text(made, "token")) {
-        page_html(&p, "<pre class=chart>POST %s/api/v1/results\nAuthorization: Bearer %s</pre>",
-                  t->site->options.public_url, json_text(made, "token"));
+        page_html(&page,
+                  "<pre class=chart>POST %s/api/v1/results\nAuthorization: Bearer %s</pre>",
+                  turn->site->options.public_url, json_text(made, "token"));
     }
-    page_html(&p, "<p><a class=btn href=\"%s\">%s</a></p>", t->back, _("Back"));
-    turn_page(t, &p);
+    page_html(&page, "<p><a class=btn href=\"%s\">%s</a></p>", turn->back, _("Back"));
+    turn_page(turn, &page);
     site_reply_free(&reply);
 }
 
@@ -461,54 +470,56 @@ static void
 note_outcome(void *user, const struct record_result *result)
 {
     enum { REASONS_SHOWN = 50 };
-    struct upload *u = user;
+    struct upload *uploaded = user;
     if (fate_of_outcome(result->outcome) == FATE_PUBLISHED || result->outcome == RECORD_NOTED) {
-        u->taken++;
-    } else if (u->others++ < REASONS_SHOWN) {
-        page_put_foreign(&u->reasons, result->reason);
-        page_html(&u->reasons, "\n");
+        uploaded->taken++;
+    } else if (uploaded->others++ < REASONS_SHOWN) {
+        page_put_foreign(&uploaded->reasons, result->reason);
+        page_html(&uploaded->reasons, "\n");
     }
 }
 
 static void
-upload(struct turn *t, const char *name, struct view file, bool patients)
+upload(struct turn *turn, const char *name, struct view file, bool patients)
 {
-    struct upload u = {0};
-    struct site_reply reply = TURN_SERVICE(
-        t, SITE_TEXT, source_upload(t->cli, name, file, patients, note_outcome, &u));
-    page_html(&u.reasons, _("Records accepted: %zu. Waiting or refused: %zu."), u.taken,
-              u.others);
+    struct upload uploaded = {0};
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT,
+                     source_upload(turn->cli, name, file, patients, note_outcome, &uploaded));
+    page_html(&uploaded.reasons, _("Records accepted: %zu. Waiting or refused: %zu."),
+              uploaded.taken, uploaded.others);
     free(reply.text);
-    reply.text = page_take(&u.reasons);
-    if (u.others > 0) {
+    reply.text = page_take(&uploaded.reasons);
+    if (uploaded.others > 0) {
         reply.code = 1;
     }
-    show_reply(t, reply, _("The whole file was imported."));
+    show_reply(turn, reply, _("The whole file was imported."));
 }
 
 void
-sources_act(struct turn *t)
+sources_act(struct turn *turn)
 {
     char name[NAME_CHARS], action[16];
-    struct view file, what = text_view(turn_field(t, "do", action, sizeof action));
-    turn_field(t, "name", name, sizeof name);
-    snprintf(t->back, sizeof t->back, "/sources");
+    struct view file, what = text_view(turn_field(turn, "do", action, sizeof action));
+    turn_field(turn, "name", name, sizeof name);
+    snprintf(turn->back, sizeof turn->back, "/sources");
     if (text_is(what, "token")) {
-        show_reply(
-            t,
-            TURN_SERVICE(t, SITE_OBJECTS,
-                         token_create(t->cli, "source", name, 0, false, t->session->user, "")),
-            _("Copy the new token now. It is not shown again."));
+        show_reply(turn,
+                   TURN_SERVICE(turn, SITE_OBJECTS,
+                                token_create(turn->cli, "source", name, 0, false,
+                                             turn->session->user, "")),
+                   _("Copy the new token now. It is not shown again."));
     } else if (text_is(what, "remove")) {
-        show_reply(t, TURN_SERVICE(t, SITE_TEXT, source_delete(t->cli, name)),
+        show_reply(turn, TURN_SERVICE(turn, SITE_TEXT, source_delete(turn->cli, name)),
                    _("This deletes the source's settings. Its published reports remain."));
     } else if (text_is_any(what, "read|keep|withdraw")) {
         const char *vanished = text_is(what, "read") ? "" : action;
-        show_reply(t, TURN_SERVICE(t, SITE_TEXT, source_read_now(t->cli, name, vanished)),
+        show_reply(turn,
+                   TURN_SERVICE(turn, SITE_TEXT, source_read_now(turn->cli, name, vanished)),
                    _("The node is now reading the source."));
-    } else if (turn_file(t, "file", &file)) {
-        upload(t, name, file, text_is(what, "patients"));
+    } else if (turn_file(turn, "file", &file)) {
+        upload(turn, name, file, text_is(what, "patients"));
     } else {
-        turn_say(t, 400, _("Choose a file that is not empty."));
+        turn_say(turn, 400, _("Choose a file that is not empty."));
     }
 }

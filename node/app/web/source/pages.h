@@ -9,24 +9,24 @@ extern const struct route source_routes[];
 
 /* overview.c shows all sources, or the one whose name is in the path, and answers their
  * buttons. */
-void sources_get(struct turn *t);
-void sources_act(struct turn *t);
+void sources_get(struct turn *turn);
+void sources_act(struct turn *turn);
 /* Truncate the importer's advice before "huren source add", because the page has a button for
  * that. */
 const char *sources_without_command(char *text);
 
 /* The handlers in draft.c process the forms that set up a source. */
-void setup_new(struct turn *t);
-void setup_open(struct turn *t);
-void setup_sample(struct turn *t);
-void setup_answer(struct turn *t);
+void setup_new(struct turn *turn);
+void setup_open(struct turn *turn);
+void setup_sample(struct turn *turn);
+void setup_answer(struct turn *turn);
 
 /* form.c shows the session's draft, and counts the questions that it leaves open. */
-void setup_show(struct turn *t);
+void setup_show(struct turn *turn);
 size_t setup_open_questions(const json_t *draft);
 
 /* preview.c shows one report of the trial, and what would become of all of them. */
-void setup_put_preview(struct page *p, const json_t *draft);
-void setup_put_balance(struct page *p, const json_t *trial);
+void setup_put_preview(struct page *page, const json_t *draft);
+void setup_put_balance(struct page *page, const json_t *trial);
 
 #endif

@@ -2,7 +2,7 @@
 #include "node/app/web/source/pages.h"
 
 static void
-put_flag(struct page *p, const char *flag)
+put_flag(struct page *page, const char *flag)
 {
     static const char *const arrows[][3] = {{"N", "", ""},
                                             {"H", "hi", "↑"},
@@ -11,88 +11,88 @@ put_flag(struct page *p, const char *flag)
                                             {"LL", "lo", "↓↓"}};
     for (size_t i = 0; i < sizeof arrows / sizeof *arrows; i++) {
         if (strcmp(flag, arrows[i][0]) == 0) {
-            page_html(p, " <b class=\"%s\">%s</b>", arrows[i][1], arrows[i][2]);
+            page_html(page, " <b class=\"%s\">%s</b>", arrows[i][1], arrows[i][2]);
             return;
         }
     }
-    page_html(p, " <b class=hi>%s</b>", flag);
+    page_html(page, " <b class=hi>%s</b>", flag);
 }
 
 static void
-put_text_row(struct page *p, const char *label, const char *text)
+put_text_row(struct page *page, const char *label, const char *text)
 {
     if (text[0] != '\0') {
-        page_html(p, "<tr><td class=text colspan=4><span class=s>%s</span> %s", label, text);
+        page_html(page, "<tr><td class=text colspan=4><span class=s>%s</span> %s", label, text);
     }
 }
 
 void
-setup_put_preview(struct page *p, const json_t *draft)
+setup_put_preview(struct page *page, const json_t *draft)
 {
     const json_t *reports = json_object_get(json_object_get(draft, "trial"), "preview");
     const json_t *failed = json_object_get(json_object_get(draft, "trial"), "failed");
     if (failed != NULL) {
-        page_html(p, "<ul class=list><li class=low><p class=warn>%s</p></ul>",
+        page_html(page, "<ul class=list><li class=low><p class=warn>%s</p></ul>",
                   json_text(failed, "text"));
     }
     if (json_array_size(reports) == 0) {
-        page_html(p, "<ul class=list><li>%s</ul>",
+        page_html(page, "<ul class=list><li>%s</ul>",
                   _("With these choices, the sample has no report to show."));
         return;
     }
     const json_t *report = json_array_get(reports, (size_t)json_number(draft, "report") %
                                                        json_array_size(reports));
-    page_html(p, "<table><tr class=group><th colspan=4>%s <span class=s>%s　%s%s　%s　",
+    page_html(page, "<table><tr class=group><th colspan=4>%s <span class=s>%s　%s%s　%s　",
               json_text(report, "service"), json_text(report, "patient"),
               json_says(report, "sex", "M") ? _("male") : "",
               json_says(report, "sex", "F") ? _("female") : "", json_text(report, "specimen"));
-    html_time(p, json_text(report, "examined_at"));
-    page_html(p, "　%s %s</span>", _("Report number"), json_text(report, "report_id"));
+    html_time(page, json_text(report, "examined_at"));
+    page_html(page, "　%s %s</span>", _("Report number"), json_text(report, "report_id"));
     const json_t *results = json_object_get(report, "results");
     JSON_EACH (result, results) {
-        page_html(p, "<tr><th>%s <span class=s>%s</span><td class=r><b>%s</b>",
+        page_html(page, "<tr><th>%s <span class=s>%s</span><td class=r><b>%s</b>",
                   json_text(result, "name"), json_text(result, "organism"),
                   json_text(result, "value"));
-        put_flag(p, json_text(result, "flags"));
+        put_flag(page, json_text(result, "flags"));
         if (json_flag(result, "critical")) {
-            page_html(p, " <span class=\"tag red\">%s</span>", _("Critical value"));
+            page_html(page, " <span class=\"tag red\">%s</span>", _("Critical value"));
         }
-        page_html(p, "<td class=s>%s<td class=s>%s %s", json_text(result, "unit"),
+        page_html(page, "<td class=s>%s<td class=s>%s %s", json_text(result, "unit"),
                   json_has_text(result, "reference") ? _("Reference interval") : "",
                   json_text(result, "reference"));
         if (!json_says(json_array_get(results, result_at + 1), "note",
                        json_text(result, "note"))) {
-            put_text_row(p, _("note"), json_text(result, "note"));
+            put_text_row(page, _("note"), json_text(result, "note"));
         }
     }
-    put_text_row(p, _("Findings"), json_text(report, "findings"));
-    put_text_row(p, _("Impression"), json_text(report, "impression"));
-    page_html(p, "<tr><td class=s colspan=4>%s ", json_text(report, "reviewer"));
-    html_time(p, json_text(report, "reported_at"));
-    page_html(p, "　%s</table>", json_text(report, "note"));
+    put_text_row(page, _("Findings"), json_text(report, "findings"));
+    put_text_row(page, _("Impression"), json_text(report, "impression"));
+    page_html(page, "<tr><td class=s colspan=4>%s ", json_text(report, "reviewer"));
+    html_time(page, json_text(report, "reported_at"));
+    page_html(page, "　%s</table>", json_text(report, "note"));
 }
 
 void
-setup_put_balance(struct page *p, const json_t *trial)
+setup_put_balance(struct page *page, const json_t *trial)
 {
     const json_t *counts = json_object_get(trial, "counts"),
                  *reasons = json_object_get(trial, "reasons");
     if (json_array_size(reasons) > 0) {
         page_html(
-            p,
+            page,
             "<div class=row><section class=card><div class=hd><h2>%s</h2></div><ul class=list>",
             _("Why reports would not be published"));
         JSON_EACH (reason, reasons) {
             char text[1000];
             text_show(text_view(json_text(reason, "text")), text, sizeof text);
-            page_html(p, "<li><p>%s</p><b>%s %lld</b>", sources_without_command(text),
+            page_html(page, "<li><p>%s</p><b>%s %lld</b>", sources_without_command(text),
                       json_flag(reason, "waiting") ? _("Waiting") : _("Refused"),
                       json_number(reason, "count"));
         }
-        page_html(p, "</ul></section></div>");
+        page_html(page, "</ul></section></div>");
     }
     JSON_EACH (line, json_object_get(trial, "unmarked")) {
-        page_html(p, "<p class=tell>%s</p>", json_string_value(line));
+        page_html(page, "<p class=tell>%s</p>", json_string_value(line));
     }
     long long results = 0, mapped = 0;
     JSON_EACH (test, json_object_get(trial, "tests")) {
@@ -101,28 +101,28 @@ setup_put_balance(struct page *p, const json_t *trial)
             mapped += json_number(test, "count");
         }
     }
-    page_html(p, "<div class=foot><p>");
-    page_html(p,
+    page_html(page, "<div class=foot><p>");
+    page_html(page,
               _("Trial: <b>%lld</b> read = <b>%lld</b> to publish + <b>%lld</b> waiting + "
                 "<b>%lld</b> refused"),
               json_number(counts, "read"), json_number(counts, "published"),
               json_number(counts, "waiting"), json_number(counts, "refused"));
     if (results > 0) {
         long long permille = 1000 * mapped / results;
-        page_html(p, "　%s <b class=%s>%lld.%lld%%</b>", _("Mapping rate"),
+        page_html(page, "　%s <b class=%s>%lld.%lld%%</b>", _("Mapping rate"),
                   permille >= 800 ? "ok" : "warn", permille / 10, permille % 10);
     }
     const json_t *changes = json_object_get(trial, "changes");
     if (json_flag(changes, "repairs")) {
-        page_html(p, "<br><b class=warn>");
-        page_html(p, _("This corrects %lld published reports and withdraws %lld.\n"),
+        page_html(page, "<br><b class=warn>");
+        page_html(page, _("This corrects %lld published reports and withdraws %lld.\n"),
                   json_number(changes, "corrects"), json_number(changes, "withdraws"));
-        page_html(p, "</b> %s",
+        page_html(page, "</b> %s",
                   json_flag(changes, "complete")
                       ? ""
                       : _("Only the rows that were read now are counted. Other reports are "
                           "repaired when their rows are read again.\n"));
     }
-    page_html(p, "</p><button class=main name=do value=confirm>%s</button></div>",
+    page_html(page, "</p><button class=main name=do value=confirm>%s</button></div>",
               _("Confirm and enable"));
 }

@@ -3,18 +3,18 @@
 #include "proto/base.h"
 
 unsigned
-caller_find(struct turn *t)
+caller_find(struct turn *turn)
 {
-    t->a->trusted = t->token.role == LIVE_INTEGRATION;
-    if (t->a->trusted) {
+    turn->a->trusted = turn->token.role == LIVE_INTEGRATION;
+    if (turn->a->trusted) {
         return 0;
     }
-    return t->token.role == LIVE_NOBODY ? 401 : 403;
+    return turn->token.role == LIVE_NOBODY ? 401 : 403;
 }
 
 void
-caller_speak(const struct turn *t)
+caller_speak(const struct turn *turn)
 {
-    const char *zh = strstr(t->q->languages, "zh"), *en = strstr(t->q->languages, "en");
+    const char *zh = strstr(turn->q->languages, "zh"), *en = strstr(turn->q->languages, "en");
     (void)words_speak(en != NULL && (zh == NULL || en < zh));
 }

@@ -8,10 +8,10 @@
 /* Check that the request has the role integration, by a token of this node or by a JWT
  * (web/standards/jwt.h).  Return 0 if so, or else the HTTP status 401 or 403.  The reason for
  * rejecting a token is for the operator's log, and must not reach the client. */
-unsigned caller_find(struct turn *t);
+unsigned caller_find(struct turn *turn);
 
 /* Select the response's language: Chinese, unless Accept-Language lists English with no Chinese
  * before it. */
-void caller_speak(const struct turn *t);
+void caller_speak(const struct turn *turn);
 
 #endif

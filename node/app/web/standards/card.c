@@ -22,21 +22,21 @@ enum {
 
 /* Build a card from its draft, and free the draft's detail text. */
 static json_t *
-finish(const struct cards *c, struct card_draft *d, const char *summary)
+finish(const struct cards *cards, struct card_draft *draft, const char *summary)
 {
-    char line[CARD_LINE_BYTES], *text = page_take(&d->detail);
+    char line[CARD_LINE_BYTES], *text = page_take(&draft->detail);
     json_t *card = json_pack("{s:s,s:s,s:{s:s},s:s*}", "summary",
                              card_shorten(summary, CARD_SUMMARY_CHARS_MAX - 1, line),
-                             "indicator", caveat_severity_name(d->worst), "source", "label",
-                             c->source, "detail", text[0] == '\0' ? NULL : text);
+                             "indicator", caveat_severity_name(draft->worst), "source", "label",
+                             cards->source, "detail", text[0] == '\0' ? NULL : text);
     free(text);
     return card;
 }
 
 static json_t *
-discard(struct card_draft *d)
+discard(struct card_draft *draft)
 {
-    free(d->detail.bytes);
+    free(draft->detail.bytes);
     return NULL;
 }
 
@@ -68,17 +68,18 @@ struct lapsed_card {
 };
 
 static bool
-is_acceptable(const struct found *f, const struct line_entry *e)
+is_acceptable(const struct found *found, const struct line_entry *entry)
 {
-    return e->role == ROLE_OFFERED && line_accepts_at_once(f->line, e->row) &&
-           e->compared.fit == FIT_FITS;
+    return entry->role == ROLE_OFFERED && line_accepts_at_once(found->line, entry->row) &&
+           entry->compared.fit == FIT_FITS;
 }
 
 static bool
-is_covered(const struct found *f, const struct line_part *part)
+is_covered(const struct found *found, const struct line_part *part)
 {
-    LINE_ENTRIES (e, f->line) {
-        if (e->part == part && e->role == ROLE_OFFERED && !is_acceptable(f, e)) {
+    LINE_ENTRIES (entry, found->line) {
+        if (entry->part == part && entry->role == ROLE_OFFERED &&
+            !is_acceptable(found, entry)) {
             return false;
         }
     }
@@ -87,50 +88,52 @@ is_covered(const struct found *f, const struct line_part *part)
 
 /* Put the decisions of the covered parts into the card's UUID. */
 static void
-take_results(struct found *f)
+take_results(struct found *found)
 {
     json_auto_t *seen = json_object();
-    LINE_ENTRIES (e, f->line) {
-        if (f->first == NULL && is_acceptable(f, e) && is_covered(f, e->part)) {
-            f->first = e->row;
+    LINE_ENTRIES (entry, found->line) {
+        if (found->first == NULL && is_acceptable(found, entry) &&
+            is_covered(found, entry->part)) {
+            found->first = entry->row;
         }
     }
-    LINE_ENTRIES (e, f->line) {
-        if (e->role == ROLE_OFFERED && is_covered(f, e->part) &&
-            desk_first_time(seen, e->row->asked)) {
-            f->unnamed |= !card_id_add(&f->id, e->row->decision, e->row->verdicts->count);
+    LINE_ENTRIES (entry, found->line) {
+        if (entry->role == ROLE_OFFERED && is_covered(found, entry->part) &&
+            desk_first_time(seen, entry->row->asked)) {
+            found->unnamed |=
+                !card_id_add(&found->id, entry->row->decision, entry->row->verdicts->count);
         }
     }
 }
 
 static bool
-will_be_reread(const struct found *f, const struct line_entry *e)
+will_be_reread(const struct found *found, const struct line_entry *entry)
 {
-    return e->role == ROLE_OFFERED && is_covered(f, e->part) &&
-           row_assistance(e->row, false) == ASSISTANCE_REREADING;
+    return entry->role == ROLE_OFFERED && is_covered(found, entry->part) &&
+           row_assistance(entry->row, false) == ASSISTANCE_REREADING;
 }
 
 /* Note in a ServiceRequest which reports are to be read again. */
 static void
-add_references(const struct found *f, json_t *request)
+add_references(const struct found *found, json_t *request)
 {
-    LINE_ENTRIES (e, f->line) {
-        if (will_be_reread(f, e)) {
+    LINE_ENTRIES (entry, found->line) {
+        if (will_be_reread(found, entry)) {
             json_t *notes = json_array();
             (void)json_array_extend(notes, json_object_get(request, "note"));
             json_array_append_new(
-                notes,
-                json_pack("{s:s}", "text", phrase_reference(f->draft.desk, e->row).text));
+                notes, json_pack("{s:s}", "text",
+                                 phrase_reference(found->draft.desk, entry->row).text));
             json_object_set_new(request, "note", notes);
         }
     }
 }
 
 static bool
-is_read_again(const struct found *f)
+is_read_again(const struct found *found)
 {
-    LINE_ENTRIES (e, f->line) {
-        if (will_be_reread(f, e)) {
+    LINE_ENTRIES (entry, found->line) {
+        if (will_be_reread(found, entry)) {
             return true;
         }
     }
@@ -140,25 +143,25 @@ is_read_again(const struct found *f)
 /* Return what remains to be ordered after a recognition, as a CodeableConcept; NULL if nothing.
  */
 static json_t *
-remaining_parts(struct found *f)
+remaining_parts(struct found *found)
 {
     json_auto_t *names = NULL;
     const char *only = NULL;
-    LINE_PARTS (part, f->line) {
-        f->reported += part->shown;
-        if (is_covered(f, part)) {
-            f->usable++;
+    LINE_PARTS (part, found->line) {
+        found->reported += part->shown;
+        if (is_covered(found, part)) {
+            found->usable++;
             continue;
         }
         json_auto_t *before = names;
         only = before == NULL ? part->item : NULL;
-        names =
-            json_sprintf("%s%s%s", before == NULL ? "" : json_string_value(before),
-                         before == NULL ? "" : _(", "), phrase_part(f->draft.desk, part).text);
+        names = json_sprintf("%s%s%s", before == NULL ? "" : json_string_value(before),
+                             before == NULL ? "" : _(", "),
+                             phrase_part(found->draft.desk, part).text);
     }
-    if (is_read_again(f)) {
+    if (is_read_again(found)) {
         return json_pack("{s:s++}", "text", names == NULL ? "" : json_string_value(names),
-                         names == NULL ? "" : _(", "), phrase_rereading(f->line));
+                         names == NULL ? "" : _(", "), phrase_rereading(found->line));
     }
     if (only != NULL) {
         return json_pack("{s:O,s:[{s:s,s:s}]}", "text", names, "coding", "system",
@@ -167,30 +170,30 @@ remaining_parts(struct found *f)
     return names == NULL ? NULL : json_pack("{s:O}", "text", names);
 }
 
-/* Keep `r` as the line's most dangerous value if it is worse than the current one.  A narrative
- * report counts only if its danger is grave. */
+/* Keep `row` as the line's most dangerous value if it is worse than the current one.  A
+ * narrative report counts only if its danger is grave. */
 static void
-weigh(struct found *f, const struct order_row *r, enum danger danger)
+weigh(struct found *found, const struct order_row *row, enum danger danger)
 {
-    if (danger == DANGER_NONE || (danger == DANGER_NOTABLE && r->in_words)) {
+    if (danger == DANGER_NONE || (danger == DANGER_NOTABLE && row->in_words)) {
         return;
     }
     const enum caveat_severity severity =
         danger == DANGER_GRAVE ? CAVEAT_CRITICAL : CAVEAT_WARNING;
-    if (severity > f->danger ||
-        (severity == f->danger && desk_danger(r) > desk_danger(f->gravest))) {
-        f->gravest = r;
-        f->danger = severity;
+    if (severity > found->danger ||
+        (severity == found->danger && desk_danger(row) > desk_danger(found->gravest))) {
+        found->gravest = row;
+        found->danger = severity;
     }
 }
 
 /* Whether no earlier line is an unknown order.  One card covers all orders that are not
  * understood. */
 static bool
-is_first_unknown(const struct desk *d, const struct line *l)
+is_first_unknown(const struct desk *desk, const struct line *line)
 {
     bool is_first = true;
-    for (const struct line *before = d->lines->at; is_first && before < l; before++) {
+    for (const struct line *before = desk->lines->at; is_first && before < line; before++) {
         is_first = !line_is_unknown(before);
     }
     return is_first;
@@ -198,217 +201,221 @@ is_first_unknown(const struct desk *d, const struct line *l)
 
 /* Add the critical values that the page shows beside the line, and weigh all its values. */
 static void
-put_dangers(struct found *f)
+put_dangers(struct found *found)
 {
-    const struct desk *d = f->draft.desk;
-    const struct line *l = f->line;
-    ROWS_EACH (r, d->a->unresolved) {
-        if (danger_is_beside(d->a, l, r) && (l->searched || is_first_unknown(d, l))) {
-            card_put_result(&f->draft, r, false);
-            page_put(&f->draft.detail, "  - ⚠⚠ %s\n",
-                     r->opened
-                         ? row_alarm_label(r)
+    const struct desk *desk = found->draft.desk;
+    const struct line *line = found->line;
+    ROWS_EACH (row, desk->a->unresolved) {
+        if (danger_is_beside(desk->a, line, row) &&
+            (line->searched || is_first_unknown(desk, line))) {
+            card_put_result(&found->draft, row, false);
+            page_put(&found->draft.detail, "  - ⚠⚠ %s\n",
+                     row->opened
+                         ? row_alarm_label(row)
                          : _("A report with a critical or unclear result could not be read"));
-            if (r->in_doubt) {
-                page_put(&f->draft.detail, "  - ⚠ %s\n", _("patient or value in doubt"));
+            if (row->in_doubt) {
+                page_put(&found->draft.detail, "  - ⚠ %s\n", _("patient or value in doubt"));
             }
-            weigh(f, r, DANGER_GRAVE);
+            weigh(found, row, DANGER_GRAVE);
         }
     }
-    LINE_ENTRIES (e, l) {
-        weigh(f, e->row, danger_of_row(d->a, e->row));
+    LINE_ENTRIES (entry, line) {
+        weigh(found, entry->row, danger_of_row(desk->a, entry->row));
         /* An abnormal value that can still be accepted needs a warning at any age. */
-        if (e->role == ROLE_OFFERED && e->row->abnormal && !e->row->details->lapsed &&
-            !e->row->caveats->rechecked) {
-            weigh(f, e->row, DANGER_NOTABLE);
+        if (entry->role == ROLE_OFFERED && entry->row->abnormal &&
+            !entry->row->details->lapsed && !entry->row->caveats->rechecked) {
+            weigh(found, entry->row, DANGER_NOTABLE);
         }
     }
-    for (size_t i = 0; i < l->other_count; i++) {
-        weigh(f, l->others[i].row, danger_of_other(d->a, l, l->others[i].row));
+    for (size_t i = 0; i < line->other_count; i++) {
+        weigh(found, line->others[i].row, danger_of_other(desk->a, line, line->others[i].row));
     }
 }
 
 /* Base the card's indicator and summary on the most dangerous value, unless a caveat is
  * worse. */
 static void
-follow_danger(struct found *f)
+follow_danger(struct found *found)
 {
-    if (f->gravest != NULL && f->danger >= f->draft.worst) {
-        f->draft.worst = f->danger;
-        f->worst = f->gravest;
-        f->worst_superseded = f->gravest->superseded;
+    if (found->gravest != NULL && found->danger >= found->draft.worst) {
+        found->draft.worst = found->danger;
+        found->worst = found->gravest;
+        found->worst_superseded = found->gravest->superseded;
     }
-    f->notable |= f->gravest != NULL;
+    found->notable |= found->gravest != NULL;
 }
 
 /* Add either the newest results of the line, or the superseded ones. */
 static void
-put_results(struct found *f, bool superseded)
+put_results(struct found *found, bool superseded)
 {
-    LINE_ENTRIES (e, f->line) {
-        const struct order_row *r = e->row;
-        enum caveat_severity severity = card_severity(&f->draft, r, superseded);
-        bool mere_history = e->role == ROLE_HISTORY && severity < CAVEAT_CRITICAL;
-        if (mere_history || (r->superseded || e->role == ROLE_HISTORY) != superseded) {
+    LINE_ENTRIES (entry, found->line) {
+        const struct order_row *row = entry->row;
+        enum caveat_severity severity = card_severity(&found->draft, row, superseded);
+        bool mere_history = entry->role == ROLE_HISTORY && severity < CAVEAT_CRITICAL;
+        if (mere_history || (row->superseded || entry->role == ROLE_HISTORY) != superseded) {
             continue;
         }
-        if (f->worst == NULL || severity > f->draft.worst) {
-            f->worst = r;
-            f->worst_superseded = superseded;
+        if (found->worst == NULL || severity > found->draft.worst) {
+            found->worst = row;
+            found->worst_superseded = superseded;
         }
-        card_put_result(&f->draft, r, superseded);
-        f->notable |=
-            severity > CAVEAT_INFO || (r->standing != ROW_BARRED && r->standing != ROW_OWN);
+        card_put_result(&found->draft, row, superseded);
+        found->notable |=
+            severity > CAVEAT_INFO || (row->standing != ROW_BARRED && row->standing != ROW_OWN);
     }
 }
 
 static void
-put_recent(struct found *f)
+put_recent(struct found *found)
 {
-    const struct desk *d = f->draft.desk;
-    struct page *p = &f->draft.detail;
+    const struct desk *desk = found->draft.desk;
+    struct page *page = &found->draft.detail;
     struct recent_day recent;
-    if (!line_lists_news(d->a, f->line) || !is_first_unknown(d, f->line)) {
+    if (!line_lists_news(desk->a, found->line) || !is_first_unknown(desk, found->line)) {
         return;
     }
-    page_put(p, "\n%s\n\n", _("Other recent reports"));
-    for (size_t at = 0; desk_recent_day(d, &at, &recent);) {
-        page_put(p, "- %s ", recent.day);
-        card_put(p, recent.hospital);
-        page_put(p, "%s", _(": "));
-        card_put(p, recent.tests.text);
-        page_put(p, "\n");
+    page_put(page, "\n%s\n\n", _("Other recent reports"));
+    for (size_t at = 0; desk_recent_day(desk, &at, &recent);) {
+        page_put(page, "- %s ", recent.day);
+        card_put(page, recent.hospital);
+        page_put(page, "%s", _(": "));
+        card_put(page, recent.tests.text);
+        page_put(page, "\n");
     }
-    f->notable = true;
+    found->notable = true;
 }
 
 static void
-put_line(struct found *f)
+put_line(struct found *found)
 {
-    const struct desk *d = f->draft.desk;
-    put_results(f, false);
-    put_dangers(f);
-    ROWS_EACH (r, d->a->abnormal) {
-        const bool is_told = r->critical && danger_is_beside(d->a, f->line, r);
-        if (!r->alarm && !is_told && line_uses_draw(f->line, r)) {
-            card_put_result(&f->draft, r, false);
+    const struct desk *desk = found->draft.desk;
+    put_results(found, false);
+    put_dangers(found);
+    ROWS_EACH (row, desk->a->abnormal) {
+        const bool is_told = row->critical && danger_is_beside(desk->a, found->line, row);
+        if (!row->alarm && !is_told && line_uses_draw(found->line, row)) {
+            card_put_result(&found->draft, row, false);
         }
     }
-    put_results(f, true);
-    for (size_t i = 0; i < f->line->other_count; i++) {
-        const struct line_entry *e = &f->line->others[i];
-        if (f->worst == NULL ||
-            card_severity(&f->draft, e->row, e->row->superseded) > f->draft.worst) {
-            f->worst = e->row;
+    put_results(found, true);
+    for (size_t i = 0; i < found->line->other_count; i++) {
+        const struct line_entry *entry = &found->line->others[i];
+        if (found->worst == NULL ||
+            card_severity(&found->draft, entry->row, entry->row->superseded) >
+                found->draft.worst) {
+            found->worst = entry->row;
         }
-        f->draft.hides_verdict = f->notable = true;
-        card_put_result(&f->draft, e->row, e->row->superseded);
+        found->draft.hides_verdict = found->notable = true;
+        card_put_result(&found->draft, entry->row, entry->row->superseded);
         /* Say how the report differs.  One that may be the ordered test already has a
          * caveat. */
-        if (!row_may_be_ordered(e->row)) {
-            page_put(&f->draft.detail, "  - ⚠ %s\n", e->compared.words);
+        if (!row_may_be_ordered(entry->row)) {
+            page_put(&found->draft.detail, "  - ⚠ %s\n", entry->compared.words);
         }
     }
-    card_put_other_reports(&f->draft, f->line);
-    LINE_PARTS (part, f->line) {
+    card_put_other_reports(&found->draft, found->line);
+    LINE_PARTS (part, found->line) {
         bool warns = card_first_caveat(part->caveats) != NULL;
         const bool lacks = !part->shown && (part->absence[0] != '\0' || !part->has_lookalike);
         if (warns || lacks) {
             bool none = lacks && part->absence[0] == '\0';
-            page_put(&f->draft.detail, "\n**");
-            card_put(&f->draft.detail, phrase_part(d, part).text);
-            page_put(&f->draft.detail, "** ");
-            card_put(&f->draft.detail,
-                     none ? caveat_nothing_found(d->a->lookup,
+            page_put(&found->draft.detail, "\n**");
+            card_put(&found->draft.detail, phrase_part(desk, part).text);
+            page_put(&found->draft.detail, "** ");
+            card_put(&found->draft.detail,
+                     none ? caveat_nothing_found(desk->a->lookup,
                                                  _("No result of another hospital was found"),
                                                  (char[CAVEAT_NOTHING_CHARS]){0})
                           : part->absence);
-            page_put(&f->draft.detail, "\n");
-            card_put_caveats(&f->draft, part->caveats);
+            page_put(&found->draft.detail, "\n");
+            card_put_caveats(&found->draft, part->caveats);
         }
-        f->notable |= warns;
+        found->notable |= warns;
     }
-    put_recent(f);
-    follow_danger(f);
+    put_recent(found);
+    follow_danger(found);
 }
 
 static const char *
-name_of_order(const struct found *f, char out[CARD_LINE_BYTES])
+name_of_order(const struct found *found, char out[CARD_LINE_BYTES])
 {
-    const bool only_coded = f->order->name == f->order->code;
-    return card_shorten(only_coded ? phrase_line(f->draft.desk, f->line).text : f->order->name,
+    const bool only_coded = found->order->name == found->order->code;
+    return card_shorten(only_coded ? phrase_line(found->draft.desk, found->line).text
+                                   : found->order->name,
                         SHORT_CHARS, out);
 }
 
 /* Write a summary that quotes one value.  Begin with the order's name if the value is only a
  * part of the order, or is not offered for it. */
 static void
-summarize_value(const struct found *f, const struct order_row *r, bool safe,
+summarize_value(const struct found *found, const struct order_row *row, bool safe,
                 char out[HEADLINE_BYTES])
 {
     char name[CARD_LINE_BYTES], issuer[CARD_LINE_BYTES], value[CARD_LINE_BYTES],
         unit[CARD_LINE_BYTES];
-    const struct line *l = f->line;
+    const struct line *line = found->line;
     const char *lead = _("Please note: ");
     if (safe) {
         lead = _("Can be recognized: ");
-    } else if ((r->causes & CAUSE_GROUPS_DIFFER) != 0) {
+    } else if ((row->causes & CAUSE_GROUPS_DIFFER) != 0) {
         lead = _("Blood groups differ: ");
-    } else if (r == f->worst && f->worst_superseded) {
+    } else if (row == found->worst && found->worst_superseded) {
         lead = _("Note this EARLIER result: ");
-    } else if (r->offer != OFFER_NOTHING) {
+    } else if (row->offer != OFFER_NOTHING) {
         lead = _("For you to judge: ");
     }
 
     size_t used = 0;
-    if (l->part_count > 1 || r->offer == OFFER_NOTHING) {
-        used = (size_t)snprintf(out, HEADLINE_BYTES, "%s · ", name_of_order(f, name));
+    if (line->part_count > 1 || row->offer == OFFER_NOTHING) {
+        used = (size_t)snprintf(out, HEADLINE_BYTES, "%s · ", name_of_order(found, name));
     }
     snprintf(out + used, HEADLINE_BYTES - used, _("%s%s %s%s%s (%s, %.10s)"), lead,
-             card_shorten(phrase_row(f->draft.desk, r).text, SHORT_CHARS, name),
-             card_shorten(r->value, SHORT_CHARS / 2, value), unit_gap(r->unit),
-             card_shorten(unit_text(r->unit), SHORT_CHARS / 2, unit),
-             card_shorten(r->issuer_name, SHORT_CHARS, issuer), r->examined_at);
+             card_shorten(phrase_row(found->draft.desk, row).text, SHORT_CHARS, name),
+             card_shorten(row->value, SHORT_CHARS / 2, value), unit_gap(row->unit),
+             card_shorten(unit_text(row->unit), SHORT_CHARS / 2, unit),
+             card_shorten(row->issuer_name, SHORT_CHARS, issuer), row->examined_at);
 }
 
 /* Write a card's summary, such as "Can be recognized: 钾 4.10 mmol/L (county hospital,
  * 2026-12-22)".  For a panel, it usually counts the tests instead. */
 static void
-summarize(const struct found *f, bool safe, char out[HEADLINE_BYTES])
+summarize(const struct found *found, bool safe, char out[HEADLINE_BYTES])
 {
     char name[CARD_LINE_BYTES], issuer[CARD_LINE_BYTES];
-    unsigned parts = (unsigned)f->line->part_count;
-    const bool alarming = f->draft.worst == CAVEAT_CRITICAL || f->gravest != NULL;
-    const struct order_row *r = f->first == NULL || alarming ? f->worst : f->first;
-    name_of_order(f, name);
-    if (r == NULL && line_is_unknown(f->line)) {
+    unsigned parts = (unsigned)found->line->part_count;
+    const bool alarming = found->draft.worst == CAVEAT_CRITICAL || found->gravest != NULL;
+    const struct order_row *row =
+        found->first == NULL || alarming ? found->worst : found->first;
+    name_of_order(found, name);
+    if (row == NULL && line_is_unknown(found->line)) {
         snprintf(out, HEADLINE_BYTES,
                  _("%s: this name is not known, and other hospitals have recent reports"),
                  name);
-    } else if (r == NULL) {
+    } else if (row == NULL) {
         snprintf(out, HEADLINE_BYTES, _("%s: results of other hospitals may be missing"), name);
-    } else if (r == f->gravest && !r->opened) {
+    } else if (row == found->gravest && !row->opened) {
         snprintf(out, HEADLINE_BYTES, "%s%s%s", name, _(": "),
                  _("A report with a critical or unclear result could not be read"));
-    } else if (f->line->lapsed && r->details->lapsed && !alarming) {
+    } else if (found->line->lapsed && row->details->lapsed && !alarming) {
         snprintf(out, HEADLINE_BYTES, _("%s: an old result, for reference only (%s, %.10s)"),
-                 name, card_shorten(r->issuer_name, SHORT_CHARS, issuer), r->examined_at);
+                 name, card_shorten(row->issuer_name, SHORT_CHARS, issuer), row->examined_at);
     } else if (safe && parts > 1) {
         plural_snprintf(out, HEADLINE_BYTES,
                         _("%s: %u of %u examinations can be recognized from other hospitals"),
-                        name, f->usable, parts);
+                        name, found->usable, parts);
     } else if (!alarming && parts > 1) {
         plural_snprintf(out, HEADLINE_BYTES,
                         _("%s: for you to judge; %u of %u examinations have results"), name,
-                        f->reported, parts);
+                        found->reported, parts);
     } else {
-        summarize_value(f, r, safe, out);
+        summarize_value(found, row, safe, out);
     }
 }
 
 /* List the elements of the ServiceRequest that were not compared with the results. */
 static void
-put_more(struct page *p, const json_t *more)
+put_more(struct page *page, const json_t *more)
 {
     static const char *const words[][2] = {
         {"specimen", N_("a specimen")},
@@ -422,67 +429,69 @@ put_more(struct page *p, const json_t *more)
         {"note", N_("a remark")},
         {"reasonCode", N_("a reason")},
         {"code", N_("a name that says more than its code, or something else")}};
-    page_put(p, "\n%s", _("Compare it yourself, because the order also states: "));
+    page_put(page, "\n%s", _("Compare it yourself, because the order also states: "));
     for (size_t i = 0; i < json_array_size(more); i++) {
         const char *name = json_string_value(json_array_get(more, i));
-        page_put(p, "%s", i == 0 ? "" : _(", "));
-        card_put(p, list_label(words, sizeof words / sizeof *words, name, name));
+        page_put(page, "%s", i == 0 ? "" : _(", "));
+        card_put(page, list_label(words, sizeof words / sizeof *words, name, name));
     }
-    page_put(p, "\n");
+    page_put(page, "\n");
 }
 
 /* Mention a required or optional rereading.  A card has only one suggestion, so the physician
  * chooses an optional rereading on the page. */
 static void
-put_rereading(struct found *f)
+put_rereading(struct found *found)
 {
-    const struct line *l = f->line;
-    const bool offers_slides = l->lead != NULL && l->parts->tissue && !l->parts->consultation;
-    if (is_read_again(f)) {
-        page_put(&f->draft.detail, "\n%s\n",
+    const struct line *line = found->line;
+    const bool offers_slides =
+        line->lead != NULL && line->parts->tissue && !line->parts->consultation;
+    if (is_read_again(found)) {
+        page_put(&found->draft.detail, "\n%s\n",
                  _("Read again here, with a new report. Do not scan again."));
-    } else if (offers_slides && row_assistance(l->lead, true) == ASSISTANCE_REREADING) {
-        page_put(&f->draft.detail, "\n%s\n",
+    } else if (offers_slides && row_assistance(line->lead, true) == ASSISTANCE_REREADING) {
+        page_put(&found->draft.detail, "\n%s\n",
                  _("To have the slides read again here, open the page."));
     }
 }
 
 /* Return the rule pack's reasons for a repeat, as a card's overrideReasons. */
 static json_t *
-override_reasons(const struct cards *c, const struct order_row *row)
+override_reasons(const struct cards *cards, const struct order_row *row)
 {
-    const struct hr_item *item = policy_set_item(c->policy, row->item);
+    const struct hr_item *item = policy_set_item(cards->policy, row->item);
     const bool is_imaging = item != NULL && item->kind == HR_IMAGING;
 
-    struct reason r;
+    struct reason reason;
     json_t *list = json_array();
-    for (size_t i = 0; reason_at(row->pack, i, &r); i++) {
-        const struct view code = {(const uint8_t *)r.code.bytes, r.code.size};
+    for (size_t i = 0; reason_at(row->pack, i, &reason); i++) {
+        const struct view code = {(const uint8_t *)reason.code.bytes, reason.code.size};
         if (!is_imaging && text_is(code, REASON_BAD_IMAGES)) {
             continue;
         }
-        json_array_append_new(list, json_pack("{s:o,s:s,s:o}", "code",
-                                              json_stringn(r.code.bytes, r.code.size), "system",
-                                              CARD_REASONS, "display",
-                                              json_stringn(r.words.bytes, r.words.size)));
+        json_array_append_new(list,
+                              json_pack("{s:o,s:s,s:o}", "code",
+                                        json_stringn(reason.code.bytes, reason.code.size),
+                                        "system", CARD_REASONS, "display",
+                                        json_stringn(reason.words.bytes, reason.words.size)));
     }
     return list;
 }
 
 static bool
-is_recommended(const struct found *f)
+is_recommended(const struct found *found)
 {
-    return f->line->offer == OFFER_PRESELECTED && f->gravest == NULL;
+    return found->line->offer == OFFER_PRESELECTED && found->gravest == NULL;
 }
 
 /* Whether the card may have a suggestion.  The order needs an id.  Accepting it must also not
  * drop the unknown rest of a panel whose members vary: that rest cannot be ordered alone, and
  * can be waived only on the page. */
 static bool
-can_suggest(const struct found *f)
+can_suggest(const struct found *found)
 {
-    bool can = f->order->reference[0] != '\0';
-    LINE_PARTS (part, f->line) {
+    bool can = found->order->reference[0] != '\0';
+    LINE_PARTS (part, found->line) {
         can &= !part->goes_along;
     }
     return can;
@@ -491,66 +500,67 @@ can_suggest(const struct found *f)
 /* Suggest to delete the order, or to reduce it to the parts in `rest`.  The latter is a single
  * update, so a client that does not support it keeps the whole order. */
 static json_t *
-suggestion(const struct cards *c, const struct found *f, json_t *rest)
+suggestion(const struct cards *cards, const struct found *found, json_t *rest)
 {
     char uuid[CARD_ID_CHARS], name[CARD_LINE_BYTES];
     json_t *action;
-    name_of_order(f, name);
+    name_of_order(found, name);
     if (rest == NULL) {
         action = json_pack("{s:s,s:o,s:s}", "type", "delete", "description",
                            json_sprintf(_("Recognize, and remove the order %s"), name),
-                           "resourceId", f->order->reference);
+                           "resourceId", found->order->reference);
     } else {
-        json_t *request = json_deep_copy(f->order->request);
+        json_t *request = json_deep_copy(found->order->request);
         json_object_set(request, "code", rest);
         json_object_del(request, "text");
-        add_references(f, request);
+        add_references(found, request);
         action = json_pack("{s:s,s:o,s:o}", "type", "update", "description",
                            json_sprintf(_("Recognize, and order only %s in place of %s"),
                                         json_text(rest, "text"), name),
                            "resource", request);
     }
-    card_id_write(&f->id, c->caller, true, uuid);
+    card_id_write(&found->id, cards->caller, true, uuid);
     return json_pack("{s:s,s:s,s:b,s:[o]}", "label", json_text(action, "description"), "uuid",
-                     uuid, "isRecommended", (int)is_recommended(f), "actions", action);
+                     uuid, "isRecommended", (int)is_recommended(found), "actions", action);
 }
 
 /* Add what feedback needs: the card's UUID, its override reasons and, if can_suggest allows,
  * its suggestion.  If two orders have the same results, only the first card gets them. */
 static void
-add_answers(const struct cards *c, const struct found *f, json_t *rest, const json_t *before,
-            json_t *card)
+add_answers(const struct cards *cards, const struct found *found, json_t *rest,
+            const json_t *before, json_t *card)
 {
     char text[CARD_ID_CHARS];
-    card_id_write(&f->id, c->caller, false, text);
+    card_id_write(&found->id, cards->caller, false, text);
     for (size_t i = 0; i < json_array_size(before); i++) {
         if (json_says(json_array_get(before, i), "uuid", text)) {
             return;
         }
     }
     json_set_text(card, "uuid", text);
-    json_set_if_any(card, "overrideReasons", override_reasons(c, f->first));
-    if (can_suggest(f)) {
+    json_set_if_any(card, "overrideReasons", override_reasons(cards, found->first));
+    if (can_suggest(found)) {
         json_set_text(card, "selectionBehavior", "at-most-one");
-        json_object_set_new(card, "suggestions", json_pack("[o]", suggestion(c, f, rest)));
+        json_object_set_new(card, "suggestions",
+                            json_pack("[o]", suggestion(cards, found, rest)));
     }
 }
 
 static bool
-is_merely_lapsed(const struct found *f)
+is_merely_lapsed(const struct found *found)
 {
-    const struct line *l = f->line;
-    return l->lapsed && l->danger == DANGER_NONE && f->draft.worst == CAVEAT_INFO &&
-           l->other_count == 0 && !line_lists_news(f->draft.desk->a, l);
+    const struct line *line = found->line;
+    return line->lapsed && line->danger == DANGER_NONE && found->draft.worst == CAVEAT_INFO &&
+           line->other_count == 0 && !line_lists_news(found->draft.desk->a, line);
 }
 
 /* Merge the cards of the lines whose results are merely too old.  Return `card` if it is the
  * first; otherwise merge it into the first and return NULL. */
 static json_t *
-share_card(const struct found *f, json_t *card, struct lapsed_card *lapsed)
+share_card(const struct found *found, json_t *card, struct lapsed_card *lapsed)
 {
     char name[CARD_LINE_BYTES], summary[HEADLINE_BYTES];
-    phrase_append(&lapsed->names, _(", "), name_of_order(f, name));
+    phrase_append(&lapsed->names, _(", "), name_of_order(found, name));
     if (lapsed->card == NULL) {
         lapsed->card = card;
         return card;
@@ -568,55 +578,55 @@ share_card(const struct found *f, json_t *card, struct lapsed_card *lapsed)
 /* Return whether this hospital's own results, or its monitoring, leave nothing to tell about a
  * line. */
 static bool
-is_settled(const struct desk *d, const struct line *l)
+is_settled(const struct desk *desk, const struct line *line)
 {
-    LINE_ENTRIES (e, l) {
-        if (e->row->caveats->lasts || caveat_worst(e->part->caveats) > CAVEAT_INFO) {
+    LINE_ENTRIES (entry, line) {
+        if (entry->row->caveats->lasts || caveat_worst(entry->part->caveats) > CAVEAT_INFO) {
             return false;
         }
     }
-    const bool asks_nothing = line_is_redone(l) || l->cause == CAUSE_MONITORING;
-    return asks_nothing && !order_line_interrupts(d->a, l);
+    const bool asks_nothing = line_is_redone(line) || line->cause == CAUSE_MONITORING;
+    return asks_nothing && !order_line_interrupts(desk->a, line);
 }
 
 /* Return an order's card, or NULL if there is nothing to report or it was merged into another
  * card. */
 static json_t *
-order_card(const struct cards *c, const struct desk *d, const struct line *l,
+order_card(const struct cards *cards, const struct desk *desk, const struct line *line,
            const json_t *before, struct lapsed_card *lapsed)
 {
-    const struct order *o = &c->orders[l->index];
-    struct found f = {
-        .order = o,
-        .line = l,
-        .draft = {.desk = d,
-                  .line = l,
-                  .hides_verdict = l->lead != NULL && !line_shows_verdict(d->a, l)}};
+    const struct order *order = &cards->orders[line->index];
+    struct found found = {
+        .order = order,
+        .line = line,
+        .draft = {.desk = desk,
+                  .line = line,
+                  .hides_verdict = line->lead != NULL && !line_shows_verdict(desk->a, line)}};
     char summary[HEADLINE_BYTES], name[CARD_LINE_BYTES];
-    if (o->foreign) {
+    if (order->foreign) {
         snprintf(summary, sizeof summary,
                  _("%s: not looked up, because the order is for another patient than the open "
                    "chart"),
-                 card_shorten(o->name, SHORT_CHARS, name));
-        return finish(c, &f.draft, summary);
+                 card_shorten(order->name, SHORT_CHARS, name));
+        return finish(cards, &found.draft, summary);
     }
-    put_line(&f);
-    if (!f.notable || is_settled(d, l)) {
-        return discard(&f.draft);
+    put_line(&found);
+    if (!found.notable || is_settled(desk, line)) {
+        return discard(&found.draft);
     }
-    take_results(&f);
-    json_auto_t *rest = remaining_parts(&f);
-    bool take = f.first != NULL && json_array_size(o->more) == 0;
-    if (json_array_size(o->more) > 0) {
-        put_more(&f.draft.detail, o->more);
+    take_results(&found);
+    json_auto_t *rest = remaining_parts(&found);
+    bool take = found.first != NULL && json_array_size(order->more) == 0;
+    if (json_array_size(order->more) > 0) {
+        put_more(&found.draft.detail, order->more);
     }
-    put_rereading(&f);
-    summarize(&f, take && is_recommended(&f), summary);
-    json_t *card = finish(c, &f.draft, summary);
-    if (take && !f.unnamed) {
-        add_answers(c, &f, rest, before, card);
+    put_rereading(&found);
+    summarize(&found, take && is_recommended(&found), summary);
+    json_t *card = finish(cards, &found.draft, summary);
+    if (take && !found.unnamed) {
+        add_answers(cards, &found, rest, before, card);
     }
-    return is_merely_lapsed(&f) ? share_card(&f, card, lapsed) : card;
+    return is_merely_lapsed(&found) ? share_card(&found, card, lapsed) : card;
 }
 
 /* ---- the patient, and the look-up as a whole ---- */
@@ -625,98 +635,99 @@ order_card(const struct cards *c, const struct desk *d, const struct line *l,
  * ones, or NULL if there are none.  For patient-view, no report belongs to an order.  A silent
  * issuer's report that lists no items is left out. */
 static json_t *
-reports_card(const struct cards *c, const struct desk *desk)
+reports_card(const struct cards *cards, const struct desk *desk)
 {
-    struct card_draft d = {.desk = desk};
+    struct card_draft draft = {.desk = desk};
     char summary[200];
     size_t others = 0, left = 0;
     const struct caveat *restriction = NULL;
-    ROWS_EACH (r, desk->a->results) {
-        if (r->standing == ROW_OWN || (r->silent && r->result->n_items == 0) ||
-            lines_order(desk->lines, r->asked)) {
+    ROWS_EACH (row, desk->a->results) {
+        if (row->standing == ROW_OWN || (row->silent && row->result->n_items == 0) ||
+            lines_order(desk->lines, row->asked)) {
             continue;
         }
         others++;
-        if (row_restriction(r) != NULL) {
-            restriction = row_restriction(r);
-        } else if (others <= LISTED_MAX || caveat_worst(r->caveats) > CAVEAT_INFO) {
-            card_put_result(&d, r, false);
+        if (row_restriction(row) != NULL) {
+            restriction = row_restriction(row);
+        } else if (others <= LISTED_MAX || caveat_worst(row->caveats) > CAVEAT_INFO) {
+            card_put_result(&draft, row, false);
         } else {
             left++;
         }
     }
     if (restriction != NULL) {
-        page_put(&d.detail, "%s", d.last == NULL ? "" : "\n");
-        card_put_caveat(&d, restriction, NULL);
+        page_put(&draft.detail, "%s", draft.last == NULL ? "" : "\n");
+        card_put_caveat(&draft, restriction, NULL);
     }
     if (left > 0) {
-        page_put(&d.detail, "\n");
-        page_put(&d.detail, _("%u more reports are on the page."), (unsigned)left);
+        page_put(&draft.detail, "\n");
+        page_put(&draft.detail, _("%u more reports are on the page."), (unsigned)left);
     }
     plural_snprintf(
         summary, sizeof summary,
-        c->of_patient
+        cards->of_patient
             ? _("Other hospitals have %u reports of this patient")
             : _("Other hospitals have %u reports that could not be compared with the orders"),
         (unsigned)others);
-    return others == 0 ? discard(&d) : finish(c, &d, summary);
+    return others == 0 ? discard(&draft) : finish(cards, &draft, summary);
 }
 
 /* Return the card with the failure or caveats of the whole look-up, or NULL if there are none.
  * Without this card, a physician would assume that no hospital has a result. */
 static json_t *
-lookup_card(const struct cards *c)
+lookup_card(const struct cards *cards)
 {
-    struct card_draft d = {.worst = CAVEAT_INFO};
-    const char *first = card_first_caveat(&c->answer->told.caveats);
-    if (c->trouble != NULL) {
-        d.worst = CAVEAT_WARNING;
-        card_put(&d.detail, c->trouble);
-        return finish(c, &d, _("Results of other hospitals could not be looked up"));
+    struct card_draft draft = {.worst = CAVEAT_INFO};
+    const char *first = card_first_caveat(&cards->answer->told.caveats);
+    if (cards->trouble != NULL) {
+        draft.worst = CAVEAT_WARNING;
+        card_put(&draft.detail, cards->trouble);
+        return finish(cards, &draft, _("Results of other hospitals could not be looked up"));
     }
     if (first == NULL) {
         return NULL;
     }
-    const struct caveat *head = c->answer->told.caveats.first;
+    const struct caveat *head = cards->answer->told.caveats.first;
     const bool summary_says_all = head->next == NULL && head->kind == CAVEAT_KIND_by_drive;
     if (!summary_says_all) {
-        card_put_caveats(&d, &c->answer->told.caveats);
+        card_put_caveats(&draft, &cards->answer->told.caveats);
     }
-    return finish(c, &d, first);
+    return finish(cards, &draft, first);
 }
 
 json_t *
-cards_make(const struct cards *c)
+cards_make(const struct cards *making)
 {
     json_auto_t *sent = json_array();
     bool orders_test = false;
-    for (size_t i = 0; i < c->order_count; i++) {
-        const struct order *o = &c->orders[i];
-        orders_test |= json_array_size(o->items) > 0;
-        json_array_append_new(sent,
-                              json_pack("{s:O*,s:s,s:o}", "parts", o->foreign ? NULL : o->parts,
-                                        "given", o->name, "subject", order_subject_json(o)));
+    for (size_t i = 0; i < making->order_count; i++) {
+        const struct order *order = &making->orders[i];
+        orders_test |= json_array_size(order->items) > 0;
+        json_array_append_new(
+            sent, json_pack("{s:O*,s:s,s:o}", "parts", order->foreign ? NULL : order->parts,
+                            "given", order->name, "subject", order_subject_json(order)));
     }
     struct order_model all;
-    const struct desk d = {.lines = &all, .a = &all.answer, .policy = c->policy};
-    const struct order_state state = {.lines = sent, .encounter = c->encounter};
-    if (order_model_make(c->answer, &state, &all) != STATUS_OK) {
+    const struct desk desk = {.lines = &all, .a = &all.answer, .policy = making->policy};
+    const struct order_state state = {.lines = sent, .encounter = making->encounter};
+    if (order_model_make(making->answer, &state, &all) != STATUS_OK) {
         order_model_free(&all);
         return NULL;
     }
     json_t *cards = json_array();
     struct lapsed_card lapsed = {0};
-    LINES_EACH (l, &all) { /* Appending NULL does nothing. */
-        (void)json_array_append_new(cards, order_card(c, &d, l, cards, &lapsed));
+    LINES_EACH (line, &all) { /* Appending NULL does nothing. */
+        (void)json_array_append_new(cards, order_card(making, &desk, line, cards, &lapsed));
     }
-    if (c->of_patient || orders_test) {
-        (void)json_array_append_new(cards, reports_card(c, &d));
+    if (making->of_patient || orders_test) {
+        (void)json_array_append_new(cards, reports_card(making, &desk));
     }
     order_model_free(&all);
-    (void)json_array_insert_new(
-        cards,
-        caveat_worst(&c->answer->told.caveats) == CAVEAT_CRITICAL ? 0 : json_array_size(cards),
-        lookup_card(c));
+    (void)json_array_insert_new(cards,
+                                caveat_worst(&making->answer->told.caveats) == CAVEAT_CRITICAL
+                                    ? 0
+                                    : json_array_size(cards),
+                                lookup_card(making));
     return cards;
 }
 

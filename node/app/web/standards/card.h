@@ -27,7 +27,7 @@ struct cards {
 };
 
 /* Return a new array of cards, or NULL if the order's model cannot be built. */
-json_t *cards_make(const struct cards *c);
+json_t *cards_make(const struct cards *making);
 /* Give each card a link to the doctor's page. */
 void cards_link(json_t *cards, const char *url);
 

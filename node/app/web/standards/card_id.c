@@ -41,11 +41,11 @@ static unsigned
 seal(const struct card_id *id, struct view caller)
 {
     char text[64];
-    struct hash h;
+    struct hash hash;
     int count = snprintf(text, sizeof text, "card %x %x %" PRIx64 " %" PRIx64,
                          (unsigned)id->log, id->step, id->first, id->which);
-    sha256_2(caller, (struct view){(const uint8_t *)text, (size_t)count}, &h);
-    unsigned sum = (unsigned)h.bytes[0] << 8 | h.bytes[1];
+    sha256_2(caller, (struct view){(const uint8_t *)text, (size_t)count}, &hash);
+    unsigned sum = (unsigned)hash.bytes[0] << 8 | hash.bytes[1];
     return (id->step - 1) << CHECKSUM_BITS | sum >> (16 - CHECKSUM_BITS);
 }
 

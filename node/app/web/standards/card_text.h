@@ -27,22 +27,23 @@ const char *card_shorten(const char *text, size_t most, char out[CARD_LINE_BYTES
 
 /* Append an untrusted text, escaped so that it cannot form a Markdown link, image or HTML
  * tag. */
-void card_put(struct page *p, const char *text);
+void card_put(struct page *page, const char *text);
 /* Return the text of the first caveat that a card prints of an item or a look-up, or NULL.  A
  * footnote yields to a later caveat that is neither a footnote nor of the kind by_drive. */
 const char *card_first_caveat(const struct caveat_list *owner);
-/* `r` is the result that the caveat concerns, or NULL. */
-void card_put_caveat(struct card_draft *d, const struct caveat *c, const struct order_row *r);
-void card_put_caveats(struct card_draft *d, const struct caveat_list *owner);
+/* `row` is the result that the caveat concerns, or NULL. */
+void card_put_caveat(struct card_draft *draft, const struct caveat *caveat,
+                     const struct order_row *row);
+void card_put_caveats(struct card_draft *draft, const struct caveat_list *owner);
 /* Return the highest severity among the caveats that a card prints for a result.  If
  * `superseded`, a newer result is listed above it, so caveats that only say so are ignored. */
-enum caveat_severity card_severity(const struct card_draft *d, const struct order_row *r,
+enum caveat_severity card_severity(const struct card_draft *draft, const struct order_row *row,
                                    bool superseded);
 /* Add a result with its caveats, under a heading that names its report. */
-void card_put_result(struct card_draft *d, const struct order_row *r, bool superseded);
+void card_put_result(struct card_draft *draft, const struct order_row *row, bool superseded);
 
 /* Add notes on an order line's other reports: whether one is newer or unread, and how many are
  * older. */
-void card_put_other_reports(struct card_draft *d, const struct line *l);
+void card_put_other_reports(struct card_draft *draft, const struct line *line);
 
 #endif

@@ -28,11 +28,11 @@ reason_question(const json_t *entry, bool coded)
     const char *code = json_text(coding, "code"), *system = json_text(coding, "system");
     const char *comment = json_text(reason, "userComment");
     char note[NOTE_CHARS] = "";
-    json_t *q = json_pack("{s:s,s:b}", "what", "repeated", "anyway", 1);
+    json_t *question = json_pack("{s:s,s:b}", "what", "repeated", "anyway", 1);
     coded =
         coded && code[0] != '\0' && (system[0] == '\0' || strcmp(system, CARD_REASONS) == 0);
     if (coded) {
-        json_object_set_new(q, "codes", json_pack("[s]", code));
+        json_object_set_new(question, "codes", json_pack("[s]", code));
     } else {
         const char *words = json_text(coding, "display");
         (void)text_show(text_view(words[0] == '\0' ? code : words), note, sizeof note / 2);
@@ -42,17 +42,17 @@ reason_question(const json_t *entry, bool coded)
         used += (size_t)snprintf(note + used, sizeof note - used, "%s", used == 0 ? "" : ": ");
         (void)text_show(text_view(comment), note + used, sizeof note - used);
     }
-    json_set_stated(q, "note", note);
-    return q;
+    json_set_stated(question, "note", note);
+    return question;
 }
 
 /* Record all outcomes of one card atomically.  If recording a repeat fails, retry with its
  * reason as free text, because the code may have been refused. */
 static void
-record(struct turn *t, const json_t *entry, bool accepted, const struct card_id *id,
+record(struct turn *turn, const json_t *entry, bool accepted, const struct card_id *id,
        struct tally *tally)
 {
-    struct site_reply r = {.code = TURN_TROUBLE};
+    struct site_reply reply = {.code = TURN_TROUBLE};
     char decision[CARD_DECISION_CHARS], other[CARD_DECISION_CHARS];
     json_auto_t *also = json_array();
     size_t at = 0;
@@ -62,24 +62,24 @@ record(struct turn *t, const json_t *entry, bool accepted, const struct card_id 
     while (card_id_next(id, &at, other)) {
         json_array_append_new(also, json_string(other));
     }
-    for (int coded = !accepted; r.code != 0 && coded >= 0; coded--) {
-        json_auto_t *q = accepted ? json_pack("{s:s}", "what", "recognized")
-                                  : reason_question(entry, coded == 1);
-        site_reply_free(&r);
+    for (int coded = !accepted; reply.code != 0 && coded >= 0; coded--) {
+        json_auto_t *question = accepted ? json_pack("{s:s}", "what", "recognized")
+                                         : reason_question(entry, coded == 1);
+        site_reply_free(&reply);
         /* CDS Hooks feedback names no user, so the outcome is attributed to the user of the
          * look-up. */
-        json_object_set_new(q, "same_person", json_true());
-        json_set_text(q, "decision", decision);
-        json_set_if_any(q, "also", json_incref(also));
-        r = turn_ask(t, "outcome", q, NULL);
+        json_object_set_new(question, "same_person", json_true());
+        json_set_text(question, "decision", decision);
+        json_set_if_any(question, "also", json_incref(also));
+        reply = turn_ask(turn, "outcome", question, NULL);
     }
-    tally->recorded += r.code == 0 ? 1 + json_array_size(also) : 0;
-    tally->failed = tally->failed || r.code >= TURN_TROUBLE;
-    if (r.code == 1) {
+    tally->recorded += reply.code == 0 ? 1 + json_array_size(also) : 0;
+    tally->failed = tally->failed || reply.code >= TURN_TROUBLE;
+    if (reply.code == 1) {
         page_put(&tally->refusals, "%s%s", tally->refused++ == 0 ? "" : "\n",
-                 turn_reason(r.why));
+                 turn_reason(reply.why));
     }
-    site_reply_free(&r);
+    site_reply_free(&reply);
 }
 
 /* Clients also send `overridden` when a card is merely closed.  Only a reason says that the
@@ -118,7 +118,7 @@ fault_of(const json_t *entry, struct view caller)
 /* Validate all feedback before any is recorded.  On failure, set an error response and return
  * false. */
 static bool
-check(struct turn *t, const json_t *list, struct view caller)
+check(struct turn *turn, const json_t *list, struct view caller)
 {
     bool ok = json_array_size(list) > 0 && json_array_size(list) <= FEEDBACK_MAX;
     for (size_t i = 0; ok && i < json_array_size(list); i++) {
@@ -127,12 +127,12 @@ check(struct turn *t, const json_t *list, struct view caller)
         ok = json_has_text(one, "card") &&
              (strcmp(outcome, "accepted") == 0 || strcmp(outcome, "overridden") == 0);
         if (fault != NULL) {
-            live_problem(t->a, 422, "feedback", fault);
+            live_problem(turn->a, 422, "feedback", fault);
             return false;
         }
     }
     if (!ok) {
-        live_problem(t->a, 400, "feedback",
+        live_problem(turn->a, 400, "feedback",
                      "send a list of 1 to 256 objects, each with the card's uuid as `card` and "
                      "the outcome accepted or overridden");
     }
@@ -140,12 +140,12 @@ check(struct turn *t, const json_t *list, struct view caller)
 }
 
 void
-hooks_feedback(struct turn *t, struct view caller, const json_t *body)
+hooks_feedback(struct turn *turn, struct view caller, const json_t *body)
 {
     const json_t *list = json_object_get(body, "feedback");
     struct tally tally = {.recorded = 0};
     size_t ignored = 0;
-    if (!check(t, list, caller)) {
+    if (!check(turn, list, caller)) {
         return;
     }
     JSON_EACH (entry, list) {
@@ -155,17 +155,18 @@ hooks_feedback(struct turn *t, struct view caller, const json_t *body)
         bool counts = (kind == CARD_ID_OURS || kind == CARD_ID_EARLIER) && !is_dismissal(entry);
         ignored += !counts;
         if (counts && !tally.failed) {
-            record(t, entry, accepted, &id, &tally);
+            record(turn, entry, accepted, &id, &tally);
         }
     }
     char *refusals = page_take(&tally.refusals);
     if (tally.failed) {
-        live_problem(t->a, 503, NULL, "this node does not answer now: send the feedback again");
+        live_problem(turn->a, 503, NULL,
+                     "this node does not answer now: send the feedback again");
     } else if (tally.refused > 0) {
-        live_problem(t->a, 409, "feedback", refusals);
+        live_problem(turn->a, 409, "feedback", refusals);
     } else {
         turn_json(
-            t, "application/json",
+            turn, "application/json",
             json_pack("{s:i,s:i}", "recorded", (int)tally.recorded, "ignored", (int)ignored));
     }
     free(refusals);

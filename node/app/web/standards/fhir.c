@@ -15,23 +15,23 @@ static const char no_read[] = N_("results are not kept as FHIR resources, so non
 
 /* Parse and import the posted resource.  `type` is the resource type in the URL, or "". */
 static void
-post(struct turn *t, const char *type)
+post(struct turn *turn, const char *type)
 {
     char text[200];
     size_t at = 0, line = 0;
     json_auto_t *root = NULL;
-    enum status st = resources_parse(t->q->body, &at, &root, &line);
+    enum status st = resources_parse(turn->q->body, &at, &root, &line);
     if (st == STATUS_TOO_BIG) {
-        fhir_refuse(t, 400, "structure", NULL, resources_limits());
-    } else if (root == NULL || !text_is_utf8(t->q->body, NULL)) {
+        fhir_refuse(turn, 400, "structure", NULL, resources_limits());
+    } else if (root == NULL || !text_is_utf8(turn->q->body, NULL)) {
         snprintf(text, sizeof text,
                  _("this is no JSON in UTF-8: there is a mistake in line %zu"), line);
-        fhir_refuse(t, 400, "structure", NULL, text);
+        fhir_refuse(turn, 400, "structure", NULL, text);
     } else if (type[0] != '\0' && !resource_is(root, type)) {
-        fhir_refuse(t, 400, "invalid", "resourceType",
+        fhir_refuse(turn, 400, "invalid", "resourceType",
                     _("the address names another resource than the body"));
     } else {
-        fhir_take(t, root);
+        fhir_take(turn, root);
     }
 }
 
@@ -48,10 +48,10 @@ static const char *const stated[][2] = {
     {"emergency-reason", "why the patient cannot consent; send it by POST"}};
 
 static void
-metadata(struct turn *t)
+metadata(struct turn *turn)
 {
     enum { DAY_S = 86400 };
-    struct civil day = civil_from_days((int32_t)(t->q->now_s / DAY_S));
+    struct civil day = civil_from_days((int32_t)(turn->q->now_s / DAY_S));
     json_t *resources = json_array();
     for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
         json_array_append_new(resources, json_pack("{s:s,s:[{s:s}]}", "type", types[i],
@@ -73,13 +73,13 @@ metadata(struct turn *t)
     json_t *rest =
         json_pack("{s:s,s:s,s:o,s:[{s:s},{s:s}]}", "mode", "server", "documentation", no_read,
                   "resource", resources, "interaction", "code", "transaction", "code", "batch");
-    fhir_give(t, 200,
+    fhir_give(turn, 200,
               json_pack("{s:s,s:s,s:o,s:s,s:{s:s},s:{s:s,s:o},s:s,s:[s],s:[o]}", "resourceType",
                         "CapabilityStatement", "status", "active", "date",
                         json_sprintf("%04d-%02d-%02d", day.year, day.month, day.day), "kind",
                         "instance", "software", "name", "Huren", "implementation",
                         "description", "Huren", "url",
-                        json_sprintf("%s/fhir", t->site->options.public_url), "fhirVersion",
+                        json_sprintf("%s/fhir", turn->site->options.public_url), "fhirVersion",
                         "4.0.1", "format", "application/fhir+json", "rest", rest));
 }
 
@@ -108,42 +108,43 @@ is_instance(const char *name)
 
 /* Whether the parameter _format is absent or allows JSON, the only format that is served. */
 static bool
-takes_json(const struct turn *t)
+takes_json(const struct turn *turn)
 {
     char format[100];
-    return live_form_value(t->q->query, "_format", 0, format, sizeof format) == NULL ||
+    return live_form_value(turn->q->query, "_format", 0, format, sizeof format) == NULL ||
            strstr(format, "json") != NULL;
 }
 
 void
-fhir_answer(struct turn *t, const char *path)
+fhir_answer(struct turn *turn, const char *path)
 {
     unsigned refused;
     const char *name = path[0] == '/' ? path + 1 : path;
-    caller_speak(t);
-    if (!takes_json(t)) {
-        fhir_refuse(t, 406, "not-supported", NULL, _("_format: this server speaks JSON only"));
-    } else if (!t->q->post && strcmp(name, "metadata") == 0) {
+    caller_speak(turn);
+    if (!takes_json(turn)) {
+        fhir_refuse(turn, 406, "not-supported", NULL,
+                    _("_format: this server speaks JSON only"));
+    } else if (!turn->q->post && strcmp(name, "metadata") == 0) {
         /* The CapabilityStatement needs no token: it reveals no stored data. */
-        metadata(t);
-    } else if ((refused = caller_find(t)) != 0) {
-        fhir_refuse(t, refused, refused == 401 ? "login" : "forbidden", NULL,
+        metadata(turn);
+    } else if ((refused = caller_find(turn)) != 0) {
+        fhir_refuse(turn, refused, refused == 401 ? "login" : "forbidden", NULL,
                     refused == 401 ? _("send a valid token: Authorization: Bearer TOKEN")
                                    : _("this call needs a token of the role integration"));
-    } else if (!t->q->head &&
-               strcmp(name, t->q->post ? "DiagnosticReport/_search" : types[0]) == 0) {
-        fhir_search(t);
+    } else if (!turn->q->head &&
+               strcmp(name, turn->q->post ? "DiagnosticReport/_search" : types[0]) == 0) {
+        fhir_search(turn);
     } else if (is_instance(name)) {
-        t->a->allow = "OPTIONS";
-        fhir_refuse(t, 405, "not-supported", NULL, _(no_read));
+        turn->a->allow = "OPTIONS";
+        fhir_refuse(turn, 405, "not-supported", NULL, _(no_read));
     } else if (name[0] != '\0' && !is_type(name)) {
         fhir_refuse(
-            t, 404, "not-supported", NULL,
+            turn, 404, "not-supported", NULL,
             _("there is nothing at this address: GET /fhir/metadata says what there is"));
-    } else if (!t->q->post) {
-        t->a->allow = "POST, OPTIONS";
-        fhir_refuse(t, 405, "not-supported", NULL, _("send results by POST"));
+    } else if (!turn->q->post) {
+        turn->a->allow = "POST, OPTIONS";
+        fhir_refuse(turn, 405, "not-supported", NULL, _("send results by POST"));
     } else {
-        post(t, name);
+        post(turn, name);
     }
 }

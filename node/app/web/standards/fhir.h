@@ -8,13 +8,13 @@
 #define FHIR_TYPE "application/fhir+json; charset=utf-8"
 
 /* Answer a request for /fhir and what is below it; `path` is the rest. */
-void fhir_answer(struct turn *t, const char *path);
+void fhir_answer(struct turn *turn, const char *path);
 
 /* Take in the results in `root`, which resources_parse read from the body. */
-void fhir_take(struct turn *t, json_t *root);
+void fhir_take(struct turn *turn, json_t *root);
 
 /* Answer with the reports that the parameters in the query and the body ask for. */
-void fhir_search(struct turn *t);
+void fhir_search(struct turn *turn);
 
 /* ---- FHIR responses and OperationOutcomes ---- */
 
@@ -25,9 +25,9 @@ json_t *fhir_issue(const char *severity, const char *code, const char *expressio
 /* Return an OperationOutcome.  This steals the reference to `issues`. */
 json_t *fhir_outcome(json_t *issues);
 /* Respond with a resource, and release it. */
-void fhir_give(struct turn *t, unsigned status, json_t *resource);
+void fhir_give(struct turn *turn, unsigned status, json_t *resource);
 /* Respond with an OperationOutcome that has one error. */
-void fhir_refuse(struct turn *t, unsigned status, const char *code, const char *expression,
+void fhir_refuse(struct turn *turn, unsigned status, const char *code, const char *expression,
                  const char *text);
 
 #endif

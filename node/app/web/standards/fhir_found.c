@@ -24,27 +24,28 @@ enum { ID_CHARS = 65 };
  * keeps its issuer's digits.  `add` escapes this character in the texts that it sets. */
 #define NUMBER "\x01"
 
-/* Set a member of `o` to an untrusted text with its control characters escaped, unless it is
- * empty. */
+/* Set a member of `object` to an untrusted text with its control characters escaped, unless it
+ * is empty. */
 static void
-add(json_t *o, const char *name, const char *text)
+add(json_t *object, const char *name, const char *text)
 {
     enum { SHOWN_PER_BYTE = 8 }; /* One byte can expand to eight, as in "<U+0001>". */
     if (text == NULL || text[0] == '\0') {
         return;
     }
-    size_t room = SHOWN_PER_BYTE * strlen(text) + 8, n = 0;
+    size_t room = SHOWN_PER_BYTE * strlen(text) + 8, length = 0;
     char *shown = xmalloc(room);
     /* Escape line by line, so that line breaks are kept. */
     for (const char *at = text; *at != '\0';) {
         size_t count = strcspn(at, "\n");
-        n += text_show((struct view){(const uint8_t *)at, count}, shown + n, room - n);
+        length +=
+            text_show((struct view){(const uint8_t *)at, count}, shown + length, room - length);
         at += count;
         if (*at == '\n') {
-            shown[n++] = *at++;
+            shown[length++] = *at++;
         }
     }
-    json_object_set_new(o, name, json_stringn(shown, n));
+    json_object_set_new(object, name, json_stringn(shown, length));
     free(shown);
 }
 
@@ -71,18 +72,18 @@ number_of(struct printed_number value)
 /* Parse a result's value as a quantity.  Grades, such as +1 on a test strip, and codes, such as
  * 007, are not quantities. */
 static bool
-read_quantity(const struct order_row *r, struct printed_number *out)
+read_quantity(const struct order_row *row, struct printed_number *out)
 {
-    if (!reading_value(r->value, r->unit, out) || out->is_marked) {
+    if (!reading_value(row->value, row->unit, out) || out->is_marked) {
         return false;
     }
     const char *digits = out->digits + strspn(out->digits, "+-");
     const bool is_code = digits[0] == '0' && strspn(digits, "0123456789") > 1;
     const bool is_graded =
-        out->unit[0] == '\0' || strstr(r->item, ".UDIP.") != NULL ||
-        (r->reference[0] != '\0' && strpbrk(r->reference, "0123456789") == NULL);
+        out->unit[0] == '\0' || strstr(row->item, ".UDIP.") != NULL ||
+        (row->reference[0] != '\0' && strpbrk(row->reference, "0123456789") == NULL);
     const bool are_two =
-        notation_parts_digits(r->value) && strstr(r->value, out->digits) == NULL;
+        notation_parts_digits(row->value) && strstr(row->value, out->digits) == NULL;
     return !is_code && !are_two &&
            !(is_graded && text_is_any(text_view(out->digits), "+1|+2|+3|+4"));
 }
@@ -109,41 +110,41 @@ print_numbers(char *text)
 
 /* Add what was measured: a quantity, or else a text. */
 static void
-add_value(json_t *o, const struct order_row *r)
+add_value(json_t *resource, const struct order_row *row)
 {
     struct printed_number value;
-    if (read_quantity(r, &value)) {
-        json_t *q = json_pack("{s:o}", "value", number_of(value));
-        const char *unit = r->unit[0] != '\0' ? r->unit : value.unit;
-        add(q, "comparator", value.comparator);
-        add(q, "unit", unit);
+    if (read_quantity(row, &value)) {
+        json_t *quantity = json_pack("{s:o}", "value", number_of(value));
+        const char *unit = row->unit[0] != '\0' ? row->unit : value.unit;
+        add(quantity, "comparator", value.comparator);
+        add(quantity, "unit", unit);
         char ucum[UNIT_CHARS];
         if (unit_ucum(unit, ucum)) {
-            add(q, "system", "http://unitsofmeasure.org");
-            add(q, "code", ucum);
+            add(quantity, "system", "http://unitsofmeasure.org");
+            add(quantity, "code", ucum);
         }
-        json_object_set_new(o, "valueQuantity", q);
+        json_object_set_new(resource, "valueQuantity", quantity);
     } else {
-        add(o, "valueString", r->value);
+        add(resource, "valueString", row->value);
     }
 }
 
 static json_t *
-text_of(struct hr_text t)
+text_of(struct hr_text text)
 {
-    return json_stringn(t.bytes, t.size);
+    return json_stringn(text.bytes, text.size);
 }
 
 /* A LOINC code states the kind of quantity, such as mass or moles per volume.  Is a result in
  * this unit of the kind that the item's main code states?  A result without a unit always
  * fits. */
 static bool
-fits_loinc(const struct fhir_found *f, const char *code, const char *unit)
+fits_loinc(const struct fhir_found *found, const char *code, const char *unit)
 {
     char usual[UNIT_CHARS];
     int power;
     const struct catalog_item *item =
-        f->catalog == NULL ? NULL : catalog_by_code(f->catalog, text_view(code));
+        found->catalog == NULL ? NULL : catalog_by_code(found->catalog, text_view(code));
     if (unit[0] == '\0' || item == NULL || !item->measured) {
         return unit[0] == '\0';
     }
@@ -154,10 +155,10 @@ fits_loinc(const struct fhir_found *f, const char *code, const char *unit)
 
 /* Add an item's catalog code, and its LOINC code if that fits the unit. */
 static void
-add_codes(const struct fhir_found *f, const char *code, const char *unit, json_t *codings)
+add_codes(const struct fhir_found *found, const char *code, const char *unit, json_t *codings)
 {
-    const struct hr_item *item = policy_set_item(f->policy, code);
-    if (item != NULL && item->loinc.size > 0 && fits_loinc(f, code, unit)) {
+    const struct hr_item *item = policy_set_item(found->policy, code);
+    if (item != NULL && item->loinc.size > 0 && fits_loinc(found, code, unit)) {
         json_array_append_new(codings, json_pack("{s:s,s:o}", "system", "http://loinc.org",
                                                  "code", text_of(item->loinc)));
     }
@@ -172,31 +173,31 @@ add_codes(const struct fhir_found *f, const char *code, const char *unit, json_t
 /* Return the CodeableConcept of a result, with the issuer's name for the test.  For an unopened
  * report, it has the codes of all items that the index lists. */
 static json_t *
-code_of(const struct fhir_found *f, const struct order_row *r)
+code_of(const struct fhir_found *found, const struct order_row *row)
 {
-    json_t *codings = json_array(), *o = json_object();
-    add_codes(f, r->item, r->unit, codings);
-    for (size_t i = 0; i < r->result->n_items; i++) {
-        const char *code = r->result->items[i];
-        add_codes(f, code, r->unit, codings);
+    json_t *codings = json_array(), *concept = json_object();
+    add_codes(found, row->item, row->unit, codings);
+    for (size_t i = 0; i < row->result->n_items; i++) {
+        const char *code = row->result->items[i];
+        add_codes(found, code, row->unit, codings);
     }
-    add(o, "text", r->name);
+    add(concept, "text", row->name);
     if (json_array_size(codings) > 0) {
-        json_object_set(o, "coding", codings);
-    } else if (json_object_size(o) == 0) {
-        json_set_text(o, "text", _("an examination without a code"));
+        json_object_set(concept, "coding", codings);
+    } else if (json_object_size(concept) == 0) {
+        json_set_text(concept, "text", _("an examination without a code"));
     }
     json_decref(codings);
-    return o;
+    return concept;
 }
 
 /* Map a result's status to FHIR's, or to "unknown" if FHIR has no equivalent. */
 static const char *
-status_of(const struct order_row *r)
+status_of(const struct order_row *row)
 {
     static const char *const known[] = {"registered", "preliminary", "final", "amended",
                                         "corrected",  "cancelled",   NULL};
-    const char *status = r->status;
+    const char *status = row->status;
     for (size_t i = 0; known[i] != NULL; i++) {
         if (strcmp(known[i], status) == 0) {
             return known[i];
@@ -208,11 +209,11 @@ status_of(const struct order_row *r)
 /* ---- one report ---- */
 
 static json_t *
-subject_of(const struct fhir_found *f)
+subject_of(const struct fhir_found *found)
 {
     char type[8];
-    const char *value = strchr(f->patient, ':');
-    snprintf(type, sizeof type, "%.*s", (int)(value - f->patient), f->patient);
+    const char *value = strchr(found->patient, ':');
+    snprintf(type, sizeof type, "%.*s", (int)(value - found->patient), found->patient);
     return json_pack("{s:{s:s,s:s}}", "identifier", "system", fhir_identifier_system(type),
                      "value", value + 1);
 }
@@ -220,47 +221,47 @@ subject_of(const struct fhir_found *f)
 static json_t *
 object_with(const char *name, const char *text)
 {
-    json_t *o = json_object();
-    add(o, name, text);
-    return o;
+    json_t *object = json_object();
+    add(object, name, text);
+    return object;
 }
 
 /* Return the extension with a caveat's machine-readable kind, severity and `against` flag. */
 static json_t *
-caveat_extension(const struct caveat *c)
+caveat_extension(const struct caveat *caveat)
 {
     return json_pack("[{s:s,s:[{s:s,s:s},{s:s,s:s},{s:s,s:b}]}]", "url", "urn:huren:caveat",
-                     "extension", "url", "kind", "valueCode", caveat_class(c->kind)->name,
-                     "url", "severity", "valueCode", caveat_severity_name(c->severity), "url",
-                     "against", "valueBoolean", (int)c->against);
+                     "extension", "url", "kind", "valueCode", caveat_class(caveat->kind)->name,
+                     "url", "severity", "valueCode", caveat_severity_name(caveat->severity),
+                     "url", "against", "valueBoolean", (int)caveat->against);
 }
 
 /* Return an Observation's notes: its caveats, its qualifiers, and the rules' verdict unless a
  * caveat contradicts it. */
 static json_t *
-notes_of(const struct order_row *r)
+notes_of(const struct order_row *row)
 {
     json_t *notes = json_array();
     const char *label, *text;
-    CAVEATS_EACH (c, r->caveats) {
-        json_t *one = object_with("text", c->text);
-        json_object_set_new(one, "extension", caveat_extension(c));
+    CAVEATS_EACH (caveat, row->caveats) {
+        json_t *one = object_with("text", caveat->text);
+        json_object_set_new(one, "extension", caveat_extension(caveat));
         json_array_append_new(notes, one);
     }
-    for (size_t at = 0; row_fact(r, &at, &label, &text);) {
+    for (size_t at = 0; row_fact(row, &at, &label, &text);) {
         json_auto_t *line = json_sprintf("%s%s", label, text);
         json_array_append_new(notes, object_with("text", json_string_value(line)));
     }
     struct printed_number value;
-    if (r->unit[0] != '\0' && r->value[0] != '\0' && !read_quantity(r, &value)) {
+    if (row->unit[0] != '\0' && row->value[0] != '\0' && !read_quantity(row, &value)) {
         /* valueString cannot carry a unit, so a note repeats the value with its unit. */
-        json_auto_t *line = json_sprintf("%s %s", r->value, r->unit);
+        json_auto_t *line = json_sprintf("%s %s", row->value, row->unit);
         json_array_append_new(notes, object_with("text", json_string_value(line)));
     }
-    if (row_verdict_words(r)[0] != '\0') {
-        json_array_append_new(notes, object_with("text", row_verdict_words(r)));
+    if (row_verdict_words(row)[0] != '\0') {
+        json_array_append_new(notes, object_with("text", row_verdict_words(row)));
     }
-    const char *reason = text_against_issuer(r->verdicts, r->result);
+    const char *reason = text_against_issuer(row->verdicts, row->result);
     if (reason[0] != '\0') {
         json_array_append_new(notes, object_with("text", reason));
     }
@@ -268,22 +269,22 @@ notes_of(const struct order_row *r)
 }
 
 static const char *
-interpretation_code(const struct order_row *r)
+interpretation_code(const struct order_row *row)
 {
-    if (r->side == SIDE_ABOVE) {
-        return r->critical ? "HH" : "H";
+    if (row->side == SIDE_ABOVE) {
+        return row->critical ? "HH" : "H";
     }
-    if (r->side == SIDE_BELOW) {
-        return r->critical ? "LL" : "L";
+    if (row->side == SIDE_BELOW) {
+        return row->critical ? "LL" : "L";
     }
-    return r->critical ? "AA" : "";
+    return row->critical ? "AA" : "";
 }
 
 /* Return the interpretations: a code such as H or LL, followed by the issuer's own flags. */
 static json_t *
-interpretation_of(const struct order_row *r)
+interpretation_of(const struct order_row *row)
 {
-    const char *code = interpretation_code(r);
+    const char *code = interpretation_code(row);
     json_t *list = json_array();
     if (code[0] != '\0') {
         json_array_append_new(
@@ -292,8 +293,8 @@ interpretation_of(const struct order_row *r)
                       "http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation",
                       "code", code, "text", code));
     }
-    for (size_t i = 0; i < r->measured->n_flags; i++) {
-        const char *flag = r->measured->flags[i];
+    for (size_t i = 0; i < row->measured->n_flags; i++) {
+        const char *flag = row->measured->flags[i];
         if (flag != NULL && flag[0] != '\0' && strcmp(flag, code) != 0) {
             json_array_append_new(list, object_with("text", flag));
         }
@@ -303,87 +304,87 @@ interpretation_of(const struct order_row *r)
 
 /* Return an Observation without a value.  This steals the reference to `code`. */
 static json_t *
-observation(const struct fhir_found *f, const struct order_row *r, json_t *code)
+observation(const struct fhir_found *found, const struct order_row *row, json_t *code)
 {
-    json_t *o = json_pack("{s:s,s:s,s:o,s:o}", "resourceType", "Observation", "status",
-                          status_of(r), "code", code, "subject", subject_of(f));
-    add(o, "effectiveDateTime", r->examined_at);
-    return o;
+    json_t *resource = json_pack("{s:s,s:s,s:o,s:o}", "resourceType", "Observation", "status",
+                                 status_of(row), "code", code, "subject", subject_of(found));
+    add(resource, "effectiveDateTime", row->examined_at);
+    return resource;
 }
 
 /* Return a result's Observation with its notes.  Its identifier is the decision id, with which
  * a client records the outcome.  The value of an imaging result is its impression. */
 static json_t *
-result_observation(const struct fhir_found *f, const struct order_row *r)
+result_observation(const struct fhir_found *found, const struct order_row *row)
 {
-    const char *decision = r->decision;
-    json_t *o = observation(f, r, code_of(f, r));
-    add_value(o, r);
-    if (r->value[0] == '\0') {
-        add(o, "valueString", r->impression);
+    const char *decision = row->decision;
+    json_t *resource = observation(found, row, code_of(found, row));
+    add_value(resource, row);
+    if (row->value[0] == '\0') {
+        add(resource, "valueString", row->impression);
     }
-    if (r->reference[0] != '\0') {
-        json_object_set_new(o, "referenceRange",
-                            json_pack("[o]", object_with("text", r->reference)));
+    if (row->reference[0] != '\0') {
+        json_object_set_new(resource, "referenceRange",
+                            json_pack("[o]", object_with("text", row->reference)));
     }
     if (decision[0] != '\0') {
         json_object_set_new(
-            o, "identifier",
+            resource, "identifier",
             json_pack("[{s:s,s:s}]", "system", "urn:huren:decision", "value", decision));
-        json_object_set_new(o, "extension",
+        json_object_set_new(resource, "extension",
                             json_pack("[{s:s,s:b}]", "url", "urn:huren:preselected",
-                                      "valueBoolean", r->offer == OFFER_PRESELECTED));
+                                      "valueBoolean", row->offer == OFFER_PRESELECTED));
     }
-    json_set_if_any(o, "interpretation", interpretation_of(r));
-    json_set_if_any(o, "note", notes_of(r));
-    const char *side = r->report->side, *site = r->report->body_site;
+    json_set_if_any(resource, "interpretation", interpretation_of(row));
+    json_set_if_any(resource, "note", notes_of(row));
+    const char *side = row->report->side, *site = row->report->body_site;
     if (side[0] != '\0' || site[0] != '\0') {
         json_auto_t *both =
             json_pack("s++", side, side[0] != '\0' && site[0] != '\0' ? " " : "", site);
-        json_object_set_new(o, "bodySite", object_with("text", json_string_value(both)));
+        json_object_set_new(resource, "bodySite", object_with("text", json_string_value(both)));
     }
-    if (subject_needs_specimen(r->item) && r->specimen[0] != '\0') {
-        json_object_set_new(o, "specimen", object_with("display", r->specimen));
+    if (subject_needs_specimen(row->item) && row->specimen[0] != '\0') {
+        json_object_set_new(resource, "specimen", object_with("display", row->specimen));
     }
-    if (r->measured->method[0] != '\0') {
-        json_object_set_new(o, "method", object_with("text", r->measured->method));
+    if (row->measured->method[0] != '\0') {
+        json_object_set_new(resource, "method", object_with("text", row->measured->method));
     }
-    return o;
+    return resource;
 }
 
 /* A report without its results. */
 static json_t *
-report(const struct fhir_found *f, const struct order_row *r, const char *id)
+report(const struct fhir_found *found, const struct order_row *row, const char *id)
 {
-    json_t *o =
-        json_pack("{s:s,s:s,s:s,s:o,s:o}", "resourceType", "DiagnosticReport", "id", id,
-                  "status", status_of(r), "code", code_of(f, r), "subject", subject_of(f));
-    add(o, "effectiveDateTime", r->examined_at);
+    json_t *resource = json_pack("{s:s,s:s,s:s,s:o,s:o}", "resourceType", "DiagnosticReport",
+                                 "id", id, "status", status_of(row), "code",
+                                 code_of(found, row), "subject", subject_of(found));
+    add(resource, "effectiveDateTime", row->examined_at);
     struct civil issued;
-    if (civil_parse_rfc3339(text_view(r->report->reported_at), &issued) == STATUS_OK &&
+    if (civil_parse_rfc3339(text_view(row->report->reported_at), &issued) == STATUS_OK &&
         issued.precision >= CIVIL_SECOND && issued.has_offset) {
-        add(o, "issued", r->report->reported_at);
+        add(resource, "issued", row->report->reported_at);
     }
-    add(o, "conclusion", r->impression);
-    if (r->issuer_name[0] != '\0') {
-        json_object_set_new(o, "performer",
-                            json_pack("[o]", object_with("display", r->issuer_name)));
+    add(resource, "conclusion", row->impression);
+    if (row->issuer_name[0] != '\0') {
+        json_object_set_new(resource, "performer",
+                            json_pack("[o]", object_with("display", row->issuer_name)));
     }
-    if (r->report_id[0] != '\0') {
-        json_object_set_new(o, "identifier",
-                            json_pack("[o]", object_with("value", r->report_id)));
+    if (row->report_id[0] != '\0') {
+        json_object_set_new(resource, "identifier",
+                            json_pack("[o]", object_with("value", row->report_id)));
     }
-    return o;
+    return resource;
 }
 
-/* Add an Observation to its DiagnosticReport.  This steals the reference to `o`. */
+/* Add an Observation to its DiagnosticReport.  This steals the reference to `resource`. */
 static void
-contain(json_t *parent, json_t *o)
+contain(json_t *parent, json_t *resource)
 {
     json_t *contained = json_array_in(parent, "contained");
     size_t number = json_array_size(contained) + 1;
-    json_object_set_new(o, "id", json_sprintf("r%zu", number));
-    json_array_append_new(contained, o);
+    json_object_set_new(resource, "id", json_sprintf("r%zu", number));
+    json_array_append_new(contained, resource);
     json_array_append_new(json_array_in(parent, "result"),
                           json_pack("{s:o}", "reference", json_sprintf("#r%zu", number)));
 }
@@ -392,96 +393,98 @@ contain(json_t *parent, json_t *o)
  * DiagnosticReport ("resource"), the requested codes that it answers ("asked"), those whose
  * results it only accompanies ("beside"), and the index of any alarming row ("alarm"). */
 static void
-add_result(const struct fhir_found *f, const struct order_row *r, json_t *reports)
+add_result(const struct fhir_found *found, const struct order_row *row, json_t *reports)
 {
     char id[ID_CHARS];
-    snprintf(id, sizeof id, "%.40s.%lld", r->issuer, r->leaf);
-    for (char *c = id; *c != '\0'; c++) {
-        *c = *c == '_' ? '-' : *c; /* A FHIR id may not contain an underscore. */
+    snprintf(id, sizeof id, "%.40s.%lld", row->issuer, row->leaf);
+    for (char *at = id; *at != '\0'; at++) {
+        *at = *at == '_' ? '-' : *at; /* A FHIR id may not contain an underscore. */
     }
     bool fresh = json_object_get(reports, id) == NULL;
     if (fresh) {
-        json_object_set_new(reports, id, json_pack("{s:o}", "resource", report(f, r, id)));
+        json_object_set_new(reports, id,
+                            json_pack("{s:o}", "resource", report(found, row, id)));
     }
-    json_t *entry = json_object_get(reports, id), *o = json_object_get(entry, "resource");
-    json_array_append_new(json_array_in(entry, r->result->unjudged ? "beside" : "asked"),
-                          json_string(r->asked));
-    if (r->alarm || (r->causes & CAUSE_GROUPS_DIFFER) != 0) {
-        json_object_set_new(entry, "alarm", json_integer((json_int_t)r->index));
+    json_t *entry = json_object_get(reports, id),
+           *resource = json_object_get(entry, "resource");
+    json_array_append_new(json_array_in(entry, row->result->unjudged ? "beside" : "asked"),
+                          json_string(row->asked));
+    if (row->alarm || (row->causes & CAUSE_GROUPS_DIFFER) != 0) {
+        json_object_set_new(entry, "alarm", json_integer((json_int_t)row->index));
     }
-    if (r->value[0] != '\0' || r->rules != NULL || r->caveats->first != NULL) {
-        contain(o, result_observation(f, r));
+    if (row->value[0] != '\0' || row->rules != NULL || row->caveats->first != NULL) {
+        contain(resource, result_observation(found, row));
     }
-    if (fresh && r->findings[0] != '\0') {
+    if (fresh && row->findings[0] != '\0') {
         json_t *findings =
-            observation(f, r,
+            observation(found, row,
                         json_pack("{s:[{s:s,s:s}],s:s}", "coding", "system", "http://loinc.org",
                                   "code", "59776-5", "text", _("findings")));
-        add(findings, "valueString", r->findings);
-        contain(o, findings);
+        add(findings, "valueString", row->findings);
+        contain(resource, findings);
     }
 }
 
 /* ---- the Bundle ---- */
 
-/* Append an issue to f->issues and return it.  This releases `text`. */
+/* Append an issue to found->issues and return it.  This releases `text`. */
 static json_t *
-add_issue(const struct fhir_found *f, const char *severity, const char *code, json_t *text)
+add_issue(const struct fhir_found *found, const char *severity, const char *code, json_t *text)
 {
     json_t *one = fhir_issue(severity, code, NULL, "");
     add(one, "diagnostics", json_string_value(text));
     json_decref(text);
-    return json_array_append_new(f->issues, one) == 0 ? one : NULL;
+    return json_array_append_new(found->issues, one) == 0 ? one : NULL;
 }
 
 /* Add caveats as issues.  Even a critical one is only a warning, because a successful search
  * has no errors. */
 static void
-add_caveats(const struct fhir_found *f, const struct caveat_list *owner, const char *name)
+add_caveats(const struct fhir_found *found, const struct caveat_list *owner, const char *name)
 {
-    CAVEATS_EACH (c, owner) {
+    CAVEATS_EACH (caveat, owner) {
         json_t *one =
-            add_issue(f, c->severity == CAVEAT_INFO ? "information" : "warning",
-                      c->retry ? "timeout" : "informational",
-                      json_sprintf("%s%s%s", name, name[0] == '\0' ? "" : ": ", c->text));
-        json_object_set_new(one, "extension", caveat_extension(c));
+            add_issue(found, caveat->severity == CAVEAT_INFO ? "information" : "warning",
+                      caveat->retry ? "timeout" : "informational",
+                      json_sprintf("%s%s%s", name, name[0] == '\0' ? "" : ": ", caveat->text));
+        json_object_set_new(one, "extension", caveat_extension(caveat));
     }
 }
 
 /* Add the caveats of the look-up, and say of each item without results why it has none. */
 static void
-add_issues(const struct fhir_found *f)
+add_issues(const struct fhir_found *found)
 {
-    const struct lookup_told *told = &f->answer->source->told;
+    const struct lookup_told *told = &found->answer->source->told;
     static const char *const codes[] = {[ITEM_RESULTS] = "incomplete",
                                         [ITEM_NOTHING_FOUND] = "not-found",
                                         [ITEM_NOT_ASKED] = "incomplete",
                                         [ITEM_NOT_UNDERSTOOD] = "code-invalid"};
-    add_caveats(f, &told->caveats, "");
+    add_caveats(found, &told->caveats, "");
     for (size_t i = 0; i < told->answer->n_items; i++) {
         const Hr__Answer__Asked *item = told->answer->items[i];
         const char *text;
         enum item_state state = caveat_item_state(told->answer, item, &text);
         if (text[0] != '\0') {
-            (void)add_issue(f, state == ITEM_NOTHING_FOUND ? "information" : "warning",
+            (void)add_issue(found, state == ITEM_NOTHING_FOUND ? "information" : "warning",
                             codes[state], json_sprintf("%s: %s", item->given, text));
         }
-        add_caveats(f, &told->items[i], item->given);
+        add_caveats(found, &told->items[i], item->given);
     }
 }
 
 /* Whether a report matches every `code` parameter.  With fewer than two, every report that
  * answers a code does.  So does a restricted report, because its items are unknown here. */
 static bool
-matches(const struct fhir_found *f, const json_t *asked)
+matches(const struct fhir_found *found, const json_t *asked)
 {
     bool all = asked != NULL;
-    for (size_t i = 0; all && json_array_size(f->groups) > 1 && i < json_array_size(f->groups);
-         i++) {
+    for (size_t i = 0;
+         all && json_array_size(found->groups) > 1 && i < json_array_size(found->groups); i++) {
         all = false;
         for (size_t k = 0; !all && k < json_array_size(asked); k++) {
             const char *code = json_string_value(json_array_get(asked, k));
-            all = code[0] == '\0' || order_lists(json_array_get(f->groups, i), code);
+            all = code[0] == '\0' || order_lists(json_array_get(found->groups, i), code);
         }
     }
     return all;
@@ -492,10 +495,10 @@ matches(const struct fhir_found *f, const json_t *asked)
 static json_t *
 full_url(const char *id)
 {
-    struct hash h;
+    struct hash hash;
     char hex[33];
-    sha256_2(text_view("huren report "), text_view(id), &h);
-    sodium_bin2hex(hex, sizeof hex, h.bytes, 16);
+    sha256_2(text_view("huren report "), text_view(id), &hash);
+    sodium_bin2hex(hex, sizeof hex, hash.bytes, 16);
     return json_sprintf("urn:uuid:%.8s-%.4s-8%.3s-8%.3s-%.12s", hex, hex + 8, hex + 13,
                         hex + 17, hex + 20);
 }
@@ -520,22 +523,22 @@ accompanies(const json_t *one, const json_t *answered)
     return false;
 }
 
-/* Add the first f->count matching reports to `entries`, and then their later readings.  Return
- * the number of all matching reports. */
+/* Add the first found->count matching reports to `entries`, and then their later readings.
+ * Return the number of all matching reports. */
 static size_t
-add_reports(const struct fhir_found *f, json_t *entries)
+add_reports(const struct fhir_found *found, json_t *entries)
 {
     json_auto_t *reports = json_object(), *others = json_object(), *answered = json_object();
     json_t *one;
     const char *id;
     size_t total = 0;
-    ROWS_EACH (r, f->answer->results) {
-        add_result(f, r, reports);
+    ROWS_EACH (row, found->answer->results) {
+        add_result(found, row, reports);
     }
 
     json_object_foreach(reports, id, one)
     {
-        if (!matches(f, json_object_get(one, "asked")) || total++ >= f->count) {
+        if (!matches(found, json_object_get(one, "asked")) || total++ >= found->count) {
             json_object_set(others, id, one);
             continue;
         }
@@ -552,36 +555,36 @@ add_reports(const struct fhir_found *f, json_t *entries)
         } else if (json_object_get(one, "alarm") != NULL) {
             /* Report an alarming result's caveats even though the search has filtered out its
              * report. */
-            const struct order_row *r = &f->answer->results.at[json_number(one, "alarm")];
-            add_caveats(f, r->caveats, r->name);
+            const struct order_row *row = &found->answer->results.at[json_number(one, "alarm")];
+            add_caveats(found, row->caveats, row->name);
         }
     }
     return total;
 }
 
 char *
-fhir_found(const struct fhir_found *f)
+fhir_found(const struct fhir_found *found)
 {
     json_t *entries = json_array();
-    const size_t total = add_reports(f, entries);
-    add_issues(f);
-    if (total > f->count) {
+    const size_t total = add_reports(found, entries);
+    add_issues(found);
+    if (total > found->count) {
         (void)add_issue(
-            f, "warning", "incomplete",
+            found, "warning", "incomplete",
             json_sprintf(_("%zu reports are left out because of _count, with their warnings"),
-                         total - f->count));
+                         total - found->count));
     }
-    if (json_array_size(f->issues) > 0) {
+    if (json_array_size(found->issues) > 0) {
         json_array_append_new(entries, json_pack("{s:o,s:{s:s}}", "resource",
-                                                 fhir_outcome(json_incref(f->issues)), "search",
-                                                 "mode", "outcome"));
+                                                 fhir_outcome(json_incref(found->issues)),
+                                                 "search", "mode", "outcome"));
     }
-    json_auto_t *o =
+    json_auto_t *bundle =
         json_pack("{s:s,s:s,s:i,s:[{s:s,s:o}]}", "resourceType", "Bundle", "type", "searchset",
                   "total", (int)total, "link", "relation", "self", "url",
-                  json_sprintf("%s/fhir/DiagnosticReport?%s", f->url, f->query));
-    json_set_if_any(o, "entry", entries); /* FHIR forbids empty lists. */
-    char *text = json_dumps(o, JSON_COMPACT);
+                  json_sprintf("%s/fhir/DiagnosticReport?%s", found->url, found->query));
+    json_set_if_any(bundle, "entry", entries); /* FHIR forbids empty lists. */
+    char *text = json_dumps(bundle, JSON_COMPACT);
     if (text != NULL) {
         print_numbers(text);
     }

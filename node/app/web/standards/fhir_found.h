@@ -23,6 +23,6 @@ struct fhir_found {
 
 /* The Bundle as text, with each number as its issuer wrote it; the caller frees it.  NULL:
  * the query is not UTF-8. */
-char *fhir_found(const struct fhir_found *f);
+char *fhir_found(const struct fhir_found *found);
 
 #endif

@@ -18,16 +18,16 @@ fhir_outcome(json_t *issues)
 }
 
 void
-fhir_give(struct turn *t, unsigned status, json_t *resource)
+fhir_give(struct turn *turn, unsigned status, json_t *resource)
 {
-    t->a->status = status;
-    turn_json(t, FHIR_TYPE, resource);
+    turn->a->status = status;
+    turn_json(turn, FHIR_TYPE, resource);
 }
 
 void
-fhir_refuse(struct turn *t, unsigned status, const char *code, const char *expression,
+fhir_refuse(struct turn *turn, unsigned status, const char *code, const char *expression,
             const char *text)
 {
-    fhir_give(t, status,
+    fhir_give(turn, status,
               fhir_outcome(json_pack("[o]", fhir_issue("error", code, expression, text))));
 }

@@ -22,9 +22,9 @@ static const struct hook hooks[] = {
      true}};
 
 const struct hook *
-hook_at(size_t i)
+hook_at(size_t index)
 {
-    return i < sizeof hooks / sizeof *hooks ? &hooks[i] : NULL;
+    return index < sizeof hooks / sizeof *hooks ? &hooks[index] : NULL;
 }
 
 const struct hook *
@@ -42,14 +42,14 @@ hook_find(const char *id, const char *name)
 }
 
 void
-hook_call_free(struct hook_call *c)
+hook_call_free(struct hook_call *call)
 {
-    json_decref(c->question);
-    for (size_t i = 0; i < c->order_count; i++) {
-        order_free(&c->orders[i]);
+    json_decref(call->question);
+    for (size_t i = 0; i < call->order_count; i++) {
+        order_free(&call->orders[i]);
     }
-    free(c->orders);
-    *c = (struct hook_call){.question = NULL};
+    free(call->orders);
+    *call = (struct hook_call){.question = NULL};
 }
 
 /* ---- the patient ---------------------------------------------------------------------------
@@ -110,34 +110,34 @@ is_chosen(const json_t *selections, const char *reference)
  * orders are mostly nursing care and the like, so only the first few are kept.  Return whether
  * a known order was added to the request. */
 static bool
-read_orders(const json_t *selections, const struct order_context *c, struct hook_call *out,
-            size_t *unknown)
+read_orders(const json_t *selections, const struct order_context *context,
+            struct hook_call *out, size_t *unknown)
 {
     enum { UNKNOWN_MAX = 16, UNKNOWN_BYTES_MAX = 200 };
-    const json_t *entries = json_object_get(c->bundle, "entry");
+    const json_t *entries = json_object_get(context->bundle, "entry");
     json_t *items = json_array(), *subjects = json_array();
     size_t known = 0;
     const char *side = "";
     for (size_t i = 0; i < json_array_size(entries) && json_array_size(items) <= ASK_ITEMS_MAX;
          i++) {
         const json_t *request = json_object_get(json_array_get(entries, i), "resource");
-        struct order *o = &out->orders[out->order_count];
+        struct order *order = &out->orders[out->order_count];
         if ((!is_a(request, "ServiceRequest") && !is_a(request, "ProcedureRequest")) ||
             !is_chosen(selections, json_text(request, "id"))) {
             continue;
         }
-        order_read(c, request, o);
-        const bool is_known = json_array_size(o->items) > 0;
-        if (!is_known && (++*unknown > UNKNOWN_MAX || json_array_size(o->parts) == 0 ||
-                          o->foreign || strlen(o->asked) > UNKNOWN_BYTES_MAX)) {
-            order_free(o);
+        order_read(context, request, order);
+        const bool is_known = json_array_size(order->items) > 0;
+        if (!is_known && (++*unknown > UNKNOWN_MAX || json_array_size(order->parts) == 0 ||
+                          order->foreign || strlen(order->asked) > UNKNOWN_BYTES_MAX)) {
+            order_free(order);
             continue;
         }
         out->order_count++;
-        if (!o->foreign) {
-            json_array_append_new(items, json_string(o->asked));
-            json_array_append_new(subjects, order_subject_json(o));
-            side = is_known ? o->side : side;
+        if (!order->foreign) {
+            json_array_append_new(items, json_string(order->asked));
+            json_array_append_new(subjects, order_subject_json(order));
+            side = is_known ? order->side : side;
             known += is_known;
         }
     }
@@ -201,9 +201,9 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
         *why = "the context has no draftOrders: a Bundle of the orders";
         return 400;
     }
-    const struct order_context c = {book, json_object_get(context, "draftOrders"), id_of(id),
-                                    now_s};
-    size_t entries = json_array_size(json_object_get(c.bundle, "entry"));
+    const struct order_context order_context = {book, json_object_get(context, "draftOrders"),
+                                                id_of(id), now_s};
+    size_t entries = json_array_size(json_object_get(order_context.bundle, "entry"));
     if (entries > ENTRIES_MAX) {
         *member = "context";
         *why = "draftOrders has more than 1000 entries";
@@ -215,8 +215,8 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
     const bool selects = strcmp(hook->name, "order-select") == 0;
     size_t unknown = 0;
     const bool any_known =
-        hook->orders &&
-        read_orders(selects ? json_object_get(context, "selections") : NULL, &c, out, &unknown);
+        hook->orders && read_orders(selects ? json_object_get(context, "selections") : NULL,
+                                    &order_context, out, &unknown);
     const json_t *patient = find_patient(json_object_get(body, "prefetch"), id);
     const bool has_patient = patient != NULL && fhir_patient(patient, out->question);
     /* An order that is not understood is still a reason to search for critical values and

@@ -14,7 +14,7 @@ struct hook {
 };
 
 /* Return the i-th supported hook, or NULL past the end. */
-const struct hook *hook_at(size_t i);
+const struct hook *hook_at(size_t index);
 /* Return the hook `name` of the service `id`, or any of its hooks if `name` is NULL.  Return
  * NULL if there is none. */
 const struct hook *hook_find(const char *id, const char *name);
@@ -30,6 +30,6 @@ struct hook_call {
  * an HTTP status, with the faulty member in *member and the reason in *why. */
 unsigned hook_read(const struct hook *hook, const json_t *body, const struct ordered_book *book,
                    int64_t now_s, struct hook_call *out, const char **member, const char **why);
-void hook_call_free(struct hook_call *c);
+void hook_call_free(struct hook_call *call);
 
 #endif

@@ -7,9 +7,9 @@
 #include "node/app/web/turn.h"
 
 /* Answer a request for /cds-services and what is below it; `path` is the rest. */
-void hooks_answer(struct turn *t, const char *path);
+void hooks_answer(struct turn *turn, const char *path);
 
 /* Record the feedback in `body`.  `caller` identifies the client, to check its cards' UUIDs. */
-void hooks_feedback(struct turn *t, struct view caller, const json_t *body);
+void hooks_feedback(struct turn *turn, struct view caller, const json_t *body);
 
 #endif

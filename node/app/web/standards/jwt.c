@@ -15,17 +15,18 @@ struct key_bytes {
 };
 
 static bool
-decode(const json_t *jwk, const char *name, uint8_t *out, size_t max, struct view *v)
+decode(const json_t *jwk, const char *name, uint8_t *out, size_t max, struct view *decoded)
 {
     const char *text = json_text(jwk, name);
-    v->bytes = out;
-    return text[0] != '\0' && jws_decode(text_view(text), out, max, &v->count) == STATUS_OK;
+    decoded->bytes = out;
+    return text[0] != '\0' &&
+           jws_decode(text_view(text), out, max, &decoded->count) == STATUS_OK;
 }
 
 /* Read one JWK.  Return false unless it is a P-384 or RSA key that may be used for
  * signatures. */
 static bool
-read_key(const json_t *jwk, struct key_bytes *b, struct jws_key *out)
+read_key(const json_t *jwk, struct key_bytes *bytes, struct jws_key *out)
 {
     const char *type = json_text(jwk, "kty"), *use = json_text(jwk, "use");
     bool curve = strcmp(type, "EC") == 0 && json_says(jwk, "crv", "P-384");
@@ -34,8 +35,8 @@ read_key(const json_t *jwk, struct key_bytes *b, struct jws_key *out)
         out->algorithm = JWS_RS384;
     }
     return out->algorithm != JWS_NONE && (use[0] == '\0' || strcmp(use, "sig") == 0) &&
-           decode(jwk, curve ? "x" : "n", b->x, sizeof b->x, &out->x) &&
-           decode(jwk, curve ? "y" : "e", b->y, sizeof b->y, &out->y);
+           decode(jwk, curve ? "x" : "n", bytes->x, sizeof bytes->x, &out->x) &&
+           decode(jwk, curve ? "y" : "e", bytes->y, sizeof bytes->y, &out->y);
 }
 
 bool
@@ -104,9 +105,9 @@ is_for(const json_t *payload, const struct jwt_call *call)
 static int64_t
 seconds_at(const json_t *payload, const char *name)
 {
-    const json_t *v = json_object_get(payload, name);
-    double number = json_number_value(v);
-    return json_is_number(v) && number >= 0 && number < 1e15 ? (int64_t)number : -1;
+    const json_t *value = json_object_get(payload, name);
+    double number = json_number_value(value);
+    return json_is_number(value) && number >= 0 && number < 1e15 ? (int64_t)number : -1;
 }
 
 /* Return why the claims exp, iat and nbf are not acceptable, or NULL if they are. */
@@ -136,11 +137,11 @@ static bool
 use_once(const char *issuer, const char *id, int64_t now_s, int64_t until_s,
          struct jwt_used *used)
 {
-    struct hash h;
+    struct hash hash;
     uint64_t name[2];
     size_t place = JWT_USED_MAX;
-    sha256_2((struct view){(const uint8_t *)issuer, strlen(issuer) + 1}, text_view(id), &h);
-    memcpy(name, h.bytes, sizeof name);
+    sha256_2((struct view){(const uint8_t *)issuer, strlen(issuer) + 1}, text_view(id), &hash);
+    memcpy(name, hash.bytes, sizeof name);
     for (size_t i = 0; i < PROBES; i++) {
         size_t at = (size_t)((name[0] + i) % JWT_USED_MAX);
         if (used->at[at].until_s <= now_s) {
@@ -165,31 +166,31 @@ read_part(struct view part)
 {
     uint8_t bytes[JWT_BYTES_MAX];
     size_t count;
-    json_t *o = jws_decode(part, bytes, sizeof bytes, &count) == STATUS_OK
-                    ? json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL)
-                    : NULL;
-    if (!json_is_object(o)) {
-        json_decref(o);
-        o = NULL;
+    json_t *object = jws_decode(part, bytes, sizeof bytes, &count) == STATUS_OK
+                         ? json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL)
+                         : NULL;
+    if (!json_is_object(object)) {
+        json_decref(object);
+        object = NULL;
     }
-    return o;
+    return object;
 }
 
 /* Split a token at its dots.  Return false unless it has exactly three parts. */
 static bool
 split(struct view token, struct view parts[3])
 {
-    size_t n = 0, begin = 0;
-    for (size_t i = 0; i <= token.count && n < 4; i++) {
+    size_t count = 0, begin = 0;
+    for (size_t i = 0; i <= token.count && count < 4; i++) {
         if (i == token.count || token.bytes[i] == '.') {
-            if (n < 3) {
-                parts[n] = (struct view){token.bytes + begin, i - begin};
+            if (count < 3) {
+                parts[count] = (struct view){token.bytes + begin, i - begin};
             }
-            n++;
+            count++;
             begin = i + 1;
         }
     }
-    return n == 3;
+    return count == 3;
 }
 
 const char *

@@ -63,12 +63,12 @@ order_coded(const struct ordered_book *book, const char *system, const char *cod
 
 /* Does an object have no members but these? */
 static bool
-has_only(const json_t *o, const char *names)
+has_only(const json_t *object, const char *names)
 {
     const char *name;
     json_t *value;
-    bool only = json_is_object(o);
-    json_object_foreach((json_t *)(uintptr_t)o, name, value)
+    bool only = json_is_object(object);
+    json_object_foreach((json_t *)(uintptr_t)object, name, value)
     {
         only = only && text_is_any(text_view(name), names);
     }
@@ -78,17 +78,17 @@ has_only(const json_t *o, const char *names)
 /* Add the items of one coding.  Return false if it is not fully understood, or if an earlier
  * coding has other items. */
 static bool
-add_coded(const struct order_context *c, const char *coded, struct order *o)
+add_coded(const struct order_context *context, const char *coded, struct order *order)
 {
     json_auto_t *items = json_array();
-    bool same = order_items(c->book, coded, items);
-    if (o->asked == NULL) {
-        o->asked = memcpy(o->code, coded, strlen(coded) + 1);
+    bool same = order_items(context->book, coded, items);
+    if (order->asked == NULL) {
+        order->asked = memcpy(order->code, coded, strlen(coded) + 1);
     } else {
-        same = same && json_equal(items, o->items);
+        same = same && json_equal(items, order->items);
     }
     for (size_t i = 0; i < json_array_size(items); i++) {
-        add_once(o->items, json_string_value(json_array_get(items, i)));
+        add_once(order->items, json_string_value(json_array_get(items, i)));
     }
     return same;
 }
@@ -96,36 +96,37 @@ add_coded(const struct order_context *c, const char *coded, struct order *o)
 /* Read the order's CodeableConcept.  A known coding decides, and without one the name does.  If
  * the name and the code disagree, add "code" to the elements that are not understood. */
 static void
-read_code(const struct order_context *c, const json_t *code, struct order *o)
+read_code(const struct order_context *context, const json_t *code, struct order *order)
 {
     const json_t *codings = json_object_get(code, "coding");
     const char *text = json_text(code, "text"), *display = "";
     bool plain = has_only(code, "id|coding|text"), repeats = text[0] == '\0';
-    o->name = text;
+    order->name = text;
     JSON_EACH (one, codings) {
         char coded[ORDER_CODE_CHARS];
-        o->name = o->name[0] == '\0' ? json_text(one, "display") : o->name;
-        if (order_coded(c->book, json_text(one, "system"), json_text(one, "code"), coded)) {
-            plain = add_coded(c, coded, o) && plain;
+        order->name = order->name[0] == '\0' ? json_text(one, "display") : order->name;
+        if (order_coded(context->book, json_text(one, "system"), json_text(one, "code"),
+                        coded)) {
+            plain = add_coded(context, coded, order) && plain;
             repeats = repeats || strcmp(text, json_text(one, "display")) == 0;
         } else if (display[0] == '\0') {
             display = json_text(one, "display");
         }
     }
     json_auto_t *named = json_array();
-    if (o->asked == NULL) {
-        o->asked = o->name;
-        plain = order_items(c->book, o->name, o->items) && plain;
+    if (order->asked == NULL) {
+        order->asked = order->name;
+        plain = order_items(context->book, order->name, order->items) && plain;
     } else {
         const char *name = text[0] != '\0' ? text : display;
-        bool known = order_items(c->book, name, named);
+        bool known = order_items(context->book, name, named);
         plain = plain && (json_array_size(named) > 0
-                              ? known && json_equal(named, o->items)
+                              ? known && json_equal(named, order->items)
                               : repeats && (text[0] != '\0' || display[0] == '\0'));
-        o->name = o->name[0] == '\0' ? o->asked : o->name;
+        order->name = order->name[0] == '\0' ? order->asked : order->name;
     }
     if (!plain) {
-        add_once(o->more, "code");
+        add_once(order->more, "code");
     }
 }
 
@@ -174,18 +175,18 @@ words_of(const json_t *concept)
 /* Read bodySite.  It is fully understood, and true is returned, only if it is just a side that
  * does not contradict the order's name. */
 static bool
-read_site(const json_t *sites, struct order *o)
+read_site(const json_t *sites, struct order *order)
 {
     for (size_t k = 0; json_array_size(sites) == 1 && k < sizeof sides / sizeof *sides; k++) {
         if (says_only(json_array_get(sites, 0), sides[k].names) &&
-            (o->side[0] == '\0' || strcmp(o->side, sides[k].side) == 0)) {
-            o->side = sides[k].side;
+            (order->side[0] == '\0' || strcmp(order->side, sides[k].side) == 0)) {
+            order->side = sides[k].side;
             return true;
         }
     }
-    o->site = json_array_size(sites) == 1 ? words_of(json_array_get(sites, 0)) : "";
-    if (o->side[0] == '\0') {
-        o->side = side_in_name(o->site);
+    order->site = json_array_size(sites) == 1 ? words_of(json_array_get(sites, 0)) : "";
+    if (order->side[0] == '\0') {
+        order->side = side_in_name(order->site);
     }
     return false;
 }
@@ -193,10 +194,10 @@ read_site(const json_t *sites, struct order *o)
 /* The resource that a reference in an order means: a contained one, or one of the draft orders'
  * Bundle. */
 static const json_t *
-resolve(const struct order_context *c, const json_t *request, const json_t *reference)
+resolve(const struct order_context *context, const json_t *request, const json_t *reference)
 {
     struct resources all;
-    resources_open((json_t *)(uintptr_t)c->bundle, &all);
+    resources_open((json_t *)(uintptr_t)context->bundle, &all);
     const json_t *found = resources_find(&all, request, reference);
     resources_close(&all);
     return found;
@@ -205,11 +206,11 @@ resolve(const struct order_context *c, const json_t *request, const json_t *refe
 /* Read the order's specimen.  Return true, for fully understood, only if it is plain venous
  * blood. */
 static bool
-read_specimen(const struct order_context *c, const json_t *request, struct order *o)
+read_specimen(const struct order_context *context, const json_t *request, struct order *order)
 {
     const json_t *list = json_object_get(request, "specimen"),
                  *reference = json_array_get(list, 0);
-    const json_t *specimen = resolve(c, request, reference);
+    const json_t *specimen = resolve(context, request, reference);
     const char *display = json_text(reference, "display");
     const bool is_blood =
         json_array_size(list) == 1 &&
@@ -218,35 +219,36 @@ read_specimen(const struct order_context *c, const json_t *request, struct order
          (has_only(specimen, "resourceType|id|meta|identifier|status|subject|type") &&
           says_only(json_object_get(specimen, "type"), blood)));
     if (is_blood) {
-        o->specimen = "venous blood";
+        order->specimen = "venous blood";
     } else if (json_array_size(list) == 1) {
-        o->specimen = specimen == NULL ? display : words_of(json_object_get(specimen, "type"));
+        order->specimen =
+            specimen == NULL ? display : words_of(json_object_get(specimen, "type"));
     }
     return is_blood;
 }
 
 json_t *
-order_subject_json(const struct order *o)
+order_subject_json(const struct order *order)
 {
     const bool urgent =
-        order_says_urgent(o->name) ||
-        text_is_any(text_view(json_text(o->request, "priority")), "urgent|asap|stat");
-    return json_pack("{s:s,s:s*,s:s*,s:b}", "side", o->side, "body_site", o->site, "specimen",
-                     o->specimen, "urgent", urgent);
+        order_says_urgent(order->name) ||
+        text_is_any(text_view(json_text(order->request, "priority")), "urgent|asap|stat");
+    return json_pack("{s:s,s:s*,s:s*,s:b}", "side", order->side, "body_site", order->site,
+                     "specimen", order->specimen, "urgent", urgent);
 }
 
 /* ---- the other elements ---- */
 
 static bool
-read_subject(const struct order_context *c, const json_t *subject, struct order *o)
+read_subject(const struct order_context *context, const json_t *subject, struct order *order)
 {
     const char *reference = json_text(subject, "reference"),
                *type = strstr(reference, "Patient/");
     const char *id = type == NULL ? reference : type + strlen("Patient/");
-    size_t count = strlen(c->patient_id);
+    size_t count = strlen(context->patient_id);
     bool same =
-        strncmp(id, c->patient_id, count) == 0 && (id[count] == '\0' || id[count] == '/');
-    o->foreign = type != NULL && !same;
+        strncmp(id, context->patient_id, count) == 0 && (id[count] == '\0' || id[count] == '/');
+    order->foreign = type != NULL && !same;
     return same;
 }
 
@@ -255,15 +257,16 @@ read_subject(const struct order_context *c, const json_t *subject, struct order 
 static bool
 is_due(const char *time, int64_t now_s)
 {
-    struct civil t;
-    return civil_parse_rfc3339(text_view(time), &t) == STATUS_OK && t.precision >= CIVIL_DAY &&
-           civil_unix_ms(&t, CIVIL_CHINA_MIN) / 1000 <=
-               now_s + (t.precision == CIVIL_DAY ? 0 : SOON_S);
+    struct civil civil;
+    return civil_parse_rfc3339(text_view(time), &civil) == STATUS_OK &&
+           civil.precision >= CIVIL_DAY &&
+           civil_unix_ms(&civil, CIVIL_CHINA_MIN) / 1000 <=
+               now_s + (civil.precision == CIVIL_DAY ? 0 : SOON_S);
 }
 
 static bool
-is_understood(const struct order_context *c, const json_t *request, const char *name,
-              struct order *o)
+is_understood(const struct order_context *context, const json_t *request, const char *name,
+              struct order *order)
 {
     /* Who orders, where, when and for whose account does not change what is examined. */
     static const char harmless[] =
@@ -292,22 +295,22 @@ is_understood(const struct order_context *c, const json_t *request, const char *
                has_only(value, "value");
     }
     if (text_is(element, "occurrenceDateTime")) {
-        return is_due(json_text(request, name), c->now_s);
+        return is_due(json_text(request, name), context->now_s);
     }
     if (text_is(element, "subject")) {
-        return read_subject(c, value, o);
+        return read_subject(context, value, order);
     }
     if (text_is(element, "bodySite")) {
-        return read_site(value, o);
+        return read_site(value, order);
     }
     if (text_is(element, "specimen")) {
-        return read_specimen(c, request, o);
+        return read_specimen(context, request, order);
     }
     return text_is_any(element, harmless);
 }
 
 void
-order_read(const struct order_context *c, const json_t *request, struct order *out)
+order_read(const struct order_context *context, const json_t *request, struct order *out)
 {
     const char *name, *id = json_text(request, "id");
     json_t *value;
@@ -316,25 +319,25 @@ order_read(const struct order_context *c, const json_t *request, struct order *o
         snprintf(out->reference, sizeof out->reference, "%.60s/%s",
                  json_text(request, "resourceType"), id);
     }
-    read_code(c, json_object_get(request, "code"), out);
+    read_code(context, json_object_get(request, "code"), out);
     if (out->asked[0] != '\0' && strlen(out->asked) <= NAME_BYTES_MAX) {
-        out->parts = order_parts(c->book, out->asked);
+        out->parts = order_parts(context->book, out->asked);
     }
     out->side = side_in_name(out->name);
     json_object_foreach((json_t *)(uintptr_t)request, name, value)
     {
         if (out->parts != NULL && json_array_size(out->more) < 20 &&
-            !is_understood(c, request, name, out)) {
+            !is_understood(context, request, name, out)) {
             add_once(out->more, name);
         }
     }
 }
 
 void
-order_free(struct order *o)
+order_free(struct order *order)
 {
-    json_decref(o->items);
-    json_decref(o->more);
-    json_decref(o->parts);
-    *o = (struct order){.name = NULL};
+    json_decref(order->items);
+    json_decref(order->more);
+    json_decref(order->parts);
+    *order = (struct order){.name = NULL};
 }

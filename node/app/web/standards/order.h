@@ -37,11 +37,11 @@ struct order_context {
 };
 
 /* Parse a ServiceRequest.  Free *out with order_free. */
-void order_read(const struct order_context *c, const json_t *request, struct order *out);
-void order_free(struct order *o);
+void order_read(const struct order_context *context, const json_t *request, struct order *out);
+void order_free(struct order *order);
 
 /* Return the order's side, site, specimen and urgency as a line's `subject` (order/lines.h). */
-json_t *order_subject_json(const struct order *o);
+json_t *order_subject_json(const struct order *order);
 
 /* Whether `code` is a known code of LOINC, the catalog or the hospital's code map.  If so,
  * `text` gets the string to look up.  If `book` is NULL, here and in order_items, no code is

@@ -37,36 +37,36 @@ struct block_fetch {
 extern const struct part engine_block_fetch_part;
 
 static bool
-ask(struct engine *e, struct block_fetch *f)
+ask(struct engine *engine, struct block_fetch *fetch)
 {
     uint8_t packed[ORIGIN_CHARS_MAX + 64];
-    Hr__RangeAsk m = HR__RANGE_ASK__INIT;
-    m.origin = f->origin;
-    m.what = RANGE_OF_ENTRIES;
-    m.from = f->block.from + f->received;
-    m.size = f->block.to;
-    m.count = (uint32_t)(m.size - m.from < GOSSIP_ENTRIES_PER_RANGE_MAX
-                             ? m.size - m.from
-                             : GOSSIP_ENTRIES_PER_RANGE_MAX);
-    f->request = net_next_request(e->net);
-    const struct view message = {packed, hr__range_ask__pack(&m, packed)};
-    const bool sent = net_send(e->net, f->session, f->request, FRAME_RANGE, true, message,
-                               (struct view){0}) == STATUS_OK;
-    f->next_ms = sent ? net_time_ms() + ANSWER_MS : 0;
+    Hr__RangeAsk range_ask = HR__RANGE_ASK__INIT;
+    range_ask.origin = fetch->origin;
+    range_ask.what = RANGE_OF_ENTRIES;
+    range_ask.from = fetch->block.from + fetch->received;
+    range_ask.size = fetch->block.to;
+    range_ask.count = (uint32_t)(range_ask.size - range_ask.from < GOSSIP_ENTRIES_PER_RANGE_MAX
+                                     ? range_ask.size - range_ask.from
+                                     : GOSSIP_ENTRIES_PER_RANGE_MAX);
+    fetch->request = net_next_request(engine->net);
+    const struct view message = {packed, hr__range_ask__pack(&range_ask, packed)};
+    const bool sent = net_send(engine->net, fetch->session, fetch->request, FRAME_RANGE, true,
+                               message, (struct view){0}) == STATUS_OK;
+    fetch->next_ms = sent ? net_time_ms() + ANSWER_MS : 0;
     return sent;
 }
 
 static bool
-ask_next_peer(struct engine *e, struct block_fetch *f)
+ask_next_peer(struct engine *engine, struct block_fetch *fetch)
 {
-    while (f->network != NULL && f->network->gossip != NULL &&
-           f->next_peer < gossip_peer_count(f->network->gossip)) {
+    while (fetch->network != NULL && fetch->network->gossip != NULL &&
+           fetch->next_peer < gossip_peer_count(fetch->network->gossip)) {
         struct gossip_peer_state peer;
-        gossip_peer_get(f->network->gossip, f->next_peer++, &peer);
-        f->session = peer.session;
-        f->received = f->count = 0;
-        f->began_ms = net_time_ms();
-        if (ask(e, f)) {
+        gossip_peer_get(fetch->network->gossip, fetch->next_peer++, &peer);
+        fetch->session = peer.session;
+        fetch->received = fetch->count = 0;
+        fetch->began_ms = net_time_ms();
+        if (ask(engine, fetch)) {
             return true;
         }
     }
@@ -74,20 +74,20 @@ ask_next_peer(struct engine *e, struct block_fetch *f)
 }
 
 static enum status
-select_block(struct engine *e, struct block_fetch *f, const stored_file *file)
+select_block(struct engine *engine, struct block_fetch *fetch, const stored_file *file)
 {
     struct store_txn *txn;
     struct store_log log = {0};
     struct origin origin;
-    TRY(store_block_at(e->store, file->log, file->from, &f->block));
-    TRY(store_begin_read(e->store, &txn));
+    TRY(store_block_at(engine->store, file->log, file->from, &fetch->block));
+    TRY(store_begin_read(engine->store, &txn));
     enum status st = store_log_get(txn, file->log, &log);
     THEN(st, origin_parse(log.origin, &origin));
     if (st == STATUS_OK) {
-        snprintf(f->origin, sizeof f->origin, "%.*s", (int)log.origin.count,
+        snprintf(fetch->origin, sizeof fetch->origin, "%.*s", (int)log.origin.count,
                  (const char *)log.origin.bytes);
-        f->network = engine_network(e, origin.network);
-        f->next_peer = 0;
+        fetch->network = engine_network(engine, origin.network);
+        fetch->next_peer = 0;
     }
     store_abort(txn);
     return st;
@@ -95,16 +95,16 @@ select_block(struct engine *e, struct block_fetch *f, const stored_file *file)
 
 /* Select the next block on the list of missing files.  Returns false at the list's end. */
 static bool
-next_block(struct engine *e, struct block_fetch *f)
+next_block(struct engine *engine, struct block_fetch *fetch)
 {
-    json_t *list = missing_list(e);
-    void *at = json_object_iter_at(list, f->listed);
-    f->network = NULL;
+    json_t *list = missing_list(engine);
+    void *at = json_object_iter_at(list, fetch->listed);
+    fetch->network = NULL;
     for (at = at == NULL ? json_object_iter(list) : json_object_iter_next(list, at); at != NULL;
          at = json_object_iter_next(list, at)) {
         const stored_file file = missing_file_at(at);
-        if (stored_is_block(&file) && select_block(e, f, &file) == STATUS_OK) {
-            memcpy(f->listed, file.name, sizeof f->listed);
+        if (stored_is_block(&file) && select_block(engine, fetch, &file) == STATUS_OK) {
+            memcpy(fetch->listed, file.name, sizeof fetch->listed);
             return true;
         }
     }
@@ -112,98 +112,100 @@ next_block(struct engine *e, struct block_fetch *f)
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct block_fetch *f = engine_state(e, &engine_block_fetch_part);
-    if (!e->daemon || now_ms < f->next_ms) {
+    struct block_fetch *fetch = engine_state(engine, &engine_block_fetch_part);
+    if (!engine->daemon || now_ms < fetch->next_ms) {
         return;
     }
-    while (!ask_next_peer(e, f)) {
-        if (!next_block(e, f)) {
-            free(f->bytes);
-            *f = (struct block_fetch){.pause_ms =
-                                          missing_block_since_s(e, 0) == 0 ? 0 : f->pause_ms};
-            f->next_ms = now_ms + timer_pause(&f->pause_ms, PAUSE_MS_MIN, PAUSE_MS_MAX);
+    while (!ask_next_peer(engine, fetch)) {
+        if (!next_block(engine, fetch)) {
+            free(fetch->bytes);
+            *fetch = (struct block_fetch){
+                .pause_ms = missing_block_since_s(engine, 0) == 0 ? 0 : fetch->pause_ms};
+            fetch->next_ms = now_ms + timer_pause(&fetch->pause_ms, PAUSE_MS_MIN, PAUSE_MS_MAX);
             return;
         }
     }
 }
 
-/* Append the entries of a peer's answer to f->bytes.  Returns false if they are malformed or
- * too many, or if there are none, as in a refusal. */
+/* Append the entries of a peer's answer to fetch->bytes.  Returns false if they are malformed
+ * or too many, or if there are none, as in a refusal. */
 static bool
-take_entries(struct block_fetch *f, struct view raw)
+take_entries(struct block_fetch *fetch, struct view raw)
 {
     struct view entry;
-    for (struct view rest = raw; rest.count > 0; f->received++) {
+    for (struct view rest = raw; rest.count > 0; fetch->received++) {
         if (tile_bundle_next(&rest, &entry) != STATUS_OK || entry.count > ENTRY_BYTES_MAX ||
-            f->block.from + f->received == f->block.to) {
+            fetch->block.from + fetch->received == fetch->block.to) {
             return false;
         }
     }
     if (raw.count == 0) {
         return false;
     }
-    list_add_bytes(&f->bytes, &f->count, &f->room, raw.bytes, raw.count);
+    list_add_bytes(&fetch->bytes, &fetch->count, &fetch->room, raw.bytes, raw.count);
     return true;
 }
 
 static enum status
-write_block(struct engine *e, const struct block_fetch *f)
+write_block(struct engine *engine, const struct block_fetch *fetch)
 {
-    struct view rest = {f->bytes, f->count};
+    struct view rest = {fetch->bytes, fetch->count};
     struct view *entries = xcalloc(ARCHIVE_BLOCK_ENTRIES, sizeof *entries);
     enum status st = STATUS_OK;
-    for (size_t i = 0; i < f->received; i++) {
+    for (size_t i = 0; i < fetch->received; i++) {
         THEN(st, tile_bundle_next(&rest, &entries[i]));
     }
-    THEN(st, store_block_replace(e->store, &f->block, entries));
+    THEN(st, store_block_replace(engine->store, &fetch->block, entries));
     free(entries);
     return st;
 }
 
 static void
-on_answer(struct network *n, const struct net_event *ev)
+on_answer(struct network *network, const struct net_event *ev)
 {
-    struct engine *e = n->engine;
-    struct block_fetch *f = engine_state(e, &engine_block_fetch_part);
-    if (f->network != n || ev->session != f->session || ev->frame.request != f->request) {
+    struct engine *engine = network->engine;
+    struct block_fetch *fetch = engine_state(engine, &engine_block_fetch_part);
+    if (fetch->network != network || ev->session != fetch->session ||
+        ev->frame.request != fetch->request) {
         return;
     }
-    f->session = 0;
-    f->next_ms =
+    fetch->session = 0;
+    fetch->next_ms =
         0; /* Unless a request follows, the next tick turns to another peer or block. */
-    if (!take_entries(f, ev->frame.raw) || net_time_ms() - f->began_ms > BLOCK_MS) {
+    if (!take_entries(fetch, ev->frame.raw) || net_time_ms() - fetch->began_ms > BLOCK_MS) {
         return;
     }
-    if (f->block.from + f->received < f->block.to) {
-        f->session = ev->session;
-        (void)ask(e, f);
-    } else if (write_block(e, f) == STATUS_OK) {
-        engine_say(e, "the archive file %s was fetched again from %s", f->block.name,
+    if (fetch->block.from + fetch->received < fetch->block.to) {
+        fetch->session = ev->session;
+        (void)ask(engine, fetch);
+    } else if (write_block(engine, fetch) == STATUS_OK) {
+        engine_say(engine, "the archive file %s was fetched again from %s", fetch->block.name,
                    ev->institution);
-        f->network = NULL;
+        fetch->network = NULL;
     } else if (errno != EBADMSG) { /* Our own disk has failed, so no other peer can help. */
-        f->network = NULL;
-        f->next_ms = net_time_ms() + timer_pause(&f->pause_ms, PAUSE_MS_MIN, PAUSE_MS_MAX);
+        fetch->network = NULL;
+        fetch->next_ms =
+            net_time_ms() + timer_pause(&fetch->pause_ms, PAUSE_MS_MIN, PAUSE_MS_MAX);
     }
 }
 
 /* A peer that has just connected may hold what the others lacked. */
 static void
-on_peer(struct network *n, const struct net_event *ev)
+on_peer(struct network *network, const struct net_event *ev)
 {
-    struct block_fetch *f = engine_state(n->engine, &engine_block_fetch_part);
-    if (ev->type == NET_UP && f->listed[0] == '\0') {
-        f->next_ms = 0;
+    struct block_fetch *fetch = engine_state(network->engine, &engine_block_fetch_part);
+    if (ev->type == NET_UP && fetch->listed[0] == '\0') {
+        fetch->next_ms = 0;
     }
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    const struct block_fetch *f = engine_state(e, &engine_block_fetch_part);
-    free(f->bytes);
+    const struct block_fetch *fetch = engine_state(engine, &engine_block_fetch_part);
+    free(fetch->bytes);
 }
 
 static const struct part_frame frames[] = {

@@ -34,25 +34,25 @@ struct missing {
 extern const struct part engine_missing_files_part;
 
 static struct missing *
-state_of(const struct engine *e)
+state_of(const struct engine *engine)
 {
-    struct missing *m = engine_state(e, &engine_missing_files_part);
-    if (m->list == NULL) {
-        m->list = missing_load(e->path);
+    struct missing *missing = engine_state(engine, &engine_missing_files_part);
+    if (missing->list == NULL) {
+        missing->list = missing_load(engine->path);
     }
-    return m;
+    return missing;
 }
 
 json_t *
-missing_list(const struct engine *e)
+missing_list(const struct engine *engine)
 {
-    return state_of(e)->list;
+    return state_of(engine)->list;
 }
 
 int64_t
-missing_block_since_s(const struct engine *e, uint32_t log)
+missing_block_since_s(const struct engine *engine, uint32_t log)
 {
-    json_t *list = missing_list(e);
+    json_t *list = missing_list(engine);
     for (void *at = json_object_iter(list); at != NULL; at = json_object_iter_next(list, at)) {
         const json_t *row = json_object_iter_value(at);
         if (json_number(row, "log") != 0 && (log == 0 || json_number(row, "log") == log)) {
@@ -63,122 +63,123 @@ missing_block_since_s(const struct engine *e, uint32_t log)
 }
 
 void
-missing_suspect(const struct engine *e, const stored_file *file)
+missing_suspect(const struct engine *engine, const stored_file *file)
 {
-    struct missing *m = state_of(e);
-    if (missing_add(m->list, file, engine_now_ms() / 1000)) {
-        m->unsaved = true;
+    struct missing *missing = state_of(engine);
+    if (missing_add(missing->list, file, engine_now_ms() / 1000)) {
+        missing->unsaved = true;
         /* Other files may be lost too, so the pause between two passes ends. */
-        m->pass_ms = m->pass_ms < m->stepped_ms ? m->pass_ms : m->stepped_ms;
+        missing->pass_ms =
+            missing->pass_ms < missing->stepped_ms ? missing->pass_ms : missing->stepped_ms;
     }
 }
 
 static void
-check_file(const struct engine *e, const stored_file *file)
+check_file(const struct engine *engine, const stored_file *file)
 {
-    struct missing *m = state_of(e);
+    struct missing *missing = state_of(engine);
     const int64_t now_s = engine_now_ms() / 1000;
     char path[PATH_MAX];
-    const enum status st = stored_check(e->store, e->path, file, path);
+    const enum status st = stored_check(engine->store, engine->path, file, path);
     const bool is_settled = st == STATUS_OK || st == STATUS_NOT_FOUND;
     if (st == STATUS_IO) {
-        missing_suspect(e, file);
-    } else if (is_settled && json_object_del(m->list, file->name) == 0) {
-        m->unsaved = true;
+        missing_suspect(engine, file);
+    } else if (is_settled && json_object_del(missing->list, file->name) == 0) {
+        missing->unsaved = true;
         if (st == STATUS_OK) {
-            m->recovered++;
-            m->recovered_s = now_s;
+            missing->recovered++;
+            missing->recovered_s = now_s;
         }
     }
 }
 
 static void
-recheck_listed(const struct engine *e, struct missing *m, int64_t until_ms)
+recheck_listed(const struct engine *engine, struct missing *missing, int64_t until_ms)
 {
-    void *at = json_object_iter_at(m->list, m->rechecked);
-    at = at == NULL ? json_object_iter(m->list) : at;
+    void *at = json_object_iter_at(missing->list, missing->rechecked);
+    at = at == NULL ? json_object_iter(missing->list) : at;
     while (at != NULL && net_time_ms() <= until_ms) {
         const stored_file file = missing_file_at(at);
-        at = json_object_iter_next(m->list, at);
-        check_file(e, &file);
+        at = json_object_iter_next(missing->list, at);
+        check_file(engine, &file);
     }
-    snprintf(m->rechecked, sizeof m->rechecked, "%s",
+    snprintf(missing->rechecked, sizeof missing->rechecked, "%s",
              at == NULL ? "" : json_object_iter_key(at));
 }
 
 static void
-continue_pass(const struct engine *e, struct missing *m, int64_t until_ms)
+continue_pass(const struct engine *engine, struct missing *missing, int64_t until_ms)
 {
-    while (stored_next(e->store, &m->cursor) == STATUS_OK) {
-        check_file(e, &m->cursor);
+    while (stored_next(engine->store, &missing->cursor) == STATUS_OK) {
+        check_file(engine, &missing->cursor);
         if (net_time_ms() > until_ms) {
             return;
         }
     }
-    const int64_t rest_ms = REST_FACTOR * (m->stepped_ms - m->pass_ms + STEP_MS);
-    m->cursor = (stored_file){0};
-    m->pass_ms = m->stepped_ms + (rest_ms < REST_MS_MAX ? rest_ms : REST_MS_MAX);
+    const int64_t rest_ms = REST_FACTOR * (missing->stepped_ms - missing->pass_ms + STEP_MS);
+    missing->cursor = (stored_file){0};
+    missing->pass_ms = missing->stepped_ms + (rest_ms < REST_MS_MAX ? rest_ms : REST_MS_MAX);
 }
 
 static void
-step(const struct engine *e, int64_t slice_ms, bool continues_pass)
+step(const struct engine *engine, int64_t slice_ms, bool continues_pass)
 {
-    struct missing *m = state_of(e);
+    struct missing *missing = state_of(engine);
     char path[HOME_IO_PATH_CHARS];
     struct store_block part, block;
-    if (home_io_path(e->path, MISSING_FILE, path) == STATUS_OK &&
-        file_changed(path, &m->seen)) {
-        json_auto_t *saved = missing_load(e->path);
-        (void)json_object_update_missing(m->list, saved);
+    if (home_io_path(engine->path, MISSING_FILE, path) == STATUS_OK &&
+        file_changed(path, &missing->seen)) {
+        json_auto_t *saved = missing_load(engine->path);
+        (void)json_object_update_missing(missing->list, saved);
     }
-    if (m->misses != store_miss_count() && store_block_failing(e->store, &part) &&
-        store_block_at(e->store, part.log, part.from, &block) == STATUS_OK) {
-        check_file(e, &block);
+    if (missing->misses != store_miss_count() && store_block_failing(engine->store, &part) &&
+        store_block_at(engine->store, part.log, part.from, &block) == STATUS_OK) {
+        check_file(engine, &block);
     }
-    recheck_listed(e, m, net_time_ms() + slice_ms);
+    recheck_listed(engine, missing, net_time_ms() + slice_ms);
     if (continues_pass) {
-        continue_pass(e, m, net_time_ms() + slice_ms);
+        continue_pass(engine, missing, net_time_ms() + slice_ms);
     }
-    m->misses = store_miss_count();
-    if (m->unsaved) {
-        missing_save(e->path, m->list);
-        m->unsaved = false;
+    missing->misses = store_miss_count();
+    if (missing->unsaved) {
+        missing_save(engine->path, missing->list);
+        missing->unsaved = false;
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct missing *m = engine_state(e, &engine_missing_files_part);
-    if (!e->daemon || !timer_every(&m->stepped_ms, now_ms, STEP_MS)) {
+    struct missing *missing = engine_state(engine, &engine_missing_files_part);
+    if (!engine->daemon || !timer_every(&missing->stepped_ms, now_ms, STEP_MS)) {
         return;
     }
-    m->pass_ms = m->pass_ms == 0 ? now_ms : m->pass_ms;
-    step(e, SLICE_MS, now_ms >= m->pass_ms);
-    if (json_object_size(m->list) > 0) {
-        struct backup_history h;
-        backup_history_read(e->path, &h);
-        m->has_backup = h.target[0] != '\0' || h.folder[0] != '\0';
+    missing->pass_ms = missing->pass_ms == 0 ? now_ms : missing->pass_ms;
+    step(engine, SLICE_MS, now_ms >= missing->pass_ms);
+    if (json_object_size(missing->list) > 0) {
+        struct backup_history history;
+        backup_history_read(engine->path, &history);
+        missing->has_backup = history.target[0] != '\0' || history.folder[0] != '\0';
     }
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    const struct missing *m = state_of(e);
-    return m->has_backup && json_object_size(m->list) > 0;
+    const struct missing *missing = state_of(engine);
+    return missing->has_backup && json_object_size(missing->list) > 0;
 }
 
 static void
-on_status(const struct engine *e, json_t *o)
+on_status(const struct engine *engine, json_t *status)
 {
-    struct missing *m = state_of(e);
-    step(e, e->daemon ? SLICE_MS : COMMAND_SLICE_MS, !e->daemon);
-    void *first = json_object_iter(m->list);
-    json_set_number(o, "missing_files", json_object_size(m->list));
+    struct missing *missing = state_of(engine);
+    step(engine, engine->daemon ? SLICE_MS : COMMAND_SLICE_MS, !engine->daemon);
+    void *first = json_object_iter(missing->list);
+    json_set_number(status, "missing_files", json_object_size(missing->list));
     if (first != NULL) {
-        const bool lacks_block = missing_block_since_s(e, 0) != 0;
-        warning_raise(o,
+        const bool lacks_block = missing_block_since_s(engine, 0) != 0;
+        warning_raise(status,
                       (struct warning){
                           lacks_block ? WARNING_NOW : WARNING_SOON, "files", .about = "missing",
                           .since_s = json_number(json_object_iter_value(first), "since"),
@@ -186,26 +187,26 @@ on_status(const struct engine *e, json_t *o)
                       _("Archive files or attachments are missing or damaged (%zu), such as "
                         "%s. A running node tries to fetch them again. If this warning stays, "
                         "see huren help archive."),
-                      json_object_size(m->list), json_object_iter_key(first));
-    } else if (engine_now_ms() / 1000 - m->recovered_s < RECOVERED_SHOWN_S) {
-        warning_raise(o,
+                      json_object_size(missing->list), json_object_iter_key(first));
+    } else if (engine_now_ms() / 1000 - missing->recovered_s < RECOVERED_SHOWN_S) {
+        warning_raise(status,
                       (struct warning){WARNING_WATCH, "files", .about = "recovered",
-                                       .since_s = m->recovered_s,
+                                       .since_s = missing->recovered_s,
                                        .command = "huren archive --verify", .advice = true},
                       _("Lost archive files or attachments are back (%lld). Check the disk "
                         "that lost them."),
-                      m->recovered);
+                      missing->recovered);
     }
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    struct missing *m = engine_state(e, &engine_missing_files_part);
-    if (m->unsaved) {
-        missing_save(e->path, m->list);
+    struct missing *missing = engine_state(engine, &engine_missing_files_part);
+    if (missing->unsaved) {
+        missing_save(engine->path, missing->list);
     }
-    json_decref(m->list);
+    json_decref(missing->list);
 }
 
 const struct part engine_missing_files_part = {.state_bytes = sizeof(struct missing),

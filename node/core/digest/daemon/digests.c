@@ -19,9 +19,9 @@ struct digests_state {
 };
 
 static inline struct digests_state *
-digests_in(const struct network *n)
+digests_in(const struct network *network)
 {
-    return network_state(n, &engine_digests_part);
+    return network_state(network, &engine_digests_part);
 }
 
 enum {
@@ -36,68 +36,68 @@ enum {
 /* ---- writing ---- */
 
 static enum status
-write_digest(struct network *n, struct store_txn *txn)
+write_digest(struct network *network, struct store_txn *txn)
 {
-    const struct digest_due *due = &digests_in(n)->due;
+    const struct digest_due *due = &digests_in(network)->due;
     struct digest_made made;
     uint64_t leaf;
-    enum status st =
-        digest_make(txn, n->pub.id, due->from, due->to, due->since_s, due->until_s, &made);
+    enum status st = digest_make(txn, network->pub.id, due->from, due->to, due->since_s,
+                                 due->until_s, &made);
     const struct view entry = {made.entry, made.entry_count};
-    THEN(st, engine_pub_append(n, txn, entry, &leaf));
+    THEN(st, engine_pub_append(network, txn, entry, &leaf));
     /* The digest is stored without a proof, which is built on request. */
     if (st == STATUS_OK) {
-        const struct digest_item item = {.origin = text_view(n->pub.origin),
+        const struct digest_item item = {.origin = text_view(network->pub.origin),
                                          .leaf = leaf,
                                          .entry = entry,
                                          .set = {made.set, made.set_count}};
-        st = digest_keep(txn, n->name, &item, engine_now_ms() / 1000);
+        st = digest_keep(txn, network->name, &item, engine_now_ms() / 1000);
     }
     digest_made_free(&made);
     return st;
 }
 
 static void
-digest_written(struct network *n, enum status st)
+digest_written(struct network *network, enum status st)
 {
     if (st == STATUS_OK) {
-        n->pub.dirty = digests_in(n)->untidy = true;
+        network->pub.dirty = digests_in(network)->untidy = true;
     } else {
-        engine_warn(n->engine, "%s: the digest of our results: %s; tried again later", n->name,
-                    status_text(st));
+        engine_warn(network->engine, "%s: the digest of our results: %s; tried again later",
+                    network->name, status_text(st));
     }
 }
 
 /* Whether this node publishes digests: the network replicates by digests, and the node is a
  * member hospital that may sign its publication log. */
 static bool
-publishes(const struct network *n)
+publishes(const struct network *network)
 {
     struct charter_settings settings;
-    const Hr__MemberRow *us = charter_member(n->charter, n->engine->institution);
-    if (us == NULL || n->gossip == NULL || !charter_has_role(us, "hospital") ||
+    const Hr__MemberRow *us = charter_member(network->charter, network->engine->institution);
+    if (us == NULL || network->gossip == NULL || !charter_has_role(us, "hospital") ||
         !charter_is_member(us, engine_now_ms() / 1000) ||
-        !gossip_may_sign(n->gossip, text_view(n->pub.origin))) {
+        !gossip_may_sign(network->gossip, text_view(network->pub.origin))) {
         return false;
     }
-    charter_settings(n->charter, &settings);
+    charter_settings(network->charter, &settings);
     return settings.replication == CHARTER_DIGEST;
 }
 
 /* Is a digest to be published now? */
 static bool
-find_due(struct network *n, struct store_txn *txn)
+find_due(struct network *network, struct store_txn *txn)
 {
-    const uint8_t *key = n->keys.log.public_key;
-    const uint32_t every_s = n->config->digest_s;
+    const uint8_t *key = network->keys.log.public_key;
+    const uint32_t every_s = network->config->digest_s;
     const struct digest_clock clock = {.now_s = engine_now_ms() / 1000,
                                        .every_s = every_s == 0 ? DIGEST_EVERY_S : every_s,
                                        .late_s = (key[0] * 256U + key[1]) % 3600};
     struct store_log log;
     bool found = false;
-    return publishes(n) && store_log_get(txn, n->pub.id, &log) == STATUS_OK &&
-           digest_due_find(txn, n->name, &log, &clock, &digests_in(n)->due, &found) ==
-               STATUS_OK &&
+    return publishes(network) && store_log_get(txn, network->pub.id, &log) == STATUS_OK &&
+           digest_due_find(txn, network->name, &log, &clock, &digests_in(network)->due,
+                           &found) == STATUS_OK &&
            found;
 }
 
@@ -120,69 +120,74 @@ struct tidy_job {
 static enum status
 write_tidy(struct store_txn *txn, void *ctx)
 {
-    struct tidy_job *j = ctx;
-    return digest_tidy(txn, j->network->name, j->before_s, engine_now_ms() / 1000, &j->more);
+    struct tidy_job *job = ctx;
+    return digest_tidy(txn, job->network->name, job->before_s, engine_now_ms() / 1000,
+                       &job->more);
 }
 
 static void
 tidied(void *ctx, enum status st)
 {
-    struct tidy_job *j = ctx;
-    struct network *n = j->network;
+    struct tidy_job *job = ctx;
+    struct network *network = job->network;
     int64_t now_ms = net_time_ms();
-    digests_in(n)->untidy = digests_in(n)->untidy || (st == STATUS_OK && j->more);
-    digests_in(n)->tidied_ms = now_ms + 1 + TIDY_PAUSES * (now_ms - digests_in(n)->tidy_ms);
-    free(j);
+    digests_in(network)->untidy = digests_in(network)->untidy || (st == STATUS_OK && job->more);
+    digests_in(network)->tidied_ms =
+        now_ms + 1 + TIDY_PAUSES * (now_ms - digests_in(network)->tidy_ms);
+    free(job);
 }
 
 /* Queue one step of digest_tidy if it is due.  The step speeds up searches, or drops digests
  * older than the look-back period.  A busy node needs this most, so the step does not wait for
  * idle time. */
 static void
-tidy(struct network *n, int64_t now_ms)
+tidy(struct network *network, int64_t now_ms)
 {
     struct charter_settings settings;
-    if (n->charter == NULL ||
-        now_ms < (digests_in(n)->untidy ? digests_in(n)->tidied_ms
-                                        : digests_in(n)->tidy_ms + OLD_LOOK_MS)) {
+    if (network->charter == NULL ||
+        now_ms < (digests_in(network)->untidy ? digests_in(network)->tidied_ms
+                                              : digests_in(network)->tidy_ms + OLD_LOOK_MS)) {
         return;
     }
-    struct tidy_job *j = xcalloc(1, sizeof *j);
-    charter_settings(n->charter, &settings);
-    digests_in(n)->tidy_ms = now_ms;
+    struct tidy_job *tidy_job = xcalloc(1, sizeof *tidy_job);
+    charter_settings(network->charter, &settings);
+    digests_in(network)->tidy_ms = now_ms;
     /* `tidied` sets the real time when this step has ended. */
-    digests_in(n)->tidied_ms = INT64_MAX;
-    digests_in(n)->untidy = false;
-    j->network = n;
+    digests_in(network)->tidied_ms = INT64_MAX;
+    digests_in(network)->untidy = false;
+    tidy_job->network = network;
     const int64_t kept_s = (int64_t)(settings.look_back_days + 1) * DAY_S;
-    j->before_s = engine_clock_is_trusted(n->engine) ? engine_now_ms() / 1000 - kept_s : 0;
-    engine_write(n->engine, &j->job, STORE_PUBLISH, TIDY_BYTES, write_tidy, tidied, j);
+    tidy_job->before_s =
+        engine_clock_is_trusted(network->engine) ? engine_now_ms() / 1000 - kept_s : 0;
+    engine_write(network->engine, &tidy_job->job, STORE_PUBLISH, TIDY_BYTES, write_tidy, tidied,
+                 tidy_job);
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (size_t i = 0; e->daemon && i < e->network_count; i++) {
-        tidy(&e->networks[i], now_ms);
+    for (size_t i = 0; engine->daemon && i < engine->network_count; i++) {
+        tidy(&engine->networks[i], now_ms);
     }
 }
 
 static int64_t
-deadline_ms(const struct engine *e)
+deadline_ms(const struct engine *engine)
 {
     int64_t at_ms = INT64_MAX;
-    for (size_t i = 0; e->daemon && i < e->network_count; i++) {
-        const struct network *n = &e->networks[i];
-        bool waits = n->charter != NULL && digests_in(n)->untidy;
-        at_ms = waits && digests_in(n)->tidied_ms < at_ms ? digests_in(n)->tidied_ms : at_ms;
+    for (size_t i = 0; engine->daemon && i < engine->network_count; i++) {
+        const struct network *network = &engine->networks[i];
+        bool waits = network->charter != NULL && digests_in(network)->untidy;
+        at_ms = waits && digests_in(network)->tidied_ms < at_ms ? digests_in(network)->tidied_ms
+                                                                : at_ms;
     }
     return at_ms;
 }
 
 static void
-on_changed(struct network *n, unsigned what)
+on_changed(struct network *network, unsigned what)
 {
-    digests_in(n)->untidy |= (what & CHANGED_DIGESTS) != 0;
+    digests_in(network)->untidy |= (what & CHANGED_DIGESTS) != 0;
 }
 
 const struct part engine_digests_part = {.network_bytes = sizeof(struct digests_state),

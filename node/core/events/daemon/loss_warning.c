@@ -3,9 +3,9 @@
 #include "node/core/events/log_io.h"
 
 static void
-on_status(const struct engine *e, json_t *status)
+on_status(const struct engine *engine, json_t *status)
 {
-    if (events_are_lost(e->path)) {
+    if (events_are_lost(engine->path)) {
         warning_raise(
             status, (struct warning){WARNING_NOW, "events", .command = "huren help events"},
             _("The event log cannot be written, so acts go unrecorded. Check the free "

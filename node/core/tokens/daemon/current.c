@@ -29,6 +29,6 @@ tokens_has_ended(const char *home, const char *id)
     if (tokens == NULL) {
         return true;
     }
-    const struct live_token *t = live_token_by_id(tokens, id);
-    return t != NULL && live_token_state(t, (int64_t)time(NULL)) != LIVE_TOKEN_VALID;
+    const struct live_token *token = live_token_by_id(tokens, id);
+    return token != NULL && live_token_state(token, (int64_t)time(NULL)) != LIVE_TOKEN_VALID;
 }

@@ -8,18 +8,18 @@
 /* List the caller's carried-over opt-outs.  The host (`caller` is "") also sees its
  * clinics'. */
 static enum status
-list(struct publisher *p, const char *caller, struct call_sink *sink)
+list(struct publisher *publisher, const char *caller, struct call_sink *sink)
 {
     uint8_t person[HANDLE_BYTES] = {0};
     const char *member;
     struct view sealed;
     enum status st;
-    while ((st = carried_next(p->txn, p->context->network, person, &member, &sealed)) ==
-           STATUS_OK) {
+    while ((st = carried_next(publisher->txn, publisher->context->network, person, &member,
+                              &sealed)) == STATUS_OK) {
         const Hr__Identifier *id;
         if (caller[0] == '\0' || strcmp(caller, member) == 0) {
-            publisher_forget(p);
-            TRY(numbers_open_bytes(p, sealed, &id));
+            publisher_forget(publisher);
+            TRY(numbers_open_bytes(publisher, sealed, &id));
             engine_answer(sink, json_pack("{s:s++,s:s}", "patient", id->type, ":", id->value,
                                           "member", member));
         }
@@ -28,23 +28,23 @@ list(struct publisher *p, const char *caller, struct call_sink *sink)
 }
 
 enum status
-carried_call(struct rpc *r, struct store_txn *txn)
+carried_call(struct rpc *rpc, struct store_txn *txn)
 {
-    struct publisher p;
-    TRY(snapshot_publisher(r->network, r->member, txn, &p));
-    const enum status st = list(&p, r->member, r->sink);
-    publisher_end(&p);
+    struct publisher publisher;
+    TRY(snapshot_publisher(rpc->network, rpc->member, txn, &publisher));
+    const enum status st = list(&publisher, rpc->member, rpc->sink);
+    publisher_end(&publisher);
     return st;
 }
 
 void
-carried_warn(const struct network *n, struct store_txn *txn, json_t *status)
+carried_warn(const struct network *network, struct store_txn *txn, json_t *status)
 {
     uint8_t person[HANDLE_BYTES] = {0};
     const char *member;
     struct view sealed;
     size_t count = 0;
-    while (carried_next(txn, n->name, person, &member, &sealed) == STATUS_OK) {
+    while (carried_next(txn, network->name, person, &member, &sealed) == STATUS_OK) {
         count++;
     }
     if (count > 0) {

@@ -7,8 +7,8 @@
 
 /* The RPC "optout-carried".  With args {network?}, it answers {patient, member} for each
  * unconfirmed opt-out that was carried over. */
-enum status carried_call(struct rpc *r, struct store_txn *txn);
+enum status carried_call(struct rpc *rpc, struct store_txn *txn);
 
-void carried_warn(const struct network *n, struct store_txn *txn, json_t *status);
+void carried_warn(const struct network *network, struct store_txn *txn, json_t *status);
 
 #endif

@@ -6,7 +6,7 @@
 
 /* Return whether the emergency access with this time and Decided entry awaits review.  A store
  * error gives true. */
-bool emergency_awaits_review(const struct network *n, struct store_txn *txn, uint64_t at_ms,
-                             uint64_t entry);
+bool emergency_awaits_review(const struct network *network, struct store_txn *txn,
+                             uint64_t at_ms, uint64_t entry);
 
 #endif

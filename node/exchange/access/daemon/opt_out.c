@@ -37,110 +37,115 @@ struct opting {
 
 /* Log who recorded the opt-out or opt-in, so that the patient's list of accesses shows it. */
 static enum status
-log_change(struct opting *o, const char *member, struct store_txn *txn)
+log_change(struct opting *opting, const char *member, struct store_txn *txn)
 {
-    struct network *n = o->network;
+    struct network *network = opting->network;
     uint8_t salt[STORE_SALT_BYTES];
     uint64_t index;
-    Hr__Opened m;
-    Hr__ExchEntry e = engine_opened_entry(
-        &m, n->engine->institution, o->action == OPT_OUT ? OPENED_OPTED_OUT : OPENED_OPTED_IN);
+    Hr__Opened opened;
+    Hr__ExchEntry entry =
+        engine_opened_entry(&opened, network->engine->institution,
+                            opting->action == OPT_OUT ? OPENED_OPTED_OUT : OPENED_OPTED_IN);
     Hr__Kept kept = HR__KEPT__INIT;
-    acting_mark(&e, member);
-    kept.type = o->type;
-    kept.value = o->value;
-    kept.person = (char *)(uintptr_t)o->stated.person;
-    kept.token = (char *)(uintptr_t)o->stated.token;
+    acting_mark(&entry, member);
+    kept.type = opting->type;
+    kept.value = opting->value;
+    kept.person = (char *)(uintptr_t)opting->stated.person;
+    kept.token = (char *)(uintptr_t)opting->stated.token;
     randombytes_buf(salt, sizeof salt);
-    TRY(engine_exch_log(n, txn, &e, &index));
-    return kept_put(txn, n->ledger_key, n->exch.id, index, salt, &kept);
+    TRY(engine_exch_log(network, txn, &entry, &index));
+    return kept_put(txn, network->ledger_key, network->exch.id, index, salt, &kept);
 }
 
 /* Handle a request without publishing: answer from the stored state, and queue an opt-out or
  * opt-in in the outbox. */
 static enum status
-queue_for(struct opting *o, const char *member, struct store_txn *txn, const Hr__Identifier *id)
+queue_for(struct opting *opting, const char *member, struct store_txn *txn,
+          const Hr__Identifier *id)
 {
-    struct opt_out_state *s = &o->state;
-    struct opted_out *who = &s->patient.who;
-    TRY(snapshot_linked(o->network, member, txn, id, &s->patient));
-    TRY(opted_out_ignore_ending(txn, o->network->name, who));
-    s->identifiers = who->count;
-    if (o->action == OPT_OUT_STATUS) {
-        s->since_s = who->at_s;
+    struct opt_out_state *state = &opting->state;
+    struct opted_out *who = &state->patient.who;
+    TRY(snapshot_linked(opting->network, member, txn, id, &state->patient));
+    TRY(opted_out_ignore_ending(txn, opting->network->name, who));
+    state->identifiers = who->count;
+    if (opting->action == OPT_OUT_STATUS) {
+        state->since_s = who->at_s;
         return STATUS_OK;
     }
-    if (o->action == OPT_OUT) {
-        s->since_s = who->at_s != 0 ? who->at_s : engine_now_ms() / 1000;
+    if (opting->action == OPT_OUT) {
+        state->since_s = who->at_s != 0 ? who->at_s : engine_now_ms() / 1000;
     }
-    s->changed = o->action == OPT_OUT ? who->incomplete || who->at_s == 0 : who->at_s != 0;
-    TRY(opted_out_note_ending(txn, o->network->name, who, o->action == OPT_IN));
-    json_auto_t *request = json_pack("{s:s,s:s,s:s,s:s,s:s,s:b}", "type", o->type, "value",
-                                     o->value, "member", member, "person", o->stated.person,
-                                     "token", o->stated.token, "in", o->action == OPT_IN);
-    return outbox_put_opt_out(o->network, txn, request);
+    state->changed =
+        opting->action == OPT_OUT ? who->incomplete || who->at_s == 0 : who->at_s != 0;
+    TRY(opted_out_note_ending(txn, opting->network->name, who, opting->action == OPT_IN));
+    json_auto_t *request =
+        json_pack("{s:s,s:s,s:s,s:s,s:s,s:b}", "type", opting->type, "value", opting->value,
+                  "member", member, "person", opting->stated.person, "token",
+                  opting->stated.token, "in", opting->action == OPT_IN);
+    return outbox_put_opt_out(opting->network, txn, request);
 }
 
 static enum status
-opt_for(struct opting *o, const char *member, struct store_txn *txn)
+opt_for(struct opting *opting, const char *member, struct store_txn *txn)
 {
-    struct publisher *p;
+    struct publisher *publisher;
     Hr__Identifier id = HR__IDENTIFIER__INIT;
-    id.type = o->type;
-    id.value = o->value;
-    if (o->waits || (o->network->deleted && o->action == OPT_OUT_STATUS)) {
-        return queue_for(o, member, txn, &id);
+    id.type = opting->type;
+    id.value = opting->value;
+    if (opting->waits || (opting->network->deleted && opting->action == OPT_OUT_STATUS)) {
+        return queue_for(opting, member, txn, &id);
     }
-    TRY(engine_publisher_for(o->network, member, txn, &p));
-    o->state = (struct opt_out_state){.since_s = 0};
-    TRY(snapshot_link_others(o->network, p, &id, &o->state.patient));
-    TRY(opt_out_act(p, &id, o->action, &o->state));
-    TRY(opted_out_note_ending(txn, o->network->name, &o->state.patient.who, false));
-    if (o->action == OPT_OUT && member[0] != '\0') {
-        TRY(assumptions_obey_opt_out(o->network, txn, &id));
+    TRY(engine_publisher_for(opting->network, member, txn, &publisher));
+    opting->state = (struct opt_out_state){.since_s = 0};
+    TRY(snapshot_link_others(opting->network, publisher, &id, &opting->state.patient));
+    TRY(opt_out_act(publisher, &id, opting->action, &opting->state));
+    TRY(opted_out_note_ending(txn, opting->network->name, &opting->state.patient.who, false));
+    if (opting->action == OPT_OUT && member[0] != '\0') {
+        TRY(assumptions_obey_opt_out(opting->network, txn, &id));
     }
-    const bool had_effect = o->state.changed || o->state.grants_ended > 0;
-    return had_effect ? log_change(o, member, txn) : STATUS_OK;
+    const bool had_effect = opting->state.changed || opting->state.grants_ended > 0;
+    return had_effect ? log_change(opting, member, txn) : STATUS_OK;
 }
 
 enum status
-opt_out_record_queued(struct network *n, struct store_txn *txn, const json_t *request)
+opt_out_record_queued(struct network *network, struct store_txn *txn, const json_t *request)
 {
-    struct opting o = {.network = n,
-                       .action = json_flag(request, "in") ? OPT_IN : OPT_OUT,
-                       .stated = {.person = json_text(request, "person"),
-                                  .token = json_text(request, "token")}};
-    snprintf(o.type, sizeof o.type, "%s", json_text(request, "type"));
-    snprintf(o.value, sizeof o.value, "%s", json_text(request, "value"));
-    const enum status st = opt_for(&o, json_text(request, "member"), txn);
-    sodium_memzero(&o, sizeof o);
+    struct opting opting = {.network = network,
+                            .action = json_flag(request, "in") ? OPT_IN : OPT_OUT,
+                            .stated = {.person = json_text(request, "person"),
+                                       .token = json_text(request, "token")}};
+    snprintf(opting.type, sizeof opting.type, "%s", json_text(request, "type"));
+    snprintf(opting.value, sizeof opting.value, "%s", json_text(request, "value"));
+    const enum status st = opt_for(&opting, json_text(request, "member"), txn);
+    sodium_memzero(&opting, sizeof opting);
     return st;
 }
 
 static json_t *
-answer_of(const struct opting *o, const char *member, json_int_t clinics)
+answer_of(const struct opting *opting, const char *member, json_int_t clinics)
 {
-    const struct opt_out_state *s = &o->state;
+    const struct opt_out_state *state = &opting->state;
     json_t *answer = json_pack(
-        "{s:s,s:b,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o*}", "network", o->network->name,
-        "opted_out", s->since_s != 0, "since", engine_recall_time((uint64_t)s->since_s * 1000),
-        "changed", s->changed, "identifiers", (json_int_t)s->identifiers, "reports",
-        (json_int_t)s->reports, "restricted", (json_int_t)s->restricted, "copied",
-        (json_int_t)s->copied, "unknown", (json_int_t)s->unknown, "grants_ended",
-        (json_int_t)s->grants_ended, "clinics", o->with_clinics ? json_integer(clinics) : NULL);
-    json_object_set_new(answer, "documents", linked_masked(&s->patient));
-    if (o->waits) {
-        json_object_set_new(answer, "waits_in", json_pack("[s]", o->network->name));
+        "{s:s,s:b,s:o,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o*}", "network", opting->network->name,
+        "opted_out", state->since_s != 0, "since",
+        engine_recall_time((uint64_t)state->since_s * 1000), "changed", state->changed,
+        "identifiers", (json_int_t)state->identifiers, "reports", (json_int_t)state->reports,
+        "restricted", (json_int_t)state->restricted, "copied", (json_int_t)state->copied,
+        "unknown", (json_int_t)state->unknown, "grants_ended", (json_int_t)state->grants_ended,
+        "clinics", opting->with_clinics ? json_integer(clinics) : NULL);
+    json_object_set_new(answer, "documents", linked_masked(&state->patient));
+    if (opting->waits) {
+        json_object_set_new(answer, "waits_in", json_pack("[s]", opting->network->name));
     }
-    if (o->waits && o->action == OPT_OUT_STATUS) {
+    if (opting->waits && opting->action == OPT_OUT_STATUS) {
         json_set_flag(answer, "uncertain", true);
     }
-    acting_add_other_hosts(o->network, member, answer);
+    acting_add_other_hosts(opting->network, member, answer);
     const Hr__MemberRow *clinic;
-    for (size_t place = 0;
-         o->with_clinics && (clinic = acting_next_clinic(o->network, &place)) != NULL;) {
+    for (size_t place = 0; opting->with_clinics &&
+                           (clinic = acting_next_clinic(opting->network, &place)) != NULL;) {
         char names[OTHER_HOSTS_CHARS];
-        if (charter_other_hosts(o->network->charter, o->network->engine->institution,
+        if (charter_other_hosts(opting->network->charter, opting->network->engine->institution,
                                 clinic->institution, names)[0] != '\0') {
             json_object_set_new(answer, "other_hosts",
                                 json_sprintf("%s[%s] %s ", json_text(answer, "other_hosts"),
@@ -153,33 +158,34 @@ answer_of(const struct opting *o, const char *member, json_int_t clinics)
 /* Build the answer for a deleted network.  Its counts of reports are 0, because this node no
  * longer serves them. */
 static json_t *
-answer_of_deleted(struct opting *o, const char *member)
+answer_of_deleted(struct opting *opting, const char *member)
 {
-    struct opt_out_state *s = &o->state;
-    const bool has_copies = s->reports > 0 && o->action == OPT_OUT;
-    s->reports = s->restricted = s->copied = s->unknown = 0;
-    json_t *answer = answer_of(o, member, 0);
+    struct opt_out_state *state = &opting->state;
+    const bool has_copies = state->reports > 0 && opting->action == OPT_OUT;
+    state->reports = state->restricted = state->copied = state->unknown = 0;
+    json_t *answer = answer_of(opting, member, 0);
     json_object_set_new(answer, "networks", json_array());
     if (has_copies) {
-        json_object_set_new(answer, "copies_in", json_pack("[s]", o->network->name));
+        json_object_set_new(answer, "copies_in", json_pack("[s]", opting->network->name));
     }
     return answer;
 }
 
 static enum status
-write_opting(struct rpc *r, struct store_txn *txn)
+write_opting(struct rpc *rpc, struct store_txn *txn)
 {
-    struct opting *o = r->state;
+    struct opting *opting = rpc->state;
     const Hr__MemberRow *clinic;
     size_t place = 0;
     json_int_t clinics = 0;
-    while (o->with_clinics && (clinic = acting_next_clinic(o->network, &place)) != NULL) {
-        TRY(opt_for(o, clinic->institution, txn));
+    while (opting->with_clinics &&
+           (clinic = acting_next_clinic(opting->network, &place)) != NULL) {
+        TRY(opt_for(opting, clinic->institution, txn));
         clinics++;
     }
-    TRY(opt_for(o, r->member, txn));
-    return rpc_answer(r, o->network->deleted ? answer_of_deleted(o, r->member)
-                                             : answer_of(o, r->member, clinics));
+    TRY(opt_for(opting, rpc->member, txn));
+    return rpc_answer(rpc, opting->network->deleted ? answer_of_deleted(opting, rpc->member)
+                                                    : answer_of(opting, rpc->member, clinics));
 }
 
 static enum opt_out_action
@@ -195,23 +201,25 @@ action_named(const char *name)
  * request is still queued and would later undo the new one.  That never holds for a deleted
  * network, or one without a key. */
 static bool
-is_stalled(struct network *n, struct store_txn *txn)
+is_stalled(struct network *network, struct store_txn *txn)
 {
-    return n->current_key != NULL && !n->deleted &&
-           (!engine_can_publish(n) || outbox_has_request(n, txn));
+    return network->current_key != NULL && !network->deleted &&
+           (!engine_can_publish(network) || outbox_has_request(network, txn));
 }
 
 /* Return whether the named network, or any network if none is named, can serve the caller
  * now. */
 static bool
-has_running_network(const struct rpc *r, struct store_txn *txn)
+has_running_network(const struct rpc *rpc, struct store_txn *txn)
 {
-    struct engine *e = r->engine;
-    const char *named = json_text(r->args, "named_network");
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        const bool is_meant = named[0] == '\0' || strcmp(named, n->name) == 0;
-        if (is_meant && n->current_key != NULL && !is_stalled(n, txn) &&
-            charter_ever_hosts(n->charter, e->institution, acting_institution(n, r->member))) {
+    struct engine *engine = rpc->engine;
+    const char *named = json_text(rpc->args, "named_network");
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        const bool is_meant = named[0] == '\0' || strcmp(named, network->name) == 0;
+        if (is_meant && network->current_key != NULL && !is_stalled(network, txn) &&
+            charter_ever_hosts(network->charter, engine->institution,
+                               acting_institution(network, rpc->member))) {
             return true;
         }
     }
@@ -219,34 +227,36 @@ has_running_network(const struct rpc *r, struct store_txn *txn)
 }
 
 static enum status
-read_opting(struct rpc *r, struct store_txn *txn)
+read_opting(struct rpc *rpc, struct store_txn *txn)
 {
-    struct network *n = r->network;
-    struct opting *o = r->state;
-    const char *type = json_text(r->args, "type");
-    o->action = action_named(json_text(r->args, "action"));
-    o->waits = is_stalled(n, txn);
-    const bool may_wait = o->action == OPT_OUT || has_running_network(r, txn);
-    if (o->waits && !may_wait) {
+    struct network *network = rpc->network;
+    struct opting *opting = rpc->state;
+    const char *type = json_text(rpc->args, "type");
+    opting->action = action_named(json_text(rpc->args, "action"));
+    opting->waits = is_stalled(network, txn);
+    const bool may_wait = opting->action == OPT_OUT || has_running_network(rpc, txn);
+    if (opting->waits && !may_wait) {
         const char *why =
             _("this node is waiting for its witnesses after a restore or a crash. It takes a "
               "new opt-out, but cannot read or lift one until huren status says signing");
-        return rpc_refuse(r, 2, CALL_NOT_CHANGED, json_pack("{s:s}", "why", why));
+        return rpc_refuse(rpc, 2, CALL_NOT_CHANGED, json_pack("{s:s}", "why", why));
     }
-    if (!o->waits && !n->deleted && !engine_may_publish(n, r->sink)) {
+    if (!opting->waits && !network->deleted && !engine_may_publish(network, rpc->sink)) {
         return STATUS_REFUSED;
     }
-    o->network = n;
-    o->with_clinics =
-        o->action == OPT_OUT && r->member[0] == '\0' && json_flag(r->args, "with_clinics");
-    const char *why = strlen(type) >= sizeof o->type
-                          ? ""
-                          : engine_identifier(n, type, json_text(r->args, "value"), o->value);
+    opting->network = network;
+    opting->with_clinics = opting->action == OPT_OUT && rpc->member[0] == '\0' &&
+                           json_flag(rpc->args, "with_clinics");
+    const char *why =
+        strlen(type) >= sizeof opting->type
+            ? ""
+            : engine_identifier(network, type, json_text(rpc->args, "value"), opting->value);
     if (why != NULL) {
-        return rpc_refuse(r, 2, CALL_PATIENT_NUMBER, json_pack("{s:s}", "why", why));
+        return rpc_refuse(rpc, 2, CALL_PATIENT_NUMBER, json_pack("{s:s}", "why", why));
     }
-    memcpy(o->type, type, strlen(type) + 1);
-    return engine_stated(n, r->args, &o->stated, r->sink) ? STATUS_OK : rpc_end(r, 2);
+    memcpy(opting->type, type, strlen(type) + 1);
+    return engine_stated(network, rpc->args, &opting->stated, rpc->sink) ? STATUS_OK
+                                                                         : rpc_end(rpc, 2);
 }
 
 /* Add one network's answer to the total.  A report counts once per network, but a call that
@@ -275,37 +285,39 @@ combine(json_t *all, json_t *objects, const json_t *args)
 /* ---- after a lost seed or a change of host ---- */
 
 static enum status
-write_confirmed(struct rpc *r, struct store_txn *txn)
+write_confirmed(struct rpc *rpc, struct store_txn *txn)
 {
-    struct network *n = r->network;
-    if (!engine_may_publish(n, r->sink)) {
+    struct network *network = rpc->network;
+    if (!engine_may_publish(network, rpc->sink)) {
         return STATUS_REFUSED;
     }
-    const Hr__MemberRow *row = charter_member(n->charter, acting_institution(n, r->member));
+    const Hr__MemberRow *row =
+        charter_member(network->charter, acting_institution(network, rpc->member));
     bool moved = false, lost = false;
-    TRY(relocation_is_open(txn, engine_publish_context(n), row, &moved));
+    TRY(relocation_is_open(txn, engine_publish_context(network), row, &moved));
     if (moved) {
-        TRY(relocation_confirm(txn, engine_publish_context(n), row));
+        TRY(relocation_confirm(txn, engine_publish_context(network), row));
     }
-    if (r->member[0] == '\0') {
-        TRY(rebuild_is_incomplete(txn, n->name, &lost));
-        TRY(rebuild_confirm(txn, n->name));
+    if (rpc->member[0] == '\0') {
+        TRY(rebuild_is_incomplete(txn, network->name, &lost));
+        TRY(rebuild_confirm(txn, network->name));
         const enum status st =
             store_kv_drop(txn, SPACE_HOME, text_view(""), text_view(REQUESTS_APART_NAME));
         lost |= st == STATUS_OK;
         TRY(none_is_fine(st));
     }
-    return rpc_answer(r, json_pack("{s:s,s:b}", "network", n->name, "changed", moved || lost));
+    return rpc_answer(
+        rpc, json_pack("{s:s,s:b}", "network", network->name, "changed", moved || lost));
 }
 
 static void
-warn_of_move(const struct network *n, struct store_txn *txn, const Hr__MemberRow *row,
-             json_t *o)
+warn_of_move(const struct network *network, struct store_txn *txn, const Hr__MemberRow *row,
+             json_t *status)
 {
     bool is_open = false;
-    if (relocation_is_open(txn, engine_publish_context(n), row, &is_open) == STATUS_OK &&
+    if (relocation_is_open(txn, engine_publish_context(network), row, &is_open) == STATUS_OK &&
         is_open) {
-        warning_raise(o,
+        warning_raise(status,
                       (struct warning){WARNING_NOW, "journal", .command = "huren help hosting",
                                        .in_alarms = true},
                       "%s: %s", row->institution, obstacle_text(OBSTACLE_NEW_HOST));
@@ -313,25 +325,25 @@ warn_of_move(const struct network *n, struct store_txn *txn, const Hr__MemberRow
 }
 
 static void
-inspect(struct network *n, struct store_txn *txn, json_t *o)
+inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
     bool lost = false;
-    if (rebuild_is_incomplete(txn, n->name, &lost) == STATUS_OK && lost) {
-        warning_raise(o,
+    if (rebuild_is_incomplete(txn, network->name, &lost) == STATUS_OK && lost) {
+        warning_raise(status,
                       (struct warning){WARNING_NOW, "journal", .command = "huren help init",
                                        .in_alarms = true},
                       "%s", engine_journal_lost_text());
     }
-    const Hr__MemberRow *row = charter_member(n->charter, n->engine->institution);
-    for (size_t place = 0; row != NULL; row = acting_next_clinic(n, &place)) {
-        warn_of_move(n, txn, row, o);
+    const Hr__MemberRow *row = charter_member(network->charter, network->engine->institution);
+    for (size_t place = 0; row != NULL; row = acting_next_clinic(network, &place)) {
+        warn_of_move(network, txn, row, status);
     }
-    carried_warn(n, txn, o);
-    if (n == n->engine->networks &&
+    carried_warn(network, txn, status);
+    if (network == network->engine->networks &&
         store_kv_get(txn, SPACE_HOME, text_view(""), text_view(REQUESTS_APART_NAME),
                      &(struct view){0}) == STATUS_OK) {
         warning_raise(
-            o,
+            status,
             (struct warning){WARNING_SOON, "opt_out_networks", .command = "huren help optout"},
             "%s",
             _("Before the upgrade, each opt-out and erasure held in one network only, so "

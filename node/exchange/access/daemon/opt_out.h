@@ -4,7 +4,7 @@
 
 #include "node/results/publish/daemon/outbox.h"
 
-MUST_USE enum status opt_out_record_queued(struct network *n, struct store_txn *txn,
+MUST_USE enum status opt_out_record_queued(struct network *network, struct store_txn *txn,
                                            const json_t *request);
 
 #endif

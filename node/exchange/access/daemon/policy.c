@@ -6,13 +6,13 @@
 #include "proto/base.h"
 
 static void
-policy_call(struct network *n, const struct call *call, struct call_sink *sink)
+policy_call(struct network *network, const struct call *call, struct call_sink *sink)
 {
     struct charter_settings policy = {.basis_count = 0};
     Hr__Basis stated = HR__BASIS__INIT;
     json_t *bases = json_array();
-    if (n->charter != NULL) {
-        charter_settings(n->charter, &policy);
+    if (network->charter != NULL) {
+        charter_settings(network->charter, &policy);
     }
     for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
         if (basis_is_accepted(&policy, kind)) {

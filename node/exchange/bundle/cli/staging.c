@@ -27,9 +27,10 @@ struct staged {
 static struct staged
 staged_file(const struct cli *cli, const char *side, const char *name)
 {
-    struct staged s;
-    snprintf(s.path, sizeof s.path, "%s/drive/%s.%s/%s", cli->home, cli->token->id, side, name);
-    return s;
+    struct staged staged;
+    snprintf(staged.path, sizeof staged.path, "%s/drive/%s.%s/%s", cli->home, cli->token->id,
+             side, name);
+    return staged;
 }
 
 static struct staged
@@ -133,11 +134,12 @@ drive_read(struct cli *cli, json_t *files, bool *stop)
     /* Visit every file number, to delete the leftovers of an earlier upload too. */
     for (size_t i = 0; i < DRIVE_FILES_MAX; i++) {
         json_t *file = json_array_get(files, i);
-        const struct staged s = uploaded_file(cli, i);
+        const struct staged staged = uploaded_file(cli, i);
         const char *obstacle =
-            file == NULL ? "" : obstacle_of(cli, config, s.path, json_number(file, "bytes"));
+            file == NULL ? ""
+                         : obstacle_of(cli, config, staged.path, json_number(file, "bytes"));
         if (obstacle != NULL) {
-            (void)unlink(s.path);
+            (void)unlink(staged.path);
         }
         (void)json_set_text(file, "reason",
                             obstacle != NULL ? obstacle : _("It could not be opened here."));

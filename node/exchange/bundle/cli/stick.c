@@ -115,53 +115,59 @@ struct packing {
 };
 
 static const json_t *
-series_at(const struct packing *p, size_t n)
+series_at(const struct packing *packing, size_t index)
 {
-    return json_array_get(json_object_get(p->list, "series"), n);
+    return json_array_get(json_object_get(packing->list, "series"), index);
 }
 
 /* Return whether file `number` from an earlier attempt still holds the right DICOM instance,
  * since the study may have changed. */
 static bool
-is_instance(struct packing *p, uint32_t number)
+is_instance(struct packing *packing, uint32_t number)
 {
-    size_t place = number - 1, n = 0;
-    while (series_at(p, n) != NULL &&
-           place >= json_array_size(json_object_get(series_at(p, n), "instances"))) {
-        place -= json_array_size(json_object_get(series_at(p, n++), "instances"));
+    size_t place = number - 1, series_index = 0;
+    while (series_at(packing, series_index) != NULL &&
+           place >= json_array_size(
+                        json_object_get(series_at(packing, series_index), "instances"))) {
+        place -=
+            json_array_size(json_object_get(series_at(packing, series_index++), "instances"));
     }
-    const json_t *uid = json_array_get(json_object_get(series_at(p, n), "instances"), place);
-    FILE *f = scratch_file();
-    json_t *o = f != NULL && parcel_open(&p->parcel, number, f, NULL, p->error) == STATUS_OK &&
-                        fflush(f) == 0
-                    ? dcmtk_read_one(fileno(f))
-                    : NULL;
-    bool is = json_equal(json_array_get(dicom_values(o, TAG_INSTANCE), 0), uid);
-    json_decref(o);
-    if (f != NULL) {
-        (void)fclose(f);
+    const json_t *uid =
+        json_array_get(json_object_get(series_at(packing, series_index), "instances"), place);
+    FILE *file = scratch_file();
+    json_t *data_set = file != NULL &&
+                               parcel_open(&packing->parcel, number, file, NULL,
+                                           packing->error) == STATUS_OK &&
+                               fflush(file) == 0
+                           ? dcmtk_read_one(fileno(file))
+                           : NULL;
+    bool is = json_equal(json_array_get(dicom_values(data_set, TAG_INSTANCE), 0), uid);
+    json_decref(data_set);
+    if (file != NULL) {
+        (void)fclose(file);
     }
     return is;
 }
 
 /* Write DICOM instance `number` to the package, unless an earlier attempt has done so. */
 static enum images_reason
-pack_one(struct packing *p, uint32_t number)
+pack_one(struct packing *packing, uint32_t number)
 {
-    if (parcel_bytes(&p->parcel, number) > 0 && is_instance(p, number)) {
+    if (parcel_bytes(&packing->parcel, number) > 0 && is_instance(packing, number)) {
         return IMAGES_SHOWN;
     }
-    FILE *f = scratch_file();
-    json_t *question = json_copy(json_object_get(p->wanted, "question"));
+    FILE *file = scratch_file();
+    json_t *question = json_copy(json_object_get(packing->wanted, "question"));
     json_set_number(question, "instance", number);
-    enum images_reason why = f == NULL
-                                 ? IMAGES_NOT_LOGGED
-                                 : archive_original(p->archive, p->http, question, fileno(f));
-    if (why == IMAGES_SHOWN && parcel_seal(&p->parcel, number, f, p->error) != STATUS_OK) {
+    enum images_reason why = file == NULL ? IMAGES_NOT_LOGGED
+                                          : archive_original(packing->archive, packing->http,
+                                                             question, fileno(file));
+    if (why == IMAGES_SHOWN &&
+        parcel_seal(&packing->parcel, number, file, packing->error) != STATUS_OK) {
         why = IMAGES_NOT_LOGGED;
     }
-    if (f != NULL) {
-        (void)fclose(f);
+    if (file != NULL) {
+        (void)fclose(file);
     }
     json_decref(question);
     return why;
@@ -170,79 +176,82 @@ pack_one(struct packing *p, uint32_t number)
 /* Write the first image of each series and estimate the total size from them, so that a USB
  * drive that is too small is reported early. */
 static enum images_reason
-pack_first(struct packing *p)
+pack_first(struct packing *packing)
 {
     uint32_t number = 1;
     uint64_t wanted = 0, there = 0, block;
-    (void)free_bytes(p->parcel.folder, &block);
+    (void)free_bytes(packing->parcel.folder, &block);
     enum images_reason why = IMAGES_SHOWN;
-    for (size_t i = 0; why == IMAGES_SHOWN && series_at(p, i) != NULL; i++) {
-        size_t count = json_array_size(json_object_get(series_at(p, i), "frames"));
-        why = count == 0 ? IMAGES_SHOWN : pack_one(p, number);
-        wanted += count * (parcel_bytes(&p->parcel, number) + block / 2);
+    for (size_t i = 0; why == IMAGES_SHOWN && series_at(packing, i) != NULL; i++) {
+        size_t count = json_array_size(json_object_get(series_at(packing, i), "frames"));
+        why = count == 0 ? IMAGES_SHOWN : pack_one(packing, number);
+        wanted += count * (parcel_bytes(&packing->parcel, number) + block / 2);
         for (size_t k = 0; k < count; k++) {
-            there += parcel_bytes(&p->parcel, number++);
+            there += parcel_bytes(&packing->parcel, number++);
         }
     }
-    p->total = number - 1;
-    const uint64_t left = free_bytes(p->parcel.folder, NULL);
+    packing->total = number - 1;
+    const uint64_t left = free_bytes(packing->parcel.folder, NULL);
     if (why == IMAGES_SHOWN && wanted > there && wanted - there > left) {
-        snprintf(p->error, sizeof p->error,
+        snprintf(packing->error, sizeof packing->error,
                  _("they need %" PRIu64 " MB, and there is room for %" PRIu64
                    " MB: take a larger USB drive, or make room"),
                  wanted / 1000000 + 1, (left + there) / 1000000);
         why = IMAGES_NOT_LOGGED;
-        remove_parcel(p->parcel.folder);
+        remove_parcel(packing->parcel.folder);
     }
     return why;
 }
 
 static enum images_reason
-pack_all(struct packing *p)
+pack_all(struct packing *packing)
 {
     uint32_t number = 1;
-    enum images_reason why = pack_first(p);
-    for (; why == IMAGES_SHOWN && number <= p->total; number++) {
-        progress(p->cli, json_text(p->wanted, "to"), number, p->total, &p->shown_s);
-        why = pack_one(p, number);
+    enum images_reason why = pack_first(packing);
+    for (; why == IMAGES_SHOWN && number <= packing->total; number++) {
+        progress(packing->cli, json_text(packing->wanted, "to"), number, packing->total,
+                 &packing->shown_s);
+        why = pack_one(packing, number);
     }
     sync(); /* Flush, then read every image back, because USB drives can lose data. */
-    for (number = 1; why == IMAGES_SHOWN && number <= p->total; number++) {
-        if (parcel_open(&p->parcel, number, NULL, NULL, p->error) != STATUS_OK) {
-            snprintf(p->error, sizeof p->error, "%s",
+    for (number = 1; why == IMAGES_SHOWN && number <= packing->total; number++) {
+        if (parcel_open(&packing->parcel, number, NULL, NULL, packing->error) != STATUS_OK) {
+            snprintf(packing->error, sizeof packing->error, "%s",
                      _("what was written cannot be read back: use another USB drive"));
             why = IMAGES_NOT_LOGGED;
         }
     }
-    bundle_progress_end(p->cli, &p->shown_s);
+    bundle_progress_end(packing->cli, &packing->shown_s);
     return why;
 }
 
 static size_t
-attachment_count(const json_t *o)
+attachment_count(const json_t *object)
 {
-    const size_t count = json_array_size(json_object_get(o, "attachments"));
+    const size_t count = json_array_size(json_object_get(object, "attachments"));
     return count < ATTACHMENTS_MAX ? count : ATTACHMENTS_MAX;
 }
 
 static int
-pack_attachments(struct packing *p, struct caller *caller, const char *network)
+pack_attachments(struct packing *packing, struct caller *caller, const char *network)
 {
     int code = CLI_YES;
-    for (size_t i = 0; code == CLI_YES && i < attachment_count(p->wanted); i++) {
-        struct bundle_answer t;
+    for (size_t i = 0; code == CLI_YES && i < attachment_count(packing->wanted); i++) {
+        struct bundle_answer answer;
         char path[HOME_IO_PATH_CHARS];
-        json_t *args = json_pack("{s:s,s:O,s:O,s:O}", "network", network, "to",
-                                 json_object_get(p->wanted, "to"), "leaf",
-                                 json_object_get(p->wanted, "leaf"), "sha256",
-                                 json_array_get(json_object_get(p->wanted, "attachments"), i));
-        code = ask(p->cli, caller, "images-pack", args, (struct view){NULL, 0}, &t);
-        if (code == CLI_YES && (vault_parcel_path(p->parcel.folder, i + 1, path) != STATUS_OK ||
-                                file_write(path, (struct view){t.first.bytes, t.first.count},
-                                           0644, true, p->error) != STATUS_OK)) {
-            code = cli_error(p->cli, CLI_TROUBLE, "%s", p->error);
+        json_t *args =
+            json_pack("{s:s,s:O,s:O,s:O}", "network", network, "to",
+                      json_object_get(packing->wanted, "to"), "leaf",
+                      json_object_get(packing->wanted, "leaf"), "sha256",
+                      json_array_get(json_object_get(packing->wanted, "attachments"), i));
+        code = ask(packing->cli, caller, "images-pack", args, (struct view){NULL, 0}, &answer);
+        if (code == CLI_YES &&
+            (vault_parcel_path(packing->parcel.folder, i + 1, path) != STATUS_OK ||
+             file_write(path, (struct view){answer.first.bytes, answer.first.count}, 0644, true,
+                        packing->error) != STATUS_OK)) {
+            code = cli_error(packing->cli, CLI_TROUBLE, "%s", packing->error);
         }
-        bundle_answer_free(&t);
+        bundle_answer_free(&answer);
     }
     return code;
 }
@@ -250,37 +259,38 @@ pack_attachments(struct packing *p, struct caller *caller, const char *network)
 /* Have the daemon log and sign the package's list, write that list to the drive, and tell the
  * daemon that the package is complete. */
 static int
-pack_list(struct packing *p, struct caller *caller, const char *network, enum images_reason why)
+pack_list(struct packing *packing, struct caller *caller, const char *network,
+          enum images_reason why)
 {
-    struct bundle_answer t;
+    struct bundle_answer answer;
     char path[HOME_IO_PATH_CHARS];
-    json_t *series = json_object_get(p->list, "series");
+    json_t *series = json_object_get(packing->list, "series");
     json_t *args = json_pack(
-        "{s:s,s:O,s:O,s:s}", "network", network, "to", json_object_get(p->wanted, "to"), "leaf",
-        json_object_get(p->wanted, "leaf"), "reason", images_reason_name(why));
+        "{s:s,s:O,s:O,s:s}", "network", network, "to", json_object_get(packing->wanted, "to"),
+        "leaf", json_object_get(packing->wanted, "leaf"), "reason", images_reason_name(why));
     if (why == IMAGES_SHOWN) {
         /* Drop the instance UIDs, for which the list file has no room. */
         for (size_t i = 0; i < json_array_size(series); i++) {
             json_object_del(json_array_get(series, i), "instances");
         }
         json_object_set(args, "series", series);
-        json_object_set(args, "study", json_object_get(p->list, "study"));
+        json_object_set(args, "study", json_object_get(packing->list, "study"));
     }
-    json_object_set(args, "attachments", json_object_get(p->wanted, "attachments"));
+    json_object_set(args, "attachments", json_object_get(packing->wanted, "attachments"));
     json_auto_t *done = json_copy(args);
     json_set_flag(done, "done", true);
-    int code = ask(p->cli, caller, "images-pack", args, (struct view){NULL, 0}, &t);
-    if (code == CLI_YES && t.first.bytes != NULL) {
-        bool good = home_io_path(p->parcel.folder, PARCEL_LIST, path) == STATUS_OK &&
-                    file_write(path, (struct view){t.first.bytes, t.first.count}, 0644, true,
-                               p->error) == STATUS_OK;
-        code = good ? CLI_YES : cli_error(p->cli, CLI_TROUBLE, "%s", p->error);
+    int code = ask(packing->cli, caller, "images-pack", args, (struct view){NULL, 0}, &answer);
+    if (code == CLI_YES && answer.first.bytes != NULL) {
+        bool good = home_io_path(packing->parcel.folder, PARCEL_LIST, path) == STATUS_OK &&
+                    file_write(path, (struct view){answer.first.bytes, answer.first.count},
+                               0644, true, packing->error) == STATUS_OK;
+        code = good ? CLI_YES : cli_error(packing->cli, CLI_TROUBLE, "%s", packing->error);
     }
-    bundle_answer_free(&t);
+    bundle_answer_free(&answer);
     if (code == CLI_YES) {
-        code =
-            ask(p->cli, caller, "images-pack", json_incref(done), (struct view){NULL, 0}, &t);
-        bundle_answer_free(&t);
+        code = ask(packing->cli, caller, "images-pack", json_incref(done),
+                   (struct view){NULL, 0}, &answer);
+        bundle_answer_free(&answer);
     }
     return code;
 }
@@ -295,69 +305,75 @@ may_pass(enum images_reason why)
 }
 
 static void
-say_packed(struct packing *p, enum images_reason why)
+say_packed(struct packing *packing, enum images_reason why)
 {
-    const char *to = json_text(p->wanted, "to");
-    struct cli *cli = p->cli;
+    const char *to = json_text(packing->wanted, "to");
+    struct cli *cli = packing->cli;
     if (cli->json) {
-        cli_answer_new(cli, json_pack("{s:s,s:s,s:I,s:s}", "images_for", to, "folder",
-                                      p->parcel.folder, "images", (json_int_t)p->total,
-                                      "reason", images_reason_name(why)));
+        cli_answer_new(cli,
+                       json_pack("{s:s,s:s,s:I,s:s}", "images_for", to, "folder",
+                                 packing->parcel.folder, "images", (json_int_t)packing->total,
+                                 "reason", images_reason_name(why)));
     } else if (why == IMAGES_SHOWN) {
-        cli_print(cli, _("%s: %zu images for %s\n"), p->parcel.folder, p->total, to);
-    } else if (attachment_count(p->wanted) == 0) {
+        cli_print(cli, _("%s: %zu images for %s\n"), packing->parcel.folder, packing->total,
+                  to);
+    } else if (attachment_count(packing->wanted) == 0) {
         cli_print(cli, _("%s asked for images that cannot be given, and is told why\n"), to);
     }
-    if (attachment_count(p->wanted) > 0) {
-        cli_print(cli, "%s: %zu attachments for %s\n", p->parcel.folder,
-                  attachment_count(p->wanted), to);
+    if (attachment_count(packing->wanted) > 0) {
+        cli_print(cli, "%s: %zu attachments for %s\n", packing->parcel.folder,
+                  attachment_count(packing->wanted), to);
     }
 }
 
 static int
-pack_wanted(struct packing *p, struct caller *caller, const char *folder, const json_t *told)
+pack_wanted(struct packing *packing, struct caller *caller, const char *folder,
+            const json_t *told)
 {
     char name[NETWORK_CHARS_MAX + INSTITUTION_CHARS_MAX + 40];
-    const char *network = json_text(told, "network"), *hex = json_text(p->wanted, "secret");
-    const json_t *question = json_object_get(p->wanted, "question");
-    enum images_reason why = images_reason_find(json_text(p->wanted, "reason"));
+    const char *network = json_text(told, "network"),
+               *hex = json_text(packing->wanted, "secret");
+    const json_t *question = json_object_get(packing->wanted, "question");
+    enum images_reason why = images_reason_find(json_text(packing->wanted, "reason"));
     size_t bytes = 0;
     snprintf(name, sizeof name, "%s.%s" PARCEL_MARK "%.8s", network, json_text(told, "maker"),
-             json_text(p->wanted, "id"));
-    if (home_io_path(folder, name, p->parcel.folder) != STATUS_OK ||
-        sodium_hex2bin(p->parcel.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes, NULL) !=
-            0 ||
-        (mkdir(p->parcel.folder, 0755) != 0 && errno != EEXIST)) {
-        return cli_error(p->cli, CLI_TROUBLE, "write %s: %s", p->parcel.folder,
+             json_text(packing->wanted, "id"));
+    if (home_io_path(folder, name, packing->parcel.folder) != STATUS_OK ||
+        sodium_hex2bin(packing->parcel.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes,
+                       NULL) != 0 ||
+        (mkdir(packing->parcel.folder, 0755) != 0 && errno != EEXIST)) {
+        return cli_error(packing->cli, CLI_TROUBLE, "write %s: %s", packing->parcel.folder,
                          strerror(errno));
     }
-    if (p->archive != NULL) {
-        archive_consult(p->archive, images_ask_own, p->cli);
+    if (packing->archive != NULL) {
+        archive_consult(packing->archive, images_ask_own, packing->cli);
     }
     if (question != NULL) {
-        why = p->archive == NULL ? IMAGES_NO_ARCHIVE
-                                 : archive_list(p->archive, p->http, question, false, &p->list);
-        why = why == IMAGES_SHOWN ? pack_all(p) : why;
+        why = packing->archive == NULL ? IMAGES_NO_ARCHIVE
+                                       : archive_list(packing->archive, packing->http, question,
+                                                      false, &packing->list);
+        why = why == IMAGES_SHOWN ? pack_all(packing) : why;
     }
     int code = CLI_YES;
     if (may_pass(why)) { /* The request stays open for the next USB drive. */
-        (void)rmdir(p->parcel.folder);
-        code = cli_error(p->cli, CLI_NO, "the images for %s do not travel yet: %s",
-                         json_text(p->wanted, "to"),
-                         p->error[0] != '\0' ? p->error : http_trouble(p->http));
-    } else if ((code = pack_attachments(p, caller, network)) == CLI_YES &&
-               (code = pack_list(p, caller, network, why)) == CLI_YES) {
-        say_packed(p, why);
-        long long missing = json_number(json_object_get(p->list, "study"), "missing");
+        (void)rmdir(packing->parcel.folder);
+        code =
+            cli_error(packing->cli, CLI_NO, "the images for %s do not travel yet: %s",
+                      json_text(packing->wanted, "to"),
+                      packing->error[0] != '\0' ? packing->error : http_trouble(packing->http));
+    } else if ((code = pack_attachments(packing, caller, network)) == CLI_YES &&
+               (code = pack_list(packing, caller, network, why)) == CLI_YES) {
+        say_packed(packing, why);
+        long long missing = json_number(json_object_get(packing->list, "study"), "missing");
         if (why == IMAGES_SHOWN && missing > 0) {
             code = cli_error(
-                p->cli, CLI_NO,
+                packing->cli, CLI_NO,
                 "the images for %s are incomplete: the PACS did not deliver %lld files",
-                json_text(p->wanted, "to"), missing);
+                json_text(packing->wanted, "to"), missing);
         }
     }
-    json_decref(p->list);
-    p->list = NULL;
+    json_decref(packing->list);
+    packing->list = NULL;
     return code;
 }
 
@@ -366,34 +382,35 @@ images_pack(struct cli *cli, const char *folder, const char *network, const char
 {
     char error[CONFIG_ERROR_CHARS] = "";
     struct config *config = NULL;
-    struct bundle_answer t;
+    struct bundle_answer answer;
     if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     struct caller *caller = caller_open(cli);
     int worst = ask(cli, caller, "images-wanted",
                     json_pack("{s:s}", "network", network == NULL ? "" : network),
-                    (struct view){NULL, 0}, &t);
-    const json_t *list = json_object_get(t.data, "list");
-    struct packing p = {.cli = cli, .http = json_array_size(list) > 0 ? http_open() : NULL};
-    if (p.http == NULL && json_array_size(list) > 0) {
+                    (struct view){NULL, 0}, &answer);
+    const json_t *list = json_object_get(answer.data, "list");
+    struct packing packing = {.cli = cli,
+                              .http = json_array_size(list) > 0 ? http_open() : NULL};
+    if (packing.http == NULL && json_array_size(list) > 0) {
         worst = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
-    p.archive = p.http == NULL ? NULL : images_connect(cli->home, config);
-    for (size_t i = 0; p.http != NULL && i < json_array_size(list); i++) {
-        p.wanted = json_array_get(list, i);
-        p.error[0] = '\0';
-        p.total = 0;
+    packing.archive = packing.http == NULL ? NULL : images_connect(cli->home, config);
+    for (size_t i = 0; packing.http != NULL && i < json_array_size(list); i++) {
+        packing.wanted = json_array_get(list, i);
+        packing.error[0] = '\0';
+        packing.total = 0;
         if (for_whom == NULL ||
-            text_lists(text_view(for_whom), text_view(json_text(p.wanted, "to")))) {
-            int code = pack_wanted(&p, caller, folder, t.data);
+            text_lists(text_view(for_whom), text_view(json_text(packing.wanted, "to")))) {
+            int code = pack_wanted(&packing, caller, folder, answer.data);
             worst = code > worst ? code : worst;
         }
     }
-    sodium_memzero(&p.parcel, sizeof p.parcel);
-    archive_close(p.archive);
-    http_close(p.http);
-    bundle_answer_free(&t);
+    sodium_memzero(&packing.parcel, sizeof packing.parcel);
+    archive_close(packing.archive);
+    http_close(packing.http);
+    bundle_answer_free(&answer);
     config_free(config);
     caller_close(caller);
     return worst;
@@ -417,7 +434,7 @@ struct taking {
 
 /* Copy a package's images to the folder `to`, skipping those that are already intact there. */
 static int
-copy_images(struct taking *t, const struct parcel *from, const char *to, const char *name)
+copy_images(struct taking *taking, const struct parcel *from, const char *to, const char *name)
 {
     char error[FILE_ERROR_CHARS] = "";
     struct parcel here = *from;
@@ -425,38 +442,38 @@ copy_images(struct taking *t, const struct parcel *from, const char *to, const c
     enum status st = STATUS_OK;
     uint32_t number = 1;
     snprintf(here.folder, sizeof here.folder, "%s", to);
-    for (uint32_t i = 1; i <= t->total; i++) {
+    for (uint32_t i = 1; i <= taking->total; i++) {
         uint64_t bytes = parcel_bytes(from, i);
         wanted += parcel_bytes(&here, i) == bytes ? 0 : bytes;
     }
     if (wanted > left) {
-        return cli_error(t->cli, CLI_TROUBLE,
+        return cli_error(taking->cli, CLI_TROUBLE,
                          "keep the USB drive: the images of %s need %" PRIu64
                          " MB here, and there is room for %" PRIu64 " MB",
                          name, wanted / 1000000 + 1, left / 1000000);
     }
-    for (; st == STATUS_OK && number <= t->total; number++) {
-        progress(t->cli, name, number, t->total, &t->shown_s);
+    for (; st == STATUS_OK && number <= taking->total; number++) {
+        progress(taking->cli, name, number, taking->total, &taking->shown_s);
         if (parcel_open(&here, number, NULL, NULL, error) != STATUS_OK) {
             st = parcel_open(from, number, NULL, to, error);
         }
     }
-    bundle_progress_end(t->cli, &t->shown_s);
+    bundle_progress_end(taking->cli, &taking->shown_s);
     sodium_memzero(&here, sizeof here);
     if (st == STATUS_NOT_FOUND || st == STATUS_CORRUPT) {
         return cli_error(
-            t->cli, CLI_NO,
+            taking->cli, CLI_NO,
             "image %u of %zu from %s is missing or damaged on this USB drive: ask for "
             "them again",
-            (unsigned)number - 1, t->total, name);
+            (unsigned)number - 1, taking->total, name);
     }
     return st == STATUS_OK ? CLI_YES
-                           : cli_error(t->cli, CLI_TROUBLE, "%s",
+                           : cli_error(taking->cli, CLI_TROUBLE, "%s",
                                        error[0] == '\0' ? status_text(st) : error);
 }
 
 static int
-copy_attachments(struct taking *t, const char *from, const char *to, const json_t *told)
+copy_attachments(struct taking *taking, const char *from, const char *to, const json_t *told)
 {
     char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS] = "";
     for (size_t place = 1; place <= attachment_count(told); place++) {
@@ -469,17 +486,17 @@ copy_attachments(struct taking *t, const char *from, const char *to, const json_
         THEN(st, file_write(path, (struct view){bytes, count}, 0600, true, error));
         free(bytes);
         if (!intact) {
-            return cli_error(t->cli, CLI_NO,
+            return cli_error(taking->cli, CLI_NO,
                              "an attachment from %s is missing or damaged on this USB drive: "
                              "request it again",
                              json_text(told, "name"));
         }
         if (st != STATUS_OK) {
-            return cli_error(t->cli, CLI_TROUBLE, "%s", error);
+            return cli_error(taking->cli, CLI_TROUBLE, "%s", error);
         }
     }
     if (attachment_count(told) > 0) {
-        cli_print(t->cli, "%s: %zu attachments arrived; they open from the result\n",
+        cli_print(taking->cli, "%s: %zu attachments arrived; they open from the result\n",
                   json_text(told, "name"), attachment_count(told));
     }
     return CLI_YES;
@@ -488,7 +505,7 @@ copy_attachments(struct taking *t, const char *from, const char *to, const json_
 /* Copy a package into HOME/images.  `told` is the daemon's answer after it checked the
  * package's `list`. */
 static int
-take_parcel(struct taking *t, const char *folder, struct view list, const json_t *told)
+take_parcel(struct taking *taking, const char *folder, struct view list, const json_t *told)
 {
     struct parcel from;
     char to[HOME_IO_PATH_CHARS], path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS] = "",
@@ -499,9 +516,9 @@ take_parcel(struct taking *t, const char *folder, struct view list, const json_t
     snprintf(from.folder, sizeof from.folder, "%s", folder);
     snprintf(inside, sizeof inside, "images/%s", json_text(told, "folder"));
     if (sodium_hex2bin(from.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes, NULL) != 0 ||
-        home_io_path(t->cli->home, inside, to) != STATUS_OK ||
+        home_io_path(taking->cli->home, inside, to) != STATUS_OK ||
         home_io_path(to, PARCEL_LIST, path) != STATUS_OK || !file_make_folders(path)) {
-        return cli_error(t->cli, CLI_TROUBLE, "write %s: %s", to, strerror(errno));
+        return cli_error(taking->cli, CLI_TROUBLE, "write %s: %s", to, strerror(errno));
     }
     bool same = file_read_own(path, LIST_BYTES_MAX, &known, &count, error) == STATUS_OK &&
                 count == list.count && memcmp(known, list.bytes, count) == 0;
@@ -510,28 +527,28 @@ take_parcel(struct taking *t, const char *folder, struct view list, const json_t
         return CLI_YES;
     }
     bool shown = json_says(told, "reason", images_reason_name(IMAGES_SHOWN));
-    t->total = shown ? (size_t)json_number(told, "images") : 0;
+    taking->total = shown ? (size_t)json_number(told, "images") : 0;
     /* Remove the list of any earlier package here, whose images may now be overwritten. */
     (void)unlink(path);
-    int code = copy_images(t, &from, to, name);
-    code = code == CLI_YES ? copy_attachments(t, folder, to, told) : code;
+    int code = copy_images(taking, &from, to, name);
+    code = code == CLI_YES ? copy_attachments(taking, folder, to, told) : code;
     sodium_memzero(&from, sizeof from);
     if (code == CLI_YES && file_write(path, list, 0600, true, error) != STATUS_OK) {
-        code = cli_error(t->cli, CLI_TROUBLE, "%s", error);
+        code = cli_error(taking->cli, CLI_TROUBLE, "%s", error);
     }
     if (code != CLI_YES) {
         return code;
     }
-    if (t->cli->json) {
-        cli_answer_new(t->cli, json_pack("{s:s,s:I,s:O}", "images_of", name, "images",
-                                         (json_int_t)t->total, "reason",
-                                         json_object_get(told, "reason")));
+    if (taking->cli->json) {
+        cli_answer_new(taking->cli, json_pack("{s:s,s:I,s:O}", "images_of", name, "images",
+                                              (json_int_t)taking->total, "reason",
+                                              json_object_get(told, "reason")));
     } else if (shown || attachment_count(told) == 0) {
-        cli_print(t->cli,
+        cli_print(taking->cli,
                   shown ? _("%s: %zu images came; they open from the result, as if it were "
                             "reached\n")
                         : _("%s cannot give images that were asked for; the result says why\n"),
-                  name, t->total);
+                  name, taking->total);
     }
     return code;
 }
@@ -539,16 +556,16 @@ take_parcel(struct taking *t, const char *folder, struct view list, const json_t
 /* Report a package whose writing was interrupted.  Its sender resumes it when it has the drive
  * again. */
 static void
-say_unfinished(const struct taking *t, const char *path, const char *name)
+say_unfinished(const struct taking *taking, const char *path, const char *name)
 {
-    if (strstr(name, t->ours) != NULL) {
+    if (strstr(name, taking->ours) != NULL) {
         return; /* This node is the sender, and resumes the package itself. */
     }
-    if (t->cli->json) {
-        cli_answer_new(t->cli, json_pack("{s:s}", "images_unfinished", path));
+    if (taking->cli->json) {
+        cli_answer_new(taking->cli, json_pack("{s:s}", "images_unfinished", path));
     } else {
         cli_print(
-            t->cli,
+            taking->cli,
             _("%s: these images are not whole yet. Take the USB drive back to the hospital "
               "that writes them, and run huren bundle exchange there again\n"),
             path);
@@ -558,7 +575,7 @@ say_unfinished(const struct taking *t, const char *path, const char *name)
 static void
 look_at(void *ctx, const char *path, const char *name)
 {
-    struct taking *t = ctx;
+    struct taking *taking = ctx;
     struct stat sb;
     char list[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
     uint8_t *bytes = NULL;
@@ -567,33 +584,33 @@ look_at(void *ctx, const char *path, const char *name)
         return;
     }
     if (strstr(name, PARCEL_MARK) == NULL) {
-        if (t->deep < FOLDERS_DEEP) {
-            t->deep++;
-            walk(path, look_at, t);
-            t->deep--;
+        if (taking->deep < FOLDERS_DEEP) {
+            taking->deep++;
+            walk(path, look_at, taking);
+            taking->deep--;
         }
         return;
     }
     if (home_io_path(path, PARCEL_LIST, list) != STATUS_OK || access(list, F_OK) != 0) {
-        say_unfinished(t, path, name);
+        say_unfinished(taking, path, name);
         return;
     }
     struct bundle_answer told = {.data = NULL};
     enum status st = file_read(list, LIST_BYTES_MAX, &bytes, &count, error);
-    int code = st != STATUS_OK ? cli_error(t->cli, CLI_TROUBLE, "%s", error)
-                               : ask(t->cli, t->caller, "images-came", json_object(),
+    int code = st != STATUS_OK ? cli_error(taking->cli, CLI_TROUBLE, "%s", error)
+                               : ask(taking->cli, taking->caller, "images-came", json_object(),
                                      (struct view){bytes, count}, &told);
     if (st == STATUS_OK && code == CLI_YES) {
-        code = take_parcel(t, path, (struct view){bytes, count}, told.data);
-        if (code == CLI_YES && t->clears) {
+        code = take_parcel(taking, path, (struct view){bytes, count}, told.data);
+        if (code == CLI_YES && taking->clears) {
             remove_parcel(path);
         }
     } else if (st == STATUS_OK && code == CLI_NO && json_flag(told.data, "foreign")) {
         code = CLI_YES; /* The package is addressed to another member. */
     } else if (st == STATUS_OK && code == CLI_NO) {
-        code = cli_error(t->cli, CLI_NO, "%s: %s", name, json_text(told.data, "why"));
+        code = cli_error(taking->cli, CLI_NO, "%s: %s", name, json_text(told.data, "why"));
     }
-    t->code = code > t->code ? code : t->code;
+    taking->code = code > taking->code ? code : taking->code;
     bundle_answer_free(&told);
     free(bytes);
 }
@@ -620,16 +637,16 @@ images_take(struct cli *cli, const char *folder, bool clears)
     char here[HOME_IO_PATH_CHARS];
     char error[CONFIG_ERROR_CHARS];
     struct config *config = NULL;
-    struct taking t = {
+    struct taking taking = {
         .cli = cli, .ours = PARCEL_MARK, .caller = caller_open(cli), .clears = clears};
     if (config_read(cli->home, &config, error, sizeof error) == STATUS_OK) {
-        snprintf(t.ours, sizeof t.ours, ".%s" PARCEL_MARK, config->institution);
+        snprintf(taking.ours, sizeof taking.ours, ".%s" PARCEL_MARK, config->institution);
         config_free(config);
     }
     if (home_io_path(cli->home, "images", here) == STATUS_OK) {
         walk(here, drop_old, NULL);
     }
-    walk(folder, look_at, &t);
-    caller_close(t.caller);
-    return t.code;
+    walk(folder, look_at, &taking);
+    caller_close(taking.caller);
+    return taking.code;
 }

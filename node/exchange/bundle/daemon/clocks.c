@@ -14,111 +14,117 @@ static const char NUMBER[] = "ahead", FOUND[] = "ahead-found", MADE[] = "made",
                   REPAIRED[] = "repaired";
 
 static uint64_t
-row_get(const struct network *n, struct store_txn *txn, const char *institution,
+row_get(const struct network *network, struct store_txn *txn, const char *institution,
         const char *row)
 {
     char name[ROW_NAME_CHARS];
     uint64_t value;
     snprintf(name, sizeof name, "%s/%s", institution, row);
     const enum status st =
-        store_kv_get_u64(txn, SPACE_HEARD, text_view(n->name), text_view(name), &value);
+        store_kv_get_u64(txn, SPACE_HEARD, text_view(network->name), text_view(name), &value);
     return st == STATUS_OK ? value : 0;
 }
 
 static enum status
-row_put(const struct network *n, struct store_txn *txn, const char *institution,
+row_put(const struct network *network, struct store_txn *txn, const char *institution,
         const char *row, uint64_t value)
 {
     char name[ROW_NAME_CHARS];
     snprintf(name, sizeof name, "%s/%s", institution, row);
-    return store_kv_put_u64(txn, SPACE_HEARD, text_view(n->name), text_view(name), value);
+    return store_kv_put_u64(txn, SPACE_HEARD, text_view(network->name), text_view(name), value);
 }
 
 enum status
-clocks_note_ahead(struct network *n, struct store_txn *txn, const Hr__State *s)
+clocks_note_ahead(struct network *network, struct store_txn *txn, const Hr__State *state)
 {
-    if (strcmp(s->institution, n->engine->institution) == 0) {
+    if (strcmp(state->institution, network->engine->institution) == 0) {
         return STATUS_OK;
     }
-    TRY(row_put(n, txn, s->institution, NUMBER, s->number));
-    return row_put(n, txn, s->institution, FOUND, (uint64_t)engine_now_ms() / 1000);
+    TRY(row_put(network, txn, state->institution, NUMBER, state->number));
+    return row_put(network, txn, state->institution, FOUND, (uint64_t)engine_now_ms() / 1000);
 }
 
 /* Return the number N of the member's state that was recently refused as dated in the future.
  * Return 0 if there is none, or if a state numbered N + `later` or higher was accepted
  * since. */
 static uint64_t
-refused_number(const struct network *n, struct store_txn *txn, const char *institution,
+refused_number(const struct network *network, struct store_txn *txn, const char *institution,
                uint64_t later)
 {
-    const int64_t found_s = (int64_t)row_get(n, txn, institution, FOUND);
+    const int64_t found_s = (int64_t)row_get(network, txn, institution, FOUND);
     if (engine_now_ms() / 1000 - found_s > COVERAGE_DRIVE_S) {
         return 0;
     }
-    const uint64_t number = row_get(n, txn, institution, NUMBER);
+    const uint64_t number = row_get(network, txn, institution, NUMBER);
     struct bundle_state kept;
-    const bool accepted = bundle_state_glance(txn, n->name, institution, &kept) == STATUS_OK &&
-                          kept.m->number >= number + later;
+    const bool accepted =
+        bundle_state_glance(txn, network->name, institution, &kept) == STATUS_OK &&
+        kept.m->number >= number + later;
     bundle_state_close(&kept);
     return accepted ? 0 : number;
 }
 
 static bool
-clock_went_back(const struct network *n, struct store_txn *txn)
+clock_went_back(const struct network *network, struct store_txn *txn)
 {
-    return (int64_t)row_get(n, txn, "", MADE) > engine_now_ms() / 1000 + CHARTER_SKEW_S_MAX;
+    return (int64_t)row_get(network, txn, "", MADE) >
+           engine_now_ms() / 1000 + CHARTER_SKEW_S_MAX;
 }
 
 enum status
-clocks_say(struct network *n, struct store_txn *txn, struct pb_arena *memory, Hr__State *s)
+clocks_say(struct network *network, struct store_txn *txn, struct pb_arena *memory,
+           Hr__State *state)
 {
-    s->ahead = pb_new_list(memory, &hr__state_ahead__descriptor, AHEAD_MAX);
-    if (s->ahead == NULL) {
+    state->ahead = pb_new_list(memory, &hr__state_ahead__descriptor, AHEAD_MAX);
+    if (state->ahead == NULL) {
         return STATUS_NO_MEMORY;
     }
-    for (size_t i = 0; i < charter_member_count(n->charter) && s->n_ahead < AHEAD_MAX; i++) {
-        Hr__StateAhead *one = s->ahead[s->n_ahead];
-        one->institution = charter_member_at(n->charter, i)->institution;
+    for (size_t i = 0; i < charter_member_count(network->charter) && state->n_ahead < AHEAD_MAX;
+         i++) {
+        Hr__StateAhead *one = state->ahead[state->n_ahead];
+        one->institution = charter_member_at(network->charter, i)->institution;
         /* Keep reporting until a later state is accepted.  The refused one becomes acceptable
          * after some hours even if the clock is still wrong. */
-        one->number = refused_number(n, txn, one->institution, 1);
-        s->n_ahead += one->number != 0;
+        one->number = refused_number(network, txn, one->institution, 1);
+        state->n_ahead += one->number != 0;
     }
-    if (s->number == 1 || clock_went_back(n, txn)) {
-        TRY(row_put(n, txn, "", REPAIRED, s->number));
+    if (state->number == 1 || clock_went_back(network, txn)) {
+        TRY(row_put(network, txn, "", REPAIRED, state->number));
     }
-    return row_put(n, txn, "", MADE, s->at_ms / 1000);
+    return row_put(network, txn, "", MADE, state->at_ms / 1000);
 }
 
 /* Return whether the member says that it refused a state of this node as dated in the future,
  * and this node's clock has not been set back since. */
 static bool
-finds_us_ahead(const struct network *n, struct store_txn *txn, const char *institution)
+finds_us_ahead(const struct network *network, struct store_txn *txn, const char *institution)
 {
-    struct bundle_state s;
+    struct bundle_state state;
     bool ahead = false;
-    if (bundle_state_glance(txn, n->name, institution, &s) == STATUS_OK) {
-        for (size_t i = 0; i < s.m->n_ahead; i++) {
-            ahead |= strcmp(s.m->ahead[i]->institution, n->engine->institution) == 0 &&
-                     s.m->ahead[i]->number >= row_get(n, txn, "", REPAIRED);
+    if (bundle_state_glance(txn, network->name, institution, &state) == STATUS_OK) {
+        for (size_t i = 0; i < state.m->n_ahead; i++) {
+            ahead |=
+                strcmp(state.m->ahead[i]->institution, network->engine->institution) == 0 &&
+                state.m->ahead[i]->number >= row_get(network, txn, "", REPAIRED);
         }
     }
-    bundle_state_close(&s);
-    return ahead && !clock_went_back(n, txn);
+    bundle_state_close(&state);
+    return ahead && !clock_went_back(network, txn);
 }
 
 static void
-inspect(struct network *n, struct store_txn *txn, json_t *status)
+inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
     const char *other = NULL;
     size_t count = 0;
-    for (size_t i = 0; n->charter != NULL && i < charter_member_count(n->charter); i++) {
-        const Hr__MemberRow *m = charter_member_at(n->charter, i);
-        if (m->left[0] == '\0' &&
-            (refused_number(n, txn, m->institution, 0) != 0 ||
-             finds_us_ahead(n, txn, m->institution)) &&
-            engine_coverage(n, txn, m->institution).by_drive) {
-            other = m->institution;
+    for (size_t i = 0; network->charter != NULL && i < charter_member_count(network->charter);
+         i++) {
+        const Hr__MemberRow *member = charter_member_at(network->charter, i);
+        if (member->left[0] == '\0' &&
+            (refused_number(network, txn, member->institution, 0) != 0 ||
+             finds_us_ahead(network, txn, member->institution)) &&
+            engine_coverage(network, txn, member->institution).by_drive) {
+            other = member->institution;
             count++;
         }
     }
@@ -128,7 +134,7 @@ inspect(struct network *n, struct store_txn *txn, json_t *status)
             _("The USB drive shows that the clocks of %s and of this machine differ. Check "
               "this "
               "machine's time and time zone; if they are right, tell that member."),
-            warning_member_name(n->charter, other));
+            warning_member_name(network->charter, other));
     } else if (count > 1) {
         warning_raise(
             status, (struct warning){WARNING_NOW, "clock", "drive", .command = "timedatectl"},

@@ -12,12 +12,12 @@
 
 /* Remember another member's correctly signed state that is dated in the future by this node's
  * clock. */
-MUST_USE enum status clocks_note_ahead(struct network *n, struct store_txn *txn,
-                                       const Hr__State *s);
+MUST_USE enum status clocks_note_ahead(struct network *network, struct store_txn *txn,
+                                       const Hr__State *state);
 
-/* List in the outgoing state `s` up to 16 members whose states were recently refused as dated
- * in the future.  `s` must already have its number and date. */
-MUST_USE enum status clocks_say(struct network *n, struct store_txn *txn,
-                                struct pb_arena *memory, Hr__State *s);
+/* List in the outgoing state `state` up to 16 members whose states were recently refused as
+ * dated in the future.  `state` must already have its number and date. */
+MUST_USE enum status clocks_say(struct network *network, struct store_txn *txn,
+                                struct pb_arena *memory, Hr__State *state);
 
 #endif

@@ -41,9 +41,9 @@ read_patients(struct cli *cli, const struct cli_values *given)
 }
 
 static void
-print_count(struct cli *cli, const json_t *o, const char *name, const char *what)
+print_count(struct cli *cli, const json_t *answer, const char *name, const char *what)
 {
-    long long count = json_number(o, name);
+    long long count = json_number(answer, name);
     if (count > 0) {
         fprintf(cli->out, "  %lld %s\n", count, what);
     }
@@ -51,47 +51,48 @@ print_count(struct cli *cli, const json_t *o, const char *name, const char *what
 
 /* Print what will be or was erased, and what remains. */
 static void
-print_erasure(struct cli *cli, const json_t *o)
+print_erasure(struct cli *cli, const json_t *answer)
 {
-    print_count(cli, o, "results", _("results of this hospital"));
-    print_count(cli, o, "copies", _("results of other hospitals that came here by letter"));
-    print_count(cli, o, "messages", _("messages that wait to be published"));
-    print_count(cli, o, "texts",
+    print_count(cli, answer, "results", _("results of this hospital"));
+    print_count(cli, answer, "copies",
+                _("results of other hospitals that came here by letter"));
+    print_count(cli, answer, "messages", _("messages that wait to be published"));
+    print_count(cli, answer, "texts",
                 _("texts beside entries of the exchange log: who was looked up, notes"));
     print_count(
-        cli, o, "left",
+        cli, answer, "left",
         _("stay for now, because a dispute, a correction or the review of an emergency access "
           "is not settled, or the store is full; the daemon erases them afterwards"));
-    if (json_flag(o, "old_store")) {
+    if (json_flag(answer, "old_store")) {
         cli_print(cli,
                   "  the copy of the store from before the last upgrade, with the way back to "
                   "that release\n");
     }
 
-    own_members_print_hosts(cli, o);
-    JSON_EACH (one, json_object_get(o, "linked")) {
+    own_members_print_hosts(cli, answer);
+    JSON_EACH (one, json_object_get(answer, "linked")) {
         cli_print(
             cli,
             "NOT ERASED: the linked document %s:%s; if it is this patient's, erase it too\n",
             json_text(one, "type"), json_text(one, "value"));
     }
-    JSON_EACH (one, json_object_get(o, "others")) {
+    JSON_EACH (one, json_object_get(answer, "others")) {
         cli_print(cli, "not here: %lld results of %s, which only that hospital can erase\n",
                   (long long)json_number(one, "results"), json_text(one, "name"));
     }
-    JSON_EACH (one, json_object_get(o, "copies_in")) {
+    JSON_EACH (one, json_object_get(answer, "copies_in")) {
         cli_print(cli,
                   "NOT ERASED: other members' copies in %s remain, because that network is no "
                   "longer in config.yaml\n",
                   json_string_value(one));
     }
-    if (json_has_text(o, "only_in")) {
+    if (json_has_text(answer, "only_in")) {
         cli_print(cli,
                   "This deletes only in the network %s. All networks of this node refuse the "
                   "patient's earlier reports after an erasure.\n",
-                  json_text(o, "only_in"));
+                  json_text(answer, "only_in"));
     }
-    JSON_EACH (one, json_object_get(o, "also_in")) {
+    JSON_EACH (one, json_object_get(answer, "also_in")) {
         cli_print(cli,
                   "NOT ERASED: this node also has data of the patient in another network; "
                   "repeat the command with --network %s\n",
@@ -100,7 +101,7 @@ print_erasure(struct cli *cli, const json_t *o)
 
     fprintf(cli->out, "%s\n",
             _("Imported files are not erased. Remove this patient's data from them yourself."));
-    JSON_EACH (one, json_object_get(o, "folders")) {
+    JSON_EACH (one, json_object_get(answer, "folders")) {
         fprintf(cli->out, "  %s\n", json_string_value(one));
     }
 }
@@ -120,10 +121,10 @@ can_ask(const struct cli *cli, const struct cli_values *patients)
 /* Ask the operator about each linked identity document, and add the confirmed ones to the
  * request.  Returns whether any was added. */
 static bool
-add_linked(struct cli *cli, const json_t *args, const json_t *o)
+add_linked(struct cli *cli, const json_t *args, const json_t *answer)
 {
     bool added = false;
-    JSON_EACH (one, json_object_get(o, "linked")) {
+    JSON_EACH (one, json_object_get(answer, "linked")) {
         char question[DIALOGUE_CHARS];
         snprintf(question, sizeof question,
                  json_flag(one, "uncertain")
@@ -161,12 +162,12 @@ confirm_erasure(struct cli *cli, const struct cli_values *patients)
 static json_t *
 call_erase(struct cli *cli, const json_t *args, const char *flag, int *code)
 {
-    json_t *copy = json_copy((json_t *)(uintptr_t)args), *o = NULL;
+    json_t *copy = json_copy((json_t *)(uintptr_t)args), *answer = NULL;
     if (flag != NULL) {
         json_object_set_new(copy, flag, json_true());
     }
-    *code = call_run_read(cli, "erase", copy, &o);
-    return o;
+    *code = call_run_read(cli, "erase", copy, &answer);
+    return answer;
 }
 
 static int
@@ -174,63 +175,63 @@ confirm_and_erase(struct cli *cli, const json_t *args, const struct cli_values *
                   bool dry, bool yes)
 {
     int code;
-    json_t *o = call_erase(cli, args, yes && !dry ? NULL : "look", &code);
-    const bool asks = !yes && !dry && o != NULL && can_ask(cli, patients);
-    if (asks && code == CLI_YES && add_linked(cli, args, o)) {
-        json_decref(o);
-        o = call_erase(cli, args, "look", &code);
+    json_t *answer = call_erase(cli, args, yes && !dry ? NULL : "look", &code);
+    const bool asks = !yes && !dry && answer != NULL && can_ask(cli, patients);
+    if (asks && code == CLI_YES && add_linked(cli, args, answer)) {
+        json_decref(answer);
+        answer = call_erase(cli, args, "look", &code);
     } else if (asks && code == CLI_NO &&
                dialogue_agrees(cli,
                                _("Nothing of this patient is held here. Refuse the patient's "
                                  "earlier reports if they arrive later?"),
                                true)) {
-        json_decref(o);
-        o = call_erase(cli, args, NULL, &code);
+        json_decref(answer);
+        answer = call_erase(cli, args, NULL, &code);
     }
 
     if (code != CLI_YES || dry) {
-        if (o != NULL && cli->json) {
-            cli_answer(cli, o);
-        } else if (code == CLI_NO && json_has_text(o, "other_hosts")) {
-            print_erasure(cli, o);
-        } else if (o != NULL) {
+        if (answer != NULL && cli->json) {
+            cli_answer(cli, answer);
+        } else if (code == CLI_NO && json_has_text(answer, "other_hosts")) {
+            print_erasure(cli, answer);
+        } else if (answer != NULL) {
             cli_print(cli, code == CLI_NO ? "nothing of this patient is held here\n"
                                           : "this would be erased:\n");
-            print_erasure(cli, o);
+            print_erasure(cli, answer);
         }
-        if (code == CLI_NO && json_has_text(o, "entry")) {
+        if (code == CLI_NO && json_has_text(answer, "entry")) {
             cli_error(cli, code,
                       "the erasure is recorded, so earlier reports of this patient will be "
                       "refused; if the number was wrong, undo that with --take-again");
-        } else if (code == CLI_NO && o != NULL && !dry) {
+        } else if (code == CLI_NO && answer != NULL && !dry) {
             cli_error(cli, code,
                       "no erasure was recorded; to refuse earlier reports that arrive later, "
                       "add --yes");
         }
-        json_decref(o);
+        json_decref(answer);
         return code;
     }
 
     if (!yes) {
         if (!cli->json) {
             cli_print(cli, "this will be erased:\n");
-            print_erasure(cli, o);
+            print_erasure(cli, answer);
         }
-        json_decref(o);
+        json_decref(answer);
         if (!confirm_erasure(cli, patients)) {
             return CLI_TROUBLE;
         }
-        o = call_erase(cli, args, NULL, &code);
+        answer = call_erase(cli, args, NULL, &code);
     }
 
-    if (o != NULL && cli->json) {
-        cli_answer(cli, o);
-    } else if (o != NULL && code == CLI_YES) {
+    if (answer != NULL && cli->json) {
+        cli_answer(cli, answer);
+    } else if (answer != NULL && code == CLI_YES) {
         cli_print(cli, "erased; entry %s of the exchange log says so:\n",
-                  json_text(o, "entry"));
-        print_erasure(cli, o);
+                  json_text(answer, "entry"));
+        print_erasure(cli, answer);
     }
-    json_decref(o);
+    json_decref(answer);
     return code;
 }
 

@@ -98,7 +98,7 @@ struct erase_who {
 };
 /* Fill in the patients' pseudonyms and this node's exchange logs.  Fails with STATUS_NO_MEMORY
  * or a status of the store. */
-MUST_USE enum status erase_who_fill(const struct network *n, struct store_txn *txn,
+MUST_USE enum status erase_who_fill(const struct network *network, struct store_txn *txn,
                                     struct erase_who *who);
 void erase_who_free(struct erase_who *who);
 bool erase_is_kept(const struct erase_who *who, uint64_t leaf);
@@ -111,52 +111,53 @@ struct erase_search {
     const char *logged_in; /* the exchange log that records this erasure */
     uint64_t logged;       /* the index of the Erased entry in `logged_in` */
 };
-/* Advance the search by one slice, and erase what it finds unless s->look is set.  Fails with
- * STATUS_NO_MEMORY or a status of the store. */
-MUST_USE enum status erase_some(const struct erase_search *s, struct store_txn *txn,
+/* Advance the search by one slice, and erase what it finds unless search->look is set.  Fails
+ * with STATUS_NO_MEMORY or a status of the store. */
+MUST_USE enum status erase_some(const struct erase_search *search, struct store_txn *txn,
                                 struct erase_state *at);
 
 /* Do a slice of the stage ERASE_RESULTS when there are no pseudonyms to search by: the erasure
  * is by age, or only hashes of the patients' identifiers are known. */
-MUST_USE enum status erase_older_results(const struct erase_search *s, struct store_txn *txn,
-                                         struct erase_state *at);
+MUST_USE enum status erase_older_results(const struct erase_search *search,
+                                         struct store_txn *txn, struct erase_state *at);
 /* Do a slice of the stage ERASE_MESSAGES (erase/daemon/erase_messages.c). */
-MUST_USE enum status erase_messages(const struct erase_search *s, struct store_txn *txn,
+MUST_USE enum status erase_messages(const struct erase_search *search, struct store_txn *txn,
                                     struct erase_state *at);
 
 /* erase_keep_twins adds to who->kept the entries of the same reports under the patient's other
  * identifier. erase_restrict_kept makes other nodes delete their copies of the results in
  * who->kept.  Both are in erase/daemon/kept_results.c. */
-MUST_USE enum status erase_keep_twins(struct network *n, struct store_txn *txn,
+MUST_USE enum status erase_keep_twins(struct network *network, struct store_txn *txn,
                                       struct erase_who *who);
-MUST_USE enum status erase_restrict_kept(struct network *n, struct store_txn *txn,
+MUST_USE enum status erase_restrict_kept(struct network *network, struct store_txn *txn,
                                          struct erase_who *who);
 
 /* These functions tell what an erasure leaves behind (erase/daemon/remainder.c).
  * erase_other_holders lists the other hospitals that publish results of the patient.
  * erase_find_linked lists the patient's linked identity documents that the request did not
  * name. */
-MUST_USE enum status erase_other_holders(const struct network *n, const struct erase_who *who,
-                                         struct store_txn *txn, json_t *list);
-MUST_USE enum status erase_find_linked(struct network *n, struct erase_who *who,
+MUST_USE enum status erase_other_holders(const struct network *network,
+                                         const struct erase_who *who, struct store_txn *txn,
+                                         json_t *list);
+MUST_USE enum status erase_find_linked(struct network *network, struct erase_who *who,
                                        struct store_txn *txn, json_t *linked);
 /* Add to `answer` the list "folders", where the import sources keep the files that they have
  * imported. */
-void erase_add_folders(const struct engine *e, json_t *answer);
+void erase_add_folders(const struct engine *engine, json_t *answer);
 
 /* Start erasing the data that is older than keep_years (erase/daemon/erase.c).  Returns false
  * if the caller must try again later. */
-MUST_USE bool engine_erase_older(struct network *n);
+MUST_USE bool engine_erase_older(struct network *network);
 
 /* On a node that has no daemon and can publish, resume the open erasures that are at least
  * RETAINED_S old.  Resuming sooner could delete a corrected value that is still travelling by
  * USB drive. */
-void engine_erase_overdue(struct network *n);
-bool engine_is_erasing(const struct engine *e);
+void engine_erase_overdue(struct network *network);
+bool engine_is_erasing(const struct engine *engine);
 
 /* Have deleted data, as flagged by the row STORE_WIPE_NAME, overwritten in the store file soon.
  * Without a daemon, that happens when the command ends (erase/daemon/wipe.c). */
-void engine_wipe_soon(struct engine *e);
+void engine_wipe_soon(struct engine *engine);
 
 extern const struct part engine_erase_part;
 
@@ -171,9 +172,9 @@ struct erase_home {
 };
 
 static inline struct erase_home *
-erase_of(const struct engine *e)
+erase_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_erase_part);
+    return engine_state(engine, &engine_erase_part);
 }
 
 #endif

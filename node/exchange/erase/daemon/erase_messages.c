@@ -34,21 +34,21 @@ static char *
 searchable_copy(struct view message, bool all)
 {
     char *text = xmalloc(message.count + 1);
-    size_t n = 0;
+    size_t length = 0;
     for (size_t i = 0; i < message.count; i++) {
-        char c = (char)message.bytes[i];
-        if (c != '\0' && !(all && (c == ' ' || c == '-'))) {
-            text[n++] = (char)(all && c == 'x' ? 'X' : c);
+        char character = (char)message.bytes[i];
+        if (character != '\0' && !(all && (character == ' ' || character == '-'))) {
+            text[length++] = (char)(all && character == 'x' ? 'X' : character);
         }
     }
-    text[n] = '\0';
+    text[length] = '\0';
     return text;
 }
 
 /* Whether `field` is the number of the patient's resident ID card.  Hashes are compared,
  * because after a restore only the hash may be known. */
 static bool
-is_patients_card(const struct seeking *k, char *field)
+is_patients_card(const struct seeking *seeking, char *field)
 {
     enum { CARD_CHARS = 18 };
     static char type[] = "RI";
@@ -57,47 +57,48 @@ is_patients_card(const struct seeking *k, char *field)
         return false;
     }
     const Hr__Identifier id = {.type = type, .value = field};
-    identity_person(k->who->key, &id, person);
-    return erased_has(&k->who->persons, person, sizeof person);
+    identity_person(seeking->who->key, &id, person);
+    return erased_has(&seeking->who->persons, person, sizeof person);
 }
 
 /* Whether a field of `text` is the patient's ID card number, or one of the hospital's own
  * numbers for the patient.  Short fields are ignored, because they may match by chance.  `text`
  * is modified. */
 static bool
-has_own_number(const struct seeking *k, char *text)
+has_own_number(const struct seeking *seeking, char *text)
 {
     static const char between[] = "|^~&\r\n\t,;\"'<>= ";
     bool has = false;
     char *rest = NULL;
     for (char *one = strtok_r(text, between, &rest); !has && one != NULL;
          one = strtok_r(NULL, between, &rest)) {
-        uint64_t number = strlen(one) >= SHORTEST ? numbers_own(&k->context, one) : 0;
+        uint64_t number = strlen(one) >= SHORTEST ? numbers_own(&seeking->context, one) : 0;
         /* A source with its own patient table prefixes its patient numbers with its name
          * (import_own_number). */
         char scoped[256];
-        snprintf(scoped, sizeof scoped, "%.100s/%.150s", k->sender, one);
-        const bool may_be_scoped = number != 0 && k->sender[0] != '\0';
-        const uint64_t of_source = may_be_scoped ? numbers_own(&k->context, scoped) : number;
-        has = is_patients_card(k, one);
-        for (size_t i = 0; !has && number != 0 && i < k->rows->number_count; i++) {
-            has = k->rows->numbers[i] == number || k->rows->numbers[i] == of_source;
+        snprintf(scoped, sizeof scoped, "%.100s/%.150s", seeking->sender, one);
+        const bool may_be_scoped = number != 0 && seeking->sender[0] != '\0';
+        const uint64_t of_source =
+            may_be_scoped ? numbers_own(&seeking->context, scoped) : number;
+        has = is_patients_card(seeking, one);
+        for (size_t i = 0; !has && number != 0 && i < seeking->rows->number_count; i++) {
+            has = seeking->rows->numbers[i] == number || seeking->rows->numbers[i] == of_source;
         }
     }
     return has;
 }
 
 static bool
-text_names_patient(const struct seeking *k, struct view message)
+text_names_patient(const struct seeking *seeking, struct view message)
 {
     bool does = false;
     char *text = searchable_copy(message, true);
-    for (size_t i = 0; !does && i < k->who->named_count; i++) {
-        does = strstr(text, k->who->named[i].value) != NULL;
+    for (size_t i = 0; !does && i < seeking->who->named_count; i++) {
+        does = strstr(text, seeking->who->named[i].value) != NULL;
     }
     free(text);
     text = does ? NULL : searchable_copy(message, false);
-    does = does || has_own_number(k, text);
+    does = does || has_own_number(seeking, text);
     free(text);
     return does;
 }
@@ -105,14 +106,14 @@ text_names_patient(const struct seeking *k, struct view message)
 /* ---- the parsed patient ---- */
 
 static bool
-is_patients_number(const struct seeking *k, const char *value, const char *name)
+is_patients_number(const struct seeking *seeking, const char *value, const char *name)
 {
-    const uint64_t number = numbers_own(&k->context, value);
-    const uint64_t named = known_name_hash(&k->context, name);
-    for (size_t i = 0; i < k->rows->number_count; i++) {
-        if (k->rows->numbers[i] == number) {
-            return strlen(value) >= SHORTEST || named == 0 || k->rows->names[i] == 0 ||
-                   k->rows->names[i] == named;
+    const uint64_t number = numbers_own(&seeking->context, value);
+    const uint64_t named = known_name_hash(&seeking->context, name);
+    for (size_t i = 0; i < seeking->rows->number_count; i++) {
+        if (seeking->rows->numbers[i] == number) {
+            return strlen(value) >= SHORTEST || named == 0 || seeking->rows->names[i] == 0 ||
+                   seeking->rows->names[i] == named;
         }
     }
     return false;
@@ -121,7 +122,7 @@ is_patients_number(const struct seeking *k, const char *value, const char *name)
 /* Whether a parsed patient is the one being erased.  A matching valid identity document
  * decides; a matching local number counts only if no document contradicts it. */
 static bool
-is_patient(const struct seeking *k, const Hr__Patient *patient, const bool *usable)
+is_patient(const struct seeking *seeking, const Hr__Patient *patient, const bool *usable)
 {
     bool by_number = false, is_stranger = false;
     for (size_t i = 0; i < patient->n_identifiers; i++) {
@@ -130,78 +131,84 @@ is_patient(const struct seeking *k, const Hr__Patient *patient, const bool *usab
         /* An unusable identifier may be a local number, or the patient's ID card under an
          * unknown type. */
         if (!usable[i]) {
-            by_number =
-                by_number || text_names_patient(k, text_view(id->value)) ||
-                (import_is_own_number(id) && is_patients_number(k, id->value, patient->name));
+            by_number = by_number || text_names_patient(seeking, text_view(id->value)) ||
+                        (import_is_own_number(id) &&
+                         is_patients_number(seeking, id->value, patient->name));
             continue;
         }
-        identity_person(k->who->key, id, person);
-        if (erased_has(&k->who->persons, person, sizeof person)) {
+        identity_person(seeking->who->key, id, person);
+        if (erased_has(&seeking->who->persons, person, sizeof person)) {
             return true;
         }
-        is_stranger = is_stranger || k->who->named_count == 0;
-        for (size_t d = 0; d < k->who->named_count; d++) {
-            is_stranger = is_stranger || strcmp(k->who->named[d].type, id->type) == 0;
+        is_stranger = is_stranger || seeking->who->named_count == 0;
+        for (size_t d = 0; d < seeking->who->named_count; d++) {
+            is_stranger = is_stranger || strcmp(seeking->who->named[d].type, id->type) == 0;
         }
     }
     return by_number && !is_stranger;
 }
 
 static enum status
-take_report(void *user, const struct imported *n)
+take_report(void *user, const struct imported *imported)
 {
-    struct seeking *k = user;
-    const bool is_named =
-        n != NULL && n->report->patient != NULL && n->report->patient->n_identifiers > 0;
-    k->is_illegible |= !is_named;
-    k->is_hers |= is_named && is_patient(k, n->report->patient, n->usable);
-    k->is_hers |= is_named && n->old != NULL && is_patient(k, n->old->patient, n->old->usable);
+    struct seeking *seeking = user;
+    const bool is_named = imported != NULL && imported->report->patient != NULL &&
+                          imported->report->patient->n_identifiers > 0;
+    seeking->is_illegible |= !is_named;
+    seeking->is_hers |=
+        is_named && is_patient(seeking, imported->report->patient, imported->usable);
+    seeking->is_hers |= is_named && imported->old != NULL &&
+                        is_patient(seeking, imported->old->patient, imported->old->usable);
     return STATUS_OK;
 }
 
 static enum status
-take_problem(void *user, const struct problem *p)
+take_problem(void *user, const struct problem *problem)
 {
-    return p->kind == PROBLEM_WARNING ? STATUS_OK : take_report(user, p->legible);
+    return problem->kind == PROBLEM_WARNING ? STATUS_OK : take_report(user, problem->legible);
 }
 
 /* Load the code map and source profiles for parsing messages.  Damage to them must not stop an
  * erasure, which then falls back on a text search. */
 static enum status
-load_map_and_profiles(const struct engine *e, struct erase_who *who)
+load_map_and_profiles(const struct engine *engine, struct erase_who *who)
 {
-    const struct catalog_texts *tables = policy_set_catalog_texts(e->policy);
+    const struct catalog_texts *tables = policy_set_catalog_texts(engine->policy);
     char path[HOME_IO_PATH_CHARS], why[FILE_ERROR_CHARS];
     struct codemap_error error;
     uint8_t *bytes = NULL;
     size_t count = 0;
     TRY(codemap_new(tables->items, tables->names, &who->map));
-    TRY(home_io_path(e->path, "codemap.csv", path));
+    TRY(home_io_path(engine->path, "codemap.csv", path));
     enum status st = file_read(path, IMPORT_FILE_BYTES_MAX, &bytes, &count, why);
     THEN(st, codemap_add(who->map, (struct view){bytes, count}, &error));
     free(bytes);
-    const bool lacks_memory = st == STATUS_NO_MEMORY ||
-                              profiles_read(e->path, &who->profiles, why) == STATUS_NO_MEMORY;
+    const bool lacks_memory =
+        st == STATUS_NO_MEMORY ||
+        profiles_read(engine->path, &who->profiles, why) == STATUS_NO_MEMORY;
     return lacks_memory ? STATUS_NO_MEMORY : STATUS_OK;
 }
 
 static bool
-match_message(struct seeking *k, struct view message)
+match_message(struct seeking *seeking, struct view message)
 {
-    THEN(k->status, k->who->map == NULL ? load_map_and_profiles(k->engine, k->who) : STATUS_OK);
-    const struct import_options options = {.map = k->who->map,
-                                           .profiles = &k->who->profiles,
-                                           .sender = k->sender[0] == '\0' ? NULL : k->sender,
-                                           .institution = k->who->member,
-                                           .offset_min = k->engine->config->zone_min,
-                                           .today = IDENTIFIER_ANY_DAY};
-    const struct import_handler handler = {k, take_report, take_problem, NULL};
+    THEN(seeking->status, seeking->who->map == NULL
+                              ? load_map_and_profiles(seeking->engine, seeking->who)
+                              : STATUS_OK);
+    const struct import_options options = {
+        .map = seeking->who->map,
+        .profiles = &seeking->who->profiles,
+        .sender = seeking->sender[0] == '\0' ? NULL : seeking->sender,
+        .institution = seeking->who->member,
+        .offset_min = seeking->engine->config->zone_min,
+        .today = IDENTIFIER_ANY_DAY};
+    const struct import_handler handler = {seeking, take_report, take_problem, NULL};
     struct import_counts counts = {0};
-    k->is_hers = k->is_illegible = false;
-    THEN(k->status,
-         reader_import(k->engine->path, &options, "quarantine", message, &handler, &counts));
-    const bool is_parsed = !k->is_illegible && counts.reports + counts.refused > 0;
-    return k->is_hers || (!is_parsed && text_names_patient(k, message));
+    seeking->is_hers = seeking->is_illegible = false;
+    THEN(seeking->status, reader_import(seeking->engine->path, &options, "quarantine", message,
+                                        &handler, &counts));
+    const bool is_parsed = !seeking->is_illegible && counts.reports + counts.refused > 0;
+    return seeking->is_hers || (!is_parsed && text_names_patient(seeking, message));
 }
 
 /* ---- removing the patient from a message ---- */
@@ -226,11 +233,11 @@ next_patient(const uint8_t *message, size_t bytes, size_t at)
 static size_t
 cut_patient_from_message(void *ctx, const char *sender, uint8_t *message, size_t bytes)
 {
-    struct seeking *k = ctx;
-    k->sender = sender;
+    struct seeking *seeking = ctx;
+    seeking->sender = sender;
     const size_t header = next_patient(message, bytes, 0);
     if (next_patient(message, bytes, header) == bytes) {
-        return match_message(k, (struct view){message, bytes}) ? 0 : bytes;
+        return match_message(seeking, (struct view){message, bytes}) ? 0 : bytes;
     }
     uint8_t *one = xmalloc(bytes);
     memcpy(one, message, header);
@@ -238,7 +245,7 @@ cut_patient_from_message(void *ctx, const char *sender, uint8_t *message, size_t
     for (size_t at = header, end; at < bytes; at = end) {
         end = next_patient(message, bytes, at);
         memcpy(one + header, message + at, end - at);
-        if (!match_message(k, (struct view){one, header + end - at})) {
+        if (!match_message(seeking, (struct view){one, header + end - at})) {
             memmove(message + kept, message + at, end - at);
             kept += end - at;
         }
@@ -252,11 +259,11 @@ cut_patient_from_message(void *ctx, const char *sender, uint8_t *message, size_t
 static size_t
 entry_bytes_to_keep(void *ctx, const char *sender, uint8_t *text, size_t bytes)
 {
-    struct seeking *k = ctx;
+    struct seeking *seeking = ctx;
     const size_t line = strcspn((const char *)text, "\n") + 1;
-    k->sender = sender;
-    const bool is_hers = text_names_patient(k, (struct view){text, line}) ||
-                         match_message(k, (struct view){text + line, bytes - line});
+    seeking->sender = sender;
+    const bool is_hers = text_names_patient(seeking, (struct view){text, line}) ||
+                         match_message(seeking, (struct view){text + line, bytes - line});
     return is_hers ? 0 : bytes;
 }
 
@@ -277,28 +284,30 @@ is_patients_queued_report(void *ctx, const Hr__Patient *patient, const json_t *n
 }
 
 enum status
-erase_messages(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
+erase_messages(const struct erase_search *search, struct store_txn *txn, struct erase_state *at)
 {
-    struct seeking seeking = {.engine = s->network->engine,
-                              .context = *engine_publish_context(s->network),
-                              .who = s->who,
+    struct seeking seeking = {.engine = search->network->engine,
+                              .context = *engine_publish_context(search->network),
+                              .who = search->who,
                               .rows = &at->rows};
-    publish_act_for(&seeking.context, s->who->member);
-    const bool old = s->who->older_s != 0;
-    struct quarantine_erasure x = {.before_s = old ? s->who->older_s : s->who->at_s + 1,
-                                   .spare = old ? NULL : cut_patient_from_message,
-                                   .ctx = &seeking,
-                                   .member = old ? NULL : s->who->member,
-                                   .look = s->look};
+    publish_act_for(&seeking.context, search->who->member);
+    const bool old = search->who->older_s != 0;
+    struct quarantine_erasure erasure = {.before_s =
+                                             old ? search->who->older_s : search->who->at_s + 1,
+                                         .spare = old ? NULL : cut_patient_from_message,
+                                         .ctx = &seeking,
+                                         .member = old ? NULL : search->who->member,
+                                         .look = search->look};
 
     bool over = false;
-    enum status st = engine_quarantine_erase(s->network->engine, txn, &x, at->message,
-                                             &at->message_bytes, &at->counts.messages, &over);
+    enum status st =
+        engine_quarantine_erase(search->network->engine, txn, &erasure, at->message,
+                                &at->message_bytes, &at->counts.messages, &over);
     if (over) {
-        x.spare = old ? NULL : entry_bytes_to_keep;
-        THEN(st, outbox_erase(s->network->engine, txn, &x,
+        erasure.spare = old ? NULL : entry_bytes_to_keep;
+        THEN(st, outbox_erase(search->network->engine, txn, &erasure,
                               old ? NULL : is_patients_queued_report, &at->counts.messages));
-        THEN(st, worklist_erase(s->network, txn, &x, &at->counts.messages));
+        THEN(st, worklist_erase(search->network, txn, &erasure, &at->counts.messages));
     }
 
     at->place = over ? ERASE_SIGHTINGS : ERASE_MESSAGES;

@@ -24,14 +24,14 @@ time_of(const struct ledger_row *row)
 /* An entry that peers returned after a restore has no ledger row.  It has expired if the day in
  * its label, or the restore itself, lies before `oldest_s`. */
 static enum status
-is_returned_expired(const struct network *n, struct store_txn *txn, uint64_t leaf,
+is_returned_expired(const struct network *network, struct store_txn *txn, uint64_t leaf,
                     int64_t oldest_s, bool *is)
 {
     struct ledger_entry entry;
     int64_t restored_s;
-    TRY(ledger_entry(txn, n->pub.id, leaf, &entry));
-    TRY(returned_replayed_at(txn, n->name, &restored_s));
-    *is = ledger_entry_is_expired(&entry, n->ledger_key, oldest_s) ||
+    TRY(ledger_entry(txn, network->pub.id, leaf, &entry));
+    TRY(returned_replayed_at(txn, network->name, &restored_s));
+    *is = ledger_entry_is_expired(&entry, network->ledger_key, oldest_s) ||
           (restored_s != 0 && restored_s < oldest_s);
     return STATUS_OK;
 }
@@ -40,34 +40,35 @@ is_returned_expired(const struct network *n, struct store_txn *txn, uint64_t lea
  * entry does not name its patient, but the journal lists the results whose erasure was
  * postponed, and their later versions are erased with them. */
 static enum status
-is_returned_kept(const struct erase_search *s, struct store_txn *txn, uint64_t leaf, bool *is)
+is_returned_kept(const struct erase_search *search, struct store_txn *txn, uint64_t leaf,
+                 bool *is)
 {
-    while (leaf >= s->who->size) {
+    while (leaf >= search->who->size) {
         struct ledger_entry entry;
-        TRY(ledger_entry(txn, s->network->pub.id, leaf, &entry));
+        TRY(ledger_entry(txn, search->network->pub.id, leaf, &entry));
         if (entry.follows >= leaf) {
             break;
         }
         leaf = entry.follows;
     }
-    *is = erase_is_kept(s->who, leaf);
+    *is = erase_is_kept(search->who, leaf);
     return STATUS_OK;
 }
 
 /* Set *does to whether the erasure covers the leaf at->entry. */
 static enum status
-check_leaf_covered(const struct erase_search *s, struct store_txn *txn, struct erase_state *at,
-                   bool *does)
+check_leaf_covered(const struct erase_search *search, struct store_txn *txn,
+                   struct erase_state *at, bool *does)
 {
-    const struct erase_who *who = s->who;
+    const struct erase_who *who = search->who;
     struct ledger_row row;
-    enum status st = ledger_get(txn, s->network->pub.id, at->entry, &row);
+    enum status st = ledger_get(txn, search->network->pub.id, at->entry, &row);
     *does = false;
     if (st == STATUS_NOT_FOUND && who->older_s != 0) {
-        return is_returned_expired(s->network, txn, at->entry, who->older_s, does);
+        return is_returned_expired(search->network, txn, at->entry, who->older_s, does);
     }
     if (st == STATUS_NOT_FOUND && who->kept_count > 0) {
-        return is_returned_kept(s, txn, at->entry, does);
+        return is_returned_kept(search, txn, at->entry, does);
     }
     if (st != STATUS_OK || row.what == PUBLISH_WITHDRAW || row.type == LEDGER_ERASED) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -75,7 +76,7 @@ check_leaf_covered(const struct erase_search *s, struct store_txn *txn, struct e
     if (who->older_s != 0) {
         *does = time_of(&row) != 0 && time_of(&row) < who->older_s;
     } else if (erased_has(&who->persons, row.person, HANDLE_BYTES)) {
-        st = erased_takes(txn, s->network->pub.id, row.leaf, who->lifted ? 0 : who->at_s,
+        st = erased_takes(txn, search->network->pub.id, row.leaf, who->lifted ? 0 : who->at_s,
                           who->size, does);
         at->later = at->later || !*does;
     }
@@ -85,40 +86,42 @@ check_leaf_covered(const struct erase_search *s, struct store_txn *txn, struct e
 /* Set *due if the leaf at->entry is to be erased now.  For a leaf that the erasure covers,
  * *stands tells whether the result is current. */
 static enum status
-check_leaf_due(const struct erase_search *s, struct store_txn *txn, struct erase_state *at,
+check_leaf_due(const struct erase_search *search, struct store_txn *txn, struct erase_state *at,
                bool *due, bool *stands)
 {
     bool gone = true, needed = false;
     *stands = false;
-    enum status st = check_leaf_covered(s, txn, at, due);
-    st = st == STATUS_OK && *due ? erased_is(txn, s->network->pub.id, at->entry, &gone, stands)
-                                 : st;
-    st = st == STATUS_OK && !gone
-             ? retained_is_needed(s->network, txn, at->entry, NULL, &needed)
+    enum status st = check_leaf_covered(search, txn, at, due);
+    st = st == STATUS_OK && *due
+             ? erased_is(txn, search->network->pub.id, at->entry, &gone, stands)
              : st;
-    at->counts.left += needed && *stands && s->who->older_s == 0;
+    st = st == STATUS_OK && !gone
+             ? retained_is_needed(search->network, txn, at->entry, NULL, &needed)
+             : st;
+    at->counts.left += needed && *stands && search->who->older_s == 0;
     *due = !gone && !needed;
     return st;
 }
 
 enum status
-erase_older_results(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
+erase_older_results(const struct erase_search *search, struct store_txn *txn,
+                    struct erase_state *at)
 {
     int64_t until_ms = net_time_ms() + SLICE_MS;
     uint64_t leaves[AT_ONCE];
     size_t count = 0;
 
-    struct publisher *p;
+    struct publisher *publisher;
     struct store_log log;
-    enum status st = store_log_get(txn, s->network->pub.id, &log);
+    enum status st = store_log_get(txn, search->network->pub.id, &log);
 
     while (st == STATUS_OK && at->entry < log.indexed_to && count < AT_ONCE &&
            net_time_ms() < until_ms) {
         bool old, stands;
-        st = check_leaf_due(s, txn, at, &old, &stands);
+        st = check_leaf_due(search, txn, at, &old, &stands);
         at->counts.results += old && stands;
         at->outdated |= old && !stands;
-        if (old && !s->look) {
+        if (old && !search->look) {
             leaves[count++] = at->entry;
         }
         at->entry++;
@@ -126,11 +129,11 @@ erase_older_results(const struct erase_search *s, struct store_txn *txn, struct 
 
     if (st == STATUS_OK && count > 0) {
 
-        st = engine_publisher(s->network, txn, &p);
-        THEN(st, erased_results(p, leaves, count,
-                                s->who->older_s != 0 ? REASON_TOO_OLD : REASON_ERASED,
+        st = engine_publisher(search->network, txn, &publisher);
+        THEN(st, erased_results(publisher, leaves, count,
+                                search->who->older_s != 0 ? REASON_TOO_OLD : REASON_ERASED,
                                 engine_now_ms() / 1000));
-        s->network->pub.dirty = true;
+        search->network->pub.dirty = true;
     }
     at->place = at->entry >= log.indexed_to ? ERASE_ROWS : ERASE_RESULTS;
     at->entry = at->place == ERASE_ROWS ? 0 : at->entry;

@@ -37,21 +37,21 @@ by_bytes(const void *a, const void *b)
 static int
 by_age(const void *a, const void *b)
 {
-    uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-    return (x > y) - (x < y);
+    uint32_t one = *(const uint32_t *)a, other = *(const uint32_t *)b;
+    return (one > other) - (one < other);
 }
 
 /* Append to who->tokens the pseudonyms of one identifier, for every quarter and network key. */
 static enum status
-add_tokens(const struct network *n, const char *type, const char *value, struct erase_who *who,
-           size_t *room)
+add_tokens(const struct network *network, const char *type, const char *value,
+           struct erase_who *who, size_t *room)
 {
     uint16_t today = 0;
     enum status st = token_day_of_ms(engine_now_ms(), &today);
     uint32_t last = token_quarter_of_day(today) + 1;
-    for (size_t i = 0; st == STATUS_OK && i < n->epoch_count; i++) {
+    for (size_t i = 0; st == STATUS_OK && i < network->epoch_count; i++) {
         struct patient_keys keys;
-        st = token_patient_keys(&n->epochs[i], type, value, &keys);
+        st = token_patient_keys(&network->epochs[i], type, value, &keys);
         for (uint32_t q = token_quarter_of_day(0); st == STATUS_OK && q <= last; q++) {
             list_grow(&who->tokens, room, who->token_count + 1, sizeof *who->tokens);
             token_make(&keys, q, &who->tokens[who->token_count++]);
@@ -62,23 +62,23 @@ add_tokens(const struct network *n, const char *type, const char *value, struct 
 }
 
 enum status
-erase_who_fill(const struct network *n, struct store_txn *txn, struct erase_who *who)
+erase_who_fill(const struct network *network, struct store_txn *txn, struct erase_who *who)
 {
     char at[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log log;
-    struct origin o;
+    struct origin origin;
     size_t room = 0, log_room = 0;
     enum status st = STATUS_OK;
 
     for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
-        st = add_tokens(n, who->named[i].type, who->named[i].value, who, &room);
+        st = add_tokens(network, who->named[i].type, who->named[i].value, who, &room);
     }
     for (size_t i = 0; st == STATUS_OK && i < who->persons.count; i++) {
         patients_want(&who->search, patients_tag_of_person(who->persons.at[i]));
     }
 
-    while (st == STATUS_OK &&
-           (st = logwalk_next(txn, n->name, ORIGIN_EXCH, at, &log, &o)) == STATUS_OK) {
+    while (st == STATUS_OK && (st = logwalk_next(txn, network->name, ORIGIN_EXCH, at, &log,
+                                                 &origin)) == STATUS_OK) {
         if ((log.flags & STORE_LOG_OWN) == 0) {
             continue;
         }
@@ -108,7 +108,7 @@ erase_who_free(struct erase_who *who)
 
 /* The own results and the copies that were found under one pseudonym. */
 struct under {
-    const struct erase_search *s;
+    const struct erase_search *search;
     struct store_txn *txn;
     struct erase_counts *counts;
     bool *later;
@@ -125,51 +125,53 @@ struct under {
 };
 
 static enum status
-take_own(struct under *u, uint64_t leaf)
+take_own(struct under *under, uint64_t leaf)
 {
     bool own, gone, stands, needed = false;
-    TRY(ledger_is_of(u->txn, u->s->network->pub.id, leaf, u->s->who->member, &own));
+    TRY(ledger_is_of(under->txn, under->search->network->pub.id, leaf,
+                     under->search->who->member, &own));
     if (!own) {
         return STATUS_OK;
     }
 
-    enum status st = erased_is(u->txn, u->s->network->pub.id, leaf, &gone, &stands);
+    enum status st =
+        erased_is(under->txn, under->search->network->pub.id, leaf, &gone, &stands);
     if (st != STATUS_OK || gone) {
         return st;
     }
 
     bool takes = false;
-    const struct erase_who *who = u->s->who;
-    st = erased_takes(u->txn, u->s->network->pub.id, leaf, who->lifted ? 0 : who->at_s,
-                      who->size, &takes);
+    const struct erase_who *who = under->search->who;
+    st = erased_takes(under->txn, under->search->network->pub.id, leaf,
+                      who->lifted ? 0 : who->at_s, who->size, &takes);
     if (st != STATUS_OK || !takes) {
-        *u->later = true;
+        *under->later = true;
         return st;
     }
 
-    st = retained_is_needed(u->s->network, u->txn, leaf, NULL, &needed);
-    if (needed && stands && u->s->look) {
-        erase_keep(u->s->who, leaf);
+    st = retained_is_needed(under->search->network, under->txn, leaf, NULL, &needed);
+    if (needed && stands && under->search->look) {
+        erase_keep(under->search->who, leaf);
     }
-    const bool is_unindexed = !u->s->look && leaf >= u->indexed_to;
-    u->counts->left += (needed && stands) || is_unindexed;
+    const bool is_unindexed = !under->search->look && leaf >= under->indexed_to;
+    under->counts->left += (needed && stands) || is_unindexed;
     needed = needed || is_unindexed;
-    u->counts->results += stands && !needed;
-    if (!needed && !u->s->look) {
-        u->own[u->own_count++] = leaf;
+    under->counts->results += stands && !needed;
+    if (!needed && !under->search->look) {
+        under->own[under->own_count++] = leaf;
     }
     return st;
 }
 
 /* Delete the images of a result that arrived by USB drive. */
 static void
-drop_images(const struct network *n, struct store_txn *txn, uint32_t log, uint64_t leaf)
+drop_images(const struct network *network, struct store_txn *txn, uint32_t log, uint64_t leaf)
 {
     struct store_log row;
     char origin[ORIGIN_CHARS_MAX + 1] = "";
     if (store_log_get(txn, log, &row) == STATUS_OK) {
         memcpy(origin, row.origin.bytes, row.origin.count);
-        parts_erase(n, origin, leaf);
+        parts_erase(network, origin, leaf);
     }
 }
 
@@ -178,26 +180,26 @@ drop_images(const struct network *n, struct store_txn *txn, uint32_t log, uint64
  * unless this hospital has left and would never learn of that.  In other modes the copy came by
  * letter, or remains from an earlier mode. */
 static enum status
-take_copy(struct under *u, uint32_t log, uint64_t leaf)
+take_copy(struct under *under, uint32_t log, uint64_t leaf)
 {
-    const struct network *n = u->s->network;
+    const struct network *network = under->search->network;
     struct charter_settings settings = {0};
-    if (!u->s->look) {
-        drop_images(n, u->txn, log, leaf);
+    if (!under->search->look) {
+        drop_images(network, under->txn, log, leaf);
     }
-    if (n->charter != NULL) {
-        charter_settings(n->charter, &settings);
+    if (network->charter != NULL) {
+        charter_settings(network->charter, &settings);
     }
-    enum status st = settings.replication == CHARTER_FULL && !n->left
+    enum status st = settings.replication == CHARTER_FULL && !network->left
                          ? STATUS_NOT_FOUND
-                         : store_record_has(u->txn, log, leaf);
+                         : store_record_has(under->txn, log, leaf);
     if (st != STATUS_OK) {
         return none_is_fine(st);
     }
-    u->counts->copies++;
-    if (!u->s->look) {
-        u->copies[u->copy_count].log = log;
-        u->copies[u->copy_count++].leaf = leaf;
+    under->counts->copies++;
+    if (!under->search->look) {
+        under->copies[under->copy_count].log = log;
+        under->copies[under->copy_count++].leaf = leaf;
     }
     return STATUS_OK;
 }
@@ -205,15 +207,16 @@ take_copy(struct under *u, uint32_t log, uint64_t leaf)
 static bool
 take_hit(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct under *u = ctx;
-    u->status = log == u->s->network->pub.id ? take_own(u, leaf) : take_copy(u, log, leaf);
-    return u->status == STATUS_OK && u->own_count < ERASED_AT_ONCE &&
-           u->copy_count < ERASED_AT_ONCE;
+    struct under *under = ctx;
+    under->status = log == under->search->network->pub.id ? take_own(under, leaf)
+                                                          : take_copy(under, log, leaf);
+    return under->status == STATUS_OK && under->own_count < ERASED_AT_ONCE &&
+           under->copy_count < ERASED_AT_ONCE;
 }
 
 static enum status
-drop_copy(const struct network *n, const char *member, struct store_txn *txn, uint32_t log,
-          uint64_t leaf)
+drop_copy(const struct network *network, const char *member, struct store_txn *txn,
+          uint32_t log, uint64_t leaf)
 {
     char origin[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log row;
@@ -221,61 +224,65 @@ drop_copy(const struct network *n, const char *member, struct store_txn *txn, ui
     memcpy(origin, row.origin.bytes, row.origin.count);
     TRY(none_is_fine(store_record_drop(txn, log, leaf)));
     TRY(none_is_fine(store_salt_drop(txn, log, leaf)));
-    return none_is_fine(waiting_leaf_drop(txn, n->name, member, origin, leaf));
+    return none_is_fine(waiting_leaf_drop(txn, network->name, member, origin, leaf));
 }
 
 static enum status
-erase_results_slice(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
+erase_results_slice(const struct erase_search *search, struct store_txn *txn,
+                    struct erase_state *at)
 {
     int64_t until_ms = net_time_ms() + SLICE_MS;
-    struct publisher *p;
+    struct publisher *publisher;
 
     struct store_log log = {.indexed_to = 0};
-    enum status st = none_is_fine(store_log_get(txn, s->network->pub.id, &log));
-    while (st == STATUS_OK && at->token < s->who->token_count && net_time_ms() < until_ms) {
-        struct under u = {.s = s,
-                          .txn = txn,
-                          .counts = &at->counts,
-                          .later = &at->later,
-                          .indexed_to = log.indexed_to};
-        st = store_index_find(txn, s->who->tokens[at->token].bytes, take_hit, &u);
-        st = st == STATUS_OK ? u.status : st;
-        for (size_t i = 0; st == STATUS_OK && i < u.copy_count; i++) {
-            st = drop_copy(s->network, s->who->member, txn, u.copies[i].log, u.copies[i].leaf);
+    enum status st = none_is_fine(store_log_get(txn, search->network->pub.id, &log));
+    while (st == STATUS_OK && at->token < search->who->token_count &&
+           net_time_ms() < until_ms) {
+        struct under under = {.search = search,
+                              .txn = txn,
+                              .counts = &at->counts,
+                              .later = &at->later,
+                              .indexed_to = log.indexed_to};
+        st = store_index_find(txn, search->who->tokens[at->token].bytes, take_hit, &under);
+        st = st == STATUS_OK ? under.status : st;
+        for (size_t i = 0; st == STATUS_OK && i < under.copy_count; i++) {
+            st = drop_copy(search->network, search->who->member, txn, under.copies[i].log,
+                           under.copies[i].leaf);
         }
-        if (st == STATUS_OK && u.own_count > 0) {
+        if (st == STATUS_OK && under.own_count > 0) {
 
-            st = engine_publisher_for(s->network, s->who->member, txn, &p);
-            THEN(st,
-                 erased_results(p, u.own, u.own_count, REASON_ERASED, engine_now_ms() / 1000));
-            s->network->pub.dirty = true;
+            st = engine_publisher_for(search->network, search->who->member, txn, &publisher);
+            THEN(st, erased_results(publisher, under.own, under.own_count, REASON_ERASED,
+                                    engine_now_ms() / 1000));
+            search->network->pub.dirty = true;
         }
         /* Stay on this pseudonym if a batch was full, because it may have more hits. */
-        at->token += u.own_count < ERASED_AT_ONCE && u.copy_count < ERASED_AT_ONCE;
+        at->token += under.own_count < ERASED_AT_ONCE && under.copy_count < ERASED_AT_ONCE;
     }
-    at->place = at->token == s->who->token_count ? ERASE_ROWS : ERASE_RESULTS;
+    at->place = at->token == search->who->token_count ? ERASE_ROWS : ERASE_RESULTS;
     return st;
 }
 
 /* ---- what the sources remember ---- */
 
 static enum status
-erase_sightings_slice(const struct erase_search *s, struct store_txn *txn,
+erase_sightings_slice(const struct erase_search *search, struct store_txn *txn,
                       struct erase_state *at)
 {
-    struct source_register r = {.txn = txn, .network = s->network->name};
+    struct source_register sources = {.txn = txn, .network = search->network->name};
     uint64_t patients[ERASED_NUMBERS_MAX + ERASED_PERSONS_MAX];
     size_t count = at->rows.number_count;
-    if (s->look) {
+    if (search->look) {
         at->place = ERASE_TEXTS;
         return STATUS_OK;
     }
     memcpy(patients, at->rows.numbers, count * sizeof *patients);
-    for (size_t i = 0; i < s->who->persons.count; i++) {
-        patients[count++] = get_be64(s->who->persons.at[i]);
+    for (size_t i = 0; i < search->who->persons.count; i++) {
+        patients[count++] = get_be64(search->who->persons.at[i]);
     }
-    TRY(engine_publisher_for(s->network, s->who->member, txn, &r.publisher));
-    const enum status st = register_erase(&r, patients, count, s->who->older_s, at->sighting);
+    TRY(engine_publisher_for(search->network, search->who->member, txn, &sources.publisher));
+    const enum status st =
+        register_erase(&sources, patients, count, search->who->older_s, at->sighting);
     at->place = st == STATUS_NOT_FOUND ? ERASE_TEXTS : ERASE_SIGHTINGS;
     return none_is_fine(st);
 }
@@ -284,36 +291,38 @@ erase_sightings_slice(const struct erase_search *s, struct store_txn *txn,
 
 /* An entry of one of our logs, and what is kept beside it. */
 struct reading_text {
-    const struct erase_search *s;
+    const struct erase_search *search;
     struct store_txn *txn;
     uint32_t log;
     uint64_t entry;
-    const Hr__ExchEntry *e;
+    const Hr__ExchEntry *exchange;
     const Hr__Kept *kept;
     const uint8_t *salt;
     bool later; /* the entry was written after the erasure was requested */
 };
 
 static bool
-is_patient(const struct reading_text *r)
+is_patient(const struct reading_text *text)
 {
-    const struct erase_who *who = r->s->who;
+    const struct erase_who *who = text->search->who;
     uint8_t person[HANDLE_BYTES], question[SHORT_HASH_BYTES];
     bool is = false;
-    if (r->kept->value[0] != '\0') {
-        const Hr__Identifier id = {.type = r->kept->type, .value = r->kept->value};
+    if (text->kept->value[0] != '\0') {
+        const Hr__Identifier id = {.type = text->kept->type, .value = text->kept->value};
         identity_person(who->key, &id, person);
         return erased_has(&who->persons, person, sizeof person);
     }
     /* The first release kept only the salt of a question, so recompute the question's hash with
      * each of the patient's identifiers. */
-    const Hr__Decided *d =
-        r->e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED ? r->e->decided : NULL;
-    for (size_t i = 0; d != NULL && exch_is_old(d) && !is && i < who->named_count; i++) {
-        const char *const items[] = {d->item};
-        kept_question(r->salt, who->named[i].type, who->named[i].value, items, 1, question);
-        is = d->question.len == sizeof question &&
-             memcmp(d->question.data, question, sizeof question) == 0;
+    const Hr__Decided *decided = text->exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED
+                                     ? text->exchange->decided
+                                     : NULL;
+    for (size_t i = 0; decided != NULL && exch_is_old(decided) && !is && i < who->named_count;
+         i++) {
+        const char *const items[] = {decided->item};
+        kept_question(text->salt, who->named[i].type, who->named[i].value, items, 1, question);
+        is = decided->question.len == sizeof question &&
+             memcmp(decided->question.data, question, sizeof question) == 0;
     }
     return is;
 }
@@ -331,123 +340,132 @@ is_patients_decision(const struct erase_who *who, size_t count, ProtobufCBinaryD
 
 /* Whether `leaf`, the subject of a dispute, is a result of the patient. */
 static bool
-is_patients_result(const struct reading_text *r, const Hr__Leaf *leaf)
+is_patients_result(const struct reading_text *text, const Hr__Leaf *leaf)
 {
     struct store_log log;
     struct view entry;
     struct token token;
     uint64_t replaces;
-    return leaf != NULL && store_log_find(r->txn, text_view(leaf->origin), &log) == STATUS_OK &&
-           store_entry_get(r->txn, log.id, leaf->index, &entry) == STATUS_OK &&
-           candidates_replaces(entry, &token, &replaces) && r->s->who->token_count > 0 &&
-           bsearch(&token, r->s->who->tokens, r->s->who->token_count, sizeof token, by_bytes) !=
-               NULL;
+    return leaf != NULL &&
+           store_log_find(text->txn, text_view(leaf->origin), &log) == STATUS_OK &&
+           store_entry_get(text->txn, log.id, leaf->index, &entry) == STATUS_OK &&
+           candidates_replaces(entry, &token, &replaces) &&
+           text->search->who->token_count > 0 &&
+           bsearch(&token, text->search->who->tokens, text->search->who->token_count,
+                   sizeof token, by_bytes) != NULL;
 }
 
 /* Whether a physician here recognized a result that was later corrected, and has not read the
  * correction.  The decision's texts must then stay, because they name the patient.  An erasure
  * by age waits at most RECALL_UNREAD_MS. */
 static bool
-has_unread_correction(const struct reading_text *r)
+has_unread_correction(const struct reading_text *text)
 {
-    const struct network *n = r->s->network;
-    const Hr__Decided *d =
-        r->e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED ? r->e->decided : NULL;
-    if (d == NULL || d->leaf == NULL) {
+    const struct network *network = text->search->network;
+    const Hr__Decided *decided = text->exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED
+                                     ? text->exchange->decided
+                                     : NULL;
+    if (decided == NULL || decided->leaf == NULL) {
         return false;
     }
-    struct recall_row heard = recall_row_of(RECALL_HEARD, "", d->leaf->origin, d->leaf->index);
-    struct recall_row outcome = {.kind = RECALL_OUTCOME, .exch_log = r->log, .exch = r->entry};
-    return recall_row_get(r->txn, n->name, &heard) == STATUS_OK &&
-           (r->s->who->older_s == 0 ||
+    struct recall_row heard =
+        recall_row_of(RECALL_HEARD, "", decided->leaf->origin, decided->leaf->index);
+    struct recall_row outcome = {
+        .kind = RECALL_OUTCOME, .exch_log = text->log, .exch = text->entry};
+    return recall_row_get(text->txn, network->name, &heard) == STATUS_OK &&
+           (text->search->who->older_s == 0 ||
             heard.at_ms + RECALL_UNREAD_MS >= (uint64_t)engine_now_ms()) &&
-           recall_row_get(r->txn, n->name, &outcome) == STATUS_OK &&
+           recall_row_get(text->txn, network->name, &outcome) == STATUS_OK &&
            outcome.what == OUTCOME_RECOGNIZED &&
-           correction_is_unread(n, r->txn, heard.origin, heard.leaf, &outcome);
+           correction_is_unread(network, text->txn, heard.origin, heard.leaf, &outcome);
 }
 
 /* In an erasure by age, also delete the stored outcome of a decision, unless a correction of
  * its result is unread. */
 static enum status
-expire_outcome(const struct reading_text *r)
+expire_outcome(const struct reading_text *text)
 {
-    const struct network *n = r->s->network;
-    if (r->s->look || r->s->who->older_s == 0 ||
-        r->e->what_case != HR__EXCH_ENTRY__WHAT_DECIDED) {
+    const struct network *network = text->search->network;
+    if (text->search->look || text->search->who->older_s == 0 ||
+        text->exchange->what_case != HR__EXCH_ENTRY__WHAT_DECIDED) {
         return STATUS_OK;
     }
-    const Hr__Leaf *used = r->e->decided->leaf;
-    struct recall_row outcome = {.kind = RECALL_OUTCOME, .exch_log = r->log, .exch = r->entry};
-    const enum status st = recall_row_get(r->txn, n->name, &outcome);
-    if (st != STATUS_OK || (used != NULL && correction_is_unread(n, r->txn, used->origin,
-                                                                 used->index, &outcome))) {
+    const Hr__Leaf *used = text->exchange->decided->leaf;
+    struct recall_row outcome = {
+        .kind = RECALL_OUTCOME, .exch_log = text->log, .exch = text->entry};
+    const enum status st = recall_row_get(text->txn, network->name, &outcome);
+    if (st != STATUS_OK ||
+        (used != NULL &&
+         correction_is_unread(network, text->txn, used->origin, used->index, &outcome))) {
         return none_is_fine(st);
     }
     outcome.what = 0;
-    TRY(outcomes_put(r->txn, n->name, &outcome));
+    TRY(outcomes_put(text->txn, network->name, &outcome));
     /* Also drop the separate row that an outcome had up to data format 7. */
-    return none_is_fine(recall_row_drop(r->txn, n->name, &outcome));
+    return none_is_fine(recall_row_drop(text->txn, network->name, &outcome));
 }
 
 static const Hr__Leaf *
-disputed_leaf(const Hr__ExchEntry *e)
+disputed_leaf(const Hr__ExchEntry *entry)
 {
-    if (e->what_case == HR__EXCH_ENTRY__WHAT_CONFIRMED) {
-        return e->confirmed->leaf;
+    if (entry->what_case == HR__EXCH_ENTRY__WHAT_CONFIRMED) {
+        return entry->confirmed->leaf;
     }
-    return e->what_case == HR__EXCH_ENTRY__WHAT_DOUBTED ? e->doubted->leaf : NULL;
+    return entry->what_case == HR__EXCH_ENTRY__WHAT_DOUBTED ? entry->doubted->leaf : NULL;
 }
 
 static bool
-erasure_covers_text(const struct reading_text *r, size_t decisions)
+erasure_covers_text(const struct reading_text *text, size_t decisions)
 {
-    if (r->s->who->older_s != 0) {
+    if (text->search->who->older_s != 0) {
         return true; /* An erasure by age gets here only for expired entries. */
     }
-    if (strcmp(r->e->member, r->s->who->member) != 0) {
+    if (strcmp(text->exchange->member, text->search->who->member) != 0) {
         return false;
     }
-    if (r->e->what_case == HR__EXCH_ENTRY__WHAT_OPENED &&
-        r->e->opened->why == OPENED_REVIEWED) {
+    if (text->exchange->what_case == HR__EXCH_ENTRY__WHAT_OPENED &&
+        text->exchange->opened->why == OPENED_REVIEWED) {
         /* The erasure may have waited for this review of an emergency access, so a later review
          * is covered too. */
-        return r->later ? is_patients_decision(r->s->who, decisions, r->e->opened->what)
-                        : is_patient(r);
+        return text->later ? is_patients_decision(text->search->who, decisions,
+                                                  text->exchange->opened->what)
+                           : is_patient(text);
     }
 
     /* An entry written after the request is covered only if it belongs to a dispute about a
      * result that the erasure had to wait for. */
-    if (r->later) {
-        const Hr__Leaf *leaf = disputed_leaf(r->e);
-        return is_patients_result(r, leaf) &&
-               strcmp(leaf->origin, r->s->network->pub.origin) == 0 &&
-               leaf->index < r->s->who->size;
+    if (text->later) {
+        const Hr__Leaf *leaf = disputed_leaf(text->exchange);
+        return is_patients_result(text, leaf) &&
+               strcmp(leaf->origin, text->search->network->pub.origin) == 0 &&
+               leaf->index < text->search->who->size;
     }
 
-    switch ((int)r->e->what_case) {
+    switch ((int)text->exchange->what_case) {
     case HR__EXCH_ENTRY__WHAT_OUTCOME:
-        return is_patients_decision(r->s->who, decisions, r->e->outcome->decided);
+        return is_patients_decision(text->search->who, decisions,
+                                    text->exchange->outcome->decided);
     case HR__EXCH_ENTRY__WHAT_DOUBTED:
-        return is_patients_result(r, r->e->doubted->leaf);
+        return is_patients_result(text, text->exchange->doubted->leaf);
     case HR__EXCH_ENTRY__WHAT_CONFIRMED:
-        return is_patients_result(r, r->e->confirmed->leaf);
+        return is_patients_result(text, text->exchange->confirmed->leaf);
     default:
-        return is_patient(r);
+        return is_patient(text);
     }
 }
 
 static enum status
-take_text(const struct reading_text *r, const struct hash *leaf, struct erase_state *at)
+take_text(const struct reading_text *text, const struct hash *leaf, struct erase_state *at)
 {
-    struct erase_who *who = r->s->who;
-    if (r->kept->erased != 0) {
-        return expire_outcome(r);
+    struct erase_who *who = text->search->who;
+    if (text->kept->erased != 0) {
+        return expire_outcome(text);
     }
-    if (r->kept->access != NULL || !erasure_covers_text(r, at->decisions)) {
+    if (text->kept->access != NULL || !erasure_covers_text(text, at->decisions)) {
         return STATUS_OK;
     }
 
-    if (r->e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED && who->older_s == 0) {
+    if (text->exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED && who->older_s == 0) {
         list_grow(&who->decisions, &who->decision_room, at->decisions + 1,
                   sizeof *who->decisions);
         patients_want(&who->search, patients_tag_of_decision(leaf));
@@ -455,48 +473,50 @@ take_text(const struct reading_text *r, const struct hash *leaf, struct erase_st
     }
 
     const bool unreviewed =
-        r->e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
-        emergency_awaits_review(r->s->network, r->txn, r->e->decided->at_ms, r->entry);
+        text->exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
+        emergency_awaits_review(text->search->network, text->txn,
+                                text->exchange->decided->at_ms, text->entry);
     /* Keep the texts while an emergency access is unreviewed or a correction is unread.  A
      * deleted network is the exception, because it has no pages on which to settle them. */
-    if (!r->s->network->deleted && (unreviewed || has_unread_correction(r))) {
+    if (!text->search->network->deleted && (unreviewed || has_unread_correction(text))) {
         at->counts.left++;
         return STATUS_OK;
     }
 
     at->counts.texts++;
-    if (r->s->look) {
+    if (text->search->look) {
         return STATUS_OK;
     }
-    const struct access_log log = {r->txn, r->s->network->ledger_key, r->log,
+    const struct access_log log = {text->txn, text->search->network->ledger_key, text->log,
                                    (uint64_t)engine_now_ms()};
-    TRY(expire_outcome(r));
-    TRY(access_record_reduce(&log, r->entry, r->kept, r->s->logged_in, r->s->logged));
-    return patients_forget(r->txn, r->log, r->entry);
+    TRY(expire_outcome(text));
+    TRY(access_record_reduce(&log, text->entry, text->kept, text->search->logged_in,
+                             text->search->logged));
+    return patients_forget(text->txn, text->log, text->entry);
 }
 
 /* Whether an entry is too recent to erase: it is within the retention period, or was written
  * after the patient's erasure was requested.  An entry without a readable time counts as recent
  * only in an erasure by age. */
 static bool
-is_young(const struct reading_text *r)
+is_young(const struct reading_text *text)
 {
     struct view entry;
-    struct glance g;
-    const struct erase_who *who = r->s->who;
-    bool read = store_entry_get(r->txn, r->log, r->entry, &entry) == STATUS_OK &&
-                glance_read(entry, &g) == STATUS_OK && !g.newer;
-    return who->older_s != 0 ? !read || g.at_ms / 1000 >= (uint64_t)who->older_s
-                             : read && g.at_ms / 1000 > (uint64_t)who->at_s;
+    struct glance glance;
+    const struct erase_who *who = text->search->who;
+    bool read = store_entry_get(text->txn, text->log, text->entry, &entry) == STATUS_OK &&
+                glance_read(entry, &glance) == STATUS_OK && !glance.newer;
+    return who->older_s != 0 ? !read || glance.at_ms / 1000 >= (uint64_t)who->older_s
+                             : read && glance.at_ms / 1000 > (uint64_t)who->at_s;
 }
 
 /* Examine the texts kept beside one entry, if there are any, and count or erase them. */
 static enum status
-examine_entry_texts(struct reading_text *r, struct erase_state *at)
+examine_entry_texts(struct reading_text *text, struct erase_state *at)
 {
-    r->later = is_young(r);
-    if (r->later && r->s->who->older_s != 0) {
-        return store_archive_status(r->txn);
+    text->later = is_young(text);
+    if (text->later && text->search->who->older_s != 0) {
+        return store_archive_status(text->txn);
     }
 
     uint8_t salt[STORE_SALT_BYTES];
@@ -505,93 +525,98 @@ examine_entry_texts(struct reading_text *r, struct erase_state *at)
     struct hash leaf;
     Hr__Kept *kept = NULL;
     pb_box_init(&kept_box);
-    enum status st = kept_get(r->txn, r->s->network->ledger_key, r->log, r->entry,
-                              &kept_box.arena, salt, &kept);
+    enum status st = kept_get(text->txn, text->search->network->ledger_key, text->log,
+                              text->entry, &kept_box.arena, salt, &kept);
     if (st == STATUS_OK) {
         pb_box_init(&box);
-        st = store_entry_get(r->txn, r->log, r->entry, &entry);
+        st = store_entry_get(text->txn, text->log, text->entry, &entry);
         THEN(st, exch_open(&box, entry));
         if (st == STATUS_OK) {
             tree_leaf_hash(entry.bytes, entry.count, &leaf);
-            r->e = box.message;
-            r->kept = kept;
-            r->salt = salt;
-            st = take_text(r, &leaf, at);
+            text->exchange = box.message;
+            text->kept = kept;
+            text->salt = salt;
+            st = take_text(text, &leaf, at);
         }
         pb_close(&box);
     }
 
     sodium_memzero(salt, sizeof salt);
     pb_close(&kept_box);
-    TRY(store_archive_status(r->txn));
+    TRY(store_archive_status(text->txn));
     /* Skip data that a newer release wrote, because this release cannot tell whom it
      * concerns. */
     return st == STATUS_NEWER ? STATUS_OK : none_is_fine(st);
 }
 
 static enum status
-erase_texts_slice(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
+erase_texts_slice(const struct erase_search *search, struct store_txn *txn,
+                  struct erase_state *at)
 {
     int64_t until_ms = net_time_ms() + SLICE_MS;
     enum status st = STATUS_OK;
-    for (int i = 0; st == STATUS_OK && i < SLICE_ENTRIES && at->log < s->who->log_count &&
+    for (int i = 0; st == STATUS_OK && i < SLICE_ENTRIES && at->log < search->who->log_count &&
                     net_time_ms() < until_ms;
          i++) {
         struct store_log log;
-        st = store_log_get(txn, s->who->logs[at->log], &log);
+        st = store_log_get(txn, search->who->logs[at->log], &log);
         if (st == STATUS_OK && at->entry >= log.size) {
             at->log++;
             at->entry = 0;
         } else if (st == STATUS_OK) {
-            struct reading_text r = {.s = s, .txn = txn, .log = log.id, .entry = at->entry};
-            const uint64_t next = s->who->older_s != 0
-                                      ? r.entry
-                                      : patients_skip(&s->who->search, txn,
-                                                      s->network->ledger_key, log.id, r.entry);
-            at->entry = next == r.entry ? next + 1 : next;
-            st = next == r.entry ? examine_entry_texts(&r, at) : STATUS_OK;
+            struct reading_text text = {
+                .search = search, .txn = txn, .log = log.id, .entry = at->entry};
+            const uint64_t next =
+                search->who->older_s != 0
+                    ? text.entry
+                    : patients_skip(&search->who->search, txn, search->network->ledger_key,
+                                    log.id, text.entry);
+            at->entry = next == text.entry ? next + 1 : next;
+            st = next == text.entry ? examine_entry_texts(&text, at) : STATUS_OK;
         }
     }
 
-    at->place = at->log == s->who->log_count ? ERASE_OVER : ERASE_TEXTS;
+    at->place = at->log == search->who->log_count ? ERASE_OVER : ERASE_TEXTS;
     return st;
 }
 
 /* ---- dispatch by stage ---- */
 
 enum status
-erase_some(const struct erase_search *s, struct store_txn *txn, struct erase_state *at)
+erase_some(const struct erase_search *search, struct store_txn *txn, struct erase_state *at)
 {
-    struct network *n = s->network;
+    struct network *network = search->network;
 
-    const struct erased_wanted wanted = {.who = &s->who->persons,
-                                         .older_s = s->who->older_s,
+    const struct erased_wanted wanted = {.who = &search->who->persons,
+                                         .older_s = search->who->older_s,
                                          .now_s = engine_now_ms() / 1000,
-                                         .at_s = s->who->at_s,
-                                         .size = s->who->size,
+                                         .at_s = search->who->at_s,
+                                         .size = search->who->size,
                                          .later = at->later};
-    struct publisher *p = NULL;
+    struct publisher *publisher = NULL;
 
     bool over = false;
     enum status st;
     switch (at->place) {
     case ERASE_RESULTS:
-        return s->who->named_count == 0 ? erase_older_results(s, txn, at)
-                                        : erase_results_slice(s, txn, at);
+        return search->who->named_count == 0 ? erase_older_results(search, txn, at)
+                                             : erase_results_slice(search, txn, at);
     case ERASE_ROWS:
-        st = s->look ? STATUS_OK : engine_publisher_for(n, s->who->member, txn, &p);
-        THEN(st, erased_rows_some(txn, n->name, &wanted, p, &at->rows, &over));
-        for (size_t i = 0; over && !s->look && i < wanted.who->count; i++) {
-            THEN(st, headcount_erase(&(struct headcount){txn, n->name}, wanted.who->at[i]));
+        st = search->look ? STATUS_OK
+                          : engine_publisher_for(network, search->who->member, txn, &publisher);
+        THEN(st, erased_rows_some(txn, network->name, &wanted, publisher, &at->rows, &over));
+        for (size_t i = 0; over && !search->look && i < wanted.who->count; i++) {
+            THEN(st,
+                 headcount_erase(&(struct headcount){txn, network->name}, wanted.who->at[i]));
         }
         at->place = over ? ERASE_MESSAGES : ERASE_ROWS;
         return st;
     case ERASE_MESSAGES:
-        return erase_messages(s, txn, at);
+        return erase_messages(search, txn, at);
     case ERASE_SIGHTINGS:
-        return erase_sightings_slice(s, txn, at);
+        return erase_sightings_slice(search, txn, at);
     case ERASE_TEXTS:
-        return erase_texts_slice(s, txn, at);
+        return erase_texts_slice(search, txn, at);
     case ERASE_OVER:
         break;
     }

@@ -18,48 +18,50 @@ struct indexer {
 };
 
 static struct indexer *
-indexer_of(const struct network *n)
+indexer_of(const struct network *network)
 {
-    return network_state(n, &engine_indexer_part);
+    return network_state(network, &engine_indexer_part);
 }
 
 static enum status
-write_slice(struct network *n, struct store_txn *txn)
+write_slice(struct network *network, struct store_txn *txn)
 {
     const int64_t until_ms = net_time_ms() + SLICE_MS;
     enum status st;
     do {
-        st = patients_index_next(txn, n->ledger_key, indexer_of(n)->log);
+        st = patients_index_next(txn, network->ledger_key, indexer_of(network)->log);
     } while (st == STATUS_OK && net_time_ms() < until_ms);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
 /* Find one of our exchange logs whose index lags. */
 static bool
-find_log(struct network *n, struct store_txn *txn)
+find_log(struct network *network, struct store_txn *txn)
 {
-    struct indexer *x = indexer_of(n);
+    struct indexer *indexer = indexer_of(network);
     char at[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log log;
-    struct origin o;
-    *x = (struct indexer){.reached = n->exch.signed_size / PATIENTS_SEGMENT,
-                          .erasures = erase_of(n->engine)->ended};
-    while (x->log == 0 && logwalk_next(txn, n->name, ORIGIN_EXCH, at, &log, &o) == STATUS_OK) {
-        x->log =
+    struct origin origin;
+    *indexer = (struct indexer){.reached = network->exch.signed_size / PATIENTS_SEGMENT,
+                                .erasures = erase_of(network->engine)->ended};
+    while (indexer->log == 0 &&
+           logwalk_next(txn, network->name, ORIGIN_EXCH, at, &log, &origin) == STATUS_OK) {
+        indexer->log =
             (log.flags & STORE_LOG_OWN) != 0 && patients_index_lags(txn, &log) ? log.id : 0;
     }
-    x->complete = x->log == 0;
-    return !x->complete;
+    indexer->complete = indexer->log == 0;
+    return !indexer->complete;
 }
 
 static bool
-may_run(struct network *n)
+may_run(struct network *network)
 {
-    const struct indexer *x = indexer_of(n);
-    const struct engine *e = n->engine;
-    const bool runs = e->daemon || e->readings != NULL || erase_of(e)->erasings != NULL;
-    const bool lags = !x->complete || x->erasures != erase_of(e)->ended ||
-                      x->reached != n->exch.signed_size / PATIENTS_SEGMENT;
+    const struct indexer *indexer = indexer_of(network);
+    const struct engine *engine = network->engine;
+    const bool runs =
+        engine->daemon || engine->readings != NULL || erase_of(engine)->erasings != NULL;
+    const bool lags = !indexer->complete || indexer->erasures != erase_of(engine)->ended ||
+                      indexer->reached != network->exch.signed_size / PATIENTS_SEGMENT;
     return runs && lags;
 }
 

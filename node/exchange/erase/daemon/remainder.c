@@ -14,18 +14,18 @@
 /* Add the hospitals whose logs are known only by digests.  A digest names a patient but not the
  * results, so each hit counts as one. */
 static enum status
-add_by_digest(const struct network *n, const struct erase_who *who, struct store_txn *txn,
+add_by_digest(const struct network *network, const struct erase_who *who, struct store_txn *txn,
               json_t *all)
 {
     struct digest_hits hits = {.at = NULL};
-    enum status st = digest_search(txn, n->name, who->tokens, who->token_count, 0, &hits);
+    enum status st = digest_search(txn, network->name, who->tokens, who->token_count, 0, &hits);
     for (size_t i = 0; st == STATUS_OK && i < hits.count; i++) {
         const struct view origin = text_view(hits.at[i].origin);
         struct store_log copy;
-        struct origin o;
+        struct origin parsed;
         if ((store_log_find(txn, origin, &copy) != STATUS_OK || copy.size <= hits.at[i].leaf) &&
-            origin_parse(origin, &o) == STATUS_OK) {
-            json_set_number(all, o.institution, json_number(all, o.institution) + 1);
+            origin_parse(origin, &parsed) == STATUS_OK) {
+            json_set_number(all, parsed.institution, json_number(all, parsed.institution) + 1);
         }
     }
     digest_hits_free(&hits);
@@ -34,8 +34,8 @@ add_by_digest(const struct network *n, const struct erase_who *who, struct store
 
 /* Count the results of the patient that other hospitals publish: only they can erase them. */
 enum status
-erase_other_holders(const struct network *n, const struct erase_who *who, struct store_txn *txn,
-                    json_t *list)
+erase_other_holders(const struct network *network, const struct erase_who *who,
+                    struct store_txn *txn, json_t *list)
 {
     json_t *all = json_object();
     uint16_t today = 0;
@@ -46,37 +46,40 @@ erase_other_holders(const struct network *n, const struct erase_who *who, struct
     for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
         struct patient_keys keys[NETWORK_KEY_EPOCHS_MAX];
         struct candidates found = {.at = NULL};
-        for (size_t k = 0; k < n->epoch_count; k++) {
-            THEN(st, token_patient_keys(&n->epochs[k], who->named[i].type, who->named[i].value,
-                                        &keys[k]));
+        for (size_t k = 0; k < network->epoch_count; k++) {
+            THEN(st, token_patient_keys(&network->epochs[k], who->named[i].type,
+                                        who->named[i].value, &keys[k]));
         }
-        THEN(st, candidates_find(txn, n->name, keys, n->epoch_count, token_quarter_of_day(0),
-                                 token_quarter_of_day(today) + 1, &found));
+        THEN(st,
+             candidates_find(txn, network->name, keys, network->epoch_count,
+                             token_quarter_of_day(0), token_quarter_of_day(today) + 1, &found));
         for (size_t k = 0; k < found.count; k++) {
-            const struct candidate *c = &found.at[k];
-            if (c->state == CANDIDATE_LIVE &&
-                strcmp(c->institution, acting_institution(n, who->member)) != 0) {
-                json_set_number(all, c->institution, json_number(all, c->institution) + 1);
+            const struct candidate *candidate = &found.at[k];
+            if (candidate->state == CANDIDATE_LIVE &&
+                strcmp(candidate->institution, acting_institution(network, who->member)) != 0) {
+                json_set_number(all, candidate->institution,
+                                json_number(all, candidate->institution) + 1);
             }
         }
         sodium_memzero(keys, sizeof keys);
         candidates_free(&found);
     }
-    THEN(st, add_by_digest(n, who, txn, all));
+    THEN(st, add_by_digest(network, who, txn, all));
     THEN(st, store_archive_status(txn));
 
     json_object_foreach(all, name, count)
     {
-        const Hr__MemberRow *m = charter_member(n->charter, name);
+        const Hr__MemberRow *member = charter_member(network->charter, name);
         json_array_append_new(list, json_pack("{s:s,s:s,s:O}", "institution", name, "name",
-                                              m == NULL ? name : m->name, "results", count));
+                                              member == NULL ? name : member->name, "results",
+                                              count));
     }
     json_decref(all);
     return st;
 }
 
 enum status
-erase_find_linked(struct network *n, struct erase_who *who, struct store_txn *txn,
+erase_find_linked(struct network *network, struct erase_who *who, struct store_txn *txn,
                   json_t *linked)
 {
     struct erased_persons seen = who->persons;
@@ -85,7 +88,7 @@ erase_find_linked(struct network *n, struct erase_who *who, struct store_txn *tx
 
     for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
         Hr__Identifier id = {.type = who->named[i].type, .value = who->named[i].value};
-        st = snapshot_linked(n, who->member, txn, &id, &all);
+        st = snapshot_linked(network, who->member, txn, &id, &all);
         for (size_t k = 1; st == STATUS_OK && k < all.count; k++) {
             uint8_t person[HANDLE_BYTES];
             id = (Hr__Identifier){.type = all.at[k].type, .value = all.at[k].value};
@@ -107,11 +110,11 @@ erase_find_linked(struct network *n, struct erase_who *who, struct store_txn *tx
 }
 
 void
-erase_add_folders(const struct engine *e, json_t *answer)
+erase_add_folders(const struct engine *engine, json_t *answer)
 {
     struct profiles all;
     char why[FILE_ERROR_CHARS];
-    if (profiles_read(e->path, &all, why) != STATUS_OK) {
+    if (profiles_read(engine->path, &all, why) != STATUS_OK) {
         return; /* The operator is still told that imported files stay. */
     }
     json_t *folders = json_array();

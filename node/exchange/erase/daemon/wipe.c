@@ -24,9 +24,9 @@ struct wipe_state {
 };
 
 static inline struct wipe_state *
-wipe_of(const struct engine *e)
+wipe_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_wipe_part);
+    return engine_state(engine, &engine_wipe_part);
 }
 
 enum {
@@ -48,13 +48,13 @@ struct wiping {
 static enum status
 write_done(struct store_txn *txn, void *ctx)
 {
-    const struct wiping *w = ctx;
+    const struct wiping *wiping = ctx;
     uint64_t now;
     TRY(store_kv_get_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME), &now));
-    if (now != w->noted) {
+    if (now != wiping->noted) {
         return STATUS_OK; /* New deletions keep the marker. */
     }
-    if (w->last) {
+    if (wiping->last) {
         return store_kv_drop(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME));
     }
     return store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
@@ -62,11 +62,11 @@ write_done(struct store_txn *txn, void *ctx)
 }
 
 void
-engine_wipe_soon(struct engine *e)
+engine_wipe_soon(struct engine *engine)
 {
-    wipe_of(e)->wipe_look_ms = 0;
-    wipe_of(e)->asked = true;
-    wipe_of(e)->wipe_at_end = !e->daemon;
+    wipe_of(engine)->wipe_look_ms = 0;
+    wipe_of(engine)->asked = true;
+    wipe_of(engine)->wipe_at_end = !engine->daemon;
 }
 
 /* Whether the wipe has ended and succeeded.  The store does not wipe a damaged file, so the
@@ -98,14 +98,14 @@ wait_wiped(struct store *store)
  * needed: a commit frees pages that can be wiped only after the next commit, and may write back
  * old data from memory. */
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    if (wipe_of(e)->wipe_at_end) {
+    if (wipe_of(engine)->wipe_at_end) {
         progress_begin();
     }
-    for (int round = 0; wipe_of(e)->wipe_at_end && round < 2; round++) {
+    for (int round = 0; wipe_of(engine)->wipe_at_end && round < 2; round++) {
         struct store_txn *txn;
-        enum status st = store_begin_write(e->store, STORE_EXCHANGE, 4096, &txn);
+        enum status st = store_begin_write(engine->store, STORE_EXCHANGE, 4096, &txn);
         if (st != STATUS_OK) {
             break; /* The daemon will wipe after its next start. */
         }
@@ -116,9 +116,9 @@ on_close(struct engine *e)
         if (store_commit(txn) != STATUS_OK || st != STATUS_OK) {
             break;
         }
-        store_wipe(e->store);
-        wait_wiped(e->store);
-        if (!is_wiped(e->store)) {
+        store_wipe(engine->store);
+        wait_wiped(engine->store);
+        if (!is_wiped(engine->store)) {
             fprintf(stderr, "%s\n",
                     _("huren: the store is damaged, so its file may still hold what was "
                       "deleted; see huren help restore"));
@@ -129,11 +129,11 @@ on_close(struct engine *e)
 }
 
 static uint64_t
-read_wipe_marker(struct engine *e)
+read_wipe_marker(struct engine *engine)
 {
     struct store_txn *txn;
     uint64_t number = 0;
-    if (store_begin_read(e->store, &txn) == STATUS_OK) {
+    if (store_begin_read(engine->store, &txn) == STATUS_OK) {
         number = store_kv_get_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
                                   &number) == STATUS_OK
                      ? number
@@ -144,51 +144,52 @@ read_wipe_marker(struct engine *e)
 }
 
 static void
-end_round(struct engine *e)
+end_round(struct engine *engine)
 {
-    struct wipe_state *s = wipe_of(e);
-    struct wiping *w = xcalloc(1, sizeof *w);
-    s->rounds++;
-    w->noted = s->wiping;
-    w->last = s->wiping == ONCE_MORE && s->rounds == ROUNDS_AT_START;
-    engine_write(e, &w->job, STORE_EXCHANGE, 4096, write_done, engine_written, w);
-    s->wiping = 0;
+    struct wipe_state *state = wipe_of(engine);
+    struct wiping *wiping = xcalloc(1, sizeof *wiping);
+    state->rounds++;
+    wiping->noted = state->wiping;
+    wiping->last = state->wiping == ONCE_MORE && state->rounds == ROUNDS_AT_START;
+    engine_write(engine, &wiping->job, STORE_EXCHANGE, 4096, write_done, engine_written,
+                 wiping);
+    state->wiping = 0;
 }
 
 static void
-begin_round(struct engine *e)
+begin_round(struct engine *engine)
 {
-    struct wipe_state *s = wipe_of(e);
-    const uint64_t number = read_wipe_marker(e);
-    s->asked = false;
-    if (number > ONCE_MORE || (number == ONCE_MORE && s->rounds < ROUNDS_AT_START)) {
-        s->wiping = number;
-        store_wipe(e->store);
+    struct wipe_state *state = wipe_of(engine);
+    const uint64_t number = read_wipe_marker(engine);
+    state->asked = false;
+    if (number > ONCE_MORE || (number == ONCE_MORE && state->rounds < ROUNDS_AT_START)) {
+        state->wiping = number;
+        store_wipe(engine->store);
     } else {
-        s->rounds = ROUNDS_AT_START;
+        state->rounds = ROUNDS_AT_START;
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct wipe_state *s = wipe_of(e);
-    if (!e->daemon || now_ms < s->wipe_look_ms) {
+    struct wipe_state *state = wipe_of(engine);
+    if (!engine->daemon || now_ms < state->wipe_look_ms) {
         return;
     }
-    if (s->wiping == 0) {
-        begin_round(e);
-    } else if (is_wiped(e->store)) {
-        end_round(e);
+    if (state->wiping == 0) {
+        begin_round(engine);
+    } else if (is_wiped(engine->store)) {
+        end_round(engine);
     }
-    const bool has_work = s->wiping != 0 || s->asked || s->rounds < ROUNDS_AT_START;
-    s->wipe_look_ms = now_ms + (has_work ? POLL_MS : LOOK_MS);
+    const bool has_work = state->wiping != 0 || state->asked || state->rounds < ROUNDS_AT_START;
+    state->wipe_look_ms = now_ms + (has_work ? POLL_MS : LOOK_MS);
 }
 
 static int64_t
-deadline_ms(const struct engine *e)
+deadline_ms(const struct engine *engine)
 {
-    return wipe_of(e)->wiping != 0 ? wipe_of(e)->wipe_look_ms : INT64_MAX;
+    return wipe_of(engine)->wiping != 0 ? wipe_of(engine)->wipe_look_ms : INT64_MAX;
 }
 
 const struct part engine_wipe_part = {.state_bytes = sizeof(struct wipe_state),

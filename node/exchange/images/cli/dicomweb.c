@@ -39,7 +39,7 @@ struct serving {
      * *`. */
     struct live_stream stream;
     /* A copy of the request.  Its pointers are valid only while the first piece is written. */
-    struct web_request q;
+    struct web_request request;
     struct originals originals;
     char network[NETWORK_CHARS_MAX + 1];
     json_t *manifest;
@@ -60,30 +60,31 @@ matches(const char *wanted, const char *uid)
 }
 
 static void
-choose(struct serving *s, const json_t *manifest)
+choose(struct serving *serving, const json_t *manifest)
 {
-    const struct web_request *q = &s->q;
-    const bool by_study = q->resource == WEB_STUDIES || q->resource == WEB_VIEWER;
+    const struct web_request *request = &serving->request;
+    const bool by_study = request->resource == WEB_STUDIES || request->resource == WEB_VIEWER;
     size_t place = 0;
     JSON_EACH (series, manifest) {
         const char *study = json_text(series, "study");
-        size_t group = by_study ? 0 : s->count;
-        while (group < s->count && strcmp(s->at[group].study, study) != 0) {
+        size_t group = by_study ? 0 : serving->count;
+        while (group < serving->count && strcmp(serving->at[group].study, study) != 0) {
             group++;
         }
         JSON_EACH (instance, json_object_get(series, "instances")) {
             const char *uid = json_string_value(instance);
             place++;
-            if (!dicom_uid_is_good(study) || !matches(q->uids[WEB_STUDIES], study) ||
-                !matches(q->uids[WEB_SERIES], json_text(series, "uid")) ||
-                !matches(q->uids[WEB_INSTANCES], uid)) {
+            if (!dicom_uid_is_good(study) || !matches(request->uids[WEB_STUDIES], study) ||
+                !matches(request->uids[WEB_SERIES], json_text(series, "uid")) ||
+                !matches(request->uids[WEB_INSTANCES], uid)) {
                 continue;
             }
-            if (group < s->count && (by_study || q->resource == WEB_SERIES)) {
-                s->at[group].files++;
+            if (group < serving->count && (by_study || request->resource == WEB_SERIES)) {
+                serving->at[group].files++;
             } else {
-                list_grow(&s->at, &s->room, s->count + 1, sizeof *s->at);
-                s->at[s->count++] = (struct chosen){place, study, uid, 1};
+                list_grow(&serving->at, &serving->room, serving->count + 1,
+                          sizeof *serving->at);
+                serving->at[serving->count++] = (struct chosen){place, study, uid, 1};
             }
         }
     }
@@ -99,13 +100,13 @@ written(bool good)
  * the study changes in the PACS, so check that the file's first bytes contain the expected
  * UID. */
 static enum images_reason
-fetch(const struct serving *s, const struct chosen *one, FILE **out)
+fetch(const struct serving *serving, const struct chosen *one, FILE **out)
 {
     uint8_t head[8192];
     if ((*out = scratch_file()) == NULL) {
         return IMAGES_BUSY;
     }
-    enum images_reason why = originals_fetch(&s->originals, one->place, fileno(*out));
+    enum images_reason why = originals_fetch(&serving->originals, one->place, fileno(*out));
     const ssize_t count = pread(fileno(*out), head, sizeof head, 0);
     if (why == IMAGES_SHOWN &&
         (count <= 0 || !text_has((struct view){head, (size_t)count}, one->uid))) {
@@ -118,22 +119,24 @@ fetch(const struct serving *s, const struct chosen *one, FILE **out)
 }
 
 static bool
-append_file(const struct serving *s, FILE *file)
+append_file(const struct serving *serving, FILE *file)
 {
-    return dimse_copy(fileno(file), 0, (uint64_t)lseek(fileno(file), 0, SEEK_END), s->out);
+    return dimse_copy(fileno(file), 0, (uint64_t)lseek(fileno(file), 0, SEEK_END),
+                      serving->out);
 }
 
 static bool
-accepts(const struct serving *s, const char *type, const char *syntax)
+accepts(const struct serving *serving, const char *type, const char *syntax)
 {
-    const bool multipart = s->q.resource == WEB_FILES || s->q.resource == WEB_FRAMES;
-    return media_is_accepted(s->q.accept, (struct media){type, syntax, multipart});
+    const bool multipart =
+        serving->request.resource == WEB_FILES || serving->request.resource == WEB_FRAMES;
+    return media_is_accepted(serving->request.accept, (struct media){type, syntax, multipart});
 }
 
 static enum images_reason
-unacceptable(struct serving *s)
+unacceptable(struct serving *serving)
 {
-    s->q.unacceptable = true;
+    serving->request.unacceptable = true;
     return IMAGES_BROKEN;
 }
 
@@ -155,18 +158,20 @@ modalities_in_study(const json_t *manifest, const char *study)
 }
 
 static bool
-put_data_set(struct serving *s, const struct chosen *one, json_t *o)
+put_data_set(struct serving *serving, const struct chosen *one, json_t *data_set)
 {
-    const enum web_resource level = s->q.resource;
+    const enum web_resource level = serving->request.resource;
     if (level == WEB_STUDIES || level == WEB_SERIES) {
         json_object_set_new(
-            o, dicom_tag(level == WEB_STUDIES ? TAG_STUDY_INSTANCES : TAG_SERIES_INSTANCES),
+            data_set,
+            dicom_tag(level == WEB_STUDIES ? TAG_STUDY_INSTANCES : TAG_SERIES_INSTANCES),
             json_pack("{s:s,s:[I]}", "vr", "IS", "Value", (json_int_t)one->files));
-        json_object_set_new(o, "00080061", modalities_in_study(s->manifest, one->study));
+        json_object_set_new(data_set, "00080061",
+                            modalities_in_study(serving->manifest, one->study));
     }
-    char *text = json_dumps(o, HEADERS_JSON);
-    const bool good =
-        text != NULL && dprintf(s->out, "%s%s", s->parts++ == 0 ? "" : ",", text) > 0;
+    char *text = json_dumps(data_set, HEADERS_JSON);
+    const bool good = text != NULL &&
+                      dprintf(serving->out, "%s%s", serving->parts++ == 0 ? "" : ",", text) > 0;
     free(text);
     return good;
 }
@@ -174,81 +179,84 @@ put_data_set(struct serving *s, const struct chosen *one, json_t *o)
 /* Write the data sets of the next batch of consecutive instances.  A missing file fails the
  * request, because a viewer would not notice the gap. */
 static enum images_reason
-put_data_sets(struct serving *s)
+put_data_sets(struct serving *serving)
 {
-    const struct chosen *batch = &s->at[s->next];
+    const struct chosen *batch = &serving->at[serving->next];
     size_t most = 1;
-    while (most < DCMTK_FILES_MAX && s->next + most < s->end &&
+    while (most < DCMTK_FILES_MAX && serving->next + most < serving->end &&
            batch[most].place == batch->place + most) {
         most++;
     }
     json_auto_t *all = NULL;
-    enum images_reason why = originals_headers(&s->originals, batch->place, most, &all);
+    enum images_reason why = originals_headers(&serving->originals, batch->place, most, &all);
     const size_t count = json_array_size(all);
     if (why == IMAGES_SHOWN && (count == 0 || count > most)) {
         return IMAGES_BROKEN;
     }
-    for (size_t i = 0; why == IMAGES_SHOWN && i < count; i++, s->next++) {
-        json_t *o = json_array_get(all, i);
-        const bool sound = strcmp(dicom_text(o, TAG_INSTANCE), batch[i].uid) == 0;
-        why = sound ? written(put_data_set(s, &batch[i], o)) : IMAGES_BROKEN;
+    for (size_t i = 0; why == IMAGES_SHOWN && i < count; i++, serving->next++) {
+        json_t *data_set = json_array_get(all, i);
+        const bool sound = strcmp(dicom_text(data_set, TAG_INSTANCE), batch[i].uid) == 0;
+        why = sound ? written(put_data_set(serving, &batch[i], data_set)) : IMAGES_BROKEN;
     }
     return why;
 }
 
 static enum images_reason
-begin_data_sets(struct serving *s)
+begin_data_sets(struct serving *serving)
 {
-    struct web_request *q = &s->q;
-    const bool limited = q->limit > 0 && q->offset + q->limit < s->count;
-    s->next = q->offset;
-    s->end = limited ? q->offset + q->limit : s->count;
-    strcpy(q->type, "application/dicom+json");
-    if (!accepts(s, q->type, "*") && !accepts(s, "application/json", "*")) {
-        return unacceptable(s);
+    struct web_request *request = &serving->request;
+    const bool limited =
+        request->limit > 0 && request->offset + request->limit < serving->count;
+    serving->next = request->offset;
+    serving->end = limited ? request->offset + request->limit : serving->count;
+    strcpy(request->type, "application/dicom+json");
+    if (!accepts(serving, request->type, "*") && !accepts(serving, "application/json", "*")) {
+        return unacceptable(serving);
     }
-    return written(dprintf(s->out, "[") > 0);
+    return written(dprintf(serving->out, "[") > 0);
 }
 
 /* ---- files and frames ---- */
 
 static bool
-begin_part(struct serving *s, const char *type, const char *syntax)
+begin_part(struct serving *serving, const char *type, const char *syntax)
 {
-    snprintf(s->q.type, sizeof s->q.type, "multipart/related; type=\"%s\"; boundary=%s", type,
-             s->boundary);
-    return dprintf(s->out, "%s--%s\r\nContent-Type: %s%s%s\r\n\r\n",
-                   s->parts++ == 0 ? "" : "\r\n", s->boundary, type,
+    snprintf(serving->request.type, sizeof serving->request.type,
+             "multipart/related; type=\"%s\"; boundary=%s", type, serving->boundary);
+    return dprintf(serving->out, "%s--%s\r\nContent-Type: %s%s%s\r\n\r\n",
+                   serving->parts++ == 0 ? "" : "\r\n", serving->boundary, type,
                    syntax[0] == '\0' ? "" : "; transfer-syntax=", syntax) > 0;
 }
 
 /* Uncompress a file if the client does not accept it as it is stored. */
 static bool
-make_acceptable(const struct serving *s, FILE **file)
+make_acceptable(const struct serving *serving, FILE **file)
 {
-    if (accepts(s, "application/dicom", "*")) {
+    if (accepts(serving, "application/dicom", "*")) {
         return true;
     }
-    json_auto_t *o = dcmtk_read_one(fileno(*file));
-    if (accepts(s, "application/dicom", dicom_text(o, TAG_SYNTAX))) {
+    json_auto_t *data_set = dcmtk_read_one(fileno(*file));
+    if (accepts(serving, "application/dicom", dicom_text(data_set, TAG_SYNTAX))) {
         return true;
     }
-    return accepts(s, "application/dicom", SYNTAX_UNCOMPRESSED) && render_uncompress(file, o);
+    return accepts(serving, "application/dicom", SYNTAX_UNCOMPRESSED) &&
+           render_uncompress(file, data_set);
 }
 
 static enum images_reason
-put_file(struct serving *s, const struct chosen *one)
+put_file(struct serving *serving, const struct chosen *one)
 {
     FILE *file;
-    enum images_reason why = fetch(s, one, &file);
+    enum images_reason why = fetch(serving, one, &file);
     if (why != IMAGES_SHOWN) {
         return why;
     }
-    if (make_acceptable(s, &file)) {
-        const bool begun = s->q.resource == WEB_FILE || begin_part(s, "application/dicom", "");
-        why = written(begun && append_file(s, file));
+    if (make_acceptable(serving, &file)) {
+        const bool begun = serving->request.resource == WEB_FILE ||
+                           begin_part(serving, "application/dicom", "");
+        why = written(begun && append_file(serving, file));
     } else {
-        why = unacceptable(s);
+        why = unacceptable(serving);
     }
     (void)fclose(file);
     return why;
@@ -258,38 +266,38 @@ put_file(struct serving *s, const struct chosen *one)
  * for that, because uncompressing may change the colour model, which a client takes from the
  * metadata.  The caller closes `frames` in any case. */
 static enum images_reason
-open_acceptable_frames(struct serving *s, FILE **file, struct frames *frames)
+open_acceptable_frames(struct serving *serving, FILE **file, struct frames *frames)
 {
     if (!frames_open(frames, fileno(*file))) {
         return IMAGES_NO_STUDY;
     }
-    if (accepts(s, frames->type, frames->syntax)) {
+    if (accepts(serving, frames->type, frames->syntax)) {
         return IMAGES_SHOWN;
     }
-    json_auto_t *o = dcmtk_read_one(fileno(*file));
-    const bool grey = dicom_number(o, TAG_SAMPLES) == 1;
-    if (!grey || !accepts(s, "application/octet-stream", SYNTAX_UNCOMPRESSED) ||
-        !render_uncompress(file, o)) {
-        return unacceptable(s);
+    json_auto_t *data_set = dcmtk_read_one(fileno(*file));
+    const bool grey = dicom_number(data_set, TAG_SAMPLES) == 1;
+    if (!grey || !accepts(serving, "application/octet-stream", SYNTAX_UNCOMPRESSED) ||
+        !render_uncompress(file, data_set)) {
+        return unacceptable(serving);
     }
     frames_close(frames);
     return frames_open(frames, fileno(*file)) ? IMAGES_SHOWN : IMAGES_BROKEN;
 }
 
 static enum images_reason
-put_frames(struct serving *s)
+put_frames(struct serving *serving)
 {
     struct frames frames;
     FILE *file;
-    enum images_reason why = fetch(s, s->at, &file);
+    enum images_reason why = fetch(serving, serving->at, &file);
     if (why != IMAGES_SHOWN) {
         return why;
     }
-    why = open_acceptable_frames(s, &file, &frames);
-    for (const char *list = s->q.frames; why == IMAGES_SHOWN && *list != '\0';
+    why = open_acceptable_frames(serving, &file, &frames);
+    for (const char *list = serving->request.frames; why == IMAGES_SHOWN && *list != '\0';
          list += *list == ',') {
-        const bool found = begin_part(s, frames.type, frames.syntax) &&
-                           frames_write(&frames, strtoull(list, NULL, 10), s->out);
+        const bool found = begin_part(serving, frames.type, frames.syntax) &&
+                           frames_write(&frames, strtoull(list, NULL, 10), serving->out);
         why = found ? IMAGES_SHOWN : IMAGES_NO_STUDY;
         list += strcspn(list, ",");
     }
@@ -304,13 +312,14 @@ static struct zip_time
 local_time(void)
 {
     const time_t now = time(NULL);
-    struct tm t = {0};
-    (void)localtime_r(&now, &t);
-    return (struct zip_time){t.tm_year + 1900, t.tm_mon + 1, t.tm_mday, t.tm_hour, t.tm_min};
+    struct tm calendar = {0};
+    (void)localtime_r(&now, &calendar);
+    return (struct zip_time){calendar.tm_year + 1900, calendar.tm_mon + 1, calendar.tm_mday,
+                             calendar.tm_hour, calendar.tm_min};
 }
 
 static bool
-put_zipped(struct serving *s, const char *name, FILE *file)
+put_zipped(struct serving *serving, const char *name, FILE *file)
 {
     uint8_t block[65536];
     uLong crc = 0;
@@ -321,19 +330,19 @@ put_zipped(struct serving *s, const char *name, FILE *file)
         bytes += count;
     }
     const struct view header =
-        zip_stream_add(&s->zip, name, (uint64_t)bytes, (uint32_t)crc, block);
-    return count == 0 && file_put(s->out, header) && append_file(s, file);
+        zip_stream_add(&serving->zip, name, (uint64_t)bytes, (uint32_t)crc, block);
+    return count == 0 && file_put(serving->out, header) && append_file(serving, file);
 }
 
 /* Add the next instance to the ZIP file.  If the instance is missing or broken, add a text file
  * with its UID instead. */
 static enum images_reason
-put_zip_entry(struct serving *s)
+put_zip_entry(struct serving *serving)
 {
     char name[ZIP_NAME_CHARS];
     FILE *file;
-    const struct chosen *one = &s->at[s->next++];
-    enum images_reason why = fetch(s, one, &file);
+    const struct chosen *one = &serving->at[serving->next++];
+    enum images_reason why = fetch(serving, one, &file);
     const bool missing = why == IMAGES_BROKEN || why == IMAGES_NO_STUDY;
     if (missing) {
         file = scratch_file();
@@ -343,30 +352,33 @@ put_zip_entry(struct serving *s)
         return why;
     }
     snprintf(name, sizeof name, missing ? "缺少文件 MISSING %08zu.txt" : "DICOM/%08zu.dcm",
-             s->next);
+             serving->next);
     const bool filled = !missing || dprintf(fileno(file), "%s\n", one->uid) > 0;
-    why = written(filled && put_zipped(s, name, file));
+    why = written(filled && put_zipped(serving, name, file));
     (void)fclose(file);
     return why;
 }
 
 /* ---- the hospital's viewer ---- */
 
-/* Expand {dicomweb} and {study} in `url`, the setting pacs_viewer, into s->q.location. */
+/* Expand {dicomweb} and {study} in `url`, the setting pacs_viewer, into
+ * serving->request.location. */
 static enum images_reason
-locate_viewer(struct serving *s, const char *url)
+locate_viewer(struct serving *serving, const char *url)
 {
-    FILE *out = url[0] == '\0' ? NULL : fmemopen(s->q.location, sizeof s->q.location, "w");
+    FILE *out = url[0] == '\0' ? NULL
+                               : fmemopen(serving->request.location,
+                                          sizeof serving->request.location, "w");
     if (out == NULL) {
         return IMAGES_NO_STUDY;
     }
     while (*url != '\0') {
         if (text_begins(text_view(url), "{dicomweb}")) {
-            fputs(s->q.root, out);
+            fputs(serving->request.root, out);
             url += strlen("{dicomweb}");
         } else if (text_begins(text_view(url), "{study}")) {
-            for (size_t i = 0; i < s->count; i++) {
-                fprintf(out, "%s%s", i == 0 ? "" : ";", s->at[i].study);
+            for (size_t i = 0; i < serving->count; i++) {
+                fprintf(out, "%s%s", i == 0 ? "" : ";", serving->at[i].study);
             }
             url += strlen("{study}");
         } else {
@@ -380,198 +392,207 @@ locate_viewer(struct serving *s, const char *url)
  * It selects WADO-URI, which transfers a multi-frame file once, whereas each request for a
  * single frame would fetch the whole file from the issuer. */
 static enum images_reason
-put_ohif_source(struct serving *s)
+put_ohif_source(struct serving *serving)
 {
-    const char *root = s->q.root;
-    json_auto_t *o = json_pack("{s:{s:[{s:s,s:s,s:s,s:s+,s:s,s:s,s:b}]}}", "servers",
-                               "dicomWeb", "name", "Huren", "qidoRoot", root, "wadoRoot", root,
-                               "wadoUriRoot", root, "/wado", "imageRendering", "wadouri",
-                               "thumbnailRendering", "wadouri", "enableStudyLazyLoad", true);
-    strcpy(s->q.type, "application/json");
-    return written(json_dumpfd(o, s->out, JSON_COMPACT) == 0);
+    const char *root = serving->request.root;
+    json_auto_t *source = json_pack(
+        "{s:{s:[{s:s,s:s,s:s,s:s+,s:s,s:s,s:b}]}}", "servers", "dicomWeb", "name", "Huren",
+        "qidoRoot", root, "wadoRoot", root, "wadoUriRoot", root, "/wado", "imageRendering",
+        "wadouri", "thumbnailRendering", "wadouri", "enableStudyLazyLoad", true);
+    strcpy(serving->request.type, "application/json");
+    return written(json_dumpfd(source, serving->out, JSON_COMPACT) == 0);
 }
 
 /* ---- the service ---- */
 
 /* Select the requested instances and begin the response.  Short bodies are written here; for
- * long ones, put_piece continues with the instances up to s->end. */
+ * long ones, put_piece continues with the instances up to serving->end. */
 static enum images_reason
-begin_body(struct serving *s, const char *viewer)
+begin_body(struct serving *serving, const char *viewer)
 {
-    const enum images_reason why =
-        originals_manifest(&s->originals, s->q.resource >= WEB_VIEWER, &s->manifest);
+    const enum images_reason why = originals_manifest(
+        &serving->originals, serving->request.resource >= WEB_VIEWER, &serving->manifest);
     if (why != IMAGES_SHOWN) {
         return why;
     }
-    s->originals.sends_headers = json_flag(json_array_get(s->manifest, 0), "headers");
-    choose(s, s->manifest);
-    if (s->count == 0 && s->q.resource > WEB_INSTANCES) {
+    serving->originals.sends_headers =
+        json_flag(json_array_get(serving->manifest, 0), "headers");
+    choose(serving, serving->manifest);
+    if (serving->count == 0 && serving->request.resource > WEB_INSTANCES) {
         return IMAGES_NO_STUDY;
     }
-    switch (s->q.resource) {
+    switch (serving->request.resource) {
     case WEB_FILES:
-        s->end = s->count;
+        serving->end = serving->count;
         return IMAGES_SHOWN;
     case WEB_FRAMES:
-        return put_frames(s);
+        return put_frames(serving);
     case WEB_FILE:
-        strcpy(s->q.type, "application/dicom");
-        return s->count == 1 ? put_file(s, s->at) : IMAGES_NO_STUDY;
+        strcpy(serving->request.type, "application/dicom");
+        return serving->count == 1 ? put_file(serving, serving->at) : IMAGES_NO_STUDY;
     case WEB_ZIP:
-        strcpy(s->q.type, "application/zip");
-        s->zip.modified = local_time();
-        s->end = s->count;
+        strcpy(serving->request.type, "application/zip");
+        serving->zip.modified = local_time();
+        serving->end = serving->count;
         return IMAGES_SHOWN;
     case WEB_VIEWER:
-        return locate_viewer(s, viewer);
+        return locate_viewer(serving, viewer);
     case WEB_OHIF:
-        return put_ohif_source(s);
+        return put_ohif_source(serving);
     case WEB_STUDIES:
     case WEB_SERIES:
     case WEB_INSTANCES:
     case WEB_METADATA:
         break;
     }
-    return begin_data_sets(s);
+    return begin_data_sets(serving);
 }
 
 static enum images_reason
-continue_body(struct serving *s)
+continue_body(struct serving *serving)
 {
-    if (s->q.resource == WEB_ZIP) {
-        return put_zip_entry(s);
+    if (serving->request.resource == WEB_ZIP) {
+        return put_zip_entry(serving);
     }
-    return s->q.resource == WEB_FILES ? put_file(s, &s->at[s->next++]) : put_data_sets(s);
+    return serving->request.resource == WEB_FILES
+               ? put_file(serving, &serving->at[serving->next++])
+               : put_data_sets(serving);
 }
 
 static bool
-end_body(struct serving *s)
+end_body(struct serving *serving)
 {
-    if (s->q.resource == WEB_ZIP) {
-        return file_put(s->out, zip_stream_end(&s->zip));
+    if (serving->request.resource == WEB_ZIP) {
+        return file_put(serving->out, zip_stream_end(&serving->zip));
     }
-    if (s->q.resource <= WEB_METADATA) {
-        return dprintf(s->out, "]") > 0;
+    if (serving->request.resource <= WEB_METADATA) {
+        return dprintf(serving->out, "]") > 0;
     }
-    return s->parts == 0 || dprintf(s->out, "\r\n--%s--\r\n", s->boundary) > 0;
+    return serving->parts == 0 ||
+           dprintf(serving->out, "\r\n--%s--\r\n", serving->boundary) > 0;
 }
 
 static enum images_reason
-put_piece(struct serving *s)
+put_piece(struct serving *serving)
 {
     const time_t until_s = time(NULL) + PIECE_S;
-    while (s->next < s->end) {
-        const enum images_reason why = continue_body(s);
-        const bool full = lseek(s->out, 0, SEEK_CUR) >= PIECE_BYTES || time(NULL) >= until_s;
-        if (why != IMAGES_SHOWN || (s->q.may_stream && full && s->next < s->end)) {
+    while (serving->next < serving->end) {
+        const enum images_reason why = continue_body(serving);
+        const bool full =
+            lseek(serving->out, 0, SEEK_CUR) >= PIECE_BYTES || time(NULL) >= until_s;
+        if (why != IMAGES_SHOWN ||
+            (serving->request.may_stream && full && serving->next < serving->end)) {
             return why;
         }
     }
-    return written(end_body(s));
+    return written(end_body(serving));
 }
 
 static enum live_piece
 next_piece(struct live_stream *stream)
 {
-    struct serving *s = (struct serving *)stream;
-    const bool emptied = ftruncate(s->out, 0) == 0 && lseek(s->out, 0, SEEK_SET) == 0;
+    struct serving *serving = (struct serving *)stream;
+    const bool emptied =
+        ftruncate(serving->out, 0) == 0 && lseek(serving->out, 0, SEEK_SET) == 0;
     bool lacked_memory = false;
     dcmtk_note_shortage(&lacked_memory);
-    const bool is_written = emptied && put_piece(s) == IMAGES_SHOWN;
+    const bool is_written = emptied && put_piece(serving) == IMAGES_SHOWN;
     dcmtk_note_shortage(NULL);
     if (!is_written || lacked_memory) {
         return PIECE_FAILED;
     }
-    return s->next < s->end ? PIECE_MORE : PIECE_LAST;
+    return serving->next < serving->end ? PIECE_MORE : PIECE_LAST;
 }
 
 static void
 serving_close(struct live_stream *stream)
 {
-    struct serving *s = (struct serving *)stream;
-    (void)fclose(s->body);
-    json_decref(s->manifest);
-    free(s->zip.directory);
-    free(s->at);
-    free(s);
+    struct serving *serving = (struct serving *)stream;
+    (void)fclose(serving->body);
+    json_decref(serving->manifest);
+    free(serving->zip.directory);
+    free(serving->at);
+    free(serving);
 }
 
 static struct serving *
-serving_open(const char *home, const struct web_request *q)
+serving_open(const char *home, const struct web_request *request)
 {
     uint8_t chance[16];
-    struct serving *s = xcalloc(1, sizeof *s);
+    struct serving *serving = xcalloc(1, sizeof *serving);
     scratch_use(home);
-    if (home_io_path(home, "control", s->originals.control) != STATUS_OK ||
-        (s->body = scratch_file()) == NULL) {
-        free(s);
+    if (home_io_path(home, "control", serving->originals.control) != STATUS_OK ||
+        (serving->body = scratch_file()) == NULL) {
+        free(serving);
         return NULL;
     }
-    s->stream = (struct live_stream){next_piece, serving_close};
-    s->q = *q;
-    s->out = fileno(s->body);
+    serving->stream = (struct live_stream){next_piece, serving_close};
+    serving->request = *request;
+    serving->out = fileno(serving->body);
     if (caller_network() != NULL) {
-        snprintf(s->network, sizeof s->network, "%s", caller_network());
-        s->originals.network = s->network;
+        snprintf(serving->network, sizeof serving->network, "%s", caller_network());
+        serving->originals.network = serving->network;
     }
-    memcpy(s->originals.handle, q->handle, sizeof q->handle);
+    memcpy(serving->originals.handle, request->handle, sizeof request->handle);
     randombytes_buf(chance, sizeof chance);
-    sodium_bin2hex(s->boundary, sizeof s->boundary, chance, sizeof chance);
-    return s;
+    sodium_bin2hex(serving->boundary, sizeof serving->boundary, chance, sizeof chance);
+    return serving;
 }
 
 /* Return the final status of the request.  An empty answer or a refusal may come from the
  * cached manifest alone, yet reveals which UIDs the study has.  In those cases, first check
  * that the issuer still permits access. */
 static enum images_reason
-confirm_answer(struct serving *s)
+confirm_answer(struct serving *serving)
 {
-    const bool is_empty = s->q.why == IMAGES_SHOWN && s->count <= s->q.offset;
-    if (!is_empty && s->q.why != IMAGES_NO_STUDY && !s->q.unacceptable) {
-        return s->q.why;
+    const bool is_empty =
+        serving->request.why == IMAGES_SHOWN && serving->count <= serving->request.offset;
+    if (!is_empty && serving->request.why != IMAGES_NO_STUDY &&
+        !serving->request.unacceptable) {
+        return serving->request.why;
     }
     json_auto_t *manifest = NULL;
-    const enum images_reason why = originals_manifest(&s->originals, true, &manifest);
-    s->q.unacceptable &= why == IMAGES_SHOWN;
-    return why == IMAGES_SHOWN ? s->q.why : why;
+    const enum images_reason why = originals_manifest(&serving->originals, true, &manifest);
+    serving->request.unacceptable &= why == IMAGES_SHOWN;
+    return why == IMAGES_SHOWN ? serving->request.why : why;
 }
 
 int
-images_dicomweb(struct cli *cli, struct web_request *q)
+images_dicomweb(struct cli *cli, struct web_request *request)
 {
     char error[CONFIG_ERROR_CHARS];
     struct config *config = NULL;
-    const bool ready = q->resource != WEB_VIEWER ||
+    const bool ready = request->resource != WEB_VIEWER ||
                        config_read(cli->home, &config, error, sizeof error) == STATUS_OK;
-    struct serving *s = ready ? serving_open(cli->home, q) : NULL;
-    if (s == NULL) {
+    struct serving *serving = ready ? serving_open(cli->home, request) : NULL;
+    if (serving == NULL) {
         config_free(config);
         return CLI_TROUBLE;
     }
     caller_leave_turn();
     bool lacked_memory = false;
     dcmtk_note_shortage(&lacked_memory);
-    s->q.why = begin_body(s, config == NULL ? "" : config->pacs_viewer);
-    if (s->q.why == IMAGES_SHOWN) {
-        s->q.why = put_piece(s);
+    serving->request.why = begin_body(serving, config == NULL ? "" : config->pacs_viewer);
+    if (serving->request.why == IMAGES_SHOWN) {
+        serving->request.why = put_piece(serving);
     }
     dcmtk_note_shortage(NULL);
     if (lacked_memory) {
-        s->q.why = IMAGES_BUSY;
-        s->q.unacceptable = false;
+        serving->request.why = IMAGES_BUSY;
+        serving->request.unacceptable = false;
     }
-    s->q.why = confirm_answer(s);
+    serving->request.why = confirm_answer(serving);
     caller_take_turn();
     config_free(config);
-    *q = s->q;
-    if (q->why == IMAGES_SHOWN) {
-        q->file = fcntl(s->out, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-        q->why = written(q->file >= 0);
+    *request = serving->request;
+    if (request->why == IMAGES_SHOWN) {
+        request->file = fcntl(serving->out, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+        request->why = written(request->file >= 0);
     }
-    if (q->why == IMAGES_SHOWN && s->next < s->end) {
-        q->stream = &s->stream;
+    if (request->why == IMAGES_SHOWN && serving->next < serving->end) {
+        request->stream = &serving->stream;
     } else {
-        serving_close(&s->stream);
+        serving_close(&serving->stream);
     }
     return CLI_YES;
 }

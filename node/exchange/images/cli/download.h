@@ -16,7 +16,7 @@ struct download {
 
 /* Call the daemon at the socket `control`.  Return IMAGES_SHOWN on success, and otherwise the
  * daemon's reason, or IMAGES_UNREACHABLE if it gave none. */
-enum images_reason download_call(struct download *d, const char *control,
+enum images_reason download_call(struct download *download, const char *control,
                                  const struct call *call);
 
 #endif

@@ -30,21 +30,22 @@ struct part {
 static void
 take_note(void *ctx, struct view json)
 {
-    struct part *p = ctx;
-    json_auto_t *o = json_loadb((const char *)json.bytes, json.count, 0, NULL);
-    p->passes =
-        json_says(o, "reason", "images_no_study") || json_says(o, "reason", "images_broken");
-    reason_print(p->cli, json);
+    struct part *part = ctx;
+    json_auto_t *note = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    part->passes = json_says(note, "reason", "images_no_study") ||
+                   json_says(note, "reason", "images_broken");
+    reason_print(part->cli, json);
 }
 
 static void
 take_blob(void *ctx, const char *name, struct view bytes)
 {
-    struct part *p = ctx;
+    struct part *part = ctx;
     (void)name;
-    p->empty = p->empty && bytes.count == 0;
-    p->written =
-        p->written == STATUS_OK ? file_draft_write(&p->file, bytes, p->error) : p->written;
+    part->empty = part->empty && bytes.count == 0;
+    part->written = part->written == STATUS_OK
+                        ? file_draft_write(&part->file, bytes, part->error)
+                        : part->written;
 }
 
 /* Fetch one file to `path`, and return an exit code.  A file that is missing or broken at the
@@ -52,19 +53,19 @@ take_blob(void *ctx, const char *name, struct view bytes)
 static int
 fetch_once(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
 {
-    struct part p = {.cli = cli, .empty = true};
-    struct call_sink sink = {.ctx = &p, .note = take_note, .blob = take_blob};
+    struct part part = {.cli = cli, .empty = true};
+    struct call_sink sink = {.ctx = &part, .note = take_note, .blob = take_blob};
     const struct call call = {.command = "images", .args = args};
-    p.written = file_draft_begin(&p.file, path, ".new", 0644, p.error);
-    int code = p.written == STATUS_OK ? caller_run(caller, &call, &sink) : CLI_YES;
-    if (code == CLI_YES && p.written == STATUS_OK && !p.empty) {
-        p.written = file_draft_keep(&p.file, true, p.error);
+    part.written = file_draft_begin(&part.file, path, ".new", 0644, part.error);
+    int code = part.written == STATUS_OK ? caller_run(caller, &call, &sink) : CLI_YES;
+    if (code == CLI_YES && part.written == STATUS_OK && !part.empty) {
+        part.written = file_draft_keep(&part.file, true, part.error);
     }
-    file_draft_drop(&p.file);
-    *empty = p.empty && code == CLI_YES;
-    code = p.passes ? CLI_YES : code;
-    return code == CLI_YES && p.written != STATUS_OK
-               ? cli_error(cli, CLI_TROUBLE, "%s", p.error)
+    file_draft_drop(&part.file);
+    *empty = part.empty && code == CLI_YES;
+    code = part.passes ? CLI_YES : code;
+    return code == CLI_YES && part.written != STATUS_OK
+               ? cli_error(cli, CLI_TROUBLE, "%s", part.error)
                : code;
 }
 
@@ -121,13 +122,14 @@ count_files(struct tally *tally, const char *inside)
 {
     json_auto_t *all = dcmtk_read(inside, NULL, 0), *held = json_object();
     long strangers = all == NULL ? -1 : 0;
-    JSON_EACH (o, all) {
-        const char *name = strrchr(json_text(o, "file"), '/');
-        size_t n = name == NULL ? 0 : strtoul(name + 1, NULL, 10);
-        if (n > 0 && n <= tally->count && tally_came(&tally->at[n - 1], o)) {
-            json_object_set_new(held, tally->at[n - 1].uid, json_true());
+    JSON_EACH (data_set, all) {
+        const char *name = strrchr(json_text(data_set, "file"), '/');
+        size_t number = name == NULL ? 0 : strtoul(name + 1, NULL, 10);
+        if (number > 0 && number <= tally->count &&
+            tally_came(&tally->at[number - 1], data_set)) {
+            json_object_set_new(held, tally->at[number - 1].uid, json_true());
         } else {
-            strangers += dicom_text(o, TAG_INSTANCE)[0] != '\0';
+            strangers += dicom_text(data_set, TAG_INSTANCE)[0] != '\0';
         }
     }
     tally_confirm(tally, held);
@@ -181,19 +183,19 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
 static size_t
 list_files(const char *folder)
 {
-    struct dcmtk_command c = {.grant = {folder, .writes = true}};
+    struct dcmtk_command command = {.grant = {folder, .writes = true}};
     struct dcmtk_output out = {.most = (size_t)64 << 20};
     size_t count = 0;
-    dcmtk_add_words(&c, "dcmmkdir +r +I -Nxc -Nec -Nrc -nb +D");
-    dcmtk_add(&c, "%s/DICOMDIR", folder);
-    dcmtk_add_words(&c, "+id");
-    dcmtk_add(&c, "%s", folder);
-    dcmtk_add_words(&c, "DICOM");
-    (void)dcmtk_run(&c, NULL, 0, NULL);
-    c.grant.folder = folder;
-    dcmtk_add_words(&c, "dcmdump -q +P 0004,1500");
-    dcmtk_add(&c, "%s/DICOMDIR", folder);
-    (void)dcmtk_run(&c, NULL, 0, &out);
+    dcmtk_add_words(&command, "dcmmkdir +r +I -Nxc -Nec -Nrc -nb +D");
+    dcmtk_add(&command, "%s/DICOMDIR", folder);
+    dcmtk_add_words(&command, "+id");
+    dcmtk_add(&command, "%s", folder);
+    dcmtk_add_words(&command, "DICOM");
+    (void)dcmtk_run(&command, NULL, 0, NULL);
+    command.grant.folder = folder;
+    dcmtk_add_words(&command, "dcmdump -q +P 0004,1500");
+    dcmtk_add(&command, "%s/DICOMDIR", folder);
+    (void)dcmtk_run(&command, NULL, 0, &out);
     for (size_t i = 0; i < out.count; i++) {
         count += out.bytes[i] == '\n';
     }

@@ -37,30 +37,33 @@ enum {
 /* Send one RPC to the daemon, taking ownership of `args`. *out gets the answer's JSON object,
  * or NULL.  Returns false if the daemon did not answer. */
 static bool
-call_daemon(const struct worker *w, const char *name, json_t *args, struct view blob,
+call_daemon(const struct worker *worker, const char *name, json_t *args, struct view blob,
             json_t **out)
 {
-    struct download d = {0};
+    struct download download = {0};
     const struct call call = {
         .command = name, .args = args, .blobs = &blob, .blob_count = blob.count > 0};
-    (void)download_call(&d, w->control, &call);
+    (void)download_call(&download, worker->control, &call);
     json_decref(args);
-    *out = d.object;
-    return d.answered;
+    *out = download.object;
+    return download.answered;
 }
 
-/* Write the manifest, which lists the study's series and instances, to `f` as JSON. */
+/* Write the manifest, which lists the study's series and instances, to `file` as JSON. */
 static enum images_reason
-write_manifest(const struct worker *w, struct http *h, const json_t *question, FILE *f)
+write_manifest(const struct worker *worker, struct http *http, const json_t *question,
+               FILE *file)
 {
     json_t *list = NULL, *series = json_object_get(question, "images");
-    enum images_reason why =
-        series != NULL ? IMAGES_SHOWN : archive_list(w->archive, h, question, false, &list);
+    enum images_reason why = series != NULL
+                                 ? IMAGES_SHOWN
+                                 : archive_list(worker->archive, http, question, false, &list);
     for (size_t i = 0; i < json_array_size(json_object_get(list, "series")); i++) {
         json_set_flag(json_array_get(json_object_get(list, "series"), i), "headers", true);
     }
     series = series != NULL ? series : json_object_get(list, "series");
-    why = why == IMAGES_SHOWN && json_dumpf(series, f, JSON_COMPACT) != 0 ? IMAGES_BUSY : why;
+    why =
+        why == IMAGES_SHOWN && json_dumpf(series, file, JSON_COMPACT) != 0 ? IMAGES_BUSY : why;
     json_decref(list);
     return why;
 }
@@ -74,64 +77,66 @@ struct pacs_source {
 static enum images_reason
 fetch_from_pacs(const void *source, size_t place, int fd)
 {
-    const struct pacs_source *s = source;
-    json_set_number(s->question, "instance", (json_int_t)place);
-    return archive_original(s->archive, s->http, s->question, fd);
+    const struct pacs_source *pacs_source = source;
+    json_set_number(pacs_source->question, "instance", (json_int_t)place);
+    return archive_original(pacs_source->archive, pacs_source->http, pacs_source->question, fd);
 }
 
 /* Write the manifest, the file or the headers that a question asks for. */
 static enum images_reason
-write_original(const struct worker *w, struct http *h, json_t *question, FILE *f)
+write_original(const struct worker *worker, struct http *http, json_t *question, FILE *file)
 {
     const size_t most = (size_t)json_number(question, "headers");
     if (json_flag(question, "manifest")) {
-        return write_manifest(w, h, question, f);
+        return write_manifest(worker, http, question, file);
     }
     if (json_object_get(question, "parcel") != NULL) {
-        return parcel_original(question, f);
+        return parcel_original(question, file);
     }
     if (most == 0) {
-        return archive_original(w->archive, h, question, fileno(f));
+        return archive_original(worker->archive, http, question, fileno(file));
     }
     json_auto_t *headers = NULL;
-    const struct pacs_source source = {w->archive, h, question};
+    const struct pacs_source source = {worker->archive, http, question};
     const enum images_reason why = headers_read(
         fetch_from_pacs, &source, (size_t)json_number(question, "instance"), most, &headers);
-    return why == IMAGES_SHOWN && json_dumpf(headers, f, HEADERS_JSON) != 0 ? IMAGES_BUSY : why;
+    return why == IMAGES_SHOWN && json_dumpf(headers, file, HEADERS_JSON) != 0 ? IMAGES_BUSY
+                                                                               : why;
 }
 
 /* Send the requested original file, manifest or headers to the daemon in parts.  A part is sent
  * again after a pause if the connection to the other hospital is congested. */
 static enum images_reason
-give_original(const struct worker *w, struct http *h, const json_t *taken)
+give_original(const struct worker *worker, struct http *http, const json_t *taken)
 {
     enum { AGAIN_MS = 50 };
     static const size_t most = 512 * 1024;
-    FILE *f = scratch_file();
+    FILE *file = scratch_file();
     uint8_t *part = xmalloc(most);
     json_t *question = json_object_get(taken, "question");
-    enum images_reason why = f == NULL ? IMAGES_BUSY : write_original(w, h, question, f);
+    enum images_reason why =
+        file == NULL ? IMAGES_BUSY : write_original(worker, http, question, file);
     size_t count = 0;
     if (why == IMAGES_SHOWN) {
-        rewind(f);
-        count = fread(part, 1, most, f);
+        rewind(file);
+        count = fread(part, 1, most, file);
     }
     while (why == IMAGES_SHOWN && count > 0) {
         json_t *full;
         const bool answered = call_daemon(
-            w, "images-part", json_pack("{s:O}", "job", json_object_get(taken, "job")),
+            worker, "images-part", json_pack("{s:O}", "job", json_object_get(taken, "job")),
             (struct view){part, count}, &full);
         if (full != NULL) {
             (void)poll(NULL, 0, AGAIN_MS);
         } else {
-            count = fread(part, 1, most, f);
+            count = fread(part, 1, most, file);
         }
         why = answered ? why : IMAGES_BROKEN;
         json_decref(full);
     }
     free(part);
-    if (f != NULL) {
-        (void)fclose(f);
+    if (file != NULL) {
+        (void)fclose(file);
     }
     return why;
 }
@@ -147,29 +152,30 @@ ask_own(void *worker, json_t *args)
 /* Create the PACS client on first use.  `settings` are the daemon's current PACS settings.
  * Returns false if there is no client, or if it was created with other settings. */
 static bool
-has_archive(struct worker *w, const char *settings)
+has_archive(struct worker *worker, const char *settings)
 {
     char error[CONFIG_ERROR_CHARS];
     struct config *config = NULL;
-    pthread_mutex_lock(&w->lock);
-    if (w->archive == NULL && config_read(w->home, &config, error, sizeof error) == STATUS_OK) {
-        free(w->settings);
-        w->settings = xstrdup(settings);
-        w->archive = images_connect(w->home, config);
-        if (w->archive != NULL) {
-            archive_consult(w->archive, ask_own, w);
+    pthread_mutex_lock(&worker->lock);
+    if (worker->archive == NULL &&
+        config_read(worker->home, &config, error, sizeof error) == STATUS_OK) {
+        free(worker->settings);
+        worker->settings = xstrdup(settings);
+        worker->archive = images_connect(worker->home, config);
+        if (worker->archive != NULL) {
+            archive_consult(worker->archive, ask_own, worker);
         }
         config_free(config);
     }
-    bool same = w->archive != NULL && strcmp(settings, w->settings) == 0;
-    pthread_mutex_unlock(&w->lock);
+    bool same = worker->archive != NULL && strcmp(settings, worker->settings) == 0;
+    pthread_mutex_unlock(&worker->lock);
     return same;
 }
 
 /* Carry out the job `taken`, and send the result to the daemon.  Returns false if the job needs
  * the PACS, but there is no client for the current settings. */
 static bool
-answer_one(struct worker *w, struct http *h, const json_t *taken)
+answer_one(struct worker *worker, struct http *http, const json_t *taken)
 {
     json_t *list = NULL, *nothing;
     uint8_t *picture = NULL;
@@ -177,19 +183,19 @@ answer_one(struct worker *w, struct http *h, const json_t *taken)
     json_t *question = json_object_get(taken, "question");
     json_t *order = json_object_get(question, "keep");
     bool parcel = json_object_get(question, "parcel") != NULL;
-    bool same = parcel || has_archive(w, json_text(taken, "archive"));
+    bool same = parcel || has_archive(worker, json_text(taken, "archive"));
     enum images_reason why = IMAGES_SHOWN;
     if (!same) {
         why = IMAGES_BUSY;
     } else if (order != NULL) {
-        images_keep(w, order);
+        images_keep(worker, order);
     } else if (json_flag(question, "original")) {
-        why = give_original(w, h, taken);
+        why = give_original(worker, http, taken);
     } else if (json_object_get(question, "slice") != NULL) {
         why = parcel ? parcel_slice(question, &picture, &count)
-                     : archive_slice(w->archive, h, question, &picture, &count);
+                     : archive_slice(worker->archive, http, question, &picture, &count);
     } else {
-        why = archive_list(w->archive, h, question, true, &list);
+        why = archive_list(worker->archive, http, question, true, &list);
         json_object_set_new(list, "series", images_list(json_object_get(list, "series")));
     }
     json_t *args = json_pack("{s:O,s:s}", "job", json_object_get(taken, "job"), "reason",
@@ -197,7 +203,7 @@ answer_one(struct worker *w, struct http *h, const json_t *taken)
     if (list != NULL) {
         json_object_set_new(args, "list", list);
     }
-    (void)call_daemon(w, "images-done", args, (struct view){picture, count}, &nothing);
+    (void)call_daemon(worker, "images-done", args, (struct view){picture, count}, &nothing);
     json_decref(nothing);
     free(picture);
     return same;
@@ -208,21 +214,21 @@ answer_one(struct worker *w, struct http *h, const json_t *taken)
 static void *
 work(void *ctx)
 {
-    struct worker *w = ctx;
-    struct http *h = http_open();
-    bool wanted = h != NULL;
+    struct worker *worker = ctx;
+    struct http *http = http_open();
+    bool wanted = http != NULL;
     int silent = 0;
     while (wanted) {
         json_t *taken;
-        const bool answered =
-            call_daemon(w, "images-next", json_pack("{s:I}", "worker", (json_int_t)getpid()),
-                        (struct view){NULL, 0}, &taken);
+        const bool answered = call_daemon(worker, "images-next",
+                                          json_pack("{s:I}", "worker", (json_int_t)getpid()),
+                                          (struct view){NULL, 0}, &taken);
         if (!answered || taken == NULL) {
             wanted = ++silent < SILENT_MAX;
             sleep(PAUSE_S);
         } else {
             silent = 0;
-            wanted = json_object_get(taken, "job") != NULL && answer_one(w, h, taken);
+            wanted = json_object_get(taken, "job") != NULL && answer_one(worker, http, taken);
         }
         json_decref(taken);
     }
@@ -238,10 +244,10 @@ node_runs(const struct cli *cli)
 static int
 ask_archive(struct cli *cli)
 {
-    static struct worker w = {.lock = PTHREAD_MUTEX_INITIALIZER};
+    static struct worker worker = {.lock = PTHREAD_MUTEX_INITIALIZER};
     pthread_t thread;
-    w.home = cli->home;
-    if (home_io_path(cli->home, "control", w.control) != STATUS_OK) {
+    worker.home = cli->home;
+    if (home_io_path(cli->home, "control", worker.control) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "the name of the data directory is too long");
     }
     if (!node_runs(cli)) {
@@ -250,75 +256,77 @@ ask_archive(struct cli *cli)
     }
     scratch_use(cli->home);
     for (int i = 0; i < THREADS; i++) {
-        if (pthread_create(&thread, NULL, work, &w) != 0) {
+        if (pthread_create(&thread, NULL, work, &worker) != 0) {
             _exit(CLI_TROUBLE);
         }
     }
     for (;;) { /* This loop runs until a worker thread ends the process. */
         sleep(EXPIRE_S);
-        pthread_mutex_lock(&w.lock);
-        if (w.archive != NULL) {
-            archive_expire(w.archive, ARCHIVE_IDLE_S);
+        pthread_mutex_lock(&worker.lock);
+        if (worker.archive != NULL) {
+            archive_expire(worker.archive, ARCHIVE_IDLE_S);
         }
-        pthread_mutex_unlock(&w.lock);
+        pthread_mutex_unlock(&worker.lock);
     }
 }
 
 /* ---- showing ----------------------------------------------------------------------------- */
 
 static void
-show_series(struct cli *cli, const json_t *o, void *ctx)
+show_series(struct cli *cli, const json_t *answer, void *ctx)
 {
     char text[WORDING_CHARS];
     (void)ctx;
-    if (json_flag(o, "asked")) {
+    if (json_flag(answer, "asked")) {
         cli_print(
             cli, _("the images come by USB drive: the question goes to %s with the next one\n"),
-            json_text(o, "name"));
+            json_text(answer, "name"));
         return;
     }
     cli_print(cli, _("%s shows these images for 20 minutes, by --from %s --door %s\n"),
-              json_text(o, "name"), json_text(o, "institution"), json_text(o, "door"));
-    fprintf(cli->out, "%s\n", wording_study(json_object_get(o, "study"), text));
-    if (wording_other_modality(o, text)[0] != '\0') {
+              json_text(answer, "name"), json_text(answer, "institution"),
+              json_text(answer, "door"));
+    fprintf(cli->out, "%s\n", wording_study(json_object_get(answer, "study"), text));
+    if (wording_other_modality(answer, text)[0] != '\0') {
         fprintf(cli->out, "%s\n", text);
     }
-    if (wording_left_out(json_object_get(o, "study"), text)[0] != '\0') {
+    if (wording_left_out(json_object_get(answer, "study"), text)[0] != '\0') {
         fprintf(cli->out, "%s\n", text);
     }
-    JSON_EACH (s, json_object_get(o, "series")) {
-        cli_print(cli, _("series %zu: %s %s, %lld slices\n"), s_at, json_text(s, "modality"),
-                  json_text(s, "text"), json_number(s, "slices"));
+    JSON_EACH (series, json_object_get(answer, "series")) {
+        cli_print(cli, _("series %zu: %s %s, %lld slices\n"), series_at,
+                  json_text(series, "modality"), json_text(series, "text"),
+                  json_number(series, "slices"));
     }
 }
 
 static json_t *
 number_of(const char *text)
 {
-    uint32_t n = 0;
-    return text != NULL && text_to_u32(text_view(text), &n)
-               ? json_integer(n)
+    uint32_t number = 0;
+    return text != NULL && text_to_u32(text_view(text), &number)
+               ? json_integer(number)
                : json_integer(text == NULL ? 0 : -1);
 }
 
 static void
-show_task(struct cli *cli, const json_t *o, void *ctx)
+show_task(struct cli *cli, const json_t *task, void *ctx)
 {
     char text[WORDING_CHARS];
-    const bool began = ctx != NULL && json_says(o, "state", "copying");
-    if (ctx != NULL && json_object_get(o, "owner") != NULL) {
-        fprintf(cli->out, "%s\n", wording_owner(json_object_get(o, "owner"), text));
+    const bool began = ctx != NULL && json_says(task, "state", "copying");
+    if (ctx != NULL && json_object_get(task, "owner") != NULL) {
+        fprintf(cli->out, "%s\n", wording_owner(json_object_get(task, "owner"), text));
     }
     if (began) {
         cli_print(cli, _("copying began; huren images --kept %lld says how far it is\n"),
-                  json_number(o, "task"));
+                  json_number(task, "task"));
         return;
     }
     if (ctx == NULL) {
-        cli_print(cli, _("%lld of %lld: %s\n"), json_number(o, "done"), json_number(o, "total"),
-                  json_text(o, "state"));
+        cli_print(cli, _("%lld of %lld: %s\n"), json_number(task, "done"),
+                  json_number(task, "total"), json_text(task, "state"));
     }
-    fprintf(cli->out, "%s\n", wording_copy(o, false, text));
+    fprintf(cli->out, "%s\n", wording_copy(task, false, text));
 }
 
 static int
@@ -357,15 +365,15 @@ struct target {
 static void
 take_slice(void *ctx, const char *name, struct view bytes)
 {
-    struct target *t = ctx;
+    struct target *target = ctx;
     (void)name;
-    if (t->file == NULL) {
-        (void)fwrite(bytes.bytes, 1, bytes.count, t->cli->bytes);
+    if (target->file == NULL) {
+        (void)fwrite(bytes.bytes, 1, bytes.count, target->cli->bytes);
         return;
     }
     char error[FILE_ERROR_CHARS];
-    if (file_write(t->file, bytes, 0600, true, error) != STATUS_OK) {
-        t->code = cli_error(t->cli, CLI_TROUBLE, "%s", error);
+    if (file_write(target->file, bytes, 0600, true, error) != STATUS_OK) {
+        target->code = cli_error(target->cli, CLI_TROUBLE, "%s", error);
     }
 }
 

@@ -22,18 +22,18 @@ write_part(void *fd, struct view bytes)
  * and has sent nothing.  Instance 0 means the manifest.  A non-zero `headers` requests up to
  * that many headers instead. */
 static enum images_reason
-ask_issuer(const struct originals *o, size_t instance, size_t headers, int fd)
+ask_issuer(const struct originals *originals, size_t instance, size_t headers, int fd)
 {
     json_auto_t *args = json_pack("{s:s,s:s,s:s*,s:b,s:I,s:b,s:I}", "do", "original", "door",
-                                  o->handle, "network", o->network, "default_network", true,
-                                  "instance", (json_int_t)instance, "manifest", instance == 0,
-                                  "headers", (json_int_t)headers);
+                                  originals->handle, "network", originals->network,
+                                  "default_network", true, "instance", (json_int_t)instance,
+                                  "manifest", instance == 0, "headers", (json_int_t)headers);
     const struct call call = {.command = "images", .args = args};
     const off_t begin = lseek(fd, 0, SEEK_CUR);
     for (int tries = 0; args != NULL && tries < BUSY_TRIES; tries++) {
-        struct download d = {.write = write_part, .target = &fd};
-        const enum images_reason why = download_call(&d, o->control, &call);
-        json_decref(d.object);
+        struct download download = {.write = write_part, .target = &fd};
+        const enum images_reason why = download_call(&download, originals->control, &call);
+        json_decref(download.object);
         if (why != IMAGES_BUSY || lseek(fd, 0, SEEK_CUR) != begin) {
             return why;
         }
@@ -51,14 +51,14 @@ originals_fetch(const void *originals, size_t instance, int fd)
 /* Call ask_issuer and parse the answer into *out.  Returns IMAGES_OLD if the answer is too
  * large or is not JSON. */
 static enum images_reason
-fetch_json(const struct originals *o, size_t instance, size_t headers, json_t **out)
+fetch_json(const struct originals *originals, size_t instance, size_t headers, json_t **out)
 {
     FILE *file = scratch_file();
     *out = NULL;
     if (file == NULL) {
         return IMAGES_BUSY;
     }
-    const enum images_reason why = ask_issuer(o, instance, headers, fileno(file));
+    const enum images_reason why = ask_issuer(originals, instance, headers, fileno(file));
     const bool fits = lseek(fileno(file), 0, SEEK_END) <= IMAGES_MANIFEST_BYTES_MAX;
     if (why == IMAGES_SHOWN && fits && fseek(file, 0, SEEK_SET) == 0) {
         *out = json_loadf(file, 0, NULL);
@@ -68,51 +68,51 @@ fetch_json(const struct originals *o, size_t instance, size_t headers, json_t **
 }
 
 enum images_reason
-originals_headers(struct originals *o, size_t first, size_t most, json_t **out)
+originals_headers(struct originals *originals, size_t first, size_t most, json_t **out)
 {
     const enum images_reason why =
-        o->sends_headers ? fetch_json(o, first, most, out) : IMAGES_OLD;
+        originals->sends_headers ? fetch_json(originals, first, most, out) : IMAGES_OLD;
     if (why != IMAGES_OLD) {
         return why;
     }
-    o->sends_headers = false;
-    return headers_read(originals_fetch, o, first, most, out);
+    originals->sends_headers = false;
+    return headers_read(originals_fetch, originals, first, most, out);
 }
 
 /* Ask the local daemon whether it still accepts the access handle.  Expiry is not checked. */
 static enum images_reason
-check_handle(const struct originals *o)
+check_handle(const struct originals *originals)
 {
     json_auto_t *args =
-        json_pack("{s:s,s:s,s:s*,s:b,s:b}", "do", "original", "door", o->handle, "network",
-                  o->network, "default_network", true, "check", true);
-    struct download d = {0};
+        json_pack("{s:s,s:s,s:s*,s:b,s:b}", "do", "original", "door", originals->handle,
+                  "network", originals->network, "default_network", true, "check", true);
+    struct download download = {0};
     if (args == NULL) {
         return IMAGES_BUSY;
     }
-    const enum images_reason why =
-        download_call(&d, o->control, &(struct call){.command = "images", .args = args});
-    json_decref(d.object);
+    const enum images_reason why = download_call(
+        &download, originals->control, &(struct call){.command = "images", .args = args});
+    json_decref(download.object);
     return why;
 }
 
 enum images_reason
-originals_manifest(const struct originals *o, bool fresh, json_t **out)
+originals_manifest(const struct originals *originals, bool fresh, json_t **out)
 {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     static json_t *known; /* maps access handles to cached manifests, the oldest first */
     pthread_mutex_lock(&lock);
-    *out = fresh ? NULL : json_incref(json_object_get(known, o->handle));
+    *out = fresh ? NULL : json_incref(json_object_get(known, originals->handle));
     pthread_mutex_unlock(&lock);
     if (*out != NULL) {
-        const enum images_reason why = check_handle(o);
+        const enum images_reason why = check_handle(originals);
         if (why != IMAGES_SHOWN) {
             json_decref(*out);
             *out = NULL;
         }
         return why;
     }
-    const enum images_reason why = fetch_json(o, 0, 0, out);
+    const enum images_reason why = fetch_json(originals, 0, 0, out);
     if (why != IMAGES_SHOWN) {
         return why;
     }
@@ -122,7 +122,7 @@ originals_manifest(const struct originals *o, bool fresh, json_t **out)
     } else if (json_object_size(known) == MANIFESTS_MAX) {
         json_object_del(known, json_object_iter_key(json_object_iter(known)));
     }
-    json_object_set(known, o->handle, *out);
+    json_object_set(known, originals->handle, *out);
     pthread_mutex_unlock(&lock);
     return IMAGES_SHOWN;
 }

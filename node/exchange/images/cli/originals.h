@@ -15,14 +15,15 @@ struct originals {
 
 /* Get the study's series and instances, in the format of study_manifest.  With `fresh`, ask the
  * issuer even if the manifest is cached.  The caller releases *out. */
-enum images_reason originals_manifest(const struct originals *o, bool fresh, json_t **out);
+enum images_reason originals_manifest(const struct originals *originals, bool fresh,
+                                      json_t **out);
 
 /* Append the instance with this index, counted from 1 across all series, to the file `fd`. */
 enum images_reason originals_fetch(const void *originals, size_t instance, int fd);
 
 /* Get DICOM headers in the format of headers_read.  If the issuer cannot send headers alone,
  * fetch the whole files and read them here. */
-enum images_reason originals_headers(struct originals *o, size_t first, size_t most,
+enum images_reason originals_headers(struct originals *originals, size_t first, size_t most,
                                      json_t **out);
 
 #endif

@@ -20,6 +20,6 @@ struct worker {
 
 /* Start copying a result's images into the local PACS, in a new thread if possible.  `order`
  * includes {task, origin, leaf, number, network}. */
-void images_keep(const struct worker *w, json_t *order);
+void images_keep(const struct worker *worker, json_t *order);
 
 #endif

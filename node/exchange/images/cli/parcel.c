@@ -23,14 +23,14 @@ path_of(const char *folder, uint32_t number, char out[HOME_IO_PATH_CHARS])
 /* Derive an image's key from the parcel's secret, the image's number and a salt, so that each
  * encryption has its own key. */
 static void
-key_of(const struct parcel *p, uint32_t number, const uint8_t salt[SALT],
+key_of(const struct parcel *parcel, uint32_t number, const uint8_t salt[SALT],
        struct age_stream *out)
 {
     uint8_t text[4 + SALT];
     put_be32(text, number);
     memcpy(text + 4, salt, SALT);
-    crypto_generichash(out->key, sizeof out->key, text, sizeof text, p->secret,
-                       sizeof p->secret);
+    crypto_generichash(out->key, sizeof out->key, text, sizeof text, parcel->secret,
+                       sizeof parcel->secret);
 }
 
 /* Remove an image's file and its continuation files PATH.2, PATH.3 and so on. */
@@ -50,42 +50,45 @@ remove_image(const char *path)
 /* ---- writing ---- */
 
 static bool
-seal_chunks(struct partfile *f, const struct age_stream *stream, FILE *plain, uint8_t *block)
+seal_chunks(struct partfile *partfile, const struct age_stream *stream, FILE *plain,
+            uint8_t *block)
 {
     uint8_t *sealed = block + AGE_CHUNK_BYTES;
     bool good = true, last = false;
     for (uint64_t i = 0; good && !last; i++) {
-        size_t n = fread(block, 1, AGE_CHUNK_BYTES, plain);
+        size_t got = fread(block, 1, AGE_CHUNK_BYTES, plain);
         int next = fgetc(plain);
         last = next == EOF;
         if (!last) {
             (void)ungetc(next, plain);
         }
-        age_seal_chunk(stream, i, last, (struct view){block, n}, sealed);
-        good = ferror(plain) == 0 && partfile_write(f, sealed, n + 16);
+        age_seal_chunk(stream, i, last, (struct view){block, got}, sealed);
+        good = ferror(plain) == 0 && partfile_write(partfile, sealed, got + 16);
     }
     return good;
 }
 
 enum status
-parcel_seal(const struct parcel *p, uint32_t number, FILE *plain, char error[FILE_ERROR_CHARS])
+parcel_seal(const struct parcel *parcel, uint32_t number, FILE *plain,
+            char error[FILE_ERROR_CHARS])
 {
-    struct partfile f = {.fd = -1};
+    struct partfile partfile = {.fd = -1};
     struct age_stream stream;
     uint8_t salt[SALT], *block = xmalloc(AGE_CHUNK_BYTES + AGE_SEALED_BYTES);
     char path[HOME_IO_PATH_CHARS];
-    if (!path_of(p->folder, number, path)) {
+    if (!path_of(parcel->folder, number, path)) {
         free(block);
         return STATUS_TOO_BIG;
     }
     rewind(plain);
     remove_image(path); /* An earlier attempt may have left files. */
     randombytes_buf(salt, sizeof salt);
-    key_of(p, number, salt, &stream);
-    bool good = partfile_make(&f, path, true) && partfile_write(&f, salt, sizeof salt) &&
-                seal_chunks(&f, &stream, plain, block);
+    key_of(parcel, number, salt, &stream);
+    bool good = partfile_make(&partfile, path, true) &&
+                partfile_write(&partfile, salt, sizeof salt) &&
+                seal_chunks(&partfile, &stream, plain, block);
     int why = errno;
-    bool closed = partfile_close(&f);
+    bool closed = partfile_close(&partfile);
     why = good ? errno : why;
     sodium_memzero(&stream, sizeof stream);
     free_secret(block, AGE_CHUNK_BYTES);
@@ -106,86 +109,93 @@ struct opening {
     uint8_t block[AGE_CHUNK_BYTES], sealed[AGE_SEALED_BYTES + 1];
 };
 
-/* Decrypt all chunks of o->in and write the outputs.  Returns STATUS_OK, STATUS_CORRUPT, or
- * STATUS_IO with errno set. */
+/* Decrypt all chunks of opening->in and write the outputs.  Returns STATUS_OK, STATUS_CORRUPT,
+ * or STATUS_IO with errno set. */
 static enum status
-open_chunks(struct opening *o, const struct age_stream *stream)
+open_chunks(struct opening *opening, const struct age_stream *stream)
 {
     /* The bytes carried over from the last read, which takes one byte more than a chunk to see
      * whether another chunk follows. */
     size_t kept = 0;
     for (uint64_t i = 0;; i++) {
-        ssize_t n = partfile_read(&o->in, o->sealed + kept, sizeof o->sealed - kept);
-        if (n < 0) {
+        ssize_t got =
+            partfile_read(&opening->in, opening->sealed + kept, sizeof opening->sealed - kept);
+        if (got < 0) {
             return STATUS_IO;
         }
-        size_t count = kept + (size_t)n;
+        size_t count = kept + (size_t)got;
         bool last = count <= AGE_SEALED_BYTES;
         count = last ? count : AGE_SEALED_BYTES;
-        if (count < 16 || age_open_chunk(stream, i, last, (struct view){o->sealed, count},
-                                         o->block) != STATUS_OK) {
+        if (count < 16 || age_open_chunk(stream, i, last, (struct view){opening->sealed, count},
+                                         opening->block) != STATUS_OK) {
             return STATUS_CORRUPT;
         }
-        if ((o->plain != NULL && fwrite(o->block, 1, count - 16, o->plain) != count - 16) ||
-            (o->copies && !partfile_write(&o->out, o->sealed, count))) {
+        if ((opening->plain != NULL &&
+             fwrite(opening->block, 1, count - 16, opening->plain) != count - 16) ||
+            (opening->copies && !partfile_write(&opening->out, opening->sealed, count))) {
             return STATUS_IO;
         }
         if (last) {
             return STATUS_OK;
         }
-        o->sealed[0] = o->sealed[AGE_SEALED_BYTES];
+        opening->sealed[0] = opening->sealed[AGE_SEALED_BYTES];
         kept = 1;
     }
 }
 
 static enum status
-open_image(struct opening *o, const struct parcel *p, uint32_t number, const char *to)
+open_image(struct opening *opening, const struct parcel *parcel, uint32_t number,
+           const char *to)
 {
     uint8_t salt[SALT];
     struct age_stream stream;
-    ssize_t n = partfile_read(&o->in, salt, sizeof salt);
-    if (n != sizeof salt) {
-        return n < 0 ? STATUS_IO : STATUS_CORRUPT;
+    ssize_t got = partfile_read(&opening->in, salt, sizeof salt);
+    if (got != sizeof salt) {
+        return got < 0 ? STATUS_IO : STATUS_CORRUPT;
     }
-    if (o->copies) {
+    if (opening->copies) {
         remove_image(to);
-        if (!partfile_make(&o->out, to, true) || !partfile_write(&o->out, salt, sizeof salt)) {
+        if (!partfile_make(&opening->out, to, true) ||
+            !partfile_write(&opening->out, salt, sizeof salt)) {
             return STATUS_IO;
         }
     }
-    key_of(p, number, salt, &stream);
-    enum status st = open_chunks(o, &stream);
+    key_of(parcel, number, salt, &stream);
+    enum status st = open_chunks(opening, &stream);
     sodium_memzero(&stream, sizeof stream);
-    return st == STATUS_OK && o->plain != NULL && fflush(o->plain) != 0 ? STATUS_IO : st;
+    return st == STATUS_OK && opening->plain != NULL && fflush(opening->plain) != 0 ? STATUS_IO
+                                                                                    : st;
 }
 
 enum status
-parcel_open(const struct parcel *p, uint32_t number, FILE *plain, const char *copy,
+parcel_open(const struct parcel *parcel, uint32_t number, FILE *plain, const char *copy,
             char error[FILE_ERROR_CHARS])
 {
     char from[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS] = "";
-    struct opening *o = xmalloc(sizeof *o);
-    if (!path_of(p->folder, number, from) || (copy != NULL && !path_of(copy, number, to))) {
-        free(o);
+    struct opening *opening = xmalloc(sizeof *opening);
+    if (!path_of(parcel->folder, number, from) ||
+        (copy != NULL && !path_of(copy, number, to))) {
+        free(opening);
         return STATUS_TOO_BIG;
     }
-    o->out.fd = -1;
-    o->plain = plain;
-    o->copies = copy != NULL;
-    enum status st =
-        !partfile_open(&o->in, from, true) ? STATUS_IO : open_image(o, p, number, to);
+    opening->out.fd = -1;
+    opening->plain = plain;
+    opening->copies = copy != NULL;
+    enum status st = !partfile_open(&opening->in, from, true)
+                         ? STATUS_IO
+                         : open_image(opening, parcel, number, to);
     int why = errno;
-    (void)partfile_close(&o->in);
-    bool closed = partfile_close(&o->out);
+    (void)partfile_close(&opening->in);
+    bool closed = partfile_close(&opening->out);
     if (st == STATUS_OK && !closed) {
         why = errno;
         st = STATUS_IO;
     }
-    if (st != STATUS_OK && o->copies) {
+    if (st != STATUS_OK && opening->copies) {
         remove_image(to);
     }
-    sodium_memzero(o->block, sizeof o->block);
-    free(o);
+    sodium_memzero(opening->block, sizeof opening->block);
+    free(opening);
 
     if (st != STATUS_IO) {
         return st;
@@ -197,12 +207,12 @@ parcel_open(const struct parcel *p, uint32_t number, FILE *plain, const char *co
 }
 
 uint64_t
-parcel_bytes(const struct parcel *p, uint32_t number)
+parcel_bytes(const struct parcel *parcel, uint32_t number)
 {
     char path[HOME_IO_PATH_CHARS], part[HOME_IO_PATH_CHARS + NAME_CHARS];
     struct stat sb;
     uint64_t bytes = 0;
-    if (!path_of(p->folder, number, path) || stat(path, &sb) != 0) {
+    if (!path_of(parcel->folder, number, path) || stat(path, &sb) != 0) {
         return 0;
     }
     for (unsigned n = 2;; n++) {

@@ -23,7 +23,7 @@ struct parcel {
 
 /* Encrypt the whole file `plain` into the parcel as image `number`, counted from 1.  Returns
  * STATUS_OK, STATUS_TOO_BIG for an overlong path, or a status of file_trouble. */
-MUST_USE enum status parcel_seal(const struct parcel *p, uint32_t number, FILE *plain,
+MUST_USE enum status parcel_seal(const struct parcel *parcel, uint32_t number, FILE *plain,
                                  char error[FILE_ERROR_CHARS]);
 
 /* Decrypt and verify a whole image.  The plaintext is written to `plain`, and the encrypted
@@ -32,11 +32,11 @@ MUST_USE enum status parcel_seal(const struct parcel *p, uint32_t number, FILE *
  * Returns STATUS_NOT_FOUND if the image is absent, STATUS_CORRUPT if it is damaged, truncated
  * or from another parcel, STATUS_TOO_BIG for an overlong path, and a status of file_trouble
  * after an I/O error. */
-MUST_USE enum status parcel_open(const struct parcel *p, uint32_t number, FILE *plain,
+MUST_USE enum status parcel_open(const struct parcel *parcel, uint32_t number, FILE *plain,
                                  const char *copy, char error[FILE_ERROR_CHARS]);
 
 /* Return the size of an encrypted image in bytes, or 0 if it is absent. */
-uint64_t parcel_bytes(const struct parcel *p, uint32_t number);
+uint64_t parcel_bytes(const struct parcel *parcel, uint32_t number);
 
 /* ---- serving images from a parcel (images/cli/parcel_show.c) ---- */
 

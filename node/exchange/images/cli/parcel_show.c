@@ -9,17 +9,17 @@
 #include "node/exchange/images/render_io.h"
 #include "node/exchange/images/scratch_io.h"
 
-/* Locate slice `slice` of series `n`, both counted from 0. *number gets the parcel's image and
- * *frame its frame, both from 1; *frame is 0 for a single-frame image.  Returns false if there
- * is no such slice. */
+/* Locate slice `slice` of series `series_index`, both counted from 0. *number gets the parcel's
+ * image and *frame its frame, both from 1; *frame is 0 for a single-frame image.  Returns false
+ * if there is no such slice. */
 static bool
-find(const json_t *series, size_t n, size_t slice, uint32_t *number, uint32_t *frame)
+find(const json_t *series, size_t series_index, size_t slice, uint32_t *number, uint32_t *frame)
 {
     size_t before = 0;
-    for (size_t i = 0; i < n; i++) {
+    for (size_t i = 0; i < series_index; i++) {
         before += json_array_size(json_object_get(json_array_get(series, i), "frames"));
     }
-    const json_t *frames = json_object_get(json_array_get(series, n), "frames");
+    const json_t *frames = json_object_get(json_array_get(series, series_index), "frames");
     for (size_t i = 0; i < json_array_size(frames); i++) {
         json_int_t count = json_integer_value(json_array_get(frames, i));
         if (count > 0 && slice < (size_t)count) {
@@ -41,47 +41,48 @@ struct opened {
     struct render_source source; /* the decrypted file, once it is prepared for drawing */
 };
 
-/* Decrypt the image that `q` names into `o`, unless `o` already holds it.  Returns
- * STATUS_NOT_FOUND if there is no such image. */
+/* Decrypt the image that `question` names into `opened`, unless `opened` already holds it.
+ * Returns STATUS_NOT_FOUND if there is no such image. */
 static enum status
-open_image(const json_t *q, struct opened *o, uint32_t *frame)
+open_image(const json_t *question, struct opened *opened, uint32_t *frame)
 {
     char error[FILE_ERROR_CHARS];
-    struct parcel p;
-    const char *hex = json_text(q, "secret");
+    struct parcel parcel;
+    const char *hex = json_text(question, "secret");
     size_t bytes = 0;
-    uint32_t number = (uint32_t)json_number(q, "instance");
-    json_int_t slice = json_number(q, "slice"), at = json_number(q, "series");
-    snprintf(p.folder, sizeof p.folder, "%s", json_text(q, "parcel"));
+    uint32_t number = (uint32_t)json_number(question, "instance");
+    json_int_t slice = json_number(question, "slice"), at = json_number(question, "series");
+    snprintf(parcel.folder, sizeof parcel.folder, "%s", json_text(question, "parcel"));
     if (at < 0 || slice < 0 ||
-        (number == 0 &&
-         !find(json_object_get(q, "images"), (size_t)at, (size_t)slice, &number, frame)) ||
-        sodium_hex2bin(p.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes, NULL) != 0) {
+        (number == 0 && !find(json_object_get(question, "images"), (size_t)at, (size_t)slice,
+                              &number, frame)) ||
+        sodium_hex2bin(parcel.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes, NULL) != 0) {
         return STATUS_NOT_FOUND;
     }
-    if (o->source.file != NULL && o->number == number &&
-        strcmp(o->parcel.folder, p.folder) == 0 &&
-        memcmp(o->parcel.secret, p.secret, KEY_BYTES) == 0) {
+    if (opened->source.file != NULL && opened->number == number &&
+        strcmp(opened->parcel.folder, parcel.folder) == 0 &&
+        memcmp(opened->parcel.secret, parcel.secret, KEY_BYTES) == 0) {
         return STATUS_OK;
     }
-    render_open(&o->source, NULL);
-    *o = (struct opened){.parcel = p, .number = number, .file = scratch_file()};
-    enum status st =
-        o->file == NULL ? STATUS_NO_SPACE : parcel_open(&p, number, o->file, NULL, error);
-    if (st != STATUS_OK && o->file != NULL) {
-        (void)fclose(o->file);
-        o->file = NULL;
+    render_open(&opened->source, NULL);
+    *opened = (struct opened){.parcel = parcel, .number = number, .file = scratch_file()};
+    enum status st = opened->file == NULL
+                         ? STATUS_NO_SPACE
+                         : parcel_open(&parcel, number, opened->file, NULL, error);
+    if (st != STATUS_OK && opened->file != NULL) {
+        (void)fclose(opened->file);
+        opened->file = NULL;
     }
     return st;
 }
 
 enum images_reason
-parcel_slice(const json_t *q, uint8_t **picture, size_t *count)
+parcel_slice(const json_t *question, uint8_t **picture, size_t *count)
 {
     static _Thread_local struct opened last;
     struct images_window window;
     uint32_t frame = 1;
-    enum status st = open_image(q, &last, &frame);
+    enum status st = open_image(question, &last, &frame);
     if (last.file != NULL) {
         (void)fflush(last.file);
         render_open(&last.source, last.file);
@@ -91,23 +92,23 @@ parcel_slice(const json_t *q, uint8_t **picture, size_t *count)
     if (st == STATUS_NOT_FOUND) {
         return IMAGES_NO_STUDY;
     }
-    if (st != STATUS_OK || !images_window(json_text(q, "window"), &window)) {
+    if (st != STATUS_OK || !images_window(json_text(question, "window"), &window)) {
         return IMAGES_BROKEN;
     }
     return render_slice(&last.source, frame > 0 ? frame : 1, window, picture, count);
 }
 
 enum images_reason
-parcel_original(const json_t *q, FILE *out)
+parcel_original(const json_t *question, FILE *out)
 {
-    struct opened o = {.file = NULL};
+    struct opened opened = {.file = NULL};
     uint32_t frame = 1;
-    enum status st = open_image(q, &o, &frame);
+    enum status st = open_image(question, &opened, &frame);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? IMAGES_NO_STUDY : IMAGES_BROKEN;
     }
-    const uint64_t bytes = (uint64_t)lseek(fileno(o.file), 0, SEEK_END);
-    const bool good = frame > 1 || dimse_copy(fileno(o.file), 0, bytes, fileno(out));
-    (void)fclose(o.file);
+    const uint64_t bytes = (uint64_t)lseek(fileno(opened.file), 0, SEEK_END);
+    const bool good = frame > 1 || dimse_copy(fileno(opened.file), 0, bytes, fileno(out));
+    (void)fclose(opened.file);
     return good ? IMAGES_SHOWN : IMAGES_BROKEN;
 }

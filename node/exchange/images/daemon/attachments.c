@@ -23,55 +23,56 @@ struct transfer {
 extern const struct part engine_transfers_part;
 
 static struct transfer *
-transfers_of(const struct engine *e)
+transfers_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_transfers_part);
+    return engine_state(engine, &engine_transfers_part);
 }
 
 static void
-end_transfer(struct transfer *t)
+end_transfer(struct transfer *transfer)
 {
-    free_secret(t->content, t->count);
-    t->content = NULL;
-    t->used_ms = 0;
+    free_secret(transfer->content, transfer->count);
+    transfer->content = NULL;
+    transfer->used_ms = 0;
 }
 
 static void
-send_part(struct transfer *t, const struct images_asker *who, uint32_t part)
+send_part(struct transfer *transfer, const struct images_asker *who, uint32_t part)
 {
     const uint64_t offset = (uint64_t)part * ATTACHMENT_PART_BYTES;
-    if (offset >= t->count) {
+    if (offset >= transfer->count) {
         images_refuse(who, IMAGES_BROKEN);
         return;
     }
-    const struct view rest = {t->content + offset, t->count - offset};
-    t->used_ms = net_time_ms();
+    const struct view rest = {transfer->content + offset, transfer->count - offset};
+    transfer->used_ms = net_time_ms();
     if (who->run == 0 && rest.count > ATTACHMENT_PART_BYTES) {
-        engine_images_tell(who, IMAGES_SHOWN, t->handle,
+        engine_images_tell(who, IMAGES_SHOWN, transfer->handle,
                            (struct view){rest.bytes, ATTACHMENT_PART_BYTES});
         return;
     }
-    viewing_log(&t->viewing, OPENED_IMAGES_SHOWN);
+    viewing_log(&transfer->viewing, OPENED_IMAGES_SHOWN);
     engine_images_tell(who, IMAGES_SHOWN, NULL, rest);
-    end_transfer(t);
+    end_transfer(transfer);
 }
 
 static enum status
 write_access(struct store_txn *txn, void *ctx)
 {
-    struct transfer *t = ctx;
-    return viewing_write(&t->viewing, txn, OPENED_IMAGES_TO, basis_field(&t->basis));
+    struct transfer *transfer = ctx;
+    return viewing_write(&transfer->viewing, txn, OPENED_IMAGES_TO,
+                         basis_field(&transfer->basis));
 }
 
 static void
 access_logged(void *ctx, enum status st)
 {
-    struct transfer *t = ctx;
+    struct transfer *transfer = ctx;
     if (st == STATUS_OK) {
-        send_part(t, &t->who, 0);
+        send_part(transfer, &transfer->who, 0);
     } else {
-        images_refuse(&t->who, IMAGES_NOT_LOGGED);
-        end_transfer(t);
+        images_refuse(&transfer->who, IMAGES_NOT_LOGGED);
+        end_transfer(transfer);
     }
 }
 
@@ -82,11 +83,11 @@ free_place(const struct images_asker *who)
 {
     struct transfer *all = transfers_of(who->network->engine), *place = NULL;
     size_t theirs = 0;
-    for (struct transfer *t = all; t < all + TRANSFERS_MAX; t++) {
-        if (t->content == NULL) {
-            place = t;
+    for (struct transfer *transfer = all; transfer < all + TRANSFERS_MAX; transfer++) {
+        if (transfer->content == NULL) {
+            place = transfer;
         } else {
-            theirs += strcmp(t->who.institution, who->institution) == 0;
+            theirs += strcmp(transfer->who.institution, who->institution) == 0;
         }
     }
     return theirs < IMAGES_TOGETHER_MAX ? place : NULL;
@@ -114,26 +115,27 @@ begin_transfer(const struct images_asker *who, const Hr__ImageAsk *ask)
         images_refuse(who, why == IMAGES_FORBIDDEN ? why : IMAGES_NO_RESULT);
         return;
     }
-    struct transfer *t = free_place(who);
-    if (t == NULL) {
+    struct transfer *transfer = free_place(who);
+    if (transfer == NULL) {
         images_refuse(who, IMAGES_BUSY);
         return;
     }
-    *t = (struct transfer){.who = *who, .basis = basis_copy(ask->basis)};
-    if (attachments_read(who->network, ask->attachment, &t->content, &t->count) != STATUS_OK) {
+    *transfer = (struct transfer){.who = *who, .basis = basis_copy(ask->basis)};
+    if (attachments_read(who->network, ask->attachment, &transfer->content, &transfer->count) !=
+        STATUS_OK) {
         images_refuse(who, IMAGES_NO_STUDY);
         return;
     }
     /* The issuer's own access was already logged with its RPC. */
     if (engine_images_is_issuer(who, ask->leaf->index)) {
-        send_part(t, who, 0);
+        send_part(transfer, who, 0);
         return;
     }
-    randombytes_buf(t->handle, sizeof t->handle);
-    t->viewing = viewing_by(who, ask->leaf->index, ask->asked);
-    t->viewing.attachment = true;
-    engine_write(who->network->engine, &t->job, STORE_EXCHANGE, 1024, write_access,
-                 access_logged, t);
+    randombytes_buf(transfer->handle, sizeof transfer->handle);
+    transfer->viewing = viewing_by(who, ask->leaf->index, ask->asked);
+    transfer->viewing.attachment = true;
+    engine_write(who->network->engine, &transfer->job, STORE_EXCHANGE, 1024, write_access,
+                 access_logged, transfer);
 }
 
 void
@@ -144,12 +146,12 @@ attachments_asked(const struct images_asker *who, const Hr__ImageAsk *ask)
         return;
     }
     struct transfer *all = transfers_of(who->network->engine);
-    for (struct transfer *t = all;
-         ask->door.len == IMAGES_DOOR_BYTES && t < all + TRANSFERS_MAX; t++) {
-        if (t->used_ms != 0 && t->who.network == who->network &&
-            strcmp(t->who.institution, who->institution) == 0 &&
-            sodium_memcmp(t->handle, ask->door.data, IMAGES_DOOR_BYTES) == 0) {
-            send_part(t, who, ask->slice);
+    for (struct transfer *transfer = all;
+         ask->door.len == IMAGES_DOOR_BYTES && transfer < all + TRANSFERS_MAX; transfer++) {
+        if (transfer->used_ms != 0 && transfer->who.network == who->network &&
+            strcmp(transfer->who.institution, who->institution) == 0 &&
+            sodium_memcmp(transfer->handle, ask->door.data, IMAGES_DOOR_BYTES) == 0) {
+            send_part(transfer, who, ask->slice);
             return;
         }
     }
@@ -157,22 +159,22 @@ attachments_asked(const struct images_asker *who, const Hr__ImageAsk *ask)
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct transfer *all = transfers_of(e);
+    struct transfer *all = transfers_of(engine);
     (void)now_ms;
-    for (struct transfer *t = all; t < all + TRANSFERS_MAX; t++) {
-        if (t->used_ms != 0 && net_time_ms() - t->used_ms > IDLE_MS) {
-            end_transfer(t);
+    for (struct transfer *transfer = all; transfer < all + TRANSFERS_MAX; transfer++) {
+        if (transfer->used_ms != 0 && net_time_ms() - transfer->used_ms > IDLE_MS) {
+            end_transfer(transfer);
         }
     }
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
     for (size_t i = 0; i < TRANSFERS_MAX; i++) {
-        end_transfer(&transfers_of(e)[i]);
+        end_transfer(&transfers_of(engine)[i]);
     }
 }
 

@@ -38,7 +38,7 @@ struct images_asker {
     /* For an RPC on this node, `run` is its ID, and `own`, unless NULL, receives the answer.
      * `run` is 0 if another node asks. */
     uint64_t run;
-    void (*own)(struct engine *e, uint64_t run, const Hr__ImageTell *tell, struct view raw,
+    void (*own)(struct engine *engine, uint64_t run, const Hr__ImageTell *tell, struct view raw,
                 bool last);
 };
 
@@ -47,12 +47,12 @@ struct images_asker {
 /* Create the task that tracks a copy's progress.  `sink` is answered at the first progress
  * report, which follows the check of the patient number.  Returns the task's ID, or 0 if too
  * many tasks are running. */
-uint64_t engine_images_keep(struct network *n, const char *origin, uint64_t leaf,
+uint64_t engine_images_keep(struct network *network, const char *origin, uint64_t leaf,
                             const char *institution, struct call_sink *sink);
 
 /* Return whether a task is copying this result's images.  While it runs, they can be reopened
  * without a new look-up. */
-bool engine_images_copying(const struct network *n, const char *origin, uint64_t leaf);
+bool engine_images_copying(const struct network *network, const char *origin, uint64_t leaf);
 
 /* ---- serving images (images/daemon/images_door.c and permission.c) ---- */
 
@@ -73,18 +73,19 @@ void engine_images_tell(const struct images_asker *who, enum images_reason why,
                         const uint8_t *door, struct view raw);
 void engine_images_log_refusal(const struct images_asker *who, const Hr__ImageAsk *ask);
 /* Build the question (images/archive_io.h) that finds the study of a report of this node. */
-json_t *engine_images_question(const struct network *n, uint64_t leaf, const Hr__Report *r);
+json_t *engine_images_question(const struct network *network, uint64_t leaf,
+                               const Hr__Report *report);
 /* Answer `who` with an access handle for images that came by USB drive, or with the refusal
  * that came instead.  Takes ownership of `parcel`, a result of engine_parcel_of. */
 void engine_images_parcel_door(const struct images_asker *who, uint64_t leaf, json_t *parcel);
 /* Handle a request for images, from another member or from an RPC on this node. */
 void engine_images_asked(const struct images_asker *who, const Hr__ImageAsk *ask);
 /* Queue a copy order for the PACS worker process.  Takes ownership of `order`. */
-void engine_images_order(struct engine *e, struct network *n, json_t *order);
+void engine_images_order(struct engine *engine, struct network *network, json_t *order);
 /* Return {archive, contradicted}: the PACS's last status, and the leaves whose images name
  * another patient.  Adds the matching warnings to `status`.  Returns JSON null if no PACS is
  * configured. */
-json_t *engine_images_json(const struct engine *e, json_t *status);
+json_t *engine_images_json(const struct engine *engine, json_t *status);
 
 /* This part owns the `struct images_state`. */
 extern const struct part engine_images_keep_part;
@@ -100,9 +101,9 @@ struct images_state {
 };
 
 static inline struct images_state *
-images_of(const struct engine *e)
+images_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_images_keep_part);
+    return engine_state(engine, &engine_images_keep_part);
 }
 
 /* Answer a request with only the status `why`, without a handle or a payload. */

@@ -41,90 +41,94 @@ struct storing {
 };
 
 static struct task *
-find_task(struct engine *e, const json_t *args)
+find_task(struct engine *engine, const json_t *args)
 {
     uint64_t id = (uint64_t)json_number(args, "task");
-    for (size_t i = 0; images_of(e)->images_tasks != NULL && id != 0 && i < TASKS_MAX; i++) {
-        if (images_of(e)->images_tasks->at[i].id == id) {
-            return &images_of(e)->images_tasks->at[i];
+    for (size_t i = 0; images_of(engine)->images_tasks != NULL && id != 0 && i < TASKS_MAX;
+         i++) {
+        if (images_of(engine)->images_tasks->at[i].id == id) {
+            return &images_of(engine)->images_tasks->at[i];
         }
     }
     return NULL;
 }
 
 static bool
-runs(const struct task *t)
+runs(const struct task *task)
 {
-    return strcmp(t->state, "copying") == 0;
+    return strcmp(task->state, "copying") == 0;
 }
 
 /* Answer an RPC with the task's progress.  The exit code is 1 if the task has failed. */
 static void
-answer_task(const struct task *t, struct call_sink *sink)
+answer_task(const struct task *task, struct call_sink *sink)
 {
-    engine_answer(sink, json_pack("{s:I,s:I,s:I,s:s,s:O*,s:O*}", "task", (json_int_t)t->id,
-                                  "done", (json_int_t)t->done, "total", (json_int_t)t->total,
-                                  "state", t->state, "owner", t->owner, "missing", t->missing));
-    bool well = text_lists(text_view("copying,checked,done,uncounted"), text_view(t->state));
+    engine_answer(sink,
+                  json_pack("{s:I,s:I,s:I,s:s,s:O*,s:O*}", "task", (json_int_t)task->id, "done",
+                            (json_int_t)task->done, "total", (json_int_t)task->total, "state",
+                            task->state, "owner", task->owner, "missing", task->missing));
+    bool well = text_lists(text_view("copying,checked,done,uncounted"), text_view(task->state));
     sink->done(sink->ctx, well ? 0 : 1);
 }
 
 static void
-set_state(struct task *t, const char *state)
+set_state(struct task *task, const char *state)
 {
-    struct call_sink *sink = t->sink;
-    snprintf(t->state, sizeof t->state, "%s", state);
-    t->told_ms = net_time_ms();
-    t->sink = NULL;
+    struct call_sink *sink = task->sink;
+    snprintf(task->state, sizeof task->state, "%s", state);
+    task->told_ms = net_time_ms();
+    task->sink = NULL;
     if (sink != NULL) {
-        answer_task(t, sink);
+        answer_task(task, sink);
     }
 }
 
 static void
-task_free(struct task *t)
+task_free(struct task *task)
 {
-    set_state(t, images_reason_name(IMAGES_CLOSED));
-    json_decref(t->owner);
-    json_decref(t->missing);
-    *t = (struct task){0};
+    set_state(task, images_reason_name(IMAGES_CLOSED));
+    json_decref(task->owner);
+    json_decref(task->missing);
+    *task = (struct task){0};
 }
 
 uint64_t
-engine_images_keep(struct network *n, const char *origin, uint64_t leaf,
+engine_images_keep(struct network *network, const char *origin, uint64_t leaf,
                    const char *institution, struct call_sink *sink)
 {
-    struct engine *e = n->engine;
-    if (images_of(e)->images_tasks == NULL) {
-        images_of(e)->images_tasks = xcalloc(1, sizeof *images_of(e)->images_tasks);
+    struct engine *engine = network->engine;
+    if (images_of(engine)->images_tasks == NULL) {
+        images_of(engine)->images_tasks = xcalloc(1, sizeof *images_of(engine)->images_tasks);
     }
-    struct images_tasks *all = images_of(e)->images_tasks;
-    struct task *t = NULL; /* the slot to use: a free one, or else the oldest finished task */
+    struct images_tasks *all = images_of(engine)->images_tasks;
+    struct task *task =
+        NULL; /* the slot to use: a free one, or else the oldest finished task */
     for (struct task *at = all->at; at < all->at + TASKS_MAX; at++) {
-        t = !runs(at) && (t == NULL || at->id < t->id) ? at : t;
+        task = !runs(at) && (task == NULL || at->id < task->id) ? at : task;
     }
-    if (t == NULL) {
+    if (task == NULL) {
         return 0;
     }
-    task_free(t);
-    *t = (struct task){.id = ++all->last,
-                       .network = n,
-                       .leaf = leaf,
-                       .state = "copying",
-                       .told_ms = net_time_ms(),
-                       .sink = sink};
-    snprintf(t->origin, sizeof t->origin, "%s", origin);
-    snprintf(t->institution, sizeof t->institution, "%s", institution);
-    return t->id;
+    task_free(task);
+    *task = (struct task){.id = ++all->last,
+                          .network = network,
+                          .leaf = leaf,
+                          .state = "copying",
+                          .told_ms = net_time_ms(),
+                          .sink = sink};
+    snprintf(task->origin, sizeof task->origin, "%s", origin);
+    snprintf(task->institution, sizeof task->institution, "%s", institution);
+    return task->id;
 }
 
 bool
-engine_images_copying(const struct network *n, const char *origin, uint64_t leaf)
+engine_images_copying(const struct network *network, const char *origin, uint64_t leaf)
 {
-    const struct images_tasks *all = images_of(n->engine)->images_tasks;
+    const struct images_tasks *all = images_of(network->engine)->images_tasks;
     for (size_t i = 0; all != NULL && i < TASKS_MAX; i++) {
-        const struct task *t = &all->at[i];
-        if (t->network == n && t->leaf == leaf && strcmp(t->origin, origin) == 0 && runs(t)) {
+        const struct task *task = &all->at[i];
+        if (task->network == network && task->leaf == leaf &&
+            strcmp(task->origin, origin) == 0 && runs(task)) {
             return true;
         }
     }
@@ -132,78 +136,80 @@ engine_images_copying(const struct network *n, const char *origin, uint64_t leaf
 }
 
 void
-engine_images_kept_call(struct engine *e, const struct call *call, struct call_sink *sink)
+engine_images_kept_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    const struct task *t = find_task(e, call->args);
-    answer_task(t == NULL ? &(struct task){.state = "closed"} : t, sink);
+    const struct task *task = find_task(engine, call->args);
+    answer_task(task == NULL ? &(struct task){.state = "closed"} : task, sink);
 }
 
 static enum status
 write_stored(struct store_txn *txn, void *ctx)
 {
-    const struct storing *s = ctx;
-    const struct viewing v = viewing_of(s->task.network, s->task.institution, s->task.origin,
-                                        s->task.leaf, &s->hash);
-    return viewing_write(&v, txn, OPENED_IMAGE_KEPT, NULL);
+    const struct storing *storing = ctx;
+    const struct viewing viewing =
+        viewing_of(storing->task.network, storing->task.institution, storing->task.origin,
+                   storing->task.leaf, &storing->hash);
+    return viewing_write(&viewing, txn, OPENED_IMAGE_KEPT, NULL);
 }
 
 static void
 stored(void *ctx, enum status st)
 {
-    struct storing *s = ctx;
-    s->sink->done(s->sink->ctx, st == STATUS_OK ? 0 : 2);
-    free(s);
+    struct storing *storing = ctx;
+    storing->sink->done(storing->sink->ctx, st == STATUS_OK ? 0 : 2);
+    free(storing);
 }
 
 void
-engine_images_stored_call(struct engine *e, const struct call *call, struct call_sink *sink)
+engine_images_stored_call(struct engine *engine, const struct call *call,
+                          struct call_sink *sink)
 {
-    struct task *t = find_task(e, call->args);
+    struct task *task = find_task(engine, call->args);
     const char *hash = json_string_value(json_object_get(call->args, "hash"));
-    struct storing *s = t == NULL || hash == NULL ? NULL : xcalloc(1, sizeof *s);
+    struct storing *storing = task == NULL || hash == NULL ? NULL : xcalloc(1, sizeof *storing);
     size_t bytes = 0;
-    if (t != NULL) {
-        t->done = (uint32_t)json_number(call->args, "done");
-        t->total = (uint32_t)json_number(call->args, "total");
-        json_decref(t->owner);
-        json_decref(t->missing);
-        t->owner = json_deep_copy(json_object_get(call->args, "owner"));
-        t->missing = json_deep_copy(json_object_get(call->args, "missing"));
-        set_state(t, json_text(call->args, "state"));
+    if (task != NULL) {
+        task->done = (uint32_t)json_number(call->args, "done");
+        task->total = (uint32_t)json_number(call->args, "total");
+        json_decref(task->owner);
+        json_decref(task->missing);
+        task->owner = json_deep_copy(json_object_get(call->args, "owner"));
+        task->missing = json_deep_copy(json_object_get(call->args, "missing"));
+        set_state(task, json_text(call->args, "state"));
     }
-    if (s == NULL || sodium_hex2bin(s->hash.bytes, HASH_BYTES, hash, strlen(hash), NULL, &bytes,
-                                    NULL) != 0) {
-        free(s);
-        sink->done(sink->ctx, t == NULL ? 2 : 0);
+    if (storing == NULL || sodium_hex2bin(storing->hash.bytes, HASH_BYTES, hash, strlen(hash),
+                                          NULL, &bytes, NULL) != 0) {
+        free(storing);
+        sink->done(sink->ctx, task == NULL ? 2 : 0);
         return;
     }
-    s->task = *t;
-    s->sink = sink;
-    engine_write(e, &s->job, STORE_EXCHANGE, 1024, write_stored, stored, s);
+    storing->task = *task;
+    storing->sink = sink;
+    engine_write(engine, &storing->job, STORE_EXCHANGE, 1024, write_stored, stored, storing);
 }
 
 /* Fail each running task whose worker has reported no progress for too long. */
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
     (void)now_ms;
-    for (size_t i = 0; images_of(e)->images_tasks != NULL && i < TASKS_MAX; i++) {
-        struct task *t = &images_of(e)->images_tasks->at[i];
-        int64_t patience_ms = t->sink != NULL ? 2 * IMAGES_WAIT_MS : IMAGES_FRESH_MS;
-        if (runs(t) && net_time_ms() - t->told_ms > patience_ms) {
-            set_state(t, images_reason_name(IMAGES_SILENT));
+    for (size_t i = 0; images_of(engine)->images_tasks != NULL && i < TASKS_MAX; i++) {
+        struct task *task = &images_of(engine)->images_tasks->at[i];
+        int64_t patience_ms = task->sink != NULL ? 2 * IMAGES_WAIT_MS : IMAGES_FRESH_MS;
+        if (runs(task) && net_time_ms() - task->told_ms > patience_ms) {
+            set_state(task, images_reason_name(IMAGES_SILENT));
         }
     }
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    for (size_t i = 0; images_of(e)->images_tasks != NULL && i < TASKS_MAX; i++) {
-        task_free(&images_of(e)->images_tasks->at[i]);
+    for (size_t i = 0; images_of(engine)->images_tasks != NULL && i < TASKS_MAX; i++) {
+        task_free(&images_of(engine)->images_tasks->at[i]);
     }
-    free(images_of(e)->images_tasks);
-    images_of(e)->images_tasks = NULL;
+    free(images_of(engine)->images_tasks);
+    images_of(engine)->images_tasks = NULL;
 }
 
 const struct part engine_images_keep_part = {

@@ -16,112 +16,115 @@
 enum { PROBE_MS = 5000 };
 
 enum status
-images_send_ask(struct network *n, uint32_t session, uint32_t request, const Hr__ImageAsk *ask)
+images_send_ask(struct network *network, uint32_t session, uint32_t request,
+                const Hr__ImageAsk *ask)
 {
     uint8_t message[1024];
     size_t count;
     enum status st = pb_pack(&ask->base, message, sizeof message, &count);
-    THEN(st, net_send(n->engine->net, session, request, FRAME_IMAGE, true,
+    THEN(st, net_send(network->engine->net, session, request, FRAME_IMAGE, true,
                       (struct view){message, count}, (struct view){NULL, 0}));
     sodium_memzero(message, sizeof message);
     return st;
 }
 
 static struct images_member *
-find_member(const struct network *n, const char *institution)
+find_member(const struct network *network, const char *institution)
 {
-    struct images_member *m = images_of(n->engine)->images->members;
-    while (m != NULL && (m->network != n || strcmp(m->institution, institution) != 0)) {
-        m = m->next;
+    struct images_member *member = images_of(network->engine)->images->members;
+    while (member != NULL &&
+           (member->network != network || strcmp(member->institution, institution) != 0)) {
+        member = member->next;
     }
-    return m;
+    return member;
 }
 
 struct images_member *
-images_note_member(const struct network *n, const char *institution)
+images_note_member(const struct network *network, const char *institution)
 {
-    struct images_here *h = images_of(n->engine)->images;
-    struct images_member *m = find_member(n, institution);
-    if (m == NULL) {
-        m = xcalloc(1, sizeof *m);
-        m->network = n;
-        snprintf(m->institution, sizeof m->institution, "%s", institution);
-        m->next = h->members;
-        h->members = m;
+    struct images_here *here = images_of(network->engine)->images;
+    struct images_member *member = find_member(network, institution);
+    if (member == NULL) {
+        member = xcalloc(1, sizeof *member);
+        member->network = network;
+        snprintf(member->institution, sizeof member->institution, "%s", institution);
+        member->next = here->members;
+        here->members = member;
     }
-    return m;
+    return member;
 }
 
 void
-images_probe(struct network *n, struct images_member *m, uint32_t session)
+images_probe(struct network *network, struct images_member *member, uint32_t session)
 {
-    uint32_t request = net_next_request(n->engine->net);
+    uint32_t request = net_next_request(network->engine->net);
     Hr__ImageAsk ask = HR__IMAGE_ASK__INIT;
     ask.what = IMAGES_PROBE;
-    m->probed_ms = net_time_ms();
-    if (session != 0 && images_send_ask(n, session, request, &ask) == STATUS_OK) {
-        m->session = session;
-        m->request = request;
+    member->probed_ms = net_time_ms();
+    if (session != 0 && images_send_ask(network, session, request, &ask) == STATUS_OK) {
+        member->session = session;
+        member->request = request;
     }
 }
 
 static bool
-engine_images_offered(struct network *n, const char *institution)
+engine_images_offered(struct network *network, const char *institution)
 {
-    if (strcmp(institution, n->engine->institution) == 0) {
-        return n->engine->config->pacs[0] != '\0';
+    if (strcmp(institution, network->engine->institution) == 0) {
+        return network->engine->config->pacs[0] != '\0';
     }
-    struct images_member *m = find_member(n, institution);
-    if (m != NULL && !m->shows && net_time_ms() - m->probed_ms > PROBE_MS) {
-        images_probe(n, m, engine_session(n, institution));
+    struct images_member *member = find_member(network, institution);
+    if (member != NULL && !member->shows && net_time_ms() - member->probed_ms > PROBE_MS) {
+        images_probe(network, member, engine_session(network, institution));
     }
-    return m != NULL && m->shows;
+    return member != NULL && member->shows;
 }
 
 /* Remember a result whose images or attachments can be requested, with its record key. */
 static struct shown *
-note_shown(struct network *n, const struct lookup *l, const struct lookup_leaf *leaf)
+note_shown(struct network *network, const struct lookup *lookup, const struct lookup_leaf *leaf)
 {
-    struct images_here *h = images_of(n->engine)->images;
-    struct shown *s = &h->shown[h->next];
-    for (size_t i = 0; i < h->shown_count; i++) {
-        if (h->shown[i].network == n && h->shown[i].leaf == leaf->c.leaf &&
-            strcmp(h->shown[i].origin, leaf->c.origin) == 0 &&
-            strcmp(h->shown[i].member, lookup_member(l)) == 0) {
-            s = &h->shown[i];
+    struct images_here *here = images_of(network->engine)->images;
+    struct shown *shown = &here->shown[here->next];
+    for (size_t i = 0; i < here->shown_count; i++) {
+        if (here->shown[i].network == network && here->shown[i].leaf == leaf->c.leaf &&
+            strcmp(here->shown[i].origin, leaf->c.origin) == 0 &&
+            strcmp(here->shown[i].member, lookup_member(lookup)) == 0) {
+            shown = &here->shown[i];
         }
     }
-    h->next = (h->next + (s == &h->shown[h->next])) % SHOWN_MAX;
-    h->shown_count += s == &h->shown[h->shown_count];
-    *s = (struct shown){
-        .network = n, .until_ms = net_time_ms() + IMAGES_FRESH_MS, .leaf = leaf->c.leaf};
-    snprintf(s->origin, sizeof s->origin, "%s", leaf->c.origin);
-    snprintf(s->institution, sizeof s->institution, "%s", leaf->c.node);
-    snprintf(s->member, sizeof s->member, "%s", lookup_member(l));
-    snprintf(s->issuer, sizeof s->issuer, "%s",
+    here->next = (here->next + (shown == &here->shown[here->next])) % SHOWN_MAX;
+    here->shown_count += shown == &here->shown[here->shown_count];
+    *shown = (struct shown){
+        .network = network, .until_ms = net_time_ms() + IMAGES_FRESH_MS, .leaf = leaf->c.leaf};
+    snprintf(shown->origin, sizeof shown->origin, "%s", leaf->c.origin);
+    snprintf(shown->institution, sizeof shown->institution, "%s", leaf->c.node);
+    snprintf(shown->member, sizeof shown->member, "%s", lookup_member(lookup));
+    snprintf(shown->issuer, sizeof shown->issuer, "%s",
              party_member(leaf->c.node, leaf->c.institution));
-    snprintf(s->type, sizeof s->type, "%s", l->question.type);
-    snprintf(s->value, sizeof s->value, "%s", l->question.value);
-    imaging_modality_of(leaf->report, s->modality);
-    memcpy(s->k, leaf->k, sizeof s->k);
-    s->basis = basis_copy(l->question.basis);
-    return s;
+    snprintf(shown->type, sizeof shown->type, "%s", lookup->question.type);
+    snprintf(shown->value, sizeof shown->value, "%s", lookup->question.value);
+    imaging_modality_of(leaf->report, shown->modality);
+    memcpy(shown->k, leaf->k, sizeof shown->k);
+    shown->basis = basis_copy(lookup->question.basis);
+    return shown;
 }
 
 /* If the issuer has no session but exchanges USB drives with this node, return the date on
  * which the parcel was requested, or "ask" if no request is open.  Otherwise return "". */
 static char *
-way_by_stick(struct network *n, const struct lookup_leaf *leaf, struct pb_arena *memory)
+way_by_stick(struct network *network, const struct lookup_leaf *leaf, struct pb_arena *memory)
 {
     static char online[] = "", not_asked[] = "ask";
     struct store_txn *txn;
-    if (strcmp(leaf->c.node, n->engine->institution) == 0 ||
-        engine_session(n, leaf->c.node) != 0 ||
-        store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+    if (strcmp(leaf->c.node, network->engine->institution) == 0 ||
+        engine_session(network, leaf->c.node) != 0 ||
+        store_begin_read(network->engine->store, &txn) != STATUS_OK) {
         return online;
     }
-    const bool courier = bundle_has_courier(txn, n->name, leaf->c.node, engine_now_ms());
-    const int64_t asked_ms = (int64_t)engine_parcel_asked(n, txn, leaf->c.origin, leaf->c.leaf);
+    const bool courier = bundle_has_courier(txn, network->name, leaf->c.node, engine_now_ms());
+    const int64_t asked_ms =
+        (int64_t)engine_parcel_asked(network, txn, leaf->c.origin, leaf->c.leaf);
     store_abort(txn);
     if (!courier) {
         return online;
@@ -135,59 +138,60 @@ way_by_stick(struct network *n, const struct lookup_leaf *leaf, struct pb_arena 
 }
 
 static void
-engine_images_shown(struct network *n, const struct lookup *l, const struct lookup_leaf *leaf,
-                    struct pb_arena *memory, Hr__Answer__Row *row)
+engine_images_shown(struct network *network, const struct lookup *lookup,
+                    const struct lookup_leaf *leaf, struct pb_arena *memory,
+                    Hr__Answer__Row *row)
 {
-    const Hr__Report *r = leaf->report;
-    if (r == NULL || leaf->paper || leaf->in_doubt) {
+    const Hr__Report *report = leaf->report;
+    if (report == NULL || leaf->paper || leaf->in_doubt) {
         return;
     }
     answer_attachments(leaf, memory, row);
     if (row->n_attachments > 0) {
-        json_auto_t *parcel = engine_parcel_of(n, leaf->c.origin, leaf->c.leaf);
-        if (json_array_size(engine_parcel_attachments(parcel, lookup_member(l))) == 0) {
-            row->attachments_by_stick = way_by_stick(n, leaf, memory);
+        json_auto_t *parcel = engine_parcel_of(network, leaf->c.origin, leaf->c.leaf);
+        if (json_array_size(engine_parcel_attachments(parcel, lookup_member(lookup))) == 0) {
+            row->attachments_by_stick = way_by_stick(network, leaf, memory);
         }
     }
-    const bool has_images =
-        strcmp(r->kind, "imaging") == 0 && (r->study_uid[0] != '\0' || r->accession[0] != '\0');
-    if (has_images && engine_parcel_is_here(n, leaf->c.origin, leaf->c.leaf)) {
+    const bool has_images = strcmp(report->kind, "imaging") == 0 &&
+                            (report->study_uid[0] != '\0' || report->accession[0] != '\0');
+    if (has_images && engine_parcel_is_here(network, leaf->c.origin, leaf->c.leaf)) {
         row->images_here = true;
     } else if (has_images) {
-        row->images_by_stick = way_by_stick(n, leaf, memory);
+        row->images_by_stick = way_by_stick(network, leaf, memory);
         row->images_here =
-            engine_images_offered(n, leaf->c.node) && row->images_by_stick[0] == '\0';
+            engine_images_offered(network, leaf->c.node) && row->images_by_stick[0] == '\0';
     }
     const bool automatic =
-        l->question.basis != NULL && l->question.basis->kind == BASIS_CORRECTION;
+        lookup->question.basis != NULL && lookup->question.basis->kind == BASIS_CORRECTION;
     if ((row->images_here || row->images_by_stick[0] != '\0' || row->n_attachments > 0) &&
         !automatic) {
-        struct shown *s = note_shown(n, l, leaf);
-        s->has_images = has_images;
-        s->has_attachments = row->n_attachments > 0;
+        struct shown *shown = note_shown(network, lookup, leaf);
+        shown->has_images = has_images;
+        shown->has_attachments = row->n_attachments > 0;
     }
 }
 
 const struct shown *
-images_find_shown(const struct network *n, const char *member, const char *origin,
+images_find_shown(const struct network *network, const char *member, const char *origin,
                   uint64_t leaf)
 {
-    for (size_t i = 0; i < images_of(n->engine)->images->shown_count; i++) {
-        const struct shown *s = &images_of(n->engine)->images->shown[i];
-        if (s->network == n && s->leaf == leaf && strcmp(s->origin, origin) == 0 &&
-            strcmp(s->member, member) == 0 &&
-            (s->until_ms > net_time_ms() || engine_images_copying(n, origin, leaf))) {
-            return s;
+    for (size_t i = 0; i < images_of(network->engine)->images->shown_count; i++) {
+        const struct shown *shown = &images_of(network->engine)->images->shown[i];
+        if (shown->network == network && shown->leaf == leaf &&
+            strcmp(shown->origin, origin) == 0 && strcmp(shown->member, member) == 0 &&
+            (shown->until_ms > net_time_ms() || engine_images_copying(network, origin, leaf))) {
+            return shown;
         }
     }
     return NULL;
 }
 
 static void
-on_holder(struct network *n, const char *institution)
+on_holder(struct network *network, const char *institution)
 {
     /* Probe the issuer now if necessary, so that its answer can precede the records. */
-    (void)engine_images_offered(n, institution);
+    (void)engine_images_offered(network, institution);
 }
 
 const struct lookup_watcher images_watcher = {.holder = on_holder, .row = engine_images_shown};

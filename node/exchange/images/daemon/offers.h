@@ -60,14 +60,15 @@ struct images_here {
 
 /* Return the remembered result if `member` has looked it up, and either that was recent or its
  * images are being copied.  Otherwise return NULL. */
-const struct shown *images_find_shown(const struct network *n, const char *member,
+const struct shown *images_find_shown(const struct network *network, const char *member,
                                       const char *origin, uint64_t leaf);
 /* Find or add a member. */
-struct images_member *images_note_member(const struct network *n, const char *institution);
+struct images_member *images_note_member(const struct network *network,
+                                         const char *institution);
 /* Ask a member whether it serves images. */
-void images_probe(struct network *n, struct images_member *m, uint32_t session);
+void images_probe(struct network *network, struct images_member *member, uint32_t session);
 
-enum status images_send_ask(struct network *n, uint32_t session, uint32_t request,
+enum status images_send_ask(struct network *network, uint32_t session, uint32_t request,
                             const Hr__ImageAsk *ask);
 
 #endif

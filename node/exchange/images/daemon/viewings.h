@@ -22,17 +22,17 @@ struct viewing {
     struct hash asked;
 };
 
-struct viewing viewing_of(struct network *n, const char *institution, const char *origin,
+struct viewing viewing_of(struct network *network, const char *institution, const char *origin,
                           uint64_t leaf, const struct hash *asked);
 /* Build the issuer's record of a viewing, by `who`, of this node's result at `leaf`. */
 struct viewing viewing_by(const struct images_asker *who, uint64_t leaf,
                           ProtobufCBinaryData asked);
 /* Append an Opened entry for the viewing to the exchange log, in the write transaction
  * `txn`. */
-MUST_USE enum status viewing_write(const struct viewing *v, struct store_txn *txn, uint32_t why,
-                                   Hr__Basis *basis);
+MUST_USE enum status viewing_write(const struct viewing *viewing, struct store_txn *txn,
+                                   uint32_t why, Hr__Basis *basis);
 /* Log OPENED_IMAGES_SHOWN or OPENED_IMAGES_REFUSED with the next commit, once for each viewing.
  */
-void viewing_log(struct viewing *v, uint32_t why);
+void viewing_log(struct viewing *viewing, uint32_t why);
 
 #endif

@@ -9,7 +9,7 @@
 /* Set `counts_as_recheck`, `rechecked`, `alarm`, `changed_from` and `related_abnormal` of each
  * row, and the answer's `critical_values`, `more_critical`, `other_abnormal`, `unresolved`,
  * `omitted` and `clinical_table`.  The answer must already hold one result for each of
- * l->results.  l->memory.trouble tells of a failure. */
-void abnormal_add(struct lookup *l, Hr__Answer__Lookup *a);
+ * lookup->results.  lookup->memory.trouble tells of a failure. */
+void abnormal_add(struct lookup *lookup, Hr__Answer__Lookup *answer);
 
 #endif

@@ -38,9 +38,9 @@ alerts_words(const char *parts, char out[ALERT_CHARS])
 }
 
 const char *
-alerts_status(const Hr__Answer__Result *r)
+alerts_status(const Hr__Answer__Result *result)
 {
-    return r->waits ? N_("waits at its issuer") : r->status;
+    return result->waits ? N_("waits at its issuer") : result->status;
 }
 
 char *
@@ -59,10 +59,10 @@ alerts_item_name(const struct policy_set *policy, char *code, struct pb_arena *m
 }
 
 const char *
-alerts_verdict(const struct hr_decision *d)
+alerts_verdict(const struct hr_decision *decision)
 {
-    if (d->shown == HR_MAY && d->checks[HR_ITEM_LISTED] == HR_FALSE) {
+    if (decision->shown == HR_MAY && decision->checks[HR_ITEM_LISTED] == HR_FALSE) {
         return _("outside the rules");
     }
-    return hr_verdict_title(d->shown, words_english());
+    return hr_verdict_title(decision->shown, words_english());
 }

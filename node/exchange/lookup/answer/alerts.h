@@ -17,14 +17,14 @@ const char *alerts_time(const char *time, char out[ALERT_TIME_CHARS]);
 const char *alerts_moment(int64_t at_s, char out[ALERT_TIME_CHARS]);
 
 /* Return the English words in which people read the status of a result. */
-const char *alerts_status(const Hr__Answer__Result *r);
+const char *alerts_status(const Hr__Answer__Result *result);
 
 /* Return the catalog's name of an item, or `code` itself if the catalog has none. */
 char *alerts_item_name(const struct policy_set *policy, char *code, struct pb_arena *memory);
 
 /* Return the verdict as a row shows it.  The rules leave an unlisted item to the physician, but
  * "may be recognized" would read as if they covered it. */
-const char *alerts_verdict(const struct hr_decision *d);
+const char *alerts_verdict(const struct hr_decision *decision);
 
 /* Return where a value lies relative to its reference interval, in the words of
  * value_side_name.  If the report has no interval, the item's usual one applies. */

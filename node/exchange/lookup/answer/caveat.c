@@ -31,9 +31,9 @@ caveat_worst(const struct caveat_list *list)
 bool
 caveats_have_text(const struct caveat_list *list, const char *text)
 {
-    const struct caveat *c = list->first;
-    while (c != NULL && strcmp(c->text, text) != 0) {
-        c = c->next;
+    const struct caveat *caveat = list->first;
+    while (caveat != NULL && strcmp(caveat->text, text) != 0) {
+        caveat = caveat->next;
     }
-    return c != NULL;
+    return caveat != NULL;
 }

@@ -143,9 +143,9 @@ struct caveat {
 };
 
 static inline const char *
-caveat_words(const struct caveat *c)
+caveat_words(const struct caveat *caveat)
 {
-    return c->notice != NULL ? c->notice : c->text;
+    return caveat->notice != NULL ? caveat->notice : caveat->text;
 }
 
 /* A list is sorted by severity, then by kind. */
@@ -160,8 +160,8 @@ struct caveat_list {
     bool superseded;
 };
 
-#define CAVEATS_EACH(c, list)                                                                  \
-    for (const struct caveat *c = (list)->first; c != NULL; c = c->next)
+#define CAVEATS_EACH(one, list)                                                                \
+    for (const struct caveat *one = (list)->first; one != NULL; one = one->next)
 
 /* Return the highest severity in the list, or CAVEAT_INFO if the list is empty. */
 enum caveat_severity caveat_worst(const struct caveat_list *list);

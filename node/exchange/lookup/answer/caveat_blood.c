@@ -5,42 +5,43 @@
 #include "node/exchange/lookup/cautions.h"
 
 uint32_t
-caveat_blood_traits(const Hr__Answer__Result *r)
+caveat_blood_traits(const Hr__Answer__Result *result)
 {
-    if (r->row == NULL || r->row->blood_traits == 0 || r->paper || caveat_is_void(r) ||
-        r->row->place == HR__ANSWER__ROW__PLACE__reported_earlier) {
+    if (result->row == NULL || result->row->blood_traits == 0 || result->paper ||
+        caveat_is_void(result) ||
+        result->row->place == HR__ANSWER__ROW__PLACE__reported_earlier) {
         return 0;
     }
-    return r->row->blood_traits;
+    return result->row->blood_traits;
 }
 
 void
-caveat_add_other_group(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                       const Hr__Answer__Result *r)
+caveat_add_other_group(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                       const Hr__Answer__Result *result)
 {
-    const uint32_t traits = caveat_blood_traits(r);
+    const uint32_t traits = caveat_blood_traits(result);
     const Hr__Answer__Result *differing = NULL;
     bool is_repeated = false;
-    for (size_t i = 0; traits != 0 && i < a->n_results; i++) {
-        const Hr__Answer__Result *other = a->results[i];
+    for (size_t i = 0; traits != 0 && i < answer->n_results; i++) {
+        const Hr__Answer__Result *other = answer->results[i];
         is_repeated |=
-            caveat_blood_traits(other) == traits && other->examined_ms > r->examined_ms;
+            caveat_blood_traits(other) == traits && other->examined_ms > result->examined_ms;
         if (caution_groups_differ(caveat_blood_traits(other), traits)) {
             keep_newest(&differing, other);
         }
     }
 
     /* An old result needs no caveat if a newer one with the same blood group carries it. */
-    if (differing == NULL || (is_repeated && (r->older || r->row->remeasured))) {
+    if (differing == NULL || (is_repeated && (result->older || result->row->remeasured))) {
         return;
     }
 
     /* Both results get the same sentence, so that a page prints it once. */
-    const bool is_later =
-        r->examined_ms > differing->examined_ms ||
-        (r->examined_ms == differing->examined_ms && traits > caveat_blood_traits(differing));
-    const Hr__Answer__Result *first = is_later ? differing : r,
-                             *second = is_later ? r : differing;
+    const bool is_later = result->examined_ms > differing->examined_ms ||
+                          (result->examined_ms == differing->examined_ms &&
+                           traits > caveat_blood_traits(differing));
+    const Hr__Answer__Result *first = is_later ? differing : result,
+                             *second = is_later ? result : differing;
 
     caveat_add(list, CAVEAT_KIND_groups_differ,
                _("BLOOD GROUPS DIFFER: %s on %.10s at %s, but %s on %.10s at %s; determine the "

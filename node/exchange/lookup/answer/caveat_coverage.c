@@ -27,32 +27,32 @@ date_of(int64_t at_s)
 /* Return the earliest `known_until` of the members whose USB drive is not late, or 0 if
  * none. */
 static int64_t
-earliest_known_until_s(const Hr__Answer__Lookup *a)
+earliest_known_until_s(const Hr__Answer__Lookup *answer)
 {
     int64_t at_s = 0;
-    for (size_t i = 0; i < a->n_drives; i++) {
-        const Hr__Answer__Drive *d = a->drives[i];
-        if (!d->late && (at_s == 0 || d->known_until < at_s)) {
-            at_s = d->known_until;
+    for (size_t i = 0; i < answer->n_drives; i++) {
+        const Hr__Answer__Drive *drive = answer->drives[i];
+        if (!drive->late && (at_s == 0 || drive->known_until < at_s)) {
+            at_s = drive->known_until;
         }
     }
     return at_s;
 }
 
 bool
-caveat_is_drive_late(const Hr__Answer__Lookup *a)
+caveat_is_drive_late(const Hr__Answer__Lookup *answer)
 {
     bool any = false;
-    for (size_t i = 0; i < a->n_drives; i++) {
-        any |= a->drives[i]->late;
+    for (size_t i = 0; i < answer->n_drives; i++) {
+        any |= answer->drives[i]->late;
     }
     return any;
 }
 
 static void
-add_punctual_drives(struct caveat_list *list, const Hr__Answer__Lookup *a, int64_t until_s)
+add_punctual_drives(struct caveat_list *list, const Hr__Answer__Lookup *answer, int64_t until_s)
 {
-    const long long days = lookup_day(a->at) - lookup_day(until_s);
+    const long long days = lookup_day(answer->at) - lookup_day(until_s);
     caveat_add(list, CAVEAT_KIND_by_drive,
                days > 0 ? _("Results that come by USB drive are known up to %s, %lld days "
                             "ago. Ask the patient about later tests.")
@@ -62,16 +62,16 @@ add_punctual_drives(struct caveat_list *list, const Hr__Answer__Lookup *a, int64
 }
 
 static void
-add_late_drives(struct caveat_list *list, const Hr__Answer__Lookup *a)
+add_late_drives(struct caveat_list *list, const Hr__Answer__Lookup *answer)
 {
     struct page names = {0};
     size_t late = 0;
-    for (size_t i = 0; i < a->n_drives; i++) {
-        const Hr__Answer__Drive *d = a->drives[i];
-        if (d->late && late++ < LATE_NAMED_MAX) {
+    for (size_t i = 0; i < answer->n_drives; i++) {
+        const Hr__Answer__Drive *drive = answer->drives[i];
+        if (drive->late && late++ < LATE_NAMED_MAX) {
             page_put(&names, _("%s%s up to %s"), late == 1 ? "" : _("; "),
-                     caveat_hospital(list->memory, d->name, d->telephone),
-                     date_of(d->known_until).text);
+                     caveat_hospital(list->memory, drive->name, drive->telephone),
+                     date_of(drive->known_until).text);
         }
     }
     if (late > LATE_NAMED_MAX) {
@@ -88,26 +88,26 @@ add_late_drives(struct caveat_list *list, const Hr__Answer__Lookup *a)
 }
 
 void
-caveat_add_coverage(struct caveat_list *list, const Hr__Answer__Lookup *a)
+caveat_add_coverage(struct caveat_list *list, const Hr__Answer__Lookup *answer)
 {
-    const int64_t until_s = earliest_known_until_s(a);
+    const int64_t until_s = earliest_known_until_s(answer);
     if (until_s != 0) {
-        add_punctual_drives(list, a, until_s);
+        add_punctual_drives(list, answer, until_s);
     }
-    add_late_drives(list, a);
-    for (size_t i = 0; i < a->n_other_networks; i++) {
+    add_late_drives(list, answer);
+    for (size_t i = 0; i < answer->n_other_networks; i++) {
         caveat_add(list, CAVEAT_KIND_other_network,
                    _("This hospital also belongs to the network %s, which was not searched."),
-                   a->other_networks[i])
-            ->network = a->other_networks[i];
+                   answer->other_networks[i])
+            ->network = answer->other_networks[i];
     }
 }
 
 bool
-caveat_misses_distant(const Hr__Answer__Lookup *a)
+caveat_misses_distant(const Hr__Answer__Lookup *answer)
 {
-    for (size_t i = 0; i < a->n_unseen; i++) {
-        if (a->unseen[i]->distant) {
+    for (size_t i = 0; i < answer->n_unseen; i++) {
+        if (answer->unseen[i]->distant) {
             return true;
         }
     }
@@ -115,21 +115,21 @@ caveat_misses_distant(const Hr__Answer__Lookup *a)
 }
 
 const char *
-caveat_nothing_found(const Hr__Answer__Lookup *a, const char *plain,
+caveat_nothing_found(const Hr__Answer__Lookup *answer, const char *plain,
                      char out[CAVEAT_NOTHING_CHARS])
 {
-    if (a->n_drives == 0 && caveat_misses_distant(a)) {
+    if (answer->n_drives == 0 && caveat_misses_distant(answer)) {
         snprintf(out, CAVEAT_NOTHING_CHARS, _("%s as yet"), plain);
         return out;
     }
-    if (a->n_drives == 0) {
+    if (answer->n_drives == 0) {
         snprintf(out, CAVEAT_NOTHING_CHARS, _("%s in this network"), plain);
-        return a->n_other_networks == 0 ? plain : out;
+        return answer->n_other_networks == 0 ? plain : out;
     }
-    if (caveat_is_drive_late(a)) {
+    if (caveat_is_drive_late(answer)) {
         return _("no result so far, but the search was not complete");
     }
     snprintf(out, CAVEAT_NOTHING_CHARS, _("%s up to %s"), plain,
-             date_of(earliest_known_until_s(a)).text);
+             date_of(earliest_known_until_s(answer)).text);
     return out;
 }

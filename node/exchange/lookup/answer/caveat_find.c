@@ -16,62 +16,62 @@ static void
 add_out_of_contact(struct caveat_list *list, const char *hospital, int64_t heard_s)
 {
     char minute[ALERT_TIME_CHARS];
-    struct caveat *c = caveat_add(
+    struct caveat *caveat = caveat_add(
         list, CAVEAT_KIND_unseen,
         _("OUT OF CONTACT with %s (last heard: %s): its newer results and corrections "
           "may be missing; ask there"),
         hospital, heard_s == 0 ? "-" : alerts_moment(heard_s, minute));
-    c->retry = c->footnote = true;
+    caveat->retry = caveat->footnote = true;
 }
 
 static void
-add_gap(struct caveat_list *list, const char *hospital, const Hr__Answer__Unseen *u)
+add_gap(struct caveat_list *list, const char *hospital, const Hr__Answer__Unseen *unseen)
 {
     char minute[ALERT_TIME_CHARS];
     caveat_add(list, CAVEAT_KIND_unseen,
-               u->source_unreadable
+               unseen->source_unreadable
                    ? _("INCOMPLETE: new results and corrections of %s may be missing since %s, "
                        "because its source cannot be read; ask there")
                    : _("INCOMPLETE: some results of %s may be missing since %s; ask there"),
-               hospital, alerts_moment(u->incomplete_since, minute));
+               hospital, alerts_moment(unseen->incomplete_since, minute));
 }
 
 static void
-add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
+add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *unseen)
 {
     char day[11];
-    const char *name = caveat_hospital(list->memory, u->name, u->telephone);
-    charter_date(u->reports > 0 ? u->newest : u->heard, day);
+    const char *name = caveat_hospital(list->memory, unseen->name, unseen->telephone);
+    charter_date(unseen->reports > 0 ? unseen->newest : unseen->heard, day);
 
-    if (u->waiting > 0) {
+    if (unseen->waiting > 0) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOT PUBLISHED YET: for this patient, %lld reports wait at %s; ask there"),
-                   (long long)u->waiting, name);
-        if (u->waiting == u->reports) {
+                   (long long)unseen->waiting, name);
+        if (unseen->waiting == unseen->reports) {
             return;
         }
     }
 
-    if (u->reports > 0) {
+    if (unseen->reports > 0) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOT SEARCHABLE at %s: %lld reports of this patient, the newest of %s, "
                      "with tests that could not be identified; open all reports to read them"),
-                   name, (long long)u->reports, day)
+                   name, (long long)unseen->reports, day)
             ->see_all = true;
-    } else if (u->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
+    } else if (unseen->why != HR__ANSWER__UNSEEN__WHY__not_heard) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOTHING RECEIVED from %s so far, so its results are unknown here"), name);
-    } else if (u->incomplete_since != 0) {
-        add_gap(list, name, u);
-    } else if (u->incomplete) {
+    } else if (unseen->incomplete_since != 0) {
+        add_gap(list, name, unseen);
+    } else if (unseen->incomplete) {
         caveat_add(list, CAVEAT_KIND_unseen,
                    _("NOT UP TO DATE with %s: its newest results and corrections have not all "
                      "arrived; ask there"),
                    name)
             ->retry = true;
-    } else if (u->cut_off) {
-        add_out_of_contact(list, name, u->heard);
-    } else if (u->heard != 0) {
+    } else if (unseen->cut_off) {
+        add_out_of_contact(list, name, unseen->heard);
+    } else if (unseen->heard != 0) {
         caveat_add(
             list, CAVEAT_KIND_unseen,
             _("CANNOT TELL what %s has published since %s, when it was last heard: ask there"),
@@ -83,101 +83,105 @@ add_unseen(struct caveat_list *list, const Hr__Answer__Unseen *u)
 }
 
 static void
-add_critical(struct caveat_list *list, const Hr__Answer__Lookup *a,
-             const Hr__Answer__Critical *c)
+add_critical(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+             const Hr__Answer__Critical *critical)
 {
     char when[ALERT_TIME_CHARS], words[ALERT_CHARS];
-    const char *hospital = caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone);
+    const char *hospital =
+        caveat_hospital(list->memory, critical->issuer_name, critical->issuer_telephone);
     struct caveat *found;
-    if (c->opened) {
-        const char *doubt = c->in_doubt ? _("; its patient or value is in doubt") : "";
-        const bool has_later = c->n_later_reports > 0;
+    if (critical->opened) {
+        const char *doubt = critical->in_doubt ? _("; its patient or value is in doubt") : "";
+        const bool has_later = critical->n_later_reports > 0;
         const char *gap = has_later ? _("; ") : "";
-        char *later = has_later ? caveat_later_report(c->later_reports[0]) : xstrdup("");
+        char *later = has_later ? caveat_later_report(critical->later_reports[0]) : xstrdup("");
 
-        found = caveat_add(list, CAVEAT_KIND_unordered_critical,
-                           c->unclear ? _("NOT PLAINLY NEGATIVE, outside this order: %s %s%s%s "
-                                          "[%s], examined %s at %s%s%s%s")
-                                      : _("CRITICAL VALUE outside this order: %s %s%s%s [%s], "
-                                          "examined %s at %s%s%s%s"),
-                           c->name, c->value, unit_gap(c->unit), unit_text(c->unit),
-                           alerts_words(c->status, words), alerts_time(c->examined_at, when),
-                           hospital, doubt, gap, later);
+        found = caveat_add(
+            list, CAVEAT_KIND_unordered_critical,
+            critical->unclear ? _("NOT PLAINLY NEGATIVE, outside this order: %s %s%s%s "
+                                  "[%s], examined %s at %s%s%s%s")
+                              : _("CRITICAL VALUE outside this order: %s %s%s%s [%s], "
+                                  "examined %s at %s%s%s%s"),
+            critical->name, critical->value, unit_gap(critical->unit),
+            unit_text(critical->unit), alerts_words(critical->status, words),
+            alerts_time(critical->examined_at, when), hospital, doubt, gap, later);
         free(later);
     } else {
         found = caveat_add(list, CAVEAT_KIND_unordered_critical,
                            _("A report of %s at %s has a CRITICAL VALUE or an unclear result, "
                              "and could not be read; "
                              "ask there"),
-                           c->examined_at, hospital);
-        found->in_notice = caveat_is_awaited(a, c);
+                           critical->examined_at, hospital);
+        found->in_notice = caveat_is_awaited(answer, critical);
         found->retry = true;
     }
     found->see_all = true;
-    found->quoted = (struct quoted_value){c->origin, c->item, c->leaf};
+    found->quoted = (struct quoted_value){critical->origin, critical->item, critical->leaf};
 }
 
 static void
-add_possibly_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
+add_possibly_critical(struct caveat_list *list, const Hr__Answer__Critical *critical)
 {
     struct caveat *found = caveat_add(
         list, CAVEAT_KIND_unordered_critical,
         _("A corrected report of %s at %s is not shown here, and may have a critical value; to "
           "see it, open all reports of the patient"),
-        c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
+        critical->examined_at,
+        caveat_hospital(list->memory, critical->issuer_name, critical->issuer_telephone));
     caveat_lower(list, found, CAVEAT_WARNING)->see_all = true;
 }
 
 /* Warn of a critical value or an unclear result that is not shown.  A later unread report of
  * the same test only lowers the severity, because that report may hold just a remark. */
 static void
-add_omitted_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
+add_omitted_critical(struct caveat_list *list, const Hr__Answer__Critical *critical)
 {
     struct caveat *found = caveat_add(
         list, CAVEAT_KIND_unordered_critical,
-        c->repeated
+        critical->repeated
             ? _("A report of %s at %s has a critical value or an unclear result that is not "
                 "shown here, and a later "
                 "report has the same test; to see both, open all reports of the patient")
             : _("A report of %s at %s has a CRITICAL VALUE or an unclear result that is not "
                 "shown here; to see it, "
                 "open all reports of the patient"),
-        c->examined_at, caveat_hospital(list->memory, c->issuer_name, c->issuer_telephone));
+        critical->examined_at,
+        caveat_hospital(list->memory, critical->issuer_name, critical->issuer_telephone));
     found->see_all = true;
-    if (c->repeated) {
+    if (critical->repeated) {
         caveat_lower(list, found, CAVEAT_INFO);
     }
 }
 
 /* Report what the limits of a look-up left out, where no ordered item accounts for it. */
 static void
-add_left_out_by_limits(struct caveat_list *list, const Hr__Answer__Lookup *a)
+add_left_out_by_limits(struct caveat_list *list, const Hr__Answer__Lookup *answer)
 {
-    if (a->more_critical > 0) {
+    if (answer->more_critical > 0) {
         caveat_add(list, CAVEAT_KIND_unordered_critical,
                    _("%zu more recent results or reports have CRITICAL VALUES"),
-                   (size_t)a->more_critical)
+                   (size_t)answer->more_critical)
             ->see_all = true;
     }
-    if (a->unread > 0) {
+    if (answer->unread > 0) {
         caveat_add(list, CAVEAT_KIND_left_out,
                    _("NOT READ: the %zu oldest reports exceed the limits of a look-up; look "
                      "up by item to find them"),
-                   (size_t)a->unread);
+                   (size_t)answer->unread);
     }
-    if (a->older_left_out > 0) {
+    if (answer->older_left_out > 0) {
         caveat_add(list, CAVEAT_KIND_older, _("%zu older results are not shown"),
-                   (size_t)a->older_left_out);
+                   (size_t)answer->older_left_out);
     }
 }
 
 static enum caveat_kind
-kind_of_warning(const Hr__Answer__Warning *w)
+kind_of_warning(const Hr__Answer__Warning *warning)
 {
 #define SAME(name)                                                                             \
     case HR__ANSWER__WARNING__WHAT__##name:                                                    \
         return CAVEAT_KIND_##name
-    switch (w->what) {
+    switch (warning->what) {
         SAME(clock_wrong);
         SAME(no_policy);
         SAME(no_pack);
@@ -203,33 +207,34 @@ kind_of_warning(const Hr__Answer__Warning *w)
 }
 
 struct caveat_list
-caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
+caveats_of_lookup(const Hr__Answer__Lookup *answer, struct pb_arena *memory)
 {
     struct caveat_list list = {.memory = memory};
     char text[LOOKUP_WARNING_CHARS];
     size_t unheard = 0, distant = 0, behind = 0;
 
-    caveat_add_corrections(&list, a);
-    for (size_t i = 0; i < a->n_critical_values; i++) {
-        add_critical(&list, a, a->critical_values[i]);
+    caveat_add_corrections(&list, answer);
+    for (size_t i = 0; i < answer->n_critical_values; i++) {
+        add_critical(&list, answer, answer->critical_values[i]);
     }
-    if (a->omitted != NULL && a->omitted->critical) {
-        add_omitted_critical(&list, a->omitted);
-    } else if (a->omitted != NULL) {
-        add_possibly_critical(&list, a->omitted);
+    if (answer->omitted != NULL && answer->omitted->critical) {
+        add_omitted_critical(&list, answer->omitted);
+    } else if (answer->omitted != NULL) {
+        add_possibly_critical(&list, answer->omitted);
     }
 
-    add_left_out_by_limits(&list, a);
-    caveat_add_silence(&list, a);
-    caveat_add_coverage(&list, a);
+    add_left_out_by_limits(&list, answer);
+    caveat_add_silence(&list, answer);
+    caveat_add_coverage(&list, answer);
 
-    for (size_t i = 0; i < a->n_unseen; i++) {
-        const Hr__Answer__Unseen *u = a->unseen[i];
-        bool said =
-            u->reports == 0 && u->incomplete_since == 0 && caveat_is_silent(a, u->institution);
-        distant += u->distant != 0;
-        if (!said && !u->distant && (u->reports > 0 || unheard++ < UNHEARD_NAMED_MAX)) {
-            add_unseen(&list, u);
+    for (size_t i = 0; i < answer->n_unseen; i++) {
+        const Hr__Answer__Unseen *unseen = answer->unseen[i];
+        bool said = unseen->reports == 0 && unseen->incomplete_since == 0 &&
+                    caveat_is_silent(answer, unseen->institution);
+        distant += unseen->distant != 0;
+        if (!said && !unseen->distant &&
+            (unseen->reports > 0 || unheard++ < UNHEARD_NAMED_MAX)) {
+            add_unseen(&list, unseen);
         }
     }
     if (distant > 0) {
@@ -246,13 +251,13 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
                    unheard - UNHEARD_NAMED_MAX);
     }
 
-    for (size_t i = 0; i < a->n_warnings; i++) {
-        lookup_show_warning(a->warnings[i], text);
-        caveat_add(&list, kind_of_warning(a->warnings[i]), "%s", text);
+    for (size_t i = 0; i < answer->n_warnings; i++) {
+        lookup_show_warning(answer->warnings[i], text);
+        caveat_add(&list, kind_of_warning(answer->warnings[i]), "%s", text);
     }
 
-    for (size_t i = 0; i < a->n_as_of; i++) {
-        behind += a->as_of[i]->behind != 0;
+    for (size_t i = 0; i < answer->n_as_of; i++) {
+        behind += answer->as_of[i]->behind != 0;
     }
     if (behind > 0) {
         caveat_add(&list, CAVEAT_KIND_behind,
@@ -268,9 +273,9 @@ caveats_of_lookup(const Hr__Answer__Lookup *a, struct pb_arena *memory)
 
 /* Does the warning name something that this node cannot see? */
 static bool
-is_blind_spot(const Hr__Answer__Warning *w)
+is_blind_spot(const Hr__Answer__Warning *warning)
 {
-    const enum caveat_kind kind = kind_of_warning(w);
+    const enum caveat_kind kind = kind_of_warning(warning);
     return kind == CAVEAT_KIND_unlinked || kind == CAVEAT_KIND_uncovered ||
            kind == CAVEAT_KIND_contradictions || kind == CAVEAT_KIND_left_out ||
            kind == CAVEAT_KIND_own_behind || kind == CAVEAT_KIND_no_key ||
@@ -279,39 +284,39 @@ is_blind_spot(const Hr__Answer__Warning *w)
 }
 
 static bool
-was_all_searched(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item)
+was_all_searched(const Hr__Answer__Lookup *answer, const Hr__Answer__Asked *item)
 {
-    for (size_t i = 0; i < a->n_warnings; i++) {
-        if (is_blind_spot(a->warnings[i])) {
+    for (size_t i = 0; i < answer->n_warnings; i++) {
+        if (is_blind_spot(answer->warnings[i])) {
             return false;
         }
     }
-    for (size_t i = 0; i < a->n_unseen; i++) {
-        const Hr__Answer__Unseen *u = a->unseen[i];
-        if (!u->distant && (u->reports == 0 || !item->not_among_unmapped)) {
+    for (size_t i = 0; i < answer->n_unseen; i++) {
+        const Hr__Answer__Unseen *unseen = answer->unseen[i];
+        if (!unseen->distant && (unseen->reports == 0 || !item->not_among_unmapped)) {
             return false;
         }
     }
-    for (size_t i = 0; i < a->n_results; i++) {
-        if (a->results[i]->not_after != 0 && a->results[i]->asked[0] == '\0') {
+    for (size_t i = 0; i < answer->n_results; i++) {
+        if (answer->results[i]->not_after != 0 && answer->results[i]->asked[0] == '\0') {
             return false;
         }
     }
-    return a->n_silent == 0;
+    return answer->n_silent == 0;
 }
 
 /* Return the sentence for an item without results if an unopened restricted report, or a report
  * that waits to be published, may contain the item.  Otherwise return NULL. */
 static const char *
-describe_unsearched_reports(const Hr__Answer__Lookup *a)
+describe_unsearched_reports(const Hr__Answer__Lookup *answer)
 {
     const char *text = NULL;
-    for (size_t i = 0; i < a->n_results; i++) {
-        const Hr__Answer__Result *r = a->results[i];
-        if (r->waits) {
+    for (size_t i = 0; i < answer->n_results; i++) {
+        const Hr__Answer__Result *result = answer->results[i];
+        if (result->waits) {
             return _("no result so far, but a report waits to be published");
         }
-        if (r->asked[0] == '\0' && strcmp(r->status, "withdrawn") != 0) {
+        if (result->asked[0] == '\0' && strcmp(result->status, "withdrawn") != 0) {
             text = _("no result so far, but a restricted report could not be searched");
         }
     }
@@ -321,11 +326,12 @@ describe_unsearched_reports(const Hr__Answer__Lookup *a)
 /* Return whether a result of the item certainly exists.  An unopened report of an unknown day
  * does not count, because it may be of other tests. */
 static bool
-is_known_to_exist(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item)
+is_known_to_exist(const Hr__Answer__Lookup *answer, const Hr__Answer__Asked *item)
 {
-    for (size_t i = 0; i < a->n_results; i++) {
-        const Hr__Answer__Result *r = a->results[i];
-        if (strcmp(r->asked, item->item) == 0 && (r->examined != 0 || r->examined_ms == 0)) {
+    for (size_t i = 0; i < answer->n_results; i++) {
+        const Hr__Answer__Result *result = answer->results[i];
+        if (strcmp(result->asked, item->item) == 0 &&
+            (result->examined != 0 || result->examined_ms == 0)) {
             return true;
         }
     }
@@ -333,7 +339,7 @@ is_known_to_exist(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item)
 }
 
 enum item_state
-caveat_item_state_nearby(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item,
+caveat_item_state_nearby(const Hr__Answer__Lookup *answer, const Hr__Answer__Asked *item,
                          const char **text)
 {
     if (item->found == HR__ANSWER__FOUND__OF__unknown_code) {
@@ -346,32 +352,34 @@ caveat_item_state_nearby(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *i
 
     if (item->found == HR__ANSWER__FOUND__OF__results) {
         *text = item->results > 0 ? "" : _("a report exists, but it could not be opened");
-        if (!is_known_to_exist(a, item)) {
+        if (!is_known_to_exist(answer, item)) {
             *text = _("no result so far, but the search was not complete");
         }
         return ITEM_RESULTS;
     }
 
-    if (item->unread > 0 || !was_all_searched(a, item)) {
+    if (item->unread > 0 || !was_all_searched(answer, item)) {
         *text = _("no result so far, but the search was not complete");
         return ITEM_NOT_ASKED;
     }
-    *text = describe_unsearched_reports(a);
+    *text = describe_unsearched_reports(answer);
     if (*text != NULL) {
         return ITEM_NOT_ASKED;
     }
 
     /* A late USB drive changes the text but not the returned state, on which programs rely. */
-    *text = caveat_is_drive_late(a) ? _("no result so far, but the search was not complete")
-                                    : _("no result found");
+    *text = caveat_is_drive_late(answer)
+                ? _("no result so far, but the search was not complete")
+                : _("no result found");
     return ITEM_NOTHING_FOUND;
 }
 
 enum item_state
-caveat_item_state(const Hr__Answer__Lookup *a, const Hr__Answer__Asked *item, const char **text)
+caveat_item_state(const Hr__Answer__Lookup *answer, const Hr__Answer__Asked *item,
+                  const char **text)
 {
-    const enum item_state state = caveat_item_state_nearby(a, item, text);
-    if (state == ITEM_NOTHING_FOUND && caveat_misses_distant(a)) {
+    const enum item_state state = caveat_item_state_nearby(answer, item, text);
+    if (state == ITEM_NOTHING_FOUND && caveat_misses_distant(answer)) {
         *text = _("no result so far, but the search was not complete");
         return ITEM_NOT_ASKED;
     }

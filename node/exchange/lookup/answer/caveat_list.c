@@ -11,14 +11,14 @@ comes_before(const struct caveat *a, const struct caveat *b)
 }
 
 static struct caveat *
-insert(struct caveat_list *list, struct caveat *c)
+insert(struct caveat_list *list, struct caveat *caveat)
 {
     struct caveat **at = &list->first;
-    while (*at != NULL && !comes_before(c, *at)) {
+    while (*at != NULL && !comes_before(caveat, *at)) {
         at = &(*at)->next;
     }
-    c->next = *at;
-    return *at = c;
+    caveat->next = *at;
+    return *at = caveat;
 }
 
 struct caveat *
@@ -34,38 +34,38 @@ caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, 
     va_end(arguments);
 
     size_t bytes = length < 0 ? 1 : (size_t)length + 1;
-    struct caveat *c = pb_take(list->memory, sizeof *c + bytes);
+    struct caveat *caveat = pb_take(list->memory, sizeof *caveat + bytes);
     list->against = list->against || caveat_class(kind)->against;
-    if (c == NULL) {
+    if (caveat == NULL) {
         return &lost;
     }
 
-    *c = (struct caveat){.kind = kind,
-                         .severity = caveat_class(kind)->severity,
-                         .against = caveat_class(kind)->against};
-    c->only_earlier = kind == CAVEAT_KIND_history || kind == CAVEAT_KIND_newer_value ||
-                      kind == CAVEAT_KIND_newer_critical || kind == CAVEAT_KIND_too_old;
+    *caveat = (struct caveat){.kind = kind,
+                              .severity = caveat_class(kind)->severity,
+                              .against = caveat_class(kind)->against};
+    caveat->only_earlier = kind == CAVEAT_KIND_history || kind == CAVEAT_KIND_newer_value ||
+                           kind == CAVEAT_KIND_newer_critical || kind == CAVEAT_KIND_too_old;
     if (bytes <= sizeof usual) {
-        memcpy(c->text, usual, bytes - 1); /* pb_take zeroed the terminating byte. */
+        memcpy(caveat->text, usual, bytes - 1); /* pb_take zeroed the terminating byte. */
     } else {
         va_start(arguments, format);
-        plural_vsnprintf(c->text, bytes, format, arguments);
+        plural_vsnprintf(caveat->text, bytes, format, arguments);
         va_end(arguments);
     }
-    return insert(list, c);
+    return insert(list, caveat);
 }
 
 struct caveat *
-caveat_lower(struct caveat_list *list, struct caveat *c, enum caveat_severity to)
+caveat_lower(struct caveat_list *list, struct caveat *caveat, enum caveat_severity to)
 {
     for (struct caveat **at = &list->first; *at != NULL; at = &(*at)->next) {
-        if (*at == c) {
-            *at = c->next;
-            c->severity = to;
-            return insert(list, c);
+        if (*at == caveat) {
+            *at = caveat->next;
+            caveat->severity = to;
+            return insert(list, caveat);
         }
     }
-    return c; /* `c` is not in the list, because the arena was exhausted. */
+    return caveat; /* `caveat` is not in the list, because the arena was exhausted. */
 }
 
 const char *

@@ -12,23 +12,24 @@ equals(const char *a, const char *b)
 }
 
 static inline const Hr__Item *
-item_of(const Hr__Answer__Result *r)
+item_of(const Hr__Answer__Result *result)
 {
-    assert(r->row != NULL);
-    return r->row->report->items[0];
+    assert(result->row != NULL);
+    return result->row->report->items[0];
 }
 
 static inline bool
-has_corrected_status(const Hr__Answer__Result *r)
+has_corrected_status(const Hr__Answer__Result *result)
 {
-    return equals(r->status, "corrected") || equals(r->status, "amended");
+    return equals(result->status, "corrected") || equals(result->status, "amended");
 }
 
 static inline const char *
-issuer_of(struct caveat_list *list, const Hr__Answer__Result *r)
+issuer_of(struct caveat_list *list, const Hr__Answer__Result *result)
 {
-    return caveat_hospital(list->memory, r->issuer_name[0] != '\0' ? r->issuer_name : r->issuer,
-                           r->issuer_telephone);
+    return caveat_hospital(
+        list->memory, result->issuer_name[0] != '\0' ? result->issuer_name : result->issuer,
+        result->issuer_telephone);
 }
 
 /* Return a text such as "5.9 mmol/L H", or `otherwise` if the row has no value. */
@@ -48,9 +49,9 @@ item_value(struct caveat_list *list, const Hr__Item *item, const char *otherwise
 }
 
 static inline const char *
-value_of(struct caveat_list *list, const Hr__Answer__Result *r)
+value_of(struct caveat_list *list, const Hr__Answer__Result *result)
 {
-    return item_value(list, item_of(r), r->row->report->impression);
+    return item_value(list, item_of(result), result->row->report->impression);
 }
 
 static inline void
@@ -68,30 +69,30 @@ struct successors {
     const Hr__Answer__Result *opened, *critical, *unopened, *recheck;
 };
 
-struct successors caveat_find_successors(const Hr__Answer__Lookup *a,
-                                         const Hr__Answer__Result *r);
+struct successors caveat_find_successors(const Hr__Answer__Lookup *answer,
+                                         const Hr__Answer__Result *result);
 /* A paper report never counts as rechecked, because it does not say which value is critical. */
-bool caveat_successors_recheck(const Hr__Answer__Result *r, struct successors newer);
-bool caveat_is_of_laboratory(const Hr__Answer__Result *r);
-void caveat_add_newer(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                      const Hr__Answer__Result *r, struct successors newer);
-void caveat_add_later_readings(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                               const Hr__Answer__Result *r);
+bool caveat_successors_recheck(const Hr__Answer__Result *result, struct successors newer);
+bool caveat_is_of_laboratory(const Hr__Answer__Result *result);
+void caveat_add_newer(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                      const Hr__Answer__Result *result, struct successors newer);
+void caveat_add_later_readings(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                               const Hr__Answer__Result *result);
 
 /* ---- caveat_blood.c ---- */
 
-uint32_t caveat_blood_traits(const Hr__Answer__Result *r);
+uint32_t caveat_blood_traits(const Hr__Answer__Result *result);
 void caveat_add_opposing(struct caveat_list *list, const Hr__Answer__Critical *other);
 
 /* ---- caveat_recall.c ---- */
 
 /* Add at most one caveat that says how the issuer has corrected or withdrawn the result. */
-void caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                       const Hr__Answer__Result *r);
-void caveat_add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *c);
+void caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                       const Hr__Answer__Result *result);
+void caveat_add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *recalled);
 
 /* ---- caveat_visit.c ---- */
 
-void caveat_add_acceptance(struct caveat_list *list, const Hr__Answer__Result *r);
+void caveat_add_acceptance(struct caveat_list *list, const Hr__Answer__Result *result);
 
 #endif

@@ -9,44 +9,46 @@
 
 /* Warn that a result changed after a physician of this hospital had relied on it. */
 static void
-add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                     const Hr__Answer__Result *r)
+add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                     const Hr__Answer__Result *result)
 {
-    const Hr__Answer__Recalled *c = r->recalled;
-    const struct quantity_text used = quantity_text(c->used_value);
+    const Hr__Answer__Recalled *recalled = result->recalled;
+    const struct quantity_text used = quantity_text(recalled->used_value);
     /* After the correction was acknowledged, rows without a new value omit the old value, so
      * that they share one sentence. */
-    const bool names_value = used.text[0] != '\0' && (r->row != NULL || c->read_at == 0);
+    const bool names_value =
+        used.text[0] != '\0' && (result->row != NULL || recalled->read_at == 0);
     const char *old = names_value ? used.text : _("the earlier result");
     char when[ALERT_TIME_CHARS];
     struct caveat *found;
-    alerts_moment(c->used_at, when);
+    alerts_moment(recalled->used_at, when);
 
-    if (c->what == HR__ANSWER__RECALLED__WHAT__withdrawn) {
+    if (recalled->what == HR__ANSWER__RECALLED__WHAT__withdrawn) {
         found = caveat_add(
             list, CAVEAT_KIND_withdrawn_after_use,
             _("WITHDRAWN by its issuer after it was used here, on %s: %s is void%s%s"), when,
-            old, c->misfiled[0] == '\0' ? "" : _("; "), c->misfiled);
-    } else if (r->row != NULL && culture_is_item(r->item)) {
+            old, recalled->misfiled[0] == '\0' ? "" : _("; "), recalled->misfiled);
+    } else if (result->row != NULL && culture_is_item(result->item)) {
         found = caveat_add(list, CAVEAT_KIND_corrected_after_use,
                            _("CORRECTED after it was used here on %s: the culture has changed, "
                              "so read the report again"),
                            when);
-    } else if (r->row != NULL && c->used_value[0] == '\0' && !has_corrected_status(r)) {
+    } else if (result->row != NULL && recalled->used_value[0] == '\0' &&
+               !has_corrected_status(result)) {
         found = caveat_add(list, CAVEAT_KIND_corrected_after_use, "%s%s",
                            _("Its report was corrected: compare this value with the one that "
                              "was used here on "),
                            when);
-    } else if (r->row != NULL && fingerprint_same_text(old, value_of(list, r))) {
+    } else if (result->row != NULL && fingerprint_same_text(old, value_of(list, result))) {
         found = caveat_add(list, CAVEAT_KIND_corrected_after_use,
                            _("CORRECTED after it was used here on %s: %s is in doubt until "
                              "you read the report again"),
                            when, old);
-    } else if (r->row != NULL) {
+    } else if (result->row != NULL) {
         found = caveat_add(
             list, CAVEAT_KIND_corrected_after_use,
             _("CORRECTED: this replaces the value that was used here on %s: %s → %s"), when,
-            old, value_of(list, r));
+            old, value_of(list, result));
     } else {
         found = caveat_add(
             list, CAVEAT_KIND_corrected_after_use,
@@ -54,59 +56,62 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *a,
             when, old);
     }
 
-    found->acknowledge = c->read_at == 0 && c->decision[0] != '\0' ? c->decision : NULL;
+    found->acknowledge =
+        recalled->read_at == 0 && recalled->decision[0] != '\0' ? recalled->decision : NULL;
     /* Match by log and item too, because the correction notice may name a decision on another
      * version of the report. */
-    for (size_t i = 0; found->acknowledge != NULL && i < a->n_corrections; i++) {
-        const Hr__Answer__Correction *told = a->corrections[i];
-        found->in_notice |= equals(told->decision, c->decision) ||
-                            (equals(told->origin, r->origin) && equals(told->item, r->item));
+    for (size_t i = 0; found->acknowledge != NULL && i < answer->n_corrections; i++) {
+        const Hr__Answer__Correction *told = answer->corrections[i];
+        found->in_notice |=
+            equals(told->decision, recalled->decision) ||
+            (equals(told->origin, result->origin) && equals(told->item, result->item));
     }
 }
 
 void
-caveat_add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *c)
+caveat_add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *recalled)
 {
     char when[ALERT_TIME_CHARS];
-    if (c != NULL && c->withdrawn_at != 0) {
+    if (recalled != NULL && recalled->withdrawn_at != 0) {
         caveat_add(list, CAVEAT_KIND_withdrawn, "%s%s", _("taken back on "),
-                   alerts_moment(c->withdrawn_at, when));
+                   alerts_moment(recalled->withdrawn_at, when));
     }
 }
 
 static bool
-is_withdrawn(const Hr__Answer__Result *r)
+is_withdrawn(const Hr__Answer__Result *result)
 {
-    if (r->recalled != NULL) {
-        return r->recalled->what == HR__ANSWER__RECALLED__WHAT__withdrawn;
+    if (result->recalled != NULL) {
+        return result->recalled->what == HR__ANSWER__RECALLED__WHAT__withdrawn;
     }
-    return equals(r->status, "withdrawn");
+    return equals(result->status, "withdrawn");
 }
 
 void
-caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                  const Hr__Answer__Result *r)
+caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                  const Hr__Answer__Result *result)
 {
-    const Hr__Answer__Recalled *c = r->recalled;
-    if (r->change == HR__ANSWER__RESULT__CHANGE__unchanged) {
+    const Hr__Answer__Recalled *recalled = result->recalled;
+    if (result->change == HR__ANSWER__RESULT__CHANGE__unchanged) {
         return; /* The correction concerned other values of the report. */
     }
-    if (c != NULL && c->used_at != 0) {
-        add_recall_after_use(list, a, r);
-    } else if (is_withdrawn(r)) {
+    if (recalled != NULL && recalled->used_at != 0) {
+        add_recall_after_use(list, answer, result);
+    } else if (is_withdrawn(result)) {
         caveat_add(list, CAVEAT_KIND_withdrawn, "%s",
                    _("Its issuer has withdrawn this result."));
-    } else if (c != NULL && r->row == NULL) {
+    } else if (recalled != NULL && result->row == NULL) {
         caveat_add(list, CAVEAT_KIND_replaced, "%s",
                    _("Its issuer has corrected this result."));
-    } else if (r->change == HR__ANSWER__RESULT__CHANGE__unknown) {
-        bool marked = has_corrected_status(r);
+    } else if (result->change == HR__ANSWER__RESULT__CHANGE__unknown) {
+        bool marked = has_corrected_status(result);
         caveat_add(list, marked ? CAVEAT_KIND_corrected : CAVEAT_KIND_report_corrected, "%s",
                    _("Its report was corrected, and its issuer does not say whether this value "
                      "changed."));
-    } else if (r->change == HR__ANSWER__RESULT__CHANGE__changed || has_corrected_status(r)) {
+    } else if (result->change == HR__ANSWER__RESULT__CHANGE__changed ||
+               has_corrected_status(result)) {
         caveat_add(list, CAVEAT_KIND_corrected, "%s", _("This corrects an earlier value."));
-    } else if (r->correction && r->row != NULL) {
+    } else if (result->correction && result->row != NULL) {
         caveat_add(list, CAVEAT_KIND_report_corrected, "%s", _("Its report was corrected."));
     }
 }

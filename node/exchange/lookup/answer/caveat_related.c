@@ -9,101 +9,106 @@
 #include "node/results/clinical/unit_text.h"
 #include "proto/civil.h"
 
-/* Return whether the critical value `c` is a reason not to rely on `r`.  An unread report
- * counts as related, because only its day is known and not which value is critical. */
+/* Return whether the critical value `critical` is a reason not to rely on `result`.  An unread
+ * report counts as related, because only its day is known and not which value is critical. */
 static bool
-critical_value_concerns(const Hr__Answer__Critical *c, const Hr__Answer__Result *r)
+critical_value_concerns(const Hr__Answer__Critical *critical, const Hr__Answer__Result *result)
 {
-    struct civil t;
-    if (caution_endangers(c->item, r->item)) {
+    struct civil civil;
+    if (caution_endangers(critical->item, result->item)) {
         return true;
     }
-    if (c->opened && !items_are_related(c->item, r->item)) {
+    if (critical->opened && !items_are_related(critical->item, result->item)) {
         return false;
     }
-    if (civil_parse_rfc3339(text_view(c->examined_at), &t) == STATUS_OK) {
-        return civil_unix_ms(&t, CIVIL_CHINA_MIN) >= r->examined_ms;
+    if (civil_parse_rfc3339(text_view(critical->examined_at), &civil) == STATUS_OK) {
+        return civil_unix_ms(&civil, CIVIL_CHINA_MIN) >= result->examined_ms;
     }
-    return strncmp(c->examined_at, r->row->report->examined_at, strlen("2026-12-31")) >= 0;
+    return strncmp(critical->examined_at, result->row->report->examined_at,
+                   strlen("2026-12-31")) >= 0;
 }
 
-/* Return whether `other` is a valid critical value that was not rechecked and concerns `r`.
- * Unless caution_endangers holds, it must be of a related test, at least as new as `r`, and not
- * covered by another warning about `r`. */
+/* Return whether `other` is a valid critical value that was not rechecked and concerns
+ * `result`. Unless caution_endangers holds, it must be of a related test, at least as new as
+ * `result`, and not covered by another warning about `result`. */
 static bool
-is_unmentioned_critical(const Hr__Answer__Lookup *a, const Hr__Answer__Result *other,
-                        const Hr__Answer__Result *r)
+is_unmentioned_critical(const Hr__Answer__Lookup *answer, const Hr__Answer__Result *other,
+                        const Hr__Answer__Result *result)
 {
     if (other->row == NULL || !other->row->critical || other->paper || caveat_is_void(other) ||
         other->row->place == HR__ANSWER__ROW__PLACE__reported_earlier) {
         return false;
     }
-    if (caution_endangers(other->item, r->item)) {
-        return !caveat_is_rechecked(a, other);
+    if (caution_endangers(other->item, result->item)) {
+        return !caveat_is_rechecked(answer, other);
     }
-    if (other->examined_ms < r->examined_ms || strcmp(other->item, r->item) == 0 ||
-        !items_are_related(other->item, r->item)) {
+    if (other->examined_ms < result->examined_ms || strcmp(other->item, result->item) == 0 ||
+        !items_are_related(other->item, result->item)) {
         return false;
     }
-    const bool is_beside = other->examined_ms == r->examined_ms &&
-                           (r->row->abnormal || r->row->related_abnormal[0] != '\0');
-    return !is_beside && !caveat_may_follow(other, r) && !caveat_is_rechecked(a, other);
+    const bool is_beside = other->examined_ms == result->examined_ms &&
+                           (result->row->abnormal || result->row->related_abnormal[0] != '\0');
+    return !is_beside && !caveat_may_follow(other, result) &&
+           !caveat_is_rechecked(answer, other);
 }
 
 static void
-add_related_critical(struct caveat_list *list, const Hr__Answer__Critical *c)
+add_related_critical(struct caveat_list *list, const Hr__Answer__Critical *critical)
 {
     struct caveat *added;
-    if (c->opened) {
+    if (critical->opened) {
         added = caveat_add(
             list, CAVEAT_KIND_related_critical,
-            c->unclear
+            critical->unclear
                 ? _("A RELATED TEST is NOT PLAINLY NEGATIVE: %s %s%s%s, examined %s at %s%s")
                 : _("A RELATED TEST has a CRITICAL VALUE: %s %s%s%s, examined %s at %s%s"),
-            c->name, c->value, unit_gap(c->unit), unit_text(c->unit),
-            alerts_time(c->examined_at, (char[ALERT_TIME_CHARS]){0}), c->issuer_name,
-            c->in_doubt ? _("; its patient or value is in doubt") : "");
+            critical->name, critical->value, unit_gap(critical->unit),
+            unit_text(critical->unit),
+            alerts_time(critical->examined_at, (char[ALERT_TIME_CHARS]){0}),
+            critical->issuer_name,
+            critical->in_doubt ? _("; its patient or value is in doubt") : "");
     } else {
         added = caveat_add(list, CAVEAT_KIND_related_critical,
                            _("A report of %s at %s has a CRITICAL VALUE or an unclear result, "
                              "and could not be read; "
                              "ask there"),
-                           c->examined_at, c->issuer_name);
+                           critical->examined_at, critical->issuer_name);
     }
-    added->quoted = (struct quoted_value){c->origin, c->item, c->leaf};
+    added->quoted = (struct quoted_value){critical->origin, critical->item, critical->leaf};
 }
 
 void
-caveat_add_related(struct caveat_list *list, const Hr__Answer__Lookup *a,
-                   const Hr__Answer__Result *r)
+caveat_add_related(struct caveat_list *list, const Hr__Answer__Lookup *answer,
+                   const Hr__Answer__Result *result)
 {
-    if (r->row == NULL || r->older || r->own || r->row->critical || a->all) {
+    if (result->row == NULL || result->older || result->own || result->row->critical ||
+        answer->all) {
         return;
     }
 
-    for (size_t i = 0; i < a->n_unresolved; i++) {
-        if (critical_value_concerns(a->unresolved[i], r)) {
-            add_related_critical(list, a->unresolved[i]);
+    for (size_t i = 0; i < answer->n_unresolved; i++) {
+        if (critical_value_concerns(answer->unresolved[i], result)) {
+            add_related_critical(list, answer->unresolved[i]);
             return;
         }
     }
 
-    for (size_t i = 0; i < a->n_results; i++) {
-        const Hr__Answer__Result *o = a->results[i];
-        if (is_unmentioned_critical(a, o, r)) {
-            const Hr__Item *item = o->row->report->items[0];
+    for (size_t i = 0; i < answer->n_results; i++) {
+        const Hr__Answer__Result *other = answer->results[i];
+        if (is_unmentioned_critical(answer, other, result)) {
+            const Hr__Item *item = other->row->report->items[0];
             add_related_critical(
                 list, &(Hr__Answer__Critical){.opened = true,
-                                              .unclear = o->row->unclear,
-                                              .origin = o->origin,
-                                              .leaf = o->leaf,
-                                              .item = o->item,
+                                              .unclear = other->row->unclear,
+                                              .origin = other->origin,
+                                              .leaf = other->leaf,
+                                              .item = other->item,
                                               .name = item->name,
                                               .value = item->value,
                                               .unit = item->unit,
-                                              .examined_at = o->row->report->examined_at,
-                                              .issuer_name = o->issuer_name,
-                                              .in_doubt = o->identity_in_doubt[0] != '\0'});
+                                              .examined_at = other->row->report->examined_at,
+                                              .issuer_name = other->issuer_name,
+                                              .in_doubt = other->identity_in_doubt[0] != '\0'});
             return;
         }
     }

@@ -5,16 +5,17 @@
 #include "node/exchange/lookup/answer/caveat_parts.h"
 
 void
-caveat_add_acceptance(struct caveat_list *list, const Hr__Answer__Result *r)
+caveat_add_acceptance(struct caveat_list *list, const Hr__Answer__Result *result)
 {
     char when[ALERT_TIME_CHARS];
-    if (r->accepted_at == 0 || r->older) {
+    if (result->accepted_at == 0 || result->older) {
         return;
     }
     caveat_add(list, CAVEAT_KIND_accepted_in_visit,
-               r->monitoring ? _("This visit accepted the test on %s%s%s, so the new order is "
-                                 "monitoring.")
-                             : _("This visit accepted the test on %s%s%s."),
-               alerts_moment(r->accepted_at, when),
-               r->accepted_by[0] == '\0' ? "" : _(", by physician "), r->accepted_by);
+               result->monitoring
+                   ? _("This visit accepted the test on %s%s%s, so the new order is "
+                       "monitoring.")
+                   : _("This visit accepted the test on %s%s%s."),
+               alerts_moment(result->accepted_at, when),
+               result->accepted_by[0] == '\0' ? "" : _(", by physician "), result->accepted_by);
 }

@@ -9,72 +9,74 @@
 enum { DAY_S = 86400 };
 
 Hr__Answer__Critical *
-description_of_day(struct lookup *l, char *institution, uint16_t examined_day)
+description_of_day(struct lookup *lookup, char *institution, uint16_t examined_day)
 {
-    const Hr__MemberRow *member = charter_member(l->place.charter, institution);
-    Hr__Answer__Critical *c = pb_new(&l->memory, &hr__answer__critical__descriptor);
-    char *day = pb_take(&l->memory, CHARTER_DATE_CHARS);
-    if (c == NULL || day == NULL) {
+    const Hr__MemberRow *member = charter_member(lookup->place.charter, institution);
+    Hr__Answer__Critical *description =
+        pb_new(&lookup->memory, &hr__answer__critical__descriptor);
+    char *day = pb_take(&lookup->memory, CHARTER_DATE_CHARS);
+    if (description == NULL || day == NULL) {
         return NULL;
     }
     charter_date((int64_t)examined_day * DAY_S, day);
-    c->examined_at = day;
-    c->issuer = c->issuer_name = institution;
-    c->own = strcmp(institution, l->place.institution) == 0;
+    description->examined_at = day;
+    description->issuer = description->issuer_name = institution;
+    description->own = strcmp(institution, lookup->place.institution) == 0;
     if (member != NULL) {
-        c->issuer_name = member->name;
-        c->issuer_telephone = member->telephone;
+        description->issuer_name = member->name;
+        description->issuer_telephone = member->telephone;
     }
-    return c;
+    return description;
 }
 
 Hr__Answer__Critical *
-description_of_report(struct lookup *l, struct candidate *report)
+description_of_report(struct lookup *lookup, struct candidate *report)
 {
-    Hr__Answer__Critical *c = description_of_day(l, report->institution, report->brief.day);
-    if (c == NULL) {
+    Hr__Answer__Critical *description =
+        description_of_day(lookup, report->institution, report->brief.day);
+    if (description == NULL) {
         return NULL;
     }
-    c->origin = report->origin;
-    c->leaf = report->leaf;
-    c->critical = true;
-    c->waits = report->waits_s != 0;
-    return c;
+    description->origin = report->origin;
+    description->leaf = report->leaf;
+    description->critical = true;
+    description->waits = report->waits_s != 0;
+    return description;
 }
 
 /* Return the organism of a drug's row, the report's title for another row of a culture, or "".
  * A sensitive organism or title is never returned. */
 static const char *
-culture_of(const struct lookup *l, const struct value *v)
+culture_of(const struct lookup *lookup, const struct value *value)
 {
     Hr__Item judged = HR__ITEM__INIT;
     const char *culture = "";
-    const bool omits_organism = strstr(v->item->value, v->item->organism) == NULL;
-    if (omits_organism && culture_is_drug(v->item)) {
-        culture = judged.name = judged.value = v->item->organism;
-    } else if (culture_role(v->item->code) != MICRO_NONE ||
-               culture_is_finding(v->leaf->report, v->item)) {
+    const bool omits_organism = strstr(value->item->value, value->item->organism) == NULL;
+    if (omits_organism && culture_is_drug(value->item)) {
+        culture = judged.name = judged.value = value->item->organism;
+    } else if (culture_role(value->item->code) != MICRO_NONE ||
+               culture_is_finding(value->leaf->report, value->item)) {
         /* With an empty item, value_may_show judges only whether the report's title is
          * sensitive. */
-        culture = v->leaf->report->service;
+        culture = value->leaf->report->service;
     }
 
-    const struct value named = {.leaf = v->leaf, .item = &judged};
-    return value_may_show(l, &named) ? culture : "";
+    const struct value named = {.leaf = value->leaf, .item = &judged};
+    return value_may_show(lookup, &named) ? culture : "";
 }
 
 /* A culture's row may be named only after its bottle or drug, so add to the name of a critical
  * one what it belongs to. */
 static const char *
-name_in_alarm(struct lookup *l, const struct value *v)
+name_in_alarm(struct lookup *lookup, const struct value *value)
 {
-    const char *name = value_shown_name(l, v->item);
-    const char *culture = v->assessed.critical ? culture_of(l, v) : "";
+    const char *name = value_shown_name(lookup, value->item);
+    const char *culture = value->assessed.critical ? culture_of(lookup, value) : "";
     if (strstr(name, culture) != NULL) {
         return name;
     }
     const size_t bytes = strlen(name) + strlen(culture) + sizeof "（）";
-    char *both = pb_take(&l->memory, bytes);
+    char *both = pb_take(&lookup->memory, bytes);
     if (both == NULL) {
         return name;
     }
@@ -83,36 +85,38 @@ name_in_alarm(struct lookup *l, const struct value *v)
 }
 
 Hr__Answer__Critical *
-description_of_value(struct lookup *l, const struct value *v)
+description_of_value(struct lookup *lookup, const struct value *value)
 {
-    Hr__Answer__Critical *c = description_of_report(l, &v->leaf->c);
-    if (c == NULL) {
+    Hr__Answer__Critical *description = description_of_report(lookup, &value->leaf->c);
+    if (description == NULL) {
         return NULL;
     }
 
-    const Hr__Report *report = v->leaf->report;
-    const char *at = together_examined_at(&(struct result){report, v->item}, 0);
-    const char *side = value_side_name(value_seen(v->item));
+    const Hr__Report *report = value->leaf->report;
+    const char *at = together_examined_at(&(struct result){report, value->item}, 0);
+    const char *side = value_side_name(value_seen(value->item));
     if (at[0] != '\0') {
-        c->examined_at = (char *)(uintptr_t)at;
+        description->examined_at = (char *)(uintptr_t)at;
     }
     if (side != NULL) {
-        c->interval = (char *)(uintptr_t)side;
+        description->interval = (char *)(uintptr_t)side;
     }
 
-    c->opened = true;
-    c->item = v->item->code;
-    c->name = (char *)(uintptr_t)name_in_alarm(l, v);
-    c->value = v->item->value[0] != '\0' ? v->item->value : report->impression;
-    c->unit = v->item->unit;
-    c->reference = v->item->reference;
-    c->report_id = report->report_id;
-    c->status = (char *)(uintptr_t)value_status(v);
-    c->critical = v->assessed.critical;
-    c->unclear = v->assessed.unclear;
-    c->in_doubt = lookup_is_in_doubt(v->leaf, v->item);
-    c->n_later_reports = later_reports_list(l, v->leaf, v->item, &c->later_reports);
-    return c;
+    description->opened = true;
+    description->item = value->item->code;
+    description->name = (char *)(uintptr_t)name_in_alarm(lookup, value);
+    description->value =
+        value->item->value[0] != '\0' ? value->item->value : report->impression;
+    description->unit = value->item->unit;
+    description->reference = value->item->reference;
+    description->report_id = report->report_id;
+    description->status = (char *)(uintptr_t)value_status(value);
+    description->critical = value->assessed.critical;
+    description->unclear = value->assessed.unclear;
+    description->in_doubt = lookup_is_in_doubt(value->leaf, value->item);
+    description->n_later_reports =
+        later_reports_list(lookup, value->leaf, value->item, &description->later_reports);
+    return description;
 }
 
 bool

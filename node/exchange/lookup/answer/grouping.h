@@ -23,16 +23,17 @@ struct grouping {
     json_t *caveat_by_text;
 };
 
-/* Group the results, allocating in t->memory.  Return false if that arena is exhausted;
+/* Group the results, allocating in told->memory.  Return false if that arena is exhausted;
  * grouping_close is then not needed. */
-MUST_USE bool grouping_open(struct grouping *g, const struct lookup_told *t);
-void grouping_close(struct grouping *g);
+MUST_USE bool grouping_open(struct grouping *grouping, const struct lookup_told *told);
+void grouping_close(struct grouping *grouping);
 
-/* Return the index of a row's caveat in g->caveats, to which it is added if it is new. */
-size_t grouping_caveat(struct grouping *g, const struct caveat *c);
+/* Return the index of a row's caveat in grouping->caveats, to which it is added if it is new.
+ */
+size_t grouping_caveat(struct grouping *grouping, const struct caveat *caveat);
 
 /* Remove the older results that the `by_report` output shows only with `history`, unless that
  * would change a caveat.  This only saves the work of sending them to the client. */
-void grouping_drop_history(Hr__Answer__Lookup *a);
+void grouping_drop_history(Hr__Answer__Lookup *answer);
 
 #endif

@@ -486,29 +486,31 @@ static const struct answer_object objects[] = {
     {"Charter", "Documents, by their kind.", {{&hr__answer__charter__descriptor, charter}}}};
 
 const struct answer_object *
-answer_object_at(size_t i)
+answer_object_at(size_t index)
 {
-    return i < sizeof objects / sizeof *objects ? &objects[i] : NULL;
+    return index < sizeof objects / sizeof *objects ? &objects[index] : NULL;
 }
 
 const struct answer_object *
 answer_object_of(const ProtobufCMessageDescriptor *message)
 {
-    const struct answer_object *o;
-    for (size_t i = 0; (o = answer_object_at(i)) != NULL && o->parts[0].message != message;) {
+    const struct answer_object *object;
+    for (size_t i = 0;
+         (object = answer_object_at(i)) != NULL && object->parts[0].message != message;) {
         i++;
     }
-    return o;
+    return object;
 }
 
 const struct answer_member *
-answer_shown_at(size_t i)
+answer_shown_at(size_t index)
 {
-    const struct answer_object *o = answer_object_of(&hr__answer__result__descriptor);
+    const struct answer_object *object = answer_object_of(&hr__answer__result__descriptor);
     for (size_t k = 0; k < ANSWER_PARTS_MAX; k++) {
-        for (const struct answer_member *m = o->parts[k].members; m->name != NULL; m++) {
-            if ((m->beside != NULL || m->below != NULL) && i-- == 0) {
-                return m;
+        for (const struct answer_member *member = object->parts[k].members;
+             member->name != NULL; member++) {
+            if ((member->beside != NULL || member->below != NULL) && index-- == 0) {
+                return member;
             }
         }
     }

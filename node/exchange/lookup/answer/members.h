@@ -55,13 +55,13 @@ struct answer_object {
 };
 
 /* Return the description of the answer's i-th kind of JSON object, or NULL past the last. */
-const struct answer_object *answer_object_at(size_t i);
+const struct answer_object *answer_object_at(size_t index);
 /* Return the JSON object that represents this message type.  NULL means that the message is
  * written with all its fields unchanged. */
 const struct answer_object *answer_object_of(const ProtobufCMessageDescriptor *message);
 /* Return the i-th member that is displayed beside or below a result's value, or NULL past the
  * last. */
-const struct answer_member *answer_shown_at(size_t i);
+const struct answer_member *answer_shown_at(size_t index);
 
 /* Translate a result's `answers` member into a phrase in the user's language, such as "is a
  * part of it".  Return "" if the result is exactly the ordered item. */

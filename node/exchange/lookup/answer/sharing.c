@@ -28,47 +28,47 @@ has_same_head(const Hr__Answer__Result *a, const Hr__Answer__Result *b)
 }
 
 void
-sharing_fold(Hr__Answer__Lookup *a)
+sharing_fold(Hr__Answer__Lookup *answer)
 {
     static const Hr__Answer__Result empty = HR__ANSWER__RESULT__INIT;
     bool stated[LOOKUP_VERDICTS_MAX + 1] = {false};
-    for (size_t i = 0; a->compact && i < a->n_results; i++) {
-        const Hr__Answer__Result *r = a->results[i];
-        for (size_t k = 0; stated[r->verdicts] && k < r->n_decisions; k++) {
-            char *entry = r->decisions[k]->entry;
-            hr__answer__decision__init(r->decisions[k]);
-            r->decisions[k]->entry = entry;
+    for (size_t i = 0; answer->compact && i < answer->n_results; i++) {
+        const Hr__Answer__Result *result = answer->results[i];
+        for (size_t k = 0; stated[result->verdicts] && k < result->n_decisions; k++) {
+            char *entry = result->decisions[k]->entry;
+            hr__answer__decision__init(result->decisions[k]);
+            result->decisions[k]->entry = entry;
         }
-        stated[r->verdicts] = r->verdicts != 0;
+        stated[result->verdicts] = result->verdicts != 0;
     }
-    for (size_t i = a->n_results; i-- > 1;) {
-        Hr__Answer__Result *r = a->results[i];
-        if (has_same_head(a->results[i - 1], r)) {
-            r->row->next_item = r->row->report->items[0];
-            r->row->report = NULL;
-            copy_source(&empty, r);
+    for (size_t i = answer->n_results; i-- > 1;) {
+        Hr__Answer__Result *result = answer->results[i];
+        if (has_same_head(answer->results[i - 1], result)) {
+            result->row->next_item = result->row->report->items[0];
+            result->row->report = NULL;
+            copy_source(&empty, result);
         }
     }
 }
 
 enum status
-sharing_unfold(Hr__Answer__Lookup *a, struct pb_arena *memory)
+sharing_unfold(Hr__Answer__Lookup *answer, struct pb_arena *memory)
 {
-    for (size_t i = 0; i < a->n_results; i++) {
-        Hr__Answer__Row *row = a->results[i]->row;
+    for (size_t i = 0; i < answer->n_results; i++) {
+        Hr__Answer__Row *row = answer->results[i]->row;
         if (row == NULL || row->report != NULL) {
             continue;
         }
-        if (i == 0 || a->results[i - 1]->row == NULL || row->next_item == NULL) {
+        if (i == 0 || answer->results[i - 1]->row == NULL || row->next_item == NULL) {
             return STATUS_MALFORMED;
         }
         row->report = pb_take(memory, sizeof *row->report);
         if (row->report == NULL) {
             return memory->trouble;
         }
-        *row->report = *a->results[i - 1]->row->report;
+        *row->report = *answer->results[i - 1]->row->report;
         row->report->items = &row->next_item;
-        copy_source(a->results[i - 1], a->results[i]);
+        copy_source(answer->results[i - 1], answer->results[i]);
     }
     return STATUS_OK;
 }

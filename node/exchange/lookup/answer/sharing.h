@@ -10,10 +10,10 @@
 /* Remove the report-level fields from each result that can share them with the result before
  * it.  In a compact answer, also remove the decision inputs that an earlier result carries.
  * Afterwards the answer is fit only for serializing. */
-void sharing_fold(Hr__Answer__Lookup *a);
+void sharing_fold(Hr__Answer__Lookup *answer);
 
 /* Restore the report-level fields that sharing_fold removed.  Return STATUS_OK,
  * STATUS_MALFORMED, or memory->trouble. */
-MUST_USE enum status sharing_unfold(Hr__Answer__Lookup *a, struct pb_arena *memory);
+MUST_USE enum status sharing_unfold(Hr__Answer__Lookup *answer, struct pb_arena *memory);
 
 #endif

@@ -19,26 +19,26 @@ value_item_name(const Hr__Item *item)
 }
 
 const char *
-value_shown_name(struct lookup *l, const Hr__Item *item)
+value_shown_name(struct lookup *lookup, const Hr__Item *item)
 {
     if (item->name[0] == '\0' && item->code[0] != '\0') {
-        return alerts_item_name(l->place.policy, item->code, &l->memory);
+        return alerts_item_name(lookup->place.policy, item->code, &lookup->memory);
     }
     return value_item_name(item);
 }
 
 const char *
-value_status(const struct value *v)
+value_status(const struct value *value)
 {
-    const char *status = decision_status(v->leaf->report, v->item);
-    return status != NULL ? status : v->item->status;
+    const char *status = decision_status(value->leaf->report, value->item);
+    return status != NULL ? status : value->item->status;
 }
 
 bool
-value_is_void(const struct value *v)
+value_is_void(const struct value *value)
 {
-    return v->superseded ||
-           text_is_any(text_view(value_status(v)), "cancelled|entered-in-error");
+    return value->superseded ||
+           text_is_any(text_view(value_status(value)), "cancelled|entered-in-error");
 }
 
 bool
@@ -51,25 +51,27 @@ leaves_share_report(const struct lookup_leaf *a, const struct lookup_leaf *b)
 }
 
 bool
-value_may_show(const struct lookup *l, const struct value *v)
+value_may_show(const struct lookup *lookup, const struct value *value)
 {
-    if (v->has_row) {
+    if (value->has_row) {
         return true;
     }
-    if (v->leaf->c.held) { /* A restricted report shows only the items that were ordered. */
+    if (value->leaf->c.held) { /* A restricted report shows only the items that were ordered. */
         return false;
     }
-    bool shows_impression = v->item->value[0] == '\0';
-    return l->place.is_sensitive != NULL && rows_may_show(l, v->leaf, v->item) &&
-           (!shows_impression || rows_may_show(l, v->leaf, NULL));
+    bool shows_impression = value->item->value[0] == '\0';
+    return lookup->place.is_sensitive != NULL &&
+           rows_may_show(lookup, value->leaf, value->item) &&
+           (!shows_impression || rows_may_show(lookup, value->leaf, NULL));
 }
 
 static bool
-is_offered(const struct lookup *l, const struct lookup_leaf *leaf)
+is_offered(const struct lookup *lookup, const struct lookup_leaf *leaf)
 {
-    for (size_t i = 0; !l->question.all && i < l->result_count; i++) {
-        const struct lookup_result *r = &l->results[i];
-        if (r->item != NULL && !r->older && leaves_share_report(&l->leaves[r->leaf], leaf)) {
+    for (size_t i = 0; !lookup->question.all && i < lookup->result_count; i++) {
+        const struct lookup_result *result = &lookup->results[i];
+        if (result->item != NULL && !result->older &&
+            leaves_share_report(&lookup->leaves[result->leaf], leaf)) {
             return true;
         }
     }
@@ -81,26 +83,26 @@ is_offered(const struct lookup *l, const struct lookup_leaf *leaf)
 static void
 copy_from_results(struct values *all, size_t first, size_t leaf)
 {
-    for (size_t i = 0; first < all->count && i < all->l->result_count; i++) {
-        const struct lookup_result *r = &all->l->results[i];
-        for (size_t k = first; r->leaf == leaf && k < all->count; k++) {
-            struct value *v = &all->at[k];
-            if (v->item == r->item) {
-                v->has_row = true;
-                v->assessed = r->assessed;
-                v->examined_ms = r->examined_ms;
-                v->superseded = r->place == TOGETHER_EARLIER;
+    for (size_t i = 0; first < all->count && i < all->lookup->result_count; i++) {
+        const struct lookup_result *result = &all->lookup->results[i];
+        for (size_t k = first; result->leaf == leaf && k < all->count; k++) {
+            struct value *value = &all->at[k];
+            if (value->item == result->item) {
+                value->has_row = true;
+                value->assessed = result->assessed;
+                value->examined_ms = result->examined_ms;
+                value->superseded = result->place == TOGETHER_EARLIER;
             }
         }
     }
 }
 
 static bool
-shares_day_with_result(const struct lookup *l, const struct lookup_leaf *leaf)
+shares_day_with_result(const struct lookup *lookup, const struct lookup_leaf *leaf)
 {
-    for (size_t i = 0; l->question.critical && i < l->result_count; i++) {
-        const struct lookup_result *r = &l->results[i];
-        if (!r->older && l->leaves[r->leaf].c.brief.day == leaf->c.brief.day) {
+    for (size_t i = 0; lookup->question.critical && i < lookup->result_count; i++) {
+        const struct lookup_result *result = &lookup->results[i];
+        if (!result->older && lookup->leaves[result->leaf].c.brief.day == leaf->c.brief.day) {
             return true;
         }
     }
@@ -114,55 +116,56 @@ shares_day_with_result(const struct lookup *l, const struct lookup_leaf *leaf)
 static void
 append_relevant_values(struct values *all)
 {
-    struct lookup *l = all->l;
-    all->since_day = lookup_day(l->question.at_s) - LOOKUP_CRITICAL_DAYS;
-    for (size_t i = 0; i < l->leaf_count; i++) {
-        const struct lookup_use *use = &l->leaves[i].use;
-        if ((use->critical || use->related) && l->leaves[i].c.brief.day < all->since_day) {
-            all->since_day = l->leaves[i].c.brief.day;
+    struct lookup *lookup = all->lookup;
+    all->since_day = lookup_day(lookup->question.at_s) - LOOKUP_CRITICAL_DAYS;
+    for (size_t i = 0; i < lookup->leaf_count; i++) {
+        const struct lookup_use *use = &lookup->leaves[i].use;
+        if ((use->critical || use->related) && lookup->leaves[i].c.brief.day < all->since_day) {
+            all->since_day = lookup->leaves[i].c.brief.day;
         }
     }
 
-    for (size_t i = 0; i < l->leaf_count; i++) {
-        struct lookup_leaf *leaf = &l->leaves[i];
+    for (size_t i = 0; i < lookup->leaf_count; i++) {
+        struct lookup_leaf *leaf = &lookup->leaves[i];
         if (leaf->report == NULL || leaf->paper) {
             continue;
         }
         size_t first = all->count;
-        bool offered = is_offered(l, leaf),
-             any_age = offered || (l->question.critical && leaf->c.brief.unmapped) ||
-                       shares_day_with_result(l, leaf);
+        bool offered = is_offered(lookup, leaf),
+             any_age = offered || (lookup->question.critical && leaf->c.brief.unmapped) ||
+                       shares_day_with_result(lookup, leaf);
         for (size_t k = 0; k < leaf->report->n_items; k++) {
-            struct value v = {
+            struct value value = {
                 .leaf = leaf, .item = leaf->report->items[k], .of_offered_report = offered};
-            v.examined_ms = rows_collected_ms(leaf, v.item);
-            if (!any_age && lookup_day(v.examined_ms / 1000) < all->since_day) {
+            value.examined_ms = rows_collected_ms(leaf, value.item);
+            if (!any_age && lookup_day(value.examined_ms / 1000) < all->since_day) {
                 continue;
             }
-            list_grow(&all->at, &all->room, all->count + 1, sizeof v);
-            all->at[all->count++] = v;
+            list_grow(&all->at, &all->room, all->count + 1, sizeof value);
+            all->at[all->count++] = value;
         }
         copy_from_results(all, first, i);
     }
 }
 
 bool
-value_counts_as_recheck(const struct lookup *l, const struct value *v)
+value_counts_as_recheck(const struct lookup *lookup, const struct value *value)
 {
-    return !v->superseded && recheck_counts(l, v->leaf, v->item, &v->assessed, v->examined_ms);
+    return !value->superseded && recheck_counts(lookup, value->leaf, value->item,
+                                                &value->assessed, value->examined_ms);
 }
 
 struct values
-values_collect(struct lookup *l)
+values_collect(struct lookup *lookup)
 {
-    struct values all = {.l = l};
+    struct values all = {.lookup = lookup};
     append_relevant_values(&all);
     for (size_t i = 0; i < all.count; i++) {
-        struct value *v = &all.at[i];
-        if (!v->has_row) {
-            v->assessed = rows_assess(l, v->leaf, v->item);
+        struct value *value = &all.at[i];
+        if (!value->has_row) {
+            value->assessed = rows_assess(lookup, value->leaf, value->item);
         }
-        v->is_recheck = value_counts_as_recheck(l, v);
+        value->is_recheck = value_counts_as_recheck(lookup, value);
     }
     return all;
 }

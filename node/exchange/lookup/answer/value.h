@@ -17,7 +17,7 @@ struct value {
 };
 
 struct values {
-    struct lookup *l;
+    struct lookup *lookup;
     struct value *at;
     size_t count, room;
     /* From this day on, `at` holds every value of the opened reports, except paper ones. */
@@ -25,9 +25,9 @@ struct values {
 };
 
 static inline struct result
-result_of(const struct value *v)
+result_of(const struct value *value)
 {
-    return (struct result){v->leaf->report, v->item};
+    return (struct result){value->leaf->report, value->item};
 }
 
 /* Return the item's name, or else its catalog code or its local code. */
@@ -35,26 +35,26 @@ const char *value_item_name(const Hr__Item *item);
 
 /* Return the name to display.  If the report has only a catalog code, use the catalog's
  * name. */
-const char *value_shown_name(struct lookup *l, const Hr__Item *item);
+const char *value_shown_name(struct lookup *lookup, const Hr__Item *item);
 
 /* Return the status that the rules see. */
-const char *value_status(const struct value *v);
+const char *value_status(const struct value *value);
 
 /* Return whether a value was superseded, cancelled or entered in error. */
-bool value_is_void(const struct value *v);
+bool value_is_void(const struct value *value);
 
 /* A large or corrected report may be spread over several entries of a log. */
 bool leaves_share_report(const struct lookup_leaf *a, const struct lookup_leaf *b);
 
 /* A value that nobody ordered is named only after the check for sensitive tests. */
-bool value_may_show(const struct lookup *l, const struct value *v);
+bool value_may_show(const struct lookup *lookup, const struct value *value);
 
-/* Return whether `v` is reliable enough to end the alarm of an earlier value, or to hide that
- * value.  Clients read this in Row.counts_as_recheck. */
-bool value_counts_as_recheck(const struct lookup *l, const struct value *v);
+/* Return whether `value` is reliable enough to end the alarm of an earlier value, or to hide
+ * that value.  Clients read this in Row.counts_as_recheck. */
+bool value_counts_as_recheck(const struct lookup *lookup, const struct value *value);
 
 /* Collect and assess the relevant values of the opened reports.  The caller frees the array
  * `at`. */
-struct values values_collect(struct lookup *l);
+struct values values_collect(struct lookup *lookup);
 
 #endif

@@ -12,9 +12,9 @@
 #include "node/results/clinical/unit.h"
 
 static int64_t
-age_days(const struct lookup *l, int64_t examined_ms)
+age_days(const struct lookup *lookup, int64_t examined_ms)
 {
-    return lookup_day(l->question.at_s) - lookup_day(examined_ms / 1000);
+    return lookup_day(lookup->question.at_s) - lookup_day(examined_ms / 1000);
 }
 
 static bool
@@ -31,35 +31,39 @@ are_of_one_test(const struct value *a, const struct value *b)
 /* Huren cannot tell whether later words are better.  So while a critical examination has its
  * alarm, only a repeat by the asker's own hospital, whose physicians know it, can end that. */
 static bool
-may_be_rechecked_by(const struct lookup *l, const struct value *v, const char *institution)
+may_be_rechecked_by(const struct lookup *lookup, const struct value *value,
+                    const char *institution)
 {
-    if (!sequel_applies(result_of(v))) {
-        return !v->assessed.critical || !recheck_is_impossible(result_of(v));
+    if (!sequel_applies(result_of(value))) {
+        return !value->assessed.critical || !recheck_is_impossible(result_of(value));
     }
-    return age_days(l, v->examined_ms) > LOOKUP_CRITICAL_DAYS ||
-           strcmp(institution, l->place.institution) == 0;
+    return age_days(lookup, value->examined_ms) > LOOKUP_CRITICAL_DAYS ||
+           strcmp(institution, lookup->place.institution) == 0;
 }
 
 static bool
-is_repeat_of(const struct lookup *l, const struct value *later, const struct value *v)
+is_repeat_of(const struct lookup *lookup, const struct value *later, const struct value *value)
 {
-    if (sequel_applies(result_of(v))) {
-        return may_be_rechecked_by(l, v, later->leaf->c.institution) &&
-               sequel_of(l->place.policy, result_of(later), result_of(v)) == SEQUEL_REPEATS;
+    if (sequel_applies(result_of(value))) {
+        return may_be_rechecked_by(lookup, value, later->leaf->c.institution) &&
+               sequel_of(lookup->place.policy, result_of(later), result_of(value)) ==
+                   SEQUEL_REPEATS;
     }
-    return are_of_one_test(later, v) &&
-           !subject_differs(later->leaf->report, later->item, v->leaf->report, v->item) &&
-           recheck_kind_fits(later->item, result_of(v), v->assessed.critical);
+    return are_of_one_test(later, value) &&
+           !subject_differs(later->leaf->report, later->item, value->leaf->report,
+                            value->item) &&
+           recheck_kind_fits(later->item, result_of(value), value->assessed.critical);
 }
 
 bool
-value_has_recheck(const struct values *all, const struct value *v)
+value_has_recheck(const struct values *all, const struct value *value)
 {
-    const bool may_end = may_be_rechecked_by(all->l, v, all->l->place.institution);
+    const bool may_end =
+        may_be_rechecked_by(all->lookup, value, all->lookup->place.institution);
     for (size_t i = 0; may_end && i < all->count; i++) {
         const struct value *later = &all->at[i];
-        if (later->is_recheck && later->examined_ms > v->examined_ms &&
-            is_repeat_of(all->l, later, v)) {
+        if (later->is_recheck && later->examined_ms > value->examined_ms &&
+            is_repeat_of(all->lookup, later, value)) {
             return true;
         }
     }
@@ -67,18 +71,18 @@ value_has_recheck(const struct values *all, const struct value *v)
 }
 
 bool
-value_raises_alarm(const struct values *all, const struct value *v)
+value_raises_alarm(const struct values *all, const struct value *value)
 {
-    return v->assessed.critical && !value_is_void(v) &&
-           age_days(all->l, v->examined_ms) <= LOOKUP_CRITICAL_DAYS &&
-           !value_has_recheck(all, v);
+    return value->assessed.critical && !value_is_void(value) &&
+           age_days(all->lookup, value->examined_ms) <= LOOKUP_CRITICAL_DAYS &&
+           !value_has_recheck(all, value);
 }
 
 static bool
-names_item(const struct brief *b, uint32_t number)
+names_item(const struct brief *brief, uint32_t number)
 {
-    for (uint32_t i = 0; i < b->count; i++) {
-        if (b->numbers[i] == number) {
+    for (uint32_t i = 0; i < brief->count; i++) {
+        if (brief->numbers[i] == number) {
             return true;
         }
     }
@@ -86,26 +90,27 @@ names_item(const struct brief *b, uint32_t number)
 }
 
 static bool
-was_read(const struct values *all, const struct candidate *c)
+was_read(const struct values *all, const struct candidate *candidate)
 {
-    const struct lookup_leaf *leaf = entries_leaf(all->l, c);
-    return leaf != NULL && leaf->report != NULL && c->brief.day >= all->since_day;
+    const struct lookup_leaf *leaf = entries_leaf(all->lookup, candidate);
+    return leaf != NULL && leaf->report != NULL && candidate->brief.day >= all->since_day;
 }
 
 bool
-value_was_measured_again(const struct values *all, const struct value *v)
+value_was_measured_again(const struct values *all, const struct value *value)
 {
-    struct lookup *l = all->l;
-    if (value_has_recheck(all, v)) {
+    struct lookup *lookup = all->lookup;
+    if (value_has_recheck(all, value)) {
         return true;
     }
-    const struct hr_item *item = policy_set_item(l->place.policy, v->item->code);
-    for (size_t i = 0; item != NULL && i < l->candidates.count; i++) {
-        const struct candidate *c = &l->candidates.at[i];
-        bool later = c->brief.day > lookup_day(v->examined_ms / 1000) &&
-                     c->brief.day <= lookup_day(l->question.at_s);
-        if (later && choose_is_final(c) && names_item(&c->brief, item->number) &&
-            !was_read(all, c) && may_be_rechecked_by(l, v, c->institution)) {
+    const struct hr_item *item = policy_set_item(lookup->place.policy, value->item->code);
+    for (size_t i = 0; item != NULL && i < lookup->candidates.count; i++) {
+        const struct candidate *candidate = &lookup->candidates.at[i];
+        bool later = candidate->brief.day > lookup_day(value->examined_ms / 1000) &&
+                     candidate->brief.day <= lookup_day(lookup->question.at_s);
+        if (later && choose_is_final(candidate) &&
+            names_item(&candidate->brief, item->number) && !was_read(all, candidate) &&
+            may_be_rechecked_by(lookup, value, candidate->institution)) {
             return true;
         }
     }
@@ -119,8 +124,8 @@ value_shares_banner(const struct values *all, const struct value *value)
     for (size_t i = 0; is_finding && i < all->count; i++) {
         const struct value *other = &all->at[i];
         if (other->assessed.critical && are_of_one_test(other, value) &&
-            finding_stands_for(all->l, other, value) && value_may_show(all->l, other) &&
-            value_raises_alarm(all, other)) {
+            finding_stands_for(all->lookup, other, value) &&
+            value_may_show(all->lookup, other) && value_raises_alarm(all, other)) {
             return true;
         }
     }
@@ -128,16 +133,16 @@ value_shares_banner(const struct values *all, const struct value *value)
 }
 
 bool
-value_is_told(const struct values *all, const struct value *v)
+value_is_told(const struct values *all, const struct value *value)
 {
-    if (v->has_row || !sequel_applies(result_of(v))) {
-        return v->has_row || value_shares_banner(all, v);
+    if (value->has_row || !sequel_applies(result_of(value))) {
+        return value->has_row || value_shares_banner(all, value);
     }
     for (const struct value *part = all->at; part < all->at + all->count; part++) {
-        if (part->leaf == v->leaf && (part->has_row || part < v) &&
-            part->assessed.critical == v->assessed.critical &&
-            strcmp(part->item->value, v->item->value) == 0 && !value_is_void(part) &&
-            value_may_show(all->l, part) && !value_was_measured_again(all, part)) {
+        if (part->leaf == value->leaf && (part->has_row || part < value) &&
+            part->assessed.critical == value->assessed.critical &&
+            strcmp(part->item->value, value->item->value) == 0 && !value_is_void(part) &&
+            value_may_show(all->lookup, part) && !value_was_measured_again(all, part)) {
             return true;
         }
     }

@@ -26,10 +26,10 @@ struct member_spots {
 };
 
 static bool
-has_key(const struct network *n, uint32_t epoch)
+has_key(const struct network *network, uint32_t epoch)
 {
-    for (size_t i = 0; i < n->epoch_count; i++) {
-        if (n->epochs[i].epoch == epoch) {
+    for (size_t i = 0; i < network->epoch_count; i++) {
+        if (network->epochs[i].epoch == epoch) {
             return true;
         }
     }
@@ -39,16 +39,16 @@ has_key(const struct network *n, uint32_t epoch)
 /* The first epoch of the look-back period whose key this member lacks.  It is 0 if there is
  * none, or if the member has left. */
 static uint32_t
-missing_epoch(const struct network *n, int64_t at_s)
+missing_epoch(const struct network *network, int64_t at_s)
 {
     struct charter_settings settings;
     const Hr__NetworkEpoch *const *epochs;
-    const size_t count = n->left ? 0 : charter_epochs(n->charter, &epochs);
-    charter_settings(n->charter, &settings);
+    const size_t count = network->left ? 0 : charter_epochs(network->charter, &epochs);
+    charter_settings(network->charter, &settings);
     const int64_t since_s = at_s - (int64_t)settings.look_back_days * 86400;
     for (size_t i = 0; i < count; i++) {
         const bool needed = epochs[i]->ended == 0 || (int64_t)epochs[i]->ended > since_s;
-        if (needed && !has_key(n, epochs[i]->epoch)) {
+        if (needed && !has_key(network, epochs[i]->epoch)) {
             return epochs[i]->epoch;
         }
     }
@@ -56,33 +56,34 @@ missing_epoch(const struct network *n, int64_t at_s)
 }
 
 bool
-blind_spots_miss_results(const struct network *n, size_t place)
+blind_spots_miss_results(const struct network *network, size_t place)
 {
-    const struct member_spots *members = network_state(n, &engine_blind_spots_part);
-    return probes_miss_results(n, place) ||
-           (place < n->heard.count && members->withholds[place]);
+    const struct member_spots *members = network_state(network, &engine_blind_spots_part);
+    return probes_miss_results(network, place) ||
+           (place < network->heard.count && members->withholds[place]);
 }
 
 /* Compute for each member whether it is out of contact, and up to when its log is known.
- * engine_heard must have just updated n->heard. */
+ * engine_heard must have just updated network->heard. */
 static void
-update_member_coverage(struct network *n, struct member_spots *out)
+update_member_coverage(struct network *network, struct member_spots *out)
 {
-    assert(n->heard.count <= MEMBER_ROWS_MAX);
+    assert(network->heard.count <= MEMBER_ROWS_MAX);
     out->any_by_drive = false;
-    for (size_t i = 0; i < n->heard.count; i++) {
-        const struct coverage_member facts = probes_facts(n, i);
-        const struct coverage cover = coverage_of(&n->heard.us, &facts);
+    for (size_t i = 0; i < network->heard.count; i++) {
+        const struct coverage_member facts = probes_facts(network, i);
+        const struct coverage cover = coverage_of(&network->heard.us, &facts);
         out->line_down[i] = !cover.by_drive && cover.late;
         out->any_by_drive |= cover.by_drive;
         /* For an online member, the probes decide instead. */
         out->withholds[i] &= cover.by_drive;
-        out->cut_off[i] = !n->left && (out->line_down[i] || blind_spots_miss_results(n, i));
+        out->cut_off[i] =
+            !network->left && (out->line_down[i] || blind_spots_miss_results(network, i));
         /* An empty log carries no date.  It counts as current while its author is watched and
          * has not failed a probe. */
-        const int64_t copy_s = n->heard.copy_s[i];
+        const int64_t copy_s = network->heard.copy_s[i];
         if (copy_s == 0 && facts.watched && facts.failed_s == 0) {
-            out->copy_s[i] = n->heard.us.now_s;
+            out->copy_s[i] = network->heard.us.now_s;
         } else if (cover.by_drive && cover.known_s < copy_s) {
             out->copy_s[i] = cover.known_s;
         } else {
@@ -94,19 +95,19 @@ update_member_coverage(struct network *n, struct member_spots *out)
 /* Merge the gaps that `node` reports into `out`, which is indexed by charter position.  Ignore
  * gaps of members that this node has never hosted. */
 static void
-merge_reported_gaps(const struct network *n, const char *node, const struct gaps *gaps,
+merge_reported_gaps(const struct network *network, const char *node, const struct gaps *gaps,
                     struct gap *out)
 {
     for (size_t i = 0; gaps != NULL && i < GAPS_MAX; i++) {
         const char *member = i == 0 ? node : gaps->clinics[i];
         struct gap gap = gaps->at[i];
-        if (gap.since_s == 0 || !charter_ever_hosts(n->charter, node, member)) {
+        if (gap.since_s == 0 || !charter_ever_hosts(network->charter, node, member)) {
             continue;
         }
         const int64_t now_s = engine_now_ms() / 1000;
-        const size_t place = charter_member_place(n->charter, member);
+        const size_t place = charter_member_place(network->charter, member);
         gap.since_s = gap.since_s < now_s ? gap.since_s : now_s;
-        if (place < n->heard.count) {
+        if (place < network->heard.count) {
             gap_join(&out[place], gap);
         }
     }
@@ -115,20 +116,21 @@ merge_reported_gaps(const struct network *n, const char *node, const struct gaps
 /* Read the gaps that each member reported in its last USB bundle.  They apply until there is a
  * newer session with that member. */
 static enum status
-read_bundled_gaps(const struct network *n, struct store_txn *txn, struct member_spots *out)
+read_bundled_gaps(const struct network *network, struct store_txn *txn,
+                  struct member_spots *out)
 {
-    memset(out->bundled, 0, n->heard.count * sizeof *out->bundled);
-    for (size_t i = 0; i < n->heard.count; i++) {
-        const char *node = charter_member_at(n->charter, i)->institution;
+    memset(out->bundled, 0, network->heard.count * sizeof *out->bundled);
+    for (size_t i = 0; i < network->heard.count; i++) {
+        const char *node = charter_member_at(network->charter, i)->institution;
         struct bundle_state state;
-        const enum status st = bundle_state_glance(txn, n->name, node, &state);
+        const enum status st = bundle_state_glance(txn, network->name, node, &state);
         const int64_t made_s = st == STATUS_OK ? (int64_t)(state.m->at_ms / 1000) : 0;
-        if (st == STATUS_OK && made_s >= n->heard.members[i].session_s) {
+        if (st == STATUS_OK && made_s >= network->heard.members[i].session_s) {
             const struct gaps gaps = gaps_decode(state.m->gaps, state.m->n_gaps);
-            merge_reported_gaps(n, node, &gaps, out->bundled);
+            merge_reported_gaps(network, node, &gaps, out->bundled);
         }
-        out->withholds[i] =
-            st == STATUS_OK && state.m->withholds && made_s >= n->heard.members[i].complete_s;
+        out->withholds[i] = st == STATUS_OK && state.m->withholds &&
+                            made_s >= network->heard.members[i].complete_s;
         bundle_state_close(&state);
         if (st == STATUS_NO_MEMORY) {
             return st;
@@ -138,67 +140,69 @@ read_bundled_gaps(const struct network *n, struct store_txn *txn, struct member_
 }
 
 static enum status
-find_gaps(struct network *n, struct store_txn *txn, struct member_spots *out)
+find_gaps(struct network *network, struct store_txn *txn, struct member_spots *out)
 {
-    if (out->bundled_ms != n->heard.at_ms) {
-        TRY(read_bundled_gaps(n, txn, out));
-        out->bundled_ms = n->heard.at_ms;
+    if (out->bundled_ms != network->heard.at_ms) {
+        TRY(read_bundled_gaps(network, txn, out));
+        out->bundled_ms = network->heard.at_ms;
     }
-    memcpy(out->gaps, out->bundled, n->heard.count * sizeof *out->gaps);
-    merge_reported_gaps(n, n->engine->institution, engine_own_gaps(n, txn, false), out->gaps);
-    for (size_t i = 0; i < n->heard.count; i++) {
-        const char *node = charter_member_at(n->charter, i)->institution;
-        merge_reported_gaps(n, node, gossip_gaps(n->gossip, node), out->gaps);
+    memcpy(out->gaps, out->bundled, network->heard.count * sizeof *out->gaps);
+    merge_reported_gaps(network, network->engine->institution,
+                        engine_own_gaps(network, txn, false), out->gaps);
+    for (size_t i = 0; i < network->heard.count; i++) {
+        const char *node = charter_member_at(network->charter, i)->institution;
+        merge_reported_gaps(network, node, gossip_gaps(network->gossip, node), out->gaps);
     }
     return STATUS_OK;
 }
 
 enum status
-blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
+blind_spots_find(struct network *network, struct store_txn *txn, int64_t at_s,
                  struct blind_spots *out)
 {
-    struct member_spots *members = network_state(n, &engine_blind_spots_part);
+    struct member_spots *members = network_state(network, &engine_blind_spots_part);
     const int64_t *heard_s;
     bool journal_lost;
-    TRY(engine_heard(n, txn, &heard_s));
-    TRY(rebuild_is_incomplete(txn, n->name, &journal_lost));
-    TRY(find_gaps(n, txn, members));
-    update_member_coverage(n, members);
-    *out =
-        (struct blind_spots){.removed = n->left,
-                             .no_key = missing_epoch(n, at_s) != 0,
-                             .own_behind = n->current_key != NULL && !engine_is_rebuilt(n, txn),
-                             .journal_lost = journal_lost,
-                             .copy_s = members->copy_s,
-                             .cut_off = members->cut_off,
-                             .gaps = members->gaps};
+    TRY(engine_heard(network, txn, &heard_s));
+    TRY(rebuild_is_incomplete(txn, network->name, &journal_lost));
+    TRY(find_gaps(network, txn, members));
+    update_member_coverage(network, members);
+    *out = (struct blind_spots){.removed = network->left,
+                                .no_key = missing_epoch(network, at_s) != 0,
+                                .own_behind = network->current_key != NULL &&
+                                              !engine_is_rebuilt(network, txn),
+                                .journal_lost = journal_lost,
+                                .copy_s = members->copy_s,
+                                .cut_off = members->cut_off,
+                                .gaps = members->gaps};
     return STATUS_OK;
 }
 
 void
-blind_spots_note_answer(struct network *n, const char *node)
+blind_spots_note_answer(struct network *network, const char *node)
 {
-    struct member_spots *members = network_state(n, &engine_blind_spots_part);
-    const size_t place = charter_member_place(n->charter, node);
-    if (place < n->heard.count) {
+    struct member_spots *members = network_state(network, &engine_blind_spots_part);
+    const size_t place = charter_member_place(network->charter, node);
+    if (place < network->heard.count) {
         members->answered_s[place] = engine_now_ms() / 1000;
     }
 }
 
 uint32_t
-blind_spots_lost_before(struct network *n, int64_t at_s)
+blind_spots_lost_before(struct network *network, int64_t at_s)
 {
-    const struct member_spots *members = network_state(n, &engine_blind_spots_part);
+    const struct member_spots *members = network_state(network, &engine_blind_spots_part);
     uint64_t hash = 0;
-    for (size_t i = 0; i < n->heard.count; i++) {
+    for (size_t i = 0; i < network->heard.count; i++) {
         const bool spoke_since =
-            n->heard.members[i].session_s > at_s || members->answered_s[i] >= at_s;
+            network->heard.members[i].session_s > at_s || members->answered_s[i] >= at_s;
         if (!members->line_down[i] || spoke_since) {
             continue;
         }
-        const Hr__MemberRow *m = charter_member_at(n->charter, i);
-        if (charter_is_hospital(m) && !charter_is_hosted(m) && charter_is_member(m, at_s) &&
-            strcmp(m->institution, n->engine->institution) != 0) {
+        const Hr__MemberRow *member = charter_member_at(network->charter, i);
+        if (charter_is_hospital(member) && !charter_is_hosted(member) &&
+            charter_is_member(member, at_s) &&
+            strcmp(member->institution, network->engine->institution) != 0) {
             hash = (hash * (MEMBER_ROWS_MAX + 1) + i + 1) % INT32_MAX;
         }
     }
@@ -206,33 +210,33 @@ blind_spots_lost_before(struct network *n, int64_t at_s)
 }
 
 void
-blind_spots_tell(struct network *n, struct pb_arena *memory, Hr__Answer__Lookup *a)
+blind_spots_tell(struct network *network, struct pb_arena *memory, Hr__Answer__Lookup *answer)
 {
-    const struct member_spots *members = network_state(n, &engine_blind_spots_part);
-    if (!members->any_by_drive || n->left) {
+    const struct member_spots *members = network_state(network, &engine_blind_spots_part);
+    if (!members->any_by_drive || network->left) {
         return;
     }
 
-    const size_t count = charter_member_count(n->charter);
+    const size_t count = charter_member_count(network->charter);
     struct store_txn *txn;
-    if (store_begin_read(n->engine->store, &txn) != STATUS_OK) {
+    if (store_begin_read(network->engine->store, &txn) != STATUS_OK) {
         memory->trouble = STATUS_IO;
         return;
     }
 
-    a->drives = pb_new_list(memory, &hr__answer__drive__descriptor, count);
-    for (size_t i = 0; a->drives != NULL && i < count; i++) {
-        const Hr__MemberRow *m = charter_member_at(n->charter, i);
-        const struct coverage cover = engine_coverage(n, txn, m->institution);
-        /* A member with known_s == 0 is listed in a->unseen instead. */
-        if (cover.by_drive && cover.known_s != 0 && charter_is_hospital(m) &&
-            charter_is_member(m, a->at)) {
-            Hr__Answer__Drive *d = a->drives[a->n_drives++];
-            d->institution = m->institution;
-            d->name = m->name[0] != '\0' ? m->name : m->institution;
-            d->telephone = m->telephone;
-            d->known_until = cover.known_s;
-            d->late = cover.late;
+    answer->drives = pb_new_list(memory, &hr__answer__drive__descriptor, count);
+    for (size_t i = 0; answer->drives != NULL && i < count; i++) {
+        const Hr__MemberRow *member = charter_member_at(network->charter, i);
+        const struct coverage cover = engine_coverage(network, txn, member->institution);
+        /* A member with known_s == 0 is listed in answer->unseen instead. */
+        if (cover.by_drive && cover.known_s != 0 && charter_is_hospital(member) &&
+            charter_is_member(member, answer->at)) {
+            Hr__Answer__Drive *drive = answer->drives[answer->n_drives++];
+            drive->institution = member->institution;
+            drive->name = member->name[0] != '\0' ? member->name : member->institution;
+            drive->telephone = member->telephone;
+            drive->known_until = cover.known_s;
+            drive->late = cover.late;
         }
     }
     store_abort(txn);
@@ -241,14 +245,14 @@ blind_spots_tell(struct network *n, struct pb_arena *memory, Hr__Answer__Lookup 
 /* Warn of a missing network key.  Skip a node without any key, because it either is no hospital
  * or already has the alarm `outside`. */
 static void
-on_network_status(struct network *n, json_t *o)
+on_network_status(struct network *network, json_t *status)
 {
-    const uint32_t epoch = n->charter == NULL || n->epoch_count == 0
+    const uint32_t epoch = network->charter == NULL || network->epoch_count == 0
                                ? 0
-                               : missing_epoch(n, engine_now_ms() / 1000);
+                               : missing_epoch(network, engine_now_ms() / 1000);
     if (epoch != 0) {
         warning_raise(
-            o,
+            status,
             (struct warning){WARNING_SOON, "network_key", .command = "huren help lookup",
                              .in_alarms = true},
             _("this node lacks the network key of epoch %u, so its look-ups miss the "

@@ -26,21 +26,22 @@ struct blind_spots {
 
 /* `at_s` is the moment that the look-up asks about.  The network must have a charter.
  * STATUS_OK, STATUS_NO_MEMORY, or a status of the store. */
-MUST_USE enum status blind_spots_find(struct network *n, struct store_txn *txn, int64_t at_s,
-                                      struct blind_spots *out);
+MUST_USE enum status blind_spots_find(struct network *network, struct store_txn *txn,
+                                      int64_t at_s, struct blind_spots *out);
 
 /* After blind_spots_find, return whether a connection or a USB drive has shown that results of
  * a member have not arrived.  `place` is the member's index in the charter. */
-bool blind_spots_miss_results(const struct network *n, size_t place);
+bool blind_spots_miss_results(const struct network *network, size_t place);
 
 /* After blind_spots_find, return a hash of the hospitals that are out of contact and have had
  * no session and answered no look-up since `at_s`.  A broken connection shows only when a probe
  * fails, so an answer of that time may prove incomplete later. */
-uint32_t blind_spots_lost_before(struct network *n, int64_t at_s);
-void blind_spots_note_answer(struct network *n, const char *node);
+uint32_t blind_spots_lost_before(struct network *network, int64_t at_s);
+void blind_spots_note_answer(struct network *network, const char *node);
 
-/* Fill a->drives with the hospitals whose results come by USB drive and are known up to some
- * time. */
-void blind_spots_tell(struct network *n, struct pb_arena *memory, Hr__Answer__Lookup *a);
+/* Fill answer->drives with the hospitals whose results come by USB drive and are known up to
+ * some time. */
+void blind_spots_tell(struct network *network, struct pb_arena *memory,
+                      Hr__Answer__Lookup *answer);
 
 #endif

@@ -8,29 +8,31 @@
 #include "node/results/publish/side.h"
 #include "store/archive.h"
 
-/* Return whether `c` is the report that `o` accepted, or a later version of it. */
+/* Return whether `candidate` is the report that `outcome` accepted, or a later version of it.
+ */
 static bool
-is_version_of(const struct candidates *found, const struct candidate *c,
-              const struct visit_outcome *o)
+is_version_of(const struct candidates *found, const struct candidate *candidate,
+              const struct visit_outcome *outcome)
 {
-    if (strcmp(c->origin, o->origin) != 0) {
+    if (strcmp(candidate->origin, outcome->origin) != 0) {
         return false;
     }
-    while (c != NULL && c->leaf > o->leaf) {
-        const struct candidate *before = correction_predecessor(found, c);
-        c = before != NULL && before->leaf < c->leaf ? before : NULL;
+    while (candidate != NULL && candidate->leaf > outcome->leaf) {
+        const struct candidate *before = correction_predecessor(found, candidate);
+        candidate = before != NULL && before->leaf < candidate->leaf ? before : NULL;
     }
-    return c != NULL && c->leaf == o->leaf;
+    return candidate != NULL && candidate->leaf == outcome->leaf;
 }
 
 void
-case_file_narrow(struct lookup *l)
+case_file_narrow(struct lookup *lookup)
 {
-    for (size_t i = 0; i < l->candidates.count; i++) {
-        struct candidate *c = &l->candidates.at[i];
-        c->unused = true;
-        OUTCOMES_EACH (o, &l->visit) {
-            c->unused &= !is_version_of(&l->candidates, c, o) || !stay_stands(&l->visit, o);
+    for (size_t i = 0; i < lookup->candidates.count; i++) {
+        struct candidate *candidate = &lookup->candidates.at[i];
+        candidate->unused = true;
+        OUTCOMES_EACH (outcome, &lookup->visit) {
+            candidate->unused &= !is_version_of(&lookup->candidates, candidate, outcome) ||
+                                 !stay_stands(&lookup->visit, outcome);
         }
     }
 }
@@ -38,13 +40,14 @@ case_file_narrow(struct lookup *l)
 /* ---- one acceptance ---- */
 
 static Hr__Answer__Acceptance__Lack
-lack_of_version(const struct candidate *c, const struct lookup_leaf *leaf)
+lack_of_version(const struct candidate *candidate, const struct lookup_leaf *leaf)
 {
     /* The look-up ignores an erased version that nobody here has used. */
-    if (c->state == CANDIDATE_ERASED || (c->state == CANDIDATE_IGNORED && c->unused)) {
+    if (candidate->state == CANDIDATE_ERASED ||
+        (candidate->state == CANDIDATE_IGNORED && candidate->unused)) {
         return HR__ANSWER__ACCEPTANCE__LACK__erased;
     }
-    if (c->state != CANDIDATE_LIVE) {
+    if (candidate->state != CANDIDATE_LIVE) {
         return HR__ANSWER__ACCEPTANCE__LACK__nothing;
     }
     if (leaf != NULL && leaf->state == LOOKUP_HELD) {
@@ -60,16 +63,17 @@ lack_of_version(const struct candidate *c, const struct lookup_leaf *leaf)
 /* Say what the look-up has got of the report.  A large or corrected report may now stand in
  * several entries.  Call this after set_fate. */
 static void
-set_lack(const struct lookup *l, const struct visit_outcome *o, Hr__Answer__Acceptance *to)
+set_lack(const struct lookup *lookup, const struct visit_outcome *outcome,
+         Hr__Answer__Acceptance *to)
 {
     bool is_fetched = false;
-    for (size_t i = 0; i < l->candidates.count; i++) {
-        const struct candidate *c = &l->candidates.at[i];
-        if (!is_version_of(&l->candidates, c, o)) {
+    for (size_t i = 0; i < lookup->candidates.count; i++) {
+        const struct candidate *candidate = &lookup->candidates.at[i];
+        if (!is_version_of(&lookup->candidates, candidate, outcome)) {
             continue;
         }
-        struct lookup_leaf *leaf = entries_leaf(l, c);
-        const Hr__Answer__Acceptance__Lack lack = lack_of_version(c, leaf);
+        struct lookup_leaf *leaf = entries_leaf(lookup, candidate);
+        const Hr__Answer__Acceptance__Lack lack = lack_of_version(candidate, leaf);
         to->lack = lack > to->lack ? lack : to->lack;
         is_fetched |= leaf != NULL && leaf->report != NULL;
         if (leaf != NULL && leaf->in_doubt) {
@@ -87,26 +91,30 @@ set_lack(const struct lookup *l, const struct visit_outcome *o, Hr__Answer__Acce
 }
 
 static void
-set_fate(const struct lookup_run *run, struct store_txn *txn, const struct visit_outcome *o,
-         Hr__Answer__Acceptance *to)
+set_fate(const struct lookup_run *run, struct store_txn *txn,
+         const struct visit_outcome *outcome, Hr__Answer__Acceptance *to)
 {
-    struct recall_row use = recall_row_of(RECALL_USE, run->stated.member, o->origin, o->leaf);
-    use.exch_log = o->log;
-    use.exch = o->entry;
-    snprintf(use.item, sizeof use.item, "%s", o->item);
-    const struct correction c = correction_of(run->network, txn, &use, &run->lookup->memory);
-    if (!correction_matters(&c)) {
+    struct recall_row use =
+        recall_row_of(RECALL_USE, run->stated.member, outcome->origin, outcome->leaf);
+    use.exch_log = outcome->log;
+    use.exch = outcome->entry;
+    snprintf(use.item, sizeof use.item, "%s", outcome->item);
+    const struct correction correction =
+        correction_of(run->network, txn, &use, &run->lookup->memory);
+    if (!correction_matters(&correction)) {
         return;
     }
-    to->fate = c.state == CORRECTION_WITHDRAWN ? HR__ANSWER__ACCEPTANCE__FATE__withdrawn
-                                               : HR__ANSWER__ACCEPTANCE__FATE__corrected;
-    to->new_value = (char *)(uintptr_t)c.new_value;
-    to->misfiled = (char *)(uintptr_t)correction_misfiled_words(run->network, &c, o->item);
+    to->fate = correction.state == CORRECTION_WITHDRAWN
+                   ? HR__ANSWER__ACCEPTANCE__FATE__withdrawn
+                   : HR__ANSWER__ACCEPTANCE__FATE__corrected;
+    to->new_value = (char *)(uintptr_t)correction.new_value;
+    to->misfiled =
+        (char *)(uintptr_t)correction_misfiled_words(run->network, &correction, outcome->item);
 }
 
 /* Whoever fetches the case file has not ordered the test, so a sensitive one is not named. */
 static void
-hide_if_sensitive(const struct lookup *l, Hr__Answer__Acceptance *to)
+hide_if_sensitive(const struct lookup *lookup, Hr__Answer__Acceptance *to)
 {
     static char none[] = "";
     Hr__Report report = HR__REPORT__INIT;
@@ -114,41 +122,41 @@ hide_if_sensitive(const struct lookup *l, Hr__Answer__Acceptance *to)
     item.code = to->item;
     report.findings = item.value = to->value;
     report.impression = to->new_value;
-    if (l->place.is_sensitive(l->place.ctx, &report, &item) ||
-        l->place.is_sensitive(l->place.ctx, &report, NULL)) {
+    if (lookup->place.is_sensitive(lookup->place.ctx, &report, &item) ||
+        lookup->place.is_sensitive(lookup->place.ctx, &report, NULL)) {
         to->item = to->value = to->new_value = none;
         to->side = SIDE_UNKNOWN;
     }
 }
 
 static void
-describe(const struct lookup_run *run, struct store_txn *txn, const struct visit_outcome *o,
-         Hr__Answer__Acceptance *to)
+describe(const struct lookup_run *run, struct store_txn *txn,
+         const struct visit_outcome *outcome, Hr__Answer__Acceptance *to)
 {
-    const struct lookup *l = run->lookup;
-    const struct visit_outcome *repeat = stay_next_repeat(&l->visit, o);
-    to->item = (char *)(uintptr_t)o->item;
-    to->value = o->kept->decided_value;
-    to->examined_at = (char *)(uintptr_t)o->examined_on;
-    to->accepted_at = o->at_ms / 1000;
-    to->side = o->kept->side;
-    to->precedes_admission = o->precedes_admission;
-    to->person = o->kept->person;
+    const struct lookup *lookup = run->lookup;
+    const struct visit_outcome *repeat = stay_next_repeat(&lookup->visit, outcome);
+    to->item = (char *)(uintptr_t)outcome->item;
+    to->value = outcome->kept->decided_value;
+    to->examined_at = (char *)(uintptr_t)outcome->examined_on;
+    to->accepted_at = outcome->at_ms / 1000;
+    to->side = outcome->kept->side;
+    to->precedes_admission = outcome->precedes_admission;
+    to->person = outcome->kept->person;
     to->repeated_at = repeat == NULL ? 0 : repeat->at_ms / 1000;
 
-    if (o->origin[0] == '\0') {
-        to->issuer_name = o->kept->paper;
+    if (outcome->origin[0] == '\0') {
+        to->issuer_name = outcome->kept->paper;
         to->lack = HR__ANSWER__ACCEPTANCE__LACK__paper;
     } else {
         char issuer[INSTITUTION_CHARS_MAX + 1];
-        recall_issuer(txn, run->network->name, o->origin, o->leaf, issuer);
-        const Hr__MemberRow *member = charter_member(l->place.charter, issuer);
-        to->issuer_name = member == NULL ? (char *)(uintptr_t)o->origin : member->name;
-        to->report_id = o->kept->report;
-        set_fate(run, txn, o, to);
-        set_lack(l, o, to);
+        recall_issuer(txn, run->network->name, outcome->origin, outcome->leaf, issuer);
+        const Hr__MemberRow *member = charter_member(lookup->place.charter, issuer);
+        to->issuer_name = member == NULL ? (char *)(uintptr_t)outcome->origin : member->name;
+        to->report_id = outcome->kept->report;
+        set_fate(run, txn, outcome, to);
+        set_lack(lookup, outcome, to);
     }
-    hide_if_sensitive(l, to);
+    hide_if_sensitive(lookup, to);
 }
 
 /* ---- the list ---- */
@@ -164,39 +172,39 @@ is_same_value(const struct visit_outcome *a, const struct visit_outcome *b)
 
 /* Several physicians may have accepted one value.  Only the first of them is listed. */
 static bool
-is_listed(const struct visit_outcomes *v, const struct visit_outcome *o)
+is_listed(const struct visit_outcomes *outcomes, const struct visit_outcome *outcome)
 {
-    OUTCOMES_EACH (other, v) {
-        const bool is_earlier =
-            other->at_ms < o->at_ms || (other->at_ms == o->at_ms && other < o);
-        if (is_earlier && is_same_value(other, o) && stay_stands(v, other)) {
+    OUTCOMES_EACH (other, outcomes) {
+        const bool is_earlier = other->at_ms < outcome->at_ms ||
+                                (other->at_ms == outcome->at_ms && other < outcome);
+        if (is_earlier && is_same_value(other, outcome) && stay_stands(outcomes, other)) {
             return false;
         }
     }
-    return stay_stands(v, o);
+    return stay_stands(outcomes, outcome);
 }
 
 void
-case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *a)
+case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer)
 {
-    struct lookup *l = run->lookup;
-    Hr__Answer__CaseFile *file = pb_new(&l->memory, &hr__answer__case_file__descriptor);
+    struct lookup *lookup = run->lookup;
+    Hr__Answer__CaseFile *file = pb_new(&lookup->memory, &hr__answer__case_file__descriptor);
     Hr__Answer__Acceptance **list =
-        pb_new_list(&l->memory, &hr__answer__acceptance__descriptor, l->visit.count);
+        pb_new_list(&lookup->memory, &hr__answer__acceptance__descriptor, lookup->visit.count);
     struct store_txn *txn = NULL;
-    THEN(l->memory.trouble, store_begin_read(run->network->engine->store, &txn));
+    THEN(lookup->memory.trouble, store_begin_read(run->network->engine->store, &txn));
     if (txn == NULL) {
         return;
     }
 
-    a->case_file = file;
+    answer->case_file = file;
     file->accepted = list;
-    file->erased = l->visit.has_erased;
+    file->erased = lookup->visit.has_erased;
     uint64_t first_ms = run->at_ms;
-    OUTCOMES_EACH (o, &l->visit) {
-        first_ms = (uint64_t)o->at_ms < first_ms ? (uint64_t)o->at_ms : first_ms;
-        if (is_listed(&l->visit, o)) {
-            describe(run, txn, o, list[file->n_accepted++]);
+    OUTCOMES_EACH (outcome, &lookup->visit) {
+        first_ms = (uint64_t)outcome->at_ms < first_ms ? (uint64_t)outcome->at_ms : first_ms;
+        if (is_listed(&lookup->visit, outcome)) {
+            describe(run, txn, outcome, list[file->n_accepted++]);
         }
     }
 
@@ -207,6 +215,6 @@ case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *a)
         file->lost_since = (int64_t)(gap.since_ms / 1000);
         file->lost_until = (int64_t)(gap.until_ms / 1000);
     }
-    THEN(l->memory.trouble, store_archive_status(txn));
+    THEN(lookup->memory.trouble, store_archive_status(txn));
     store_abort(txn);
 }

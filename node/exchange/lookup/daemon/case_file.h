@@ -9,9 +9,9 @@
 #include "node/exchange/lookup/daemon/lookup.h"
 
 /* After visit_read, leave out every report that is no version of an accepted one. */
-void case_file_narrow(struct lookup *l);
+void case_file_narrow(struct lookup *lookup);
 
-/* Set a->case_file.  A failure is noted in the look-up's arena. */
-void case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *a);
+/* Set answer->case_file.  A failure is noted in the look-up's arena. */
+void case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer);
 
 #endif

@@ -8,7 +8,7 @@
 
 /* `outcome` is a row of the kind RECALL_OUTCOME.  A repeat whose entries or rules cannot be
  * read is not justified. */
-bool justification_holds(const struct network *n, struct store_txn *txn,
+bool justification_holds(const struct network *network, struct store_txn *txn,
                          const struct recall_row *outcome);
 
 #endif

@@ -35,21 +35,22 @@ enum {
  * before `end`.  A new node counts from its first entry.  Look-ups under an earlier release, or
  * before a restore, have no rows, so the week after the last one is left out. */
 static int64_t
-find_node_start(const struct network *n, struct store_txn *txn, uint64_t end)
+find_node_start(const struct network *network, struct store_txn *txn, uint64_t end)
 {
     int64_t at_ms = engine_now_ms();
     for (uint64_t i = end; i-- > 0;) {
         struct view entry;
-        struct glance g;
-        if (store_entry_get(txn, n->exch.id, i, &entry) != STATUS_OK ||
-            glance_read(entry, &g) != STATUS_OK) {
+        struct glance glance;
+        if (store_entry_get(txn, network->exch.id, i, &entry) != STATUS_OK ||
+            glance_read(entry, &glance) != STATUS_OK) {
             return at_ms + HEADCOUNT_WEEK_MS;
         }
 
         /* An entry from the future was written under a wrong clock. */
-        at_ms = g.at_ms > 0 && g.at_ms < (uint64_t)at_ms ? (int64_t)g.at_ms : at_ms;
-        if (g.kind == HR__EXCH_ENTRY__WHAT_DECIDED ||
-            g.kind == HR__EXCH_ENTRY__WHAT_RECOVERED || end - i == EARLIER_ENTRIES_MAX) {
+        at_ms =
+            glance.at_ms > 0 && glance.at_ms < (uint64_t)at_ms ? (int64_t)glance.at_ms : at_ms;
+        if (glance.kind == HR__EXCH_ENTRY__WHAT_DECIDED ||
+            glance.kind == HR__EXCH_ENTRY__WHAT_RECOVERED || end - i == EARLIER_ENTRIES_MAX) {
             return at_ms + HEADCOUNT_WEEK_MS;
         }
     }
@@ -65,39 +66,42 @@ is_settled(int64_t from_ms)
 
 /* `end` is the size of the exchange log without the look-up that is being written. */
 static enum status
-node_start(const struct network *n, const struct headcount *t, uint64_t end, int64_t *from_ms)
+node_start(const struct network *network, const struct headcount *headcount, uint64_t end,
+           int64_t *from_ms)
 {
-    TRY(headcount_get_start(t, n->exch.id, "", from_ms));
+    TRY(headcount_get_start(headcount, network->exch.id, "", from_ms));
     if (is_settled(*from_ms)) {
         return STATUS_OK;
     }
 
     /* A damaged entry only postpones the start, and must not fail a look-up. */
-    TRY(store_archive_status(t->txn));
-    *from_ms = find_node_start(n, t->txn, end);
-    (void)store_accept_damage(t->txn);
-    return headcount_set_start(t, n->exch.id, "", *from_ms);
+    TRY(store_archive_status(headcount->txn));
+    *from_ms = find_node_start(network, headcount->txn, end);
+    (void)store_accept_damage(headcount->txn);
+    return headcount_set_start(headcount, network->exch.id, "", *from_ms);
 }
 
 /* Move *from_ms forward to the time at which the member lists began to name a clinic.  Lists
  * that were replaced before *from_ms are not read. */
 static void
-skip_to_admission(const struct headcount *t, const char *clinic, int64_t *from_ms)
+skip_to_admission(const struct headcount *headcount, const char *clinic, int64_t *from_ms)
 {
     int64_t listed_ms = *from_ms;
     for (uint64_t version = UINT64_MAX; version > 0; version--) {
         char reason[CHARTER_REASON_CHARS];
         struct charter *then;
-        if (charter_store_load_one(t->txn, t->network, CHARTER_MEMBERS, &version, &then,
-                                   reason) != STATUS_OK) {
+        if (charter_store_load_one(headcount->txn, headcount->network, CHARTER_MEMBERS,
+                                   &version, &then, reason) != STATUS_OK) {
             break;
         }
 
         const bool is_listed = charter_member(then, clinic) != NULL;
         if (is_listed) {
-            const struct charter_header *h = &charter_document(then, CHARTER_MEMBERS)->header;
+            const struct charter_header *header =
+                &charter_document(then, CHARTER_MEMBERS)->header;
             listed_ms =
-                1000 * (h->valid_from_s > h->issued_at_s ? h->valid_from_s : h->issued_at_s);
+                1000 * (header->valid_from_s > header->issued_at_s ? header->valid_from_s
+                                                                   : header->issued_at_s);
         }
         charter_free(then);
         if (!is_listed || listed_ms <= *from_ms) {
@@ -107,27 +111,27 @@ skip_to_admission(const struct headcount *t, const char *clinic, int64_t *from_m
     *from_ms = listed_ms > *from_ms ? listed_ms : *from_ms;
 }
 
-/* Get the time before which the examinations of x->member are left out. */
+/* Get the time before which the examinations of examination->member are left out. */
 static enum status
-member_start(const struct network *n, const struct headcount *t,
-             const struct headcount_examination *x, int64_t *from_ms)
+member_start(const struct network *network, const struct headcount *headcount,
+             const struct headcount_examination *examination, int64_t *from_ms)
 {
-    TRY(headcount_get_start(t, n->exch.id, x->member, from_ms));
+    TRY(headcount_get_start(headcount, network->exch.id, examination->member, from_ms));
     if (is_settled(*from_ms)) {
         return STATUS_OK;
     }
 
     struct store_log log;
-    TRY(store_log_get(t->txn, n->exch.id, &log));
-    TRY(node_start(n, t, log.size, from_ms));
-    if (x->member[0] == '\0') {
+    TRY(store_log_get(headcount->txn, network->exch.id, &log));
+    TRY(node_start(network, headcount, log.size, from_ms));
+    if (examination->member[0] == '\0') {
         return STATUS_OK;
     }
 
-    const int64_t oldest_ms = x->published_ms - HEADCOUNT_LATE_MS;
+    const int64_t oldest_ms = examination->published_ms - HEADCOUNT_LATE_MS;
     *from_ms = oldest_ms > *from_ms ? oldest_ms : *from_ms;
-    skip_to_admission(t, x->member, from_ms);
-    return headcount_set_start(t, n->exch.id, x->member, *from_ms);
+    skip_to_admission(headcount, examination->member, from_ms);
+    return headcount_set_start(headcount, network->exch.id, examination->member, *from_ms);
 }
 
 /* ---- look-ups and publications ---- */
@@ -135,13 +139,13 @@ member_start(const struct network *n, const struct headcount *t,
 static enum status
 note_lookup(const struct lookup_run *run, struct store_txn *txn, uint64_t entry)
 {
-    const struct network *n = run->network;
-    const struct headcount t = {txn, n->name};
+    const struct network *network = run->network;
+    const struct headcount headcount = {txn, network->name};
     struct store_log log;
     int64_t from_ms;
     /* The log in the store lacks the entries that this transaction has gathered. */
-    TRY(store_log_get(txn, n->exch.id, &log));
-    TRY(node_start(n, &t, entry < log.size ? entry : log.size, &from_ms));
+    TRY(store_log_get(txn, network->exch.id, &log));
+    TRY(node_start(network, &headcount, entry < log.size ? entry : log.size, &from_ms));
 
     const bool is_for_order = run->given_count > 0 || lookup_has_order(&run->question);
     if (!is_for_order) {
@@ -149,9 +153,9 @@ note_lookup(const struct lookup_run *run, struct store_txn *txn, uint64_t entry)
     }
 
     uint8_t person[HANDLE_BYTES];
-    identity_person_at(n->ledger_key, run->stated.member, run->question.type,
+    identity_person_at(network->ledger_key, run->stated.member, run->question.type,
                        run->question.value, person);
-    return headcount_note_lookup(&t, person, (int64_t)run->at_ms);
+    return headcount_note_lookup(&headcount, person, (int64_t)run->at_ms);
 }
 
 const struct lookup_watcher lookup_rate_watcher = {.decided = note_lookup};
@@ -160,26 +164,26 @@ const struct lookup_watcher lookup_rate_watcher = {.decided = note_lookup};
  * report that a merge has moved stands only under the step's. */
 static void
 name_persons(const uint8_t key[KEY_BYTES], const struct publish_step *step,
-             struct headcount_examination *x)
+             struct headcount_examination *examination)
 {
     const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX];
     uint8_t own[HANDLE_BYTES];
     bool has_own = false;
     identity_person(key, step->identifier, own);
 
-    x->person_count = publish_identifiers(step->plan.report, ids);
-    for (size_t i = 0; i < x->person_count; i++) {
-        identity_person(key, ids[i], x->persons[i]);
-        has_own |= memcmp(x->persons[i], own, HANDLE_BYTES) == 0;
+    examination->person_count = publish_identifiers(step->plan.report, ids);
+    for (size_t i = 0; i < examination->person_count; i++) {
+        identity_person(key, ids[i], examination->persons[i]);
+        has_own |= memcmp(examination->persons[i], own, HANDLE_BYTES) == 0;
     }
     if (!has_own) {
-        x->person_count = 1;
-        memcpy(x->persons[0], own, HANDLE_BYTES);
+        examination->person_count = 1;
+        memcpy(examination->persons[0], own, HANDLE_BYTES);
     }
 }
 
 enum status
-lookup_rate_note_publication(struct network *n, struct store_txn *txn,
+lookup_rate_note_publication(struct network *network, struct store_txn *txn,
                              const struct publish_step *step, uint64_t leaf)
 {
     int64_t first_s, last_s;
@@ -188,17 +192,17 @@ lookup_rate_note_publication(struct network *n, struct store_txn *txn,
         return STATUS_OK;
     }
 
-    struct headcount_examination x = {.first_ms = first_s * 1000,
-                                      .last_ms = last_s * 1000 + 999,
-                                      .published_ms = engine_now_ms()};
-    if (x.published_ms - x.last_ms > HEADCOUNT_LATE_MS) {
+    struct headcount_examination examination = {.first_ms = first_s * 1000,
+                                                .last_ms = last_s * 1000 + 999,
+                                                .published_ms = engine_now_ms()};
+    if (examination.published_ms - examination.last_ms > HEADCOUNT_LATE_MS) {
         return STATUS_OK;
     }
 
-    const struct publish_context *context = publishing_in(n)->publisher.context;
-    snprintf(x.member, sizeof x.member, "%s", context->member);
-    name_persons(publish_identity_key(context), step, &x);
-    return headcount_queue(&(struct headcount){txn, n->name}, leaf, &x);
+    const struct publish_context *context = publishing_in(network)->publisher.context;
+    snprintf(examination.member, sizeof examination.member, "%s", context->member);
+    name_persons(publish_identity_key(context), step, &examination);
+    return headcount_queue(&(struct headcount){txn, network->name}, leaf, &examination);
 }
 
 /* ---- other hospitals' entries ---- */
@@ -207,7 +211,7 @@ lookup_rate_note_publication(struct network *n, struct store_txn *txn,
 struct search {
     struct network *network;
     struct store_txn *txn;
-    const struct headcount_examination *x;
+    const struct headcount_examination *examination;
     uint64_t leaf;
     uint32_t quarter;
     struct patient_keys keys[PUBLISH_IDENTIFIERS_MAX * NETWORK_KEY_EPOCHS_MAX];
@@ -217,10 +221,10 @@ struct search {
 };
 
 static enum status
-note_asker(const struct search *s, const uint8_t person[HANDLE_BYTES], bool *has_asked)
+note_asker(const struct search *search, const uint8_t person[HANDLE_BYTES], bool *has_asked)
 {
-    const enum status st =
-        headcount_find_lookup(&(struct headcount){s->txn, s->network->name}, s->x, person);
+    const enum status st = headcount_find_lookup(
+        &(struct headcount){search->txn, search->network->name}, search->examination, person);
     *has_asked |= st == STATUS_OK;
     return none_is_fine(st);
 }
@@ -228,177 +232,187 @@ note_asker(const struct search *s, const uint8_t person[HANDLE_BYTES], bool *has
 /* For an examination of the host itself, find whether one of its clinics looked the patient up.
  * Each member has its own hash of a patient. */
 static enum status
-find_clinic_lookup(struct search *s, const Hr__Identifier *id)
+find_clinic_lookup(struct search *search, const Hr__Identifier *id)
 {
     const Hr__MemberRow *clinic;
     size_t place = 0;
-    while (s->x->member[0] == '\0' &&
-           (clinic = acting_next_clinic(s->network, &place)) != NULL) {
+    while (search->examination->member[0] == '\0' &&
+           (clinic = acting_next_clinic(search->network, &place)) != NULL) {
         uint8_t person[HANDLE_BYTES];
-        identity_person_at(s->network->ledger_key, clinic->institution, id->type, id->value,
-                           person);
-        TRY(note_asker(s, person, &s->clinic_asked));
+        identity_person_at(search->network->ledger_key, clinic->institution, id->type,
+                           id->value, person);
+        TRY(note_asker(search, person, &search->clinic_asked));
     }
     return STATUS_OK;
 }
 
 /* Open one of the patient's identifiers, derive its keys, and note who looked it up. */
 static enum status
-add_identifier(struct search *s, const uint8_t person[HANDLE_BYTES])
+add_identifier(struct search *search, const uint8_t person[HANDLE_BYTES])
 {
-    struct network *n = s->network;
-    struct publisher *p;
+    struct network *network = search->network;
+    struct publisher *publisher;
     struct view sealed;
     const Hr__Identifier *id;
-    TRY(engine_publisher_for(n, s->x->member, s->txn, &p));
-    publisher_forget(p);
-    TRY(persons_get(s->txn, n->name, person, &sealed));
-    TRY(numbers_open_bytes(p, sealed, &id));
+    TRY(engine_publisher_for(network, search->examination->member, search->txn, &publisher));
+    publisher_forget(publisher);
+    TRY(persons_get(search->txn, network->name, person, &sealed));
+    TRY(numbers_open_bytes(publisher, sealed, &id));
 
-    for (size_t i = 0; i < n->epoch_count; i++) {
-        TRY(token_patient_keys(&n->epochs[i], id->type, id->value, &s->keys[s->key_count++]));
+    for (size_t i = 0; i < network->epoch_count; i++) {
+        TRY(token_patient_keys(&network->epochs[i], id->type, id->value,
+                               &search->keys[search->key_count++]));
     }
 
-    TRY(note_asker(s, person, &s->member_asked));
-    return find_clinic_lookup(s, id);
+    TRY(note_asker(search, person, &search->member_asked));
+    return find_clinic_lookup(search, id);
 }
 
 static enum status
-search_index(struct search *s)
+search_index(struct search *search)
 {
-    const struct network *n = s->network;
+    const struct network *network = search->network;
     struct candidates found;
-    TRY(candidates_find(s->txn, n->name, s->keys, s->key_count, s->quarter - 1, s->quarter,
-                        &found));
+    TRY(candidates_find(search->txn, network->name, search->keys, search->key_count,
+                        search->quarter - 1, search->quarter, &found));
 
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && !s->has_others && i < found.count; i++) {
-        const struct candidate *c = &found.at[i];
-        if (strcmp(c->institution, acting_institution(n, s->x->member)) == 0) {
+    for (size_t i = 0; st == STATUS_OK && !search->has_others && i < found.count; i++) {
+        const struct candidate *candidate = &found.at[i];
+        if (strcmp(candidate->institution,
+                   acting_institution(network, search->examination->member)) == 0) {
             continue;
         }
 
         int64_t arrived_s = 0;
-        st = arrivals_find(s->txn, n->name, c->log, c->leaf, &arrived_s);
-        s->has_others =
-            c->log == n->pub.id ? c->leaf < s->leaf : arrived_s * 1000 <= s->x->published_ms;
+        st = arrivals_find(search->txn, network->name, candidate->log, candidate->leaf,
+                           &arrived_s);
+        search->has_others = candidate->log == network->pub.id
+                                 ? candidate->leaf < search->leaf
+                                 : arrived_s * 1000 <= search->examination->published_ms;
     }
     candidates_free(&found);
     return st;
 }
 
 static enum status
-search_digests(struct search *s)
+search_digests(struct search *search)
 {
     struct places *found;
-    TRY(places_search(s->txn, s->network->name, s->keys, s->key_count, s->quarter - 1,
-                      s->quarter, s->x->first_ms / 1000 - TWO_QUARTERS_S, &found));
+    TRY(places_search(search->txn, search->network->name, search->keys, search->key_count,
+                      search->quarter - 1, search->quarter,
+                      search->examination->first_ms / 1000 - TWO_QUARTERS_S, &found));
     for (size_t i = 0; found != NULL && i < found->hits.count; i++) {
-        s->has_others |= found->hits.at[i].until_s * 1000 <= s->x->published_ms;
+        search->has_others |=
+            found->hits.at[i].until_s * 1000 <= search->examination->published_ms;
     }
     places_free(found);
     return STATUS_OK;
 }
 
 static enum status
-search_others(struct search *s)
+search_others(struct search *search)
 {
     uint16_t day;
-    TRY(token_day_of_ms(s->x->first_ms, &day));
-    s->quarter = token_quarter_of_day(day);
+    TRY(token_day_of_ms(search->examination->first_ms, &day));
+    search->quarter = token_quarter_of_day(day);
 
-    for (size_t i = 0; i < s->x->person_count; i++) {
-        TRY(add_identifier(s, s->x->persons[i]));
+    for (size_t i = 0; i < search->examination->person_count; i++) {
+        TRY(add_identifier(search, search->examination->persons[i]));
     }
 
-    TRY(search_index(s));
-    return s->has_others ? STATUS_OK : search_digests(s);
+    TRY(search_index(search));
+    return search->has_others ? STATUS_OK : search_digests(search);
 }
 
 /* ---- counting ---- */
 
 /* Count the oldest queued examination.  Returns STATUS_NOT_FOUND if there is none. */
 static enum status
-count_next(struct network *n, const struct headcount *t, size_t *searches)
+count_next(struct network *network, const struct headcount *headcount, size_t *searches)
 {
-    struct headcount_examination x;
-    struct search s = {.network = n, .txn = t->txn, .x = &x};
+    struct headcount_examination examination;
+    struct search search = {
+        .network = network, .txn = headcount->txn, .examination = &examination};
     int64_t from_ms;
     bool is_first;
-    TRY(headcount_dequeue(t, &s.leaf, &x));
-    TRY(member_start(n, t, &x, &from_ms));
-    TRY(headcount_is_first(t, &x, &is_first));
-    if (x.last_ms < from_ms || !is_first) {
+    TRY(headcount_dequeue(headcount, &search.leaf, &examination));
+    TRY(member_start(network, headcount, &examination, &from_ms));
+    TRY(headcount_is_first(headcount, &examination, &is_first));
+    if (examination.last_ms < from_ms || !is_first) {
         return STATUS_OK;
     }
 
     (*searches)++;
-    const enum status st = search_others(&s);
-    sodium_memzero(s.keys, sizeof s.keys);
+    const enum status st = search_others(&search);
+    sodium_memzero(search.keys, sizeof search.keys);
 
     /* An examination that cannot be judged is left out, so that it does not hold up the queue.
      */
-    if (store_accept_damage(t->txn) || st != STATUS_OK) {
+    if (store_accept_damage(headcount->txn) || st != STATUS_OK) {
         return STATUS_OK;
     }
 
     /* A host's laboratory also measures the specimens that its clinics order. */
-    const bool is_clinics_order = s.clinic_asked && !s.member_asked;
-    return headcount_count(t, &x, s.has_others && !is_clinics_order);
+    const bool is_clinics_order = search.clinic_asked && !search.member_asked;
+    return headcount_count(headcount, &examination, search.has_others && !is_clinics_order);
 }
 
 static enum status
-count_slice(struct network *n, const struct headcount *t)
+count_slice(struct network *network, const struct headcount *headcount)
 {
-    TRY(parts_flush(n, true)); /* The publications of this transaction enter the index. */
+    TRY(parts_flush(network, true)); /* The publications of this transaction enter the index. */
     size_t searches = 0;
     for (size_t i = 0; i < SLICE_EXAMINATIONS && searches < SLICE_SEARCHES; i++) {
-        TRY(count_next(n, t, &searches));
+        TRY(count_next(network, headcount, &searches));
     }
     return STATUS_OK;
 }
 
 static enum status
-log_totals(struct network *n, const struct headcount *t, int64_t due_ms)
+log_totals(struct network *network, const struct headcount *headcount, int64_t due_ms)
 {
     struct headcount_totals totals;
     enum status st;
-    while ((st = headcount_find_due(t, due_ms, &totals)) == STATUS_OK) {
+    while ((st = headcount_find_due(headcount, due_ms, &totals)) == STATUS_OK) {
         Hr__CharterAdopted carrier;
-        const Hr__ExchEntry e =
+        const Hr__ExchEntry entry =
             lookup_totals_entry(&carrier, &totals.logged, totals.member, engine_now_ms());
-        TRY(engine_exch_log(n, t->txn, &e, NULL));
-        TRY(headcount_note_logged(t, &totals));
+        TRY(engine_exch_log(network, headcount->txn, &entry, NULL));
+        TRY(headcount_note_logged(headcount, &totals));
     }
     return none_is_fine(st);
 }
 
 static bool
-can_expire(const struct network *n, const struct headcount *t)
+can_expire(const struct network *network, const struct headcount *headcount)
 {
-    return engine_clock_is_trusted(n->engine) && headcount_has_expired(t, engine_now_ms());
+    return engine_clock_is_trusted(network->engine) &&
+           headcount_has_expired(headcount, engine_now_ms());
 }
 
 /* `due_ms` is as in headcount_find_due. */
 static bool
-has_work(const struct network *n, const struct headcount *t, int64_t due_ms)
+has_work(const struct network *network, const struct headcount *headcount, int64_t due_ms)
 {
     struct headcount_totals totals;
-    return headcount_has_queued(t) || headcount_find_due(t, due_ms, &totals) == STATUS_OK ||
-           can_expire(n, t);
+    return headcount_has_queued(headcount) ||
+           headcount_find_due(headcount, due_ms, &totals) == STATUS_OK ||
+           can_expire(network, headcount);
 }
 
 /* Totals are logged, and rows expire, only when everything is counted. */
 static enum status
-work_slice(struct network *n, const struct headcount *t, int64_t due_ms)
+work_slice(struct network *network, const struct headcount *headcount, int64_t due_ms)
 {
-    TRY(none_is_fine(count_slice(n, t)));
-    if (headcount_has_queued(t)) {
+    TRY(none_is_fine(count_slice(network, headcount)));
+    if (headcount_has_queued(headcount)) {
         return STATUS_OK;
     }
 
-    TRY(log_totals(n, t, due_ms));
-    return can_expire(n, t) ? headcount_expire(t, engine_now_ms()) : STATUS_OK;
+    TRY(log_totals(network, headcount, due_ms));
+    return can_expire(network, headcount) ? headcount_expire(headcount, engine_now_ms())
+                                          : STATUS_OK;
 }
 
 /* ---- in a daemon ---- */
@@ -407,36 +421,37 @@ extern const struct part engine_lookup_rate_part;
 
 /* The part's state is the wall time at which it last had no work. */
 static int64_t *
-idle_ms(const struct network *n)
+idle_ms(const struct network *network)
 {
-    return network_state(n, &engine_lookup_rate_part);
+    return network_state(network, &engine_lookup_rate_part);
 }
 
 static bool
-chore_may_run(struct network *n)
+chore_may_run(struct network *network)
 {
-    const struct engine *e = n->engine;
+    const struct engine *engine = network->engine;
     /* After an unclean start, the exchange log may still be replaced by a new one. */
-    const bool can_log = (!e->unclean || e->renewed || e->confirmed) &&
+    const bool can_log = (!engine->unclean || engine->renewed || engine->confirmed) &&
                          engine_clock_vote()->verdict != CLOCK_DISPUTED &&
-                         !engine_clock_is_being_checked(e);
-    return e->daemon && llabs(engine_now_ms() - *idle_ms(n)) >= PERIOD_MS && can_log;
+                         !engine_clock_is_being_checked(engine);
+    return engine->daemon && llabs(engine_now_ms() - *idle_ms(network)) >= PERIOD_MS && can_log;
 }
 
 static bool
-chore_find(struct network *n, struct store_txn *txn)
+chore_find(struct network *network, struct store_txn *txn)
 {
-    const bool found = has_work(n, &(struct headcount){txn, n->name}, engine_now_ms());
+    const bool found =
+        has_work(network, &(struct headcount){txn, network->name}, engine_now_ms());
     if (!found) {
-        *idle_ms(n) = engine_now_ms();
+        *idle_ms(network) = engine_now_ms();
     }
     return found;
 }
 
 static enum status
-chore_write(struct network *n, struct store_txn *txn)
+chore_write(struct network *network, struct store_txn *txn)
 {
-    return work_slice(n, &(struct headcount){txn, n->name}, engine_now_ms());
+    return work_slice(network, &(struct headcount){txn, network->name}, engine_now_ms());
 }
 
 static const struct part_chore chore = {.may_run = chore_may_run,
@@ -449,25 +464,26 @@ static const struct part_chore chore = {.may_run = chore_may_run,
 
 /* With "leaving", a bundle is about to be written, so it gets all totals that have changed. */
 static int64_t
-due_ms_of(const struct rpc *r)
+due_ms_of(const struct rpc *rpc)
 {
-    return json_flag(r->args, "leaving") ? HEADCOUNT_ALL_CHANGED : engine_now_ms();
+    return json_flag(rpc->args, "leaving") ? HEADCOUNT_ALL_CHANGED : engine_now_ms();
 }
 
 static enum status
-call_read(struct rpc *r, struct store_txn *txn)
+call_read(struct rpc *rpc, struct store_txn *txn)
 {
-    const struct headcount t = {txn, r->network->name};
-    return has_work(r->network, &t, due_ms_of(r)) ? STATUS_OK : rpc_end(r, 0);
+    const struct headcount headcount = {txn, rpc->network->name};
+    return has_work(rpc->network, &headcount, due_ms_of(rpc)) ? STATUS_OK : rpc_end(rpc, 0);
 }
 
 /* Do one slice, and answer whether there is more to do. */
 static enum status
-call_write(struct rpc *r, struct store_txn *txn)
+call_write(struct rpc *rpc, struct store_txn *txn)
 {
-    const struct headcount t = {txn, r->network->name};
-    TRY(work_slice(r->network, &t, due_ms_of(r)));
-    return rpc_answer(r, json_pack("{s:b}", "more", has_work(r->network, &t, due_ms_of(r))));
+    const struct headcount headcount = {txn, rpc->network->name};
+    TRY(work_slice(rpc->network, &headcount, due_ms_of(rpc)));
+    return rpc_answer(
+        rpc, json_pack("{s:b}", "more", has_work(rpc->network, &headcount, due_ms_of(rpc))));
 }
 
 static const struct part_call calls[] = {{"lookup-rate", .read = call_read, .write = call_write,

@@ -11,7 +11,8 @@
 #include "node/results/publish/publisher.h"
 
 /* Queue the examination of a new entry `leaf` of our own log. */
-MUST_USE enum status lookup_rate_note_publication(struct network *n, struct store_txn *txn,
+MUST_USE enum status lookup_rate_note_publication(struct network *network,
+                                                  struct store_txn *txn,
                                                   const struct publish_step *step,
                                                   uint64_t leaf);
 

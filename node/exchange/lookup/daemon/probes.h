@@ -10,18 +10,18 @@
 #include "node/core/engine/core.h"
 
 /* Return what engine_heard and the probes know of the member with charter index `place`. */
-struct coverage_member probes_facts(const struct network *n, size_t place);
+struct coverage_member probes_facts(const struct network *network, size_t place);
 
 /* Return whether the member with charter index `place` has results that are missing here: it
  * says so, or entries that it signed are overdue.  `place` may be that of an unknown member. */
-bool probes_miss_results(const struct network *n, size_t place);
+bool probes_miss_results(const struct network *network, size_t place);
 
 /* Return the seconds between the first and the last failed dial to the hospital with charter
  * index `place` since it was last reached.  Return 0 if none has failed, or while it has a
  * lasting session. */
-int64_t probes_unreached_s(const struct network *n, size_t place);
+int64_t probes_unreached_s(const struct network *network, size_t place);
 
 /* Return whether the hospital with charter index `place` has stopped answering. */
-bool probes_fail(const struct network *n, size_t place);
+bool probes_fail(const struct network *network, size_t place);
 
 #endif

@@ -7,9 +7,9 @@
 
 /* Process one frame of an issuer's reply.  After the last frame, every holder in that request
  * that has not answered is marked silent. */
-void engine_lookup_frame(struct network *n, const struct net_event *ev);
+void engine_lookup_frame(struct network *network, const struct net_event *ev);
 
 /* Send waiting requests when a session begins, and requeue unanswered ones when it ends. */
-void engine_lookup_peer(struct network *n, const struct net_event *ev);
+void engine_lookup_peer(struct network *network, const struct net_event *ev);
 
 #endif

@@ -19,6 +19,6 @@ bool screen_is_sensitive(void *network, const Hr__Report *report, const Hr__Item
  * If the catalog's names cannot be loaded, return true. */
 bool screen_could_be(void *network, const Hr__Report *report, const Hr__Item *item,
                      const char *code);
-void screen_free(struct screen *s); /* `s` may be NULL. */
+void screen_free(struct screen *screen); /* `screen` may be NULL. */
 
 #endif

@@ -46,15 +46,15 @@ struct lookups_network {
 extern const struct part engine_receipt_part; /* the part that owns the look-up state */
 
 static inline struct lookups *
-lookups_of(const struct engine *e)
+lookups_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_receipt_part);
+    return engine_state(engine, &engine_receipt_part);
 }
 
 static inline struct lookups_network *
-lookups_in(const struct network *n)
+lookups_in(const struct network *network)
 {
-    return network_state(n, &engine_receipt_part);
+    return network_state(network, &engine_receipt_part);
 }
 
 #endif

@@ -29,9 +29,9 @@ put_prefix(const struct lookup_run *run, uint8_t name[NAME_BYTES])
 /* ---- reading ---- */
 
 static const char *
-copy_text(struct lookup *l, const char *text)
+copy_text(struct lookup *lookup, const char *text)
 {
-    char *copy = pb_take(&l->memory, strlen(text) + 1);
+    char *copy = pb_take(&lookup->memory, strlen(text) + 1);
     return copy == NULL ? "" : memcpy(copy, text, strlen(text) + 1);
 }
 
@@ -44,40 +44,41 @@ is_emergency(const Hr__Decided *decided)
 
 /* Add an outcome of the visit, unless its decision was about another patient or was erased. */
 static enum status
-add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decided *d,
-            struct visit_outcome o)
+add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decided *decided,
+            struct visit_outcome outcome)
 {
-    struct lookup *l = run->lookup;
+    struct lookup *lookup = run->lookup;
     Hr__Kept *kept;
-    const enum status st =
-        kept_get(txn, run->network->ledger_key, o.log, o.entry, &l->memory, NULL, &kept);
+    const enum status st = kept_get(txn, run->network->ledger_key, outcome.log, outcome.entry,
+                                    &lookup->memory, NULL, &kept);
     if (st == STATUS_NOT_FOUND || (st == STATUS_OK && kept->erased != 0)) {
-        l->visit.has_erased |= o.is_accepted && !o.is_of_other_visit;
+        lookup->visit.has_erased |= outcome.is_accepted && !outcome.is_of_other_visit;
         return STATUS_OK;
     }
     TRY(st);
-    if (strcmp(kept->type, l->question.type) != 0 ||
-        strcmp(kept->value, l->question.value) != 0) {
+    if (strcmp(kept->type, lookup->question.type) != 0 ||
+        strcmp(kept->value, lookup->question.value) != 0) {
         return STATUS_OK;
     }
 
-    const Hr__Decision__Order *order = d->input->order;
-    o.kept = kept;
-    o.is_inpatient = d->input->encounter == HR__DECISION__ENCOUNTER__OF__inpatient;
-    o.is_emergency = is_emergency(d);
-    o.item = copy_text(l, d->item);
-    o.asked = order != NULL && order->item != NULL ? copy_text(l, order->item) : o.item;
-    o.origin = d->leaf == NULL ? "" : copy_text(l, d->leaf->origin);
-    o.leaf = d->leaf == NULL ? 0 : d->leaf->index;
+    const Hr__Decision__Order *order = decided->input->order;
+    outcome.kept = kept;
+    outcome.is_inpatient = decided->input->encounter == HR__DECISION__ENCOUNTER__OF__inpatient;
+    outcome.is_emergency = is_emergency(decided);
+    outcome.item = copy_text(lookup, decided->item);
+    outcome.asked =
+        order != NULL && order->item != NULL ? copy_text(lookup, order->item) : outcome.item;
+    outcome.origin = decided->leaf == NULL ? "" : copy_text(lookup, decided->leaf->origin);
+    outcome.leaf = decided->leaf == NULL ? 0 : decided->leaf->index;
     int64_t examined_s;
-    if (d->input->result != NULL &&
-        policy_moment_read(d->input->result->examined_at, &examined_s)) {
-        charter_date(examined_s, o.examined_on);
+    if (decided->input->result != NULL &&
+        policy_moment_read(decided->input->result->examined_at, &examined_s)) {
+        charter_date(examined_s, outcome.examined_on);
     }
 
-    list_grow(&l->visit.at, &l->visit.room, l->visit.count + 1, sizeof o);
-    l->visit.at[l->visit.count++] = o;
-    return l->memory.trouble;
+    list_grow(&lookup->visit.at, &lookup->visit.room, lookup->visit.count + 1, sizeof outcome);
+    lookup->visit.at[lookup->visit.count++] = outcome;
+    return lookup->memory.trouble;
 }
 
 /* `row` is of the kind RECALL_OUTCOME.  Set *is_foreign if its decision is of another visit
@@ -86,10 +87,10 @@ static enum status
 read_outcome(const struct lookup_run *run, struct store_txn *txn, const struct recall_row *row,
              bool is_on_page, bool *is_foreign)
 {
-    const struct visit_outcomes *v = &run->lookup->visit;
+    const struct visit_outcomes *outcomes = &run->lookup->visit;
     bool is_new = row->what == OUTCOME_RECOGNIZED || row->what == OUTCOME_REPEATED;
-    for (size_t i = 0; is_new && i < v->count; i++) {
-        is_new = v->at[i].log != row->exch_log || v->at[i].entry != row->exch;
+    for (size_t i = 0; is_new && i < outcomes->count; i++) {
+        is_new = outcomes->at[i].log != row->exch_log || outcomes->at[i].entry != row->exch;
     }
     if (!is_new) {
         return STATUS_OK;
@@ -99,14 +100,14 @@ read_outcome(const struct lookup_run *run, struct store_txn *txn, const struct r
     struct pb_box box;
     TRY(engine_own_entry(run->network, txn, row->exch_log, row->exch, &bytes));
     enum status st = exch_open(&box, bytes);
-    const Hr__ExchEntry *e = st == STATUS_OK ? box.message : NULL;
-    const bool is_decision = e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED;
+    const Hr__ExchEntry *entry = st == STATUS_OK ? box.message : NULL;
+    const bool is_decision = entry != NULL && entry->what_case == HR__EXCH_ENTRY__WHAT_DECIDED;
     const bool is_of_other_visit =
         is_decision && !is_on_page &&
-        !view_equal(pb_view(e->decided->encounter), run->question.encounter_hash);
-    *is_foreign = is_of_other_visit && !is_emergency(e->decided);
-    if (is_decision && !*is_foreign && e->decided->input != NULL) {
-        st = add_outcome(run, txn, e->decided,
+        !view_equal(pb_view(entry->decided->encounter), run->question.encounter_hash);
+    *is_foreign = is_of_other_visit && !is_emergency(entry->decided);
+    if (is_decision && !*is_foreign && entry->decided->input != NULL) {
+        st = add_outcome(run, txn, entry->decided,
                          (struct visit_outcome){.log = row->exch_log,
                                                 .entry = row->exch,
                                                 .at_ms = (int64_t)row->at_ms,
@@ -121,11 +122,11 @@ read_outcome(const struct lookup_run *run, struct store_txn *txn, const struct r
 static int
 compare_spans(const void *a, const void *b)
 {
-    const struct use_span *x = a, *y = b;
-    if (x->log != y->log) {
-        return x->log < y->log ? -1 : 1;
+    const struct use_span *one = a, *other = b;
+    if (one->log != other->log) {
+        return one->log < other->log ? -1 : 1;
     }
-    return (x->first > y->first) - (x->first < y->first);
+    return (one->first > other->first) - (one->first < other->first);
 }
 
 /* Go through the spans in the order of the logs, so that each group of outcomes is read once.
@@ -144,11 +145,11 @@ read_spans(const struct lookup_run *run, struct store_txn *txn, struct use_spans
                        &has_old_rows));
 
     struct outcome_group held = {0};
-    for (const struct use_span *s = spans->at; s < spans->at + spans->count; s++) {
+    for (const struct use_span *span = spans->at; span < spans->at + spans->count; span++) {
         bool is_foreign = false;
-        for (uint64_t i = 0; i < s->count && !is_foreign; i++) {
+        for (uint64_t i = 0; i < span->count && !is_foreign; i++) {
             struct recall_row row = {
-                .kind = RECALL_OUTCOME, .exch_log = s->log, .exch = s->first + i};
+                .kind = RECALL_OUTCOME, .exch_log = span->log, .exch = span->first + i};
             enum status st = outcomes_get_held(txn, network, &held, &row);
             if (st == STATUS_NOT_FOUND && has_old_rows) {
                 st = recall_row_get(txn, network, &row);
@@ -162,10 +163,10 @@ read_spans(const struct lookup_run *run, struct store_txn *txn, struct use_spans
 
 /* List the decisions that used a report.  The few uses that are key-value rows come first. */
 static enum status
-list_uses(const struct lookup_run *run, struct store_txn *txn, const struct candidate *c,
-          struct use_spans *spans)
+list_uses(const struct lookup_run *run, struct store_txn *txn,
+          const struct candidate *candidate, struct use_spans *spans)
 {
-    struct recall_row use = recall_row_of(RECALL_USE, "", c->origin, c->leaf);
+    struct recall_row use = recall_row_of(RECALL_USE, "", candidate->origin, candidate->leaf);
     bool begun = false;
     enum status st;
     while ((st = recall_next_use_by(txn, run->network->name, run->stated.member, &use,
@@ -185,58 +186,58 @@ list_brought(const struct lookup_run *run, struct store_txn *txn, struct use_spa
 {
     uint8_t prefix[NAME_BYTES];
     put_prefix(run, prefix);
-    struct cursor c = cursor_under(txn, SPACE_REPEATED, run->network->name,
-                                   (struct view){prefix, PREFIX_BYTES});
-    while (cursor_next(&c)) {
-        if (c.name.count != NAME_BYTES || c.value.count != 1) {
+    struct cursor cursor = cursor_under(txn, SPACE_REPEATED, run->network->name,
+                                        (struct view){prefix, PREFIX_BYTES});
+    while (cursor_next(&cursor)) {
+        if (cursor.name.count != NAME_BYTES || cursor.value.count != 1) {
             return STATUS_CORRUPT;
         }
         use_spans_add(spans,
-                      (struct use_span){.log = get_be32(c.name.bytes + PREFIX_BYTES),
-                                        .first = get_be64(c.name.bytes + PREFIX_BYTES + 4),
-                                        .count = c.value.bytes[0]});
+                      (struct use_span){.log = get_be32(cursor.name.bytes + PREFIX_BYTES),
+                                        .first = get_be64(cursor.name.bytes + PREFIX_BYTES + 4),
+                                        .count = cursor.value.bytes[0]});
     }
-    return c.status;
+    return cursor.status;
 }
 
 /* A page's decision has no outcome here if its acceptance was logged in another network. */
 static enum status
 read_page_decision(const struct lookup_run *run, struct store_txn *txn, const char *id)
 {
-    struct decision d;
-    enum status st = engine_decision_open(run->network, txn, run->stated.member, id, &d);
-    if (st == STATUS_OK && d.logged) {
+    struct decision decision;
+    enum status st = engine_decision_open(run->network, txn, run->stated.member, id, &decision);
+    if (st == STATUS_OK && decision.logged) {
         struct recall_row row = {.kind = RECALL_OUTCOME,
-                                 .exch_log = d.log,
-                                 .exch = d.entry,
+                                 .exch_log = decision.log,
+                                 .exch = decision.entry,
                                  .what = OUTCOME_RECOGNIZED,
-                                 .at_ms = d.decided->at_ms};
+                                 .at_ms = decision.decided->at_ms};
         bool is_foreign;
         st = none_is_fine(recall_row_get(txn, run->network->name, &row));
         THEN(st, read_outcome(run, txn, &row, true, &is_foreign));
     }
-    engine_decision_close(&d);
+    engine_decision_close(&decision);
     return none_is_fine(st);
 }
 
 static enum status
 read_encounter(const struct lookup_run *run, struct store_txn *txn)
 {
-    struct lookup *l = run->lookup;
+    struct lookup *lookup = run->lookup;
     int64_t admitted_ms;
     TRY(admission_read(run, txn, &admitted_ms));
 
     struct use_spans spans = {0};
     enum status st = list_brought(run, txn, &spans);
     THEN(st, admission_list_brought(run, txn, &spans));
-    for (size_t i = 0; i < l->candidates.count; i++) {
-        if (!lookup_is_local(l, &l->candidates.at[i])) {
-            THEN(st, list_uses(run, txn, &l->candidates.at[i], &spans));
+    for (size_t i = 0; i < lookup->candidates.count; i++) {
+        if (!lookup_is_local(lookup, &lookup->candidates.at[i])) {
+            THEN(st, list_uses(run, txn, &lookup->candidates.at[i], &spans));
         }
     }
 
     THEN(st, read_spans(run, txn, &spans));
-    stay_admit(&l->visit, admitted_ms);
+    stay_admit(&lookup->visit, admitted_ms);
     free(spans.at);
     return st;
 }
@@ -244,8 +245,9 @@ read_encounter(const struct lookup_run *run, struct store_txn *txn)
 enum status
 visit_read(struct lookup_run *run, struct store_txn *txn)
 {
-    const struct lookup *l = run->lookup;
-    if (l->of_relative || (l->question.item_count == 0 && !l->question.case_file)) {
+    const struct lookup *lookup = run->lookup;
+    if (lookup->of_relative ||
+        (lookup->question.item_count == 0 && !lookup->question.case_file)) {
         return STATUS_OK;
     }
 
@@ -264,52 +266,55 @@ visit_read(struct lookup_run *run, struct store_txn *txn)
 /* ---- writing ---- */
 
 static enum status
-note_brought(const struct lookup_run *run, struct store_txn *txn, const struct lookup_result *r)
+note_brought(const struct lookup_run *run, struct store_txn *txn,
+             const struct lookup_result *result)
 {
-    const struct lookup_leaf *leaf = &run->lookup->leaves[r->leaf];
-    if (r->decision_count == 0 || (!leaf->paper && leaf->brought == NULL)) {
+    const struct lookup_leaf *leaf = &run->lookup->leaves[result->leaf];
+    if (result->decision_count == 0 || (!leaf->paper && leaf->brought == NULL)) {
         return STATUS_OK;
     }
 
-    TRY(admission_note_brought(run, txn, r));
+    TRY(admission_note_brought(run, txn, result));
     if (run->stated.encounter[0] == '\0') {
         return STATUS_OK;
     }
 
     uint8_t name[NAME_BYTES];
-    const uint8_t count = (uint8_t)r->decision_count;
+    const uint8_t count = (uint8_t)result->decision_count;
     put_prefix(run, name);
     put_be32(name + PREFIX_BYTES, run->network->exch.id);
-    put_be64(name + PREFIX_BYTES + 4, r->decisions[0].logged);
+    put_be64(name + PREFIX_BYTES + 4, result->decisions[0].logged);
     return store_kv_put(txn, SPACE_REPEATED, text_view(run->network->name),
                         (struct view){name, sizeof name}, (struct view){&count, 1});
 }
 
 static enum status
-end_wait(const struct lookup_run *run, struct store_txn *txn, const struct visit_outcome *o)
+end_wait(const struct lookup_run *run, struct store_txn *txn,
+         const struct visit_outcome *outcome)
 {
-    struct repeated_row row = {.log = o->log, .entry = o->entry, .member = run->stated.member};
+    struct repeated_row row = {
+        .log = outcome->log, .entry = outcome->entry, .member = run->stated.member};
     snprintf(row.type, sizeof row.type, "%s", run->question.type);
     snprintf(row.value, sizeof row.value, "%s", run->question.value);
-    snprintf(row.item, sizeof row.item, "%s", o->asked);
+    snprintf(row.item, sizeof row.item, "%s", outcome->asked);
     return engine_repeated_forget(run->network, txn, &row);
 }
 
 enum status
 visit_write(const struct lookup_run *run, struct store_txn *txn)
 {
-    const struct lookup *l = run->lookup;
-    for (size_t i = 0; i < l->result_count; i++) {
-        TRY(note_brought(run, txn, &l->results[i]));
+    const struct lookup *lookup = run->lookup;
+    for (size_t i = 0; i < lookup->result_count; i++) {
+        TRY(note_brought(run, txn, &lookup->results[i]));
     }
     if (run->stated.encounter[0] == '\0') {
         return STATUS_OK;
     }
 
     TRY(admission_write(run, txn));
-    for (size_t i = 0; i < l->visit.count; i++) {
-        if (stay_monitors(l, &l->visit.at[i])) {
-            TRY(end_wait(run, txn, &l->visit.at[i]));
+    for (size_t i = 0; i < lookup->visit.count; i++) {
+        if (stay_monitors(lookup, &lookup->visit.at[i])) {
+            TRY(end_wait(run, txn, &lookup->visit.at[i]));
         }
     }
     return STATUS_OK;

@@ -10,51 +10,51 @@ text_or(const json_t *use, const char *member, const char *otherwise)
 }
 
 void
-short_uses_put_options(struct page *p, const struct cli *cli, const json_t *recall)
+short_uses_put_options(struct page *page, const struct cli *cli, const json_t *recall)
 {
     if (json_has_text(recall, "network")) {
-        page_put(p, " --network %s", json_text(recall, "network"));
+        page_put(page, " --network %s", json_text(recall, "network"));
     }
     if (cli->member[0] != '\0') {
-        page_put(p, " --member %s", cli->member);
+        page_put(page, " --member %s", cli->member);
     }
-    page_put(p, "\n");
+    page_put(page, "\n");
 }
 
 static void
-put_row(struct page *p, const json_t *use)
+put_row(struct page *page, const json_t *use)
 {
-    page_put(p, "  %s\t%s\t%s\t%s\t", text_or(use, "person", "-"),
+    page_put(page, "  %s\t%s\t%s\t%s\t", text_or(use, "person", "-"),
              text_or(use, "encounter", "-"), text_or(use, "patient", "-"),
              text_or(use, "item_name", text_or(use, "item", "-")));
-    page_put(p, "%s\t", quantity_text(text_or(use, "value", _("the report"))).text);
+    page_put(page, "%s\t", quantity_text(text_or(use, "value", _("the report"))).text);
 
     const char *now = recall_new_value(use);
     const bool is_awaited = json_says(use, "state", "awaited");
-    page_put(p, "%s%s\n", now[0] != '\0' ? quantity_text(now).text : "-",
+    page_put(page, "%s%s\n", now[0] != '\0' ? quantity_text(now).text : "-",
              json_flag(use, "critical") && !is_awaited ? _(" CRITICAL VALUE") : "");
 }
 
 /* Write what happened to the result, and what its issuer has to be asked. */
 static void
-put_state(struct page *p, const json_t *recall, const json_t *use)
+put_state(struct page *page, const json_t *recall, const json_t *use)
 {
-    page_put(p, _("      From %s, %s on %.10s: %s."),
+    page_put(page, _("      From %s, %s on %.10s: %s."),
              text_or(recall, "name", json_text(recall, "institution")),
              _(text_or(use, "outcome", N_("shown"))), json_text(use, "at"),
              recall_state_words(use));
     if (json_has_text(use, "contact")) {
         json_auto_t *contacts = json_pack("{s:b}", json_text(use, "contact"), true);
-        page_put(p, "%s%s",
+        page_put(page, "%s%s",
                  json_flag(use, "critical")
                      ? _(" The new report has a CRITICAL VALUE or an unclear result.")
                      : "",
                  recall_contacts_words(contacts, (char[RECALL_CONTACTS_CHARS]){0}));
     }
-    page_put(p, "\n");
+    page_put(page, "\n");
 
     if (json_has_text(use, "new_impression")) {
-        page_put(p, "      %s\n", json_text(use, "new_impression"));
+        page_put(page, "      %s\n", json_text(use, "new_impression"));
     }
 }
 
@@ -82,22 +82,22 @@ short_uses_add(struct short_uses *all, const struct cli *cli, const json_t *reca
 void
 short_uses_print(struct short_uses *all, struct cli *cli)
 {
-    struct page p = {0};
+    struct page page = {0};
     if (all->unread > 0) {
         page_put(
-            &p,
+            &page,
             _("Unread changes of results that were used here: %zu. Tell these physicians:\n"),
             all->unread);
-        page_put(&p, "  %s\t%s\t%s\t%s\t%s\t%s\n%s", _("PHYSICIAN"), _("VISIT"), _("PATIENT"),
-                 _("TEST"), _("BEFORE"), _("AFTER"), all->rows.bytes);
+        page_put(&page, "  %s\t%s\t%s\t%s\t%s\t%s\n%s", _("PHYSICIAN"), _("VISIT"),
+                 _("PATIENT"), _("TEST"), _("BEFORE"), _("AFTER"), all->rows.bytes);
     }
     if (all->routine > 0) {
-        page_put(&p,
+        page_put(&page,
                  _("Received changes that were read, or affect no decision: %zu. --full lists "
                    "them.\n"),
                  all->routine);
     }
 
-    short_form_print(cli->out, &p);
+    short_form_print(cli->out, &page);
     free(all->rows.bytes);
 }

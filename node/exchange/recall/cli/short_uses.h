@@ -21,6 +21,6 @@ void short_uses_add(struct short_uses *all, const struct cli *cli, const json_t 
 void short_uses_print(struct short_uses *all, struct cli *cli);
 
 /* End a command about `recall` with the options that select its network and clinic. */
-void short_uses_put_options(struct page *p, const struct cli *cli, const json_t *recall);
+void short_uses_put_options(struct page *page, const struct cli *cli, const json_t *recall);
 
 #endif

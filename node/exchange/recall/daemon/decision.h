@@ -38,19 +38,19 @@ struct decision {
 /* Open the decision `id`; call engine_decision_close whatever the status.  Returns
  * STATUS_NOT_FOUND if `member` made no such decision, and also for an unlogged older value
  * whose patient was erased or whose rules were replaced. */
-MUST_USE enum status engine_decision_open(const struct network *n, struct store_txn *txn,
+MUST_USE enum status engine_decision_open(const struct network *network, struct store_txn *txn,
                                           const char *member, const char *id,
-                                          struct decision *d);
-void engine_decision_close(struct decision *d);
+                                          struct decision *decision);
+void engine_decision_close(struct decision *decision);
 
 /* Like engine_decision_open, but if `id` names an older value that has no log entry yet, append
  * that entry first. */
-MUST_USE enum status engine_decision_log(struct network *n, struct store_txn *txn,
+MUST_USE enum status engine_decision_log(struct network *network, struct store_txn *txn,
                                          const char *member, const char *id,
-                                         struct decision *d);
+                                         struct decision *decision);
 
 /* Read an entry of an own exchange log, including one that this transaction appended. */
-MUST_USE enum status engine_own_entry(const struct network *n, struct store_txn *txn,
+MUST_USE enum status engine_own_entry(const struct network *network, struct store_txn *txn,
                                       uint32_t log, uint64_t index, struct view *out);
 
 #endif

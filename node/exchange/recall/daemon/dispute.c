@@ -8,84 +8,87 @@
 #include "node/results/publish/steps.h"
 
 static enum status
-advance_to_newest(struct publisher *p, struct ledger_row *row)
+advance_to_newest(struct publisher *publisher, struct ledger_row *row)
 {
     while (row->replaced_by != NO_LEAF) {
-        TRY(steps_row(p, row->replaced_by, row));
+        TRY(steps_row(publisher, row->replaced_by, row));
     }
     return STATUS_OK;
 }
 
 static enum status
-update_mark(struct network *n, struct store_txn *txn, uint64_t leaf)
+update_mark(struct network *network, struct store_txn *txn, uint64_t leaf)
 {
     struct ledger_entry entry;
     struct ledger_row first, row;
-    struct publisher *p;
+    struct publisher *publisher;
     uint32_t reason;
-    TRY(ledger_entry(txn, n->pub.id, leaf, &entry));
-    TRY(engine_publisher_for(n, entry.member, txn, &p));
-    TRY(publisher_flush(p));
-    publisher_forget(p);
-    TRY(steps_row(p, leaf, &first));
+    TRY(ledger_entry(txn, network->pub.id, leaf, &entry));
+    TRY(engine_publisher_for(network, entry.member, txn, &publisher));
+    TRY(publisher_flush(publisher));
+    publisher_forget(publisher);
+    TRY(steps_row(publisher, leaf, &first));
     row = first;
-    TRY(advance_to_newest(p, &row));
-    TRY(doubt_of(txn, n->name, n->pub.origin, row.leaf, &reason));
-    return reason != 0 ? rivals_mark(p, &row, DISPUTED_S) : rivals_end_dispute(p, &first);
+    TRY(advance_to_newest(publisher, &row));
+    TRY(doubt_of(txn, network->name, network->pub.origin, row.leaf, &reason));
+    return reason != 0 ? rivals_mark(publisher, &row, DISPUTED_S)
+                       : rivals_end_dispute(publisher, &first);
 }
 
 bool
-dispute_can_mark(struct network *n)
+dispute_can_mark(struct network *network)
 {
-    if (n->charter == NULL) {
+    if (network->charter == NULL) {
         return false;
     }
     struct charter_settings settings;
-    charter_settings(n->charter, &settings);
-    return settings.replication == CHARTER_FULL && engine_can_publish(n);
+    charter_settings(network->charter, &settings);
+    return settings.replication == CHARTER_FULL && engine_can_publish(network);
 }
 
 enum status
 dispute_publish(void *ctx, struct store_txn *txn, const char *origin, uint64_t leaf)
 {
-    struct network *n = ctx;
-    if (strcmp(origin, n->pub.origin) != 0 || !dispute_can_mark(n)) {
+    struct network *network = ctx;
+    if (strcmp(origin, network->pub.origin) != 0 || !dispute_can_mark(network)) {
         return STATUS_OK;
     }
     /* The dispute must be recorded even if its report can no longer be opened and marked. */
-    const enum status st = update_mark(n, txn, leaf);
+    const enum status st = update_mark(network, txn, leaf);
     return st == STATUS_NOT_FOUND || st == STATUS_UNAVAILABLE ? STATUS_OK : st;
 }
 
 static bool
-lacks_mark(struct network *n, struct store_txn *txn, uint64_t leaf)
+lacks_mark(struct network *network, struct store_txn *txn, uint64_t leaf)
 {
     struct ledger_entry entry;
-    struct publisher p;
-    if (ledger_entry(txn, n->pub.id, leaf, &entry) != STATUS_OK ||
-        snapshot_publisher(n, entry.member, txn, &p) != STATUS_OK) {
+    struct publisher publisher;
+    if (ledger_entry(txn, network->pub.id, leaf, &entry) != STATUS_OK ||
+        snapshot_publisher(network, entry.member, txn, &publisher) != STATUS_OK) {
         return false;
     }
 
     struct ledger_row row;
-    struct reopened o;
+    struct reopened reopened;
     uint32_t reason = 0;
-    enum status st = steps_row(&p, leaf, &row);
-    THEN(st, advance_to_newest(&p, &row));
-    THEN(st, doubt_of(txn, n->name, n->pub.origin, row.leaf, &reason));
+    enum status st = steps_row(&publisher, leaf, &row);
+    THEN(st, advance_to_newest(&publisher, &row));
+    THEN(st, doubt_of(txn, network->name, network->pub.origin, row.leaf, &reason));
     const bool lacks = st == STATUS_OK && reason != 0 && ledger_is_live(&row) &&
-                       persons_open(&p, &row, &o) == STATUS_OK && !part_is_marked(o.report);
-    publisher_end(&p);
+                       persons_open(&publisher, &row, &reopened) == STATUS_OK &&
+                       !part_is_marked(reopened.report);
+    publisher_end(&publisher);
     return lacks;
 }
 
 bool
-dispute_any_unmarked(struct network *n, struct store_txn *txn)
+dispute_any_unmarked(struct network *network, struct store_txn *txn)
 {
     struct recall_row open = recall_row_of(RECALL_DOUBT_OPEN, "", "", 0);
     bool begun = false;
-    while (recall_row_next(txn, n->name, RECALL_ALL, &open, &begun) == STATUS_OK) {
-        if (strcmp(open.origin, n->pub.origin) == 0 && lacks_mark(n, txn, open.leaf)) {
+    while (recall_row_next(txn, network->name, RECALL_ALL, &open, &begun) == STATUS_OK) {
+        if (strcmp(open.origin, network->pub.origin) == 0 &&
+            lacks_mark(network, txn, open.leaf)) {
             return true;
         }
     }
@@ -93,31 +96,31 @@ dispute_any_unmarked(struct network *n, struct store_txn *txn)
 }
 
 enum status
-dispute_publish_all(struct network *n, struct store_txn *txn)
+dispute_publish_all(struct network *network, struct store_txn *txn)
 {
     struct recall_row open = recall_row_of(RECALL_DOUBT_OPEN, "", "", 0);
     bool begun = false;
     enum status st;
-    while ((st = recall_row_next(txn, n->name, RECALL_ALL, &open, &begun)) == STATUS_OK) {
-        TRY(dispute_publish(n, txn, open.origin, open.leaf));
+    while ((st = recall_row_next(txn, network->name, RECALL_ALL, &open, &begun)) == STATUS_OK) {
+        TRY(dispute_publish(network, txn, open.origin, open.leaf));
     }
     return none_is_fine(st);
 }
 
 enum status
-dispute_send_report(struct network *n, struct store_txn *txn, const char *member, uint64_t leaf,
-                    struct call_sink *sink)
+dispute_send_report(struct network *network, struct store_txn *txn, const char *member,
+                    uint64_t leaf, struct call_sink *sink)
 {
-    struct publisher p;
+    struct publisher publisher;
     struct ledger_row row;
-    struct reopened o;
-    TRY(snapshot_publisher(n, member, txn, &p));
+    struct reopened reopened;
+    TRY(snapshot_publisher(network, member, txn, &publisher));
 
-    enum status st = steps_row(&p, leaf, &row);
-    THEN(st, advance_to_newest(&p, &row));
-    THEN(st, persons_reopen(&p, row.leaf, &o));
-    if (st == STATUS_OK && strcmp(p.context->member, member) == 0) {
-        Hr__Report report = *o.report;
+    enum status st = steps_row(&publisher, leaf, &row);
+    THEN(st, advance_to_newest(&publisher, &row));
+    THEN(st, persons_reopen(&publisher, row.leaf, &reopened));
+    if (st == STATUS_OK && strcmp(publisher.context->member, member) == 0) {
+        Hr__Report report = *reopened.report;
         report.held = report.held || row.held;
         const size_t count = hr__report__get_packed_size(&report);
         uint8_t *bytes = xmalloc(count);
@@ -125,6 +128,6 @@ dispute_send_report(struct network *n, struct store_txn *txn, const char *member
         free_secret(bytes, count);
     }
 
-    publisher_end(&p);
+    publisher_end(&publisher);
     return st == STATUS_NOT_FOUND || st == STATUS_UNAVAILABLE ? STATUS_OK : st;
 }

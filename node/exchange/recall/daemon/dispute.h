@@ -16,17 +16,17 @@ MUST_USE enum status dispute_publish(void *ctx, struct store_txn *txn, const cha
                                      uint64_t leaf);
 
 /* Whether this node marks disputed results, and can do so now. */
-bool dispute_can_mark(struct network *n);
+bool dispute_can_mark(struct network *network);
 
 /* Whether the current version of a disputed result of this node lacks its mark. */
-bool dispute_any_unmarked(struct network *n, struct store_txn *txn);
+bool dispute_any_unmarked(struct network *network, struct store_txn *txn);
 
 /* Call dispute_publish for each unanswered dispute. */
-MUST_USE enum status dispute_publish_all(struct network *n, struct store_txn *txn);
+MUST_USE enum status dispute_publish_all(struct network *network, struct store_txn *txn);
 
 /* Send the current version of the report at `leaf` of our log as a blob (hr.Report).  Nothing
  * is sent if `member` did not issue it, or if it cannot be decrypted. */
-MUST_USE enum status dispute_send_report(struct network *n, struct store_txn *txn,
+MUST_USE enum status dispute_send_report(struct network *network, struct store_txn *txn,
                                          const char *member, uint64_t leaf,
                                          struct call_sink *sink);
 

@@ -11,9 +11,9 @@
 extern const struct part engine_recall_duplicates_part;
 
 json_t *
-duplicates_table(const struct network *n)
+duplicates_table(const struct network *network)
 {
-    json_t **table = network_state(n, &engine_recall_duplicates_part);
+    json_t **table = network_state(network, &engine_recall_duplicates_part);
     if (*table == NULL) {
         *table = json_object();
     }
@@ -21,10 +21,10 @@ duplicates_table(const struct network *n)
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    for (size_t i = 0; i < e->network_count; i++) {
-        json_decrefp(network_state(&e->networks[i], &engine_recall_duplicates_part));
+    for (size_t i = 0; i < engine->network_count; i++) {
+        json_decrefp(network_state(&engine->networks[i], &engine_recall_duplicates_part));
     }
 }
 
@@ -36,11 +36,11 @@ struct name {
 };
 
 static struct name
-hash_texts(const struct network *n, const char *const *texts, size_t count)
+hash_texts(const struct network *network, const char *const *texts, size_t count)
 {
     struct name name;
     uint8_t hash[HANDLE_BYTES];
-    identity_hash(n->engine->networks->ledger_key, texts, count, hash, sizeof hash);
+    identity_hash(network->engine->networks->ledger_key, texts, count, hash, sizeof hash);
     sodium_bin2hex(name.text, sizeof name.text, hash, sizeof hash);
     return name;
 }
@@ -48,27 +48,29 @@ hash_texts(const struct network *n, const char *const *texts, size_t count)
 /* Return a hash that identifies a used value across networks.  The code of a network-defined
  * item is left out, because it differs between networks. */
 static struct name
-value_hash(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-           const Hr__Kept *k)
+value_hash(const struct network *network, struct store_txn *txn, const struct recall_row *use,
+           const Hr__Kept *kept)
 {
     char issuer[INSTITUTION_CHARS_MAX + 1];
-    recall_issuer(txn, n->name, use->origin, use->leaf, issuer);
+    recall_issuer(txn, network->name, use->origin, use->leaf, issuer);
     const char *item = network_item_is_code(use->item) ? "" : use->item;
-    const char *const texts[] = {use->who, k->person, k->encounter, k->type,         k->value,
-                                 issuer,   k->report, item,         k->decided_value};
-    return hash_texts(n, texts, sizeof texts / sizeof *texts);
+    const char *const texts[] = {use->who,     kept->person, kept->encounter,
+                                 kept->type,   kept->value,  issuer,
+                                 kept->report, item,         kept->decided_value};
+    return hash_texts(network, texts, sizeof texts / sizeof *texts);
 }
 
 /* Return a hash of the item code and the value's fingerprint, which distinguishes the rows of
  * one report within a network. */
 static struct name
-report_row_hash(const struct network *n, const struct recall_row *use, const Hr__Kept *k)
+report_row_hash(const struct network *network, const struct recall_row *use,
+                const Hr__Kept *kept)
 {
     char print[2 * sizeof(struct fingerprint) + 1] = "";
-    if (k->decided_print.len == sizeof(struct fingerprint)) {
-        sodium_bin2hex(print, sizeof print, k->decided_print.data, k->decided_print.len);
+    if (kept->decided_print.len == sizeof(struct fingerprint)) {
+        sodium_bin2hex(print, sizeof print, kept->decided_print.data, kept->decided_print.len);
     }
-    return hash_texts(n, (const char *const[]){use->item, print}, 2);
+    return hash_texts(network, (const char *const[]){use->item, print}, 2);
 }
 
 /* Return an ID for a use, such that IDs sort by age.  A value that was only shown sorts last,
@@ -85,62 +87,68 @@ id_of(const struct recall_row *use)
  * "rank" carries the notification: first one that was acknowledged, then a recognition, then a
  * repeat. */
 static json_t *
-state_of(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-         const struct correction *c)
+state_of(const struct network *network, struct store_txn *txn, const struct recall_row *use,
+         const struct correction *correction)
 {
-    const char *const fate[] = {correction_name(c->state), c->new_value, c->impression};
-    const unsigned what = correction_outcome(n, txn, use);
-    const bool is_read = correction_read_ms(n, txn, use, c, "") != 0;
+    const char *const fate[] = {correction_name(correction->state), correction->new_value,
+                                correction->impression};
+    const unsigned what = correction_outcome(network, txn, use);
+    const bool is_read = correction_read_ms(network, txn, use, correction, "") != 0;
     const int rank = 8 * is_read + 4 * (what == OUTCOME_RECOGNIZED) +
-                     2 * (what == OUTCOME_REPEATED) + (c->state != CORRECTION_AWAITED);
-    const bool tells = correction_is_news(n, txn, use, c) &&
-                       (is_read || what != OUTCOME_REPEATED || c->critical);
+                     2 * (what == OUTCOME_REPEATED) + (correction->state != CORRECTION_AWAITED);
+    const bool tells = correction_is_news(network, txn, use, correction) &&
+                       (is_read || what != OUTCOME_REPEATED || correction->critical);
     return json_pack("{s:s,s:b,s:s,s:I,s:s,s:b,s:b,s:i,s:I}", "row",
-                     report_row_hash(n, use, c->kept).text, "tells", tells, "origin",
-                     use->origin, "leaf", (json_int_t)use->leaf, "fate",
-                     hash_texts(n, fate, sizeof fate / sizeof *fate).text, "critical",
-                     c->critical, "matters", correction_matters(c), "rank", rank, "read",
-                     (json_int_t)correction_read_ms(n, txn, use, c, c->kept->person));
+                     report_row_hash(network, use, correction->kept).text, "tells", tells,
+                     "origin", use->origin, "leaf", (json_int_t)use->leaf, "fate",
+                     hash_texts(network, fate, sizeof fate / sizeof *fate).text, "critical",
+                     correction->critical, "matters", correction_matters(correction), "rank",
+                     rank, "read",
+                     (json_int_t)correction_read_ms(network, txn, use, correction,
+                                                    correction->kept->person));
 }
 
 static bool
-states_visit(const struct correction *c)
+states_visit(const struct correction *correction)
 {
-    return c->kept->encounter[0] != '\0' && c->kept->person[0] != '\0';
+    return correction->kept->encounter[0] != '\0' && correction->kept->person[0] != '\0';
 }
 
 static bool
-may_have_duplicates(const struct network *n, const struct correction *c)
+may_have_duplicates(const struct network *network, const struct correction *correction)
 {
-    return (n->engine->network_count > 1 || states_visit(c)) && c->kept->value[0] != '\0';
+    return (network->engine->network_count > 1 || states_visit(correction)) &&
+           correction->kept->value[0] != '\0';
 }
 
 void
-duplicates_note(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-                const struct correction *c, uint64_t heard_ms,
+duplicates_note(const struct network *network, struct store_txn *txn,
+                const struct recall_row *use, const struct correction *correction,
+                uint64_t heard_ms,
                 void (*touch)(const struct network *, const char *origin, uint64_t leaf))
 {
-    if (!may_have_duplicates(n, c)) {
+    if (!may_have_duplicates(network, correction)) {
         return;
     }
 
-    const struct name value = value_hash(n, txn, use, c->kept);
+    const struct name value = value_hash(network, txn, use, correction->kept);
     json_object_update_missing_new(
-        duplicates_table(n),
+        duplicates_table(network),
         json_pack("{s:{s:I,s:{}}}", value.text, "heard", (json_int_t)heard_ms, "uses"));
-    json_t *uses = json_object_get(json_object_get(duplicates_table(n), value.text), "uses"),
+    json_t *uses =
+               json_object_get(json_object_get(duplicates_table(network), value.text), "uses"),
            *twin;
 
-    json_auto_t *id = id_of(use), *state = state_of(n, txn, use, c);
+    json_auto_t *id = id_of(use), *state = state_of(network, txn, use, correction);
     if (json_equal(json_object_get(uses, json_string_value(id)), state)) {
         return;
     }
     json_object_set(uses, json_string_value(id), state);
 
-    for (const struct network *o = n->engine->networks;
-         o < n->engine->networks + n->engine->network_count; o++) {
+    for (const struct network *other = network->engine->networks;
+         other < network->engine->networks + network->engine->network_count; other++) {
         const char *key;
-        uses = json_object_get(json_object_get(duplicates_table(o), value.text), "uses");
+        uses = json_object_get(json_object_get(duplicates_table(other), value.text), "uses");
         /* The leaf touched last.  Most uses of one visit share a leaf, so repeats are
          * skipped. */
         uint64_t touched = UINT64_MAX;
@@ -148,7 +156,7 @@ duplicates_note(const struct network *n, struct store_txn *txn, const struct rec
         {
             const uint64_t leaf = (uint64_t)json_number(twin, "leaf");
             if (twin != state && leaf != touched) {
-                touch(o, json_text(twin, "origin"), leaf);
+                touch(other, json_text(twin, "origin"), leaf);
                 touched = leaf;
             }
         }
@@ -158,11 +166,13 @@ duplicates_note(const struct network *n, struct store_txn *txn, const struct rec
 /* Whether the notification for `twin` says at least as much as that for `own`.  A use whose new
  * value is still awaited adds nothing to one that already reports a change. */
 static bool
-reports_same_correction(const json_t *twin, const json_t *own, const struct correction *c)
+reports_same_correction(const json_t *twin, const json_t *own,
+                        const struct correction *correction)
 {
-    const bool knows_more = c->state == CORRECTION_AWAITED && json_flag(twin, "matters");
+    const bool knows_more =
+        correction->state == CORRECTION_AWAITED && json_flag(twin, "matters");
     return (knows_more || json_says(twin, "fate", json_text(own, "fate"))) &&
-           json_flag(twin, "critical") >= c->critical;
+           json_flag(twin, "critical") >= correction->critical;
 }
 
 /* Whether `twin`, a use in the same network, may carry the notification for `use`.  A value
@@ -181,34 +191,36 @@ may_notify_for(const json_t *twin, const json_t *own, const struct recall_row *u
  * On equal rank, the use that was recalled or made first wins, because a polling program may
  * have fetched it already. */
 static const json_t *
-find_notifying_use(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-                   const struct correction *c, bool in_any_network)
+find_notifying_use(const struct network *network, struct store_txn *txn,
+                   const struct recall_row *use, const struct correction *correction,
+                   bool in_any_network)
 {
-    if (!may_have_duplicates(n, c)) {
+    if (!may_have_duplicates(network, correction)) {
         return NULL;
     }
 
-    const struct name value = value_hash(n, txn, use, c->kept);
+    const struct name value = value_hash(network, txn, use, correction->kept);
     const json_int_t heard =
-        json_number(json_object_get(duplicates_table(n), value.text), "heard");
-    json_auto_t *id = id_of(use), *own = state_of(n, txn, use, c);
+        json_number(json_object_get(duplicates_table(network), value.text), "heard");
+    json_auto_t *id = id_of(use), *own = state_of(network, txn, use, correction);
 
-    for (const struct network *o = n->engine->networks;
-         o < n->engine->networks + n->engine->network_count; o++) {
-        if (o == n ? !states_visit(c) : !in_any_network) {
+    for (const struct network *other = network->engine->networks;
+         other < network->engine->networks + network->engine->network_count; other++) {
+        if (other == network ? !states_visit(correction) : !in_any_network) {
             continue;
         }
-        const json_t *theirs = json_object_get(duplicates_table(o), value.text);
+        const json_t *theirs = json_object_get(duplicates_table(other), value.text);
         const char *key;
         json_t *twin;
         json_object_foreach(json_object_get(theirs, "uses"), key, twin)
         {
             const int order = strcmp(key, json_string_value(id));
             const bool is_first =
-                o == n ? order < 0 : json_number(theirs, "heard") < heard + (o < n);
+                other == network ? order < 0
+                                 : json_number(theirs, "heard") < heard + (other < network);
             const bool is_twin =
-                o != n || (order != 0 && may_notify_for(twin, own, use, heard));
-            if (is_twin && reports_same_correction(twin, own, c) &&
+                other != network || (order != 0 && may_notify_for(twin, own, use, heard));
+            if (is_twin && reports_same_correction(twin, own, correction) &&
                 json_number(twin, "rank") + is_first > json_number(own, "rank")) {
                 return twin;
             }
@@ -218,19 +230,22 @@ find_notifying_use(const struct network *n, struct store_txn *txn, const struct 
 }
 
 bool
-duplicate_is_told(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-                  const struct correction *c, bool in_any_network)
+duplicate_is_told(const struct network *network, struct store_txn *txn,
+                  const struct recall_row *use, const struct correction *correction,
+                  bool in_any_network)
 {
-    return find_notifying_use(n, txn, use, c, in_any_network) != NULL;
+    return find_notifying_use(network, txn, use, correction, in_any_network) != NULL;
 }
 
 uint64_t
-duplicate_read_ms(const struct network *n, struct store_txn *txn, const struct recall_row *use,
-                  const struct correction *c, const char *person)
+duplicate_read_ms(const struct network *network, struct store_txn *txn,
+                  const struct recall_row *use, const struct correction *correction,
+                  const char *person)
 {
-    const uint64_t read_ms = correction_read_ms(n, txn, use, c, person);
-    if (read_ms != 0 || strcmp(person, c->kept->person) != 0) {
+    const uint64_t read_ms = correction_read_ms(network, txn, use, correction, person);
+    if (read_ms != 0 || strcmp(person, correction->kept->person) != 0) {
         return read_ms;
     }
-    return (uint64_t)json_number(find_notifying_use(n, txn, use, c, true), "read");
+    return (uint64_t)json_number(find_notifying_use(network, txn, use, correction, true),
+                                 "read");
 }

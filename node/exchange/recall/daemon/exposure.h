@@ -19,9 +19,10 @@ struct exposure {
     int64_t restricted_s; /* when the restriction began; 0 if from the start, or unknown */
 };
 
-/* Find who may have had a version before the correction `c`.  The caller zeroes `out`, and
- * provides and owns the object out->users. */
-MUST_USE enum status exposure_find(const struct network *n, struct store_txn *txn,
-                                   const struct critical_correction *c, struct exposure *out);
+/* Find who may have had a version before the correction `correction`.  The caller zeroes `out`,
+ * and provides and owns the object out->users. */
+MUST_USE enum status exposure_find(const struct network *network, struct store_txn *txn,
+                                   const struct critical_correction *correction,
+                                   struct exposure *out);
 
 #endif

@@ -18,13 +18,13 @@ struct recall_reader {
 
 /* Note that the caller is shown the correction of this patient's value by entry `by` of the log
  * `origin`. */
-MUST_USE enum status recall_reader_note(const struct recall_reader *r, struct store_txn *txn,
-                                        const char *origin, uint64_t by,
+MUST_USE enum status recall_reader_note(const struct recall_reader *reader,
+                                        struct store_txn *txn, const char *origin, uint64_t by,
                                         const Hr__Kept *patient);
 
 /* Log the accesses that recall_reader_note collected, and end the RPC with exit code `code`.  A
  * recall must reach the physician even if logging fails; the reader's next call then tries
  * again. */
-void recall_reader_end(const struct recall_reader *r, struct call_sink *sink, int code);
+void recall_reader_end(const struct recall_reader *reader, struct call_sink *sink, int code);
 
 #endif

@@ -10,13 +10,13 @@
 
 /* Whether a member has had `hours` in which it could have answered this node's recall.  The
  * caller must check that the recall is still unacknowledged. */
-bool recall_is_overdue(struct network *n, struct store_txn *txn, const struct recall_row *row,
-                       uint64_t hours);
-bool recall_has_left(const struct network *n, const char *who);
+bool recall_is_overdue(struct network *network, struct store_txn *txn,
+                       const struct recall_row *row, uint64_t hours);
+bool recall_has_left(const struct network *network, const char *who);
 
 /* Describe a recall of our own result. */
-json_t *recall_told_json(struct network *n, struct store_txn *txn, const struct recall_row *row,
-                         uint64_t hours);
+json_t *recall_told_json(struct network *network, struct store_txn *txn,
+                         const struct recall_row *row, uint64_t hours);
 /* Describe another member's recall.  The caller releases *out after a failure too. */
 MUST_USE enum status recall_heard_json(const struct recall_reader *reader,
                                        struct store_txn *txn, const struct recall_row *row,

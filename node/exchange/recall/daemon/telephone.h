@@ -12,7 +12,7 @@
 
 /* Append a row of `recall list` for each open task of `member`, which is a hosted clinic, ""
  * for the node's own institution, or NULL for all. */
-MUST_USE enum status telephone_tasks(struct network *n, struct store_txn *txn,
+MUST_USE enum status telephone_tasks(struct network *network, struct store_txn *txn,
                                      const char *member, json_t *rows);
 
 #endif

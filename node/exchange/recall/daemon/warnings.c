@@ -5,38 +5,40 @@
 enum { CONTACT_CHARS = 600, LEAD_CHARS = 300 };
 
 void
-recall_warn_unacknowledged(json_t *status, const struct charter *c,
-                           const struct open_recalls *o)
+recall_warn_unacknowledged(json_t *status, const struct charter *charter,
+                           const struct open_recalls *recalls)
 {
-    const Hr__MemberRow *m = charter_member(c, o->who);
-    const char *who = warning_member_name(c, o->who);
+    const Hr__MemberRow *member = charter_member(charter, recalls->who);
+    const char *who = warning_member_name(charter, recalls->who);
     char contact[CONTACT_CHARS];
-    if (m != NULL && m->telephone[0] != '\0') {
-        snprintf(contact, sizeof contact, _("%s (%s)"), who, m->telephone);
+    if (member != NULL && member->telephone[0] != '\0') {
+        snprintf(contact, sizeof contact, _("%s (%s)"), who, member->telephone);
         who = contact;
     }
 
     /* Name the clinic in the command, because the host's own list does not show its clinics'
      * notices. */
     char command[WARNING_COMMAND_CHARS] = "huren recall list --open";
-    if (o->clinic[0] != '\0') {
-        snprintf(command, sizeof command, "huren recall list --open --member %s", o->clinic);
+    if (recalls->clinic[0] != '\0') {
+        snprintf(command, sizeof command, "huren recall list --open --member %s",
+                 recalls->clinic);
     }
 
-    const struct warning w = {o->left || o->overdue > 0 ? WARNING_NOW : WARNING_SOON, "recall",
-                              .about = o->who, .since_s = (int64_t)(o->since_ms / 1000),
-                              .command = command};
+    const struct warning warning = {
+        recalls->left || recalls->overdue > 0 ? WARNING_NOW : WARNING_SOON, "recall",
+        .about = recalls->who, .since_s = (int64_t)(recalls->since_ms / 1000),
+        .command = command};
 
-    if (o->left) {
-        warning_raise(status, w,
+    if (recalls->left) {
+        warning_raise(status, warning,
                       _("%s used %lld results that this hospital later corrected or withdrew. "
                         "It has left the network, so tell it by telephone."),
-                      who, o->count);
+                      who, recalls->count);
     } else {
-        warning_raise(status, w,
+        warning_raise(status, warning,
                       _("%s has not acknowledged the correction or withdrawal of %lld results, "
                         "and may still use the old values. Tell it by telephone."),
-                      who, o->count);
+                      who, recalls->count);
     }
 }
 
@@ -47,8 +49,9 @@ recall_warn_unread(json_t *status, json_t *counts, const json_t *details, uint64
          at = json_object_iter_next(counts, at)) {
         const char *clinic = json_object_iter_key(at);
         char command[WARNING_COMMAND_CHARS] = "huren recall list";
-        const struct warning w = {WARNING_NOW, "used", .about = clinic,
-                                  .since_s = (int64_t)(since_ms / 1000), .command = command};
+        const struct warning warning = {WARNING_NOW, "used", .about = clinic,
+                                        .since_s = (int64_t)(since_ms / 1000),
+                                        .command = command};
         const json_t *own = json_object_get(details, clinic);
         char lead[LEAD_CHARS];
         snprintf(lead, sizeof lead, "%s%s",
@@ -62,7 +65,7 @@ recall_warn_unread(json_t *status, json_t *counts, const json_t *details, uint64
         char contacts[RECALL_CONTACTS_CHARS];
         recall_contacts_words(json_object_get(own, "contacts"), contacts);
         if (clinic[0] == '\0') {
-            warning_raise(status, w,
+            warning_raise(status, warning,
                           _("%sPhysicians here used %lld results that were later corrected or "
                             "withdrawn. Tell these physicians, who do not know yet.%s"),
                           lead, json_number(counts, clinic), contacts);
@@ -70,7 +73,7 @@ recall_warn_unread(json_t *status, json_t *counts, const json_t *details, uint64
         }
         snprintf(command, sizeof command, "huren recall list --member %s", clinic);
         warning_raise(
-            status, w,
+            status, warning,
             _("%sPhysicians of the clinic %s used %lld results that were later corrected or "
               "withdrawn. Tell these physicians, who do not know yet.%s"),
             lead, clinic, json_number(counts, clinic), contacts);
@@ -108,10 +111,11 @@ recall_warn_lost_at_clinic(json_t *status, const char *clinic, long long count,
     char command[WARNING_COMMAND_CHARS], about[sizeof "lost " + INSTITUTION_CHARS_MAX];
     snprintf(about, sizeof about, "lost %s", clinic);
     snprintf(command, sizeof command, "huren recall list --member %s", clinic);
-    const struct warning w = {WARNING_SOON, "used", .about = about,
-                              .since_s = (int64_t)(restored_ms / 1000), .command = command};
+    const struct warning warning = {WARNING_SOON, "used", .about = about,
+                                    .since_s = (int64_t)(restored_ms / 1000),
+                                    .command = command};
     warning_raise(
-        status, w,
+        status, warning,
         _("The restore lost whether the clinic %s used results that were corrected or "
           "withdrawn (%lld): ask their issuers for the patients, and tell the clinic."),
         clinic, count);

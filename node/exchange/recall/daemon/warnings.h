@@ -15,8 +15,8 @@ struct open_recalls {
     bool left;
 };
 
-void recall_warn_unacknowledged(json_t *status, const struct charter *c,
-                                const struct open_recalls *o);
+void recall_warn_unacknowledged(json_t *status, const struct charter *charter,
+                                const struct open_recalls *recalls);
 /* Warn of recalls that physicians have not read.  `counts` maps each hosted clinic, and "" for
  * the hospital itself, to the number of affected reports.  `details` comes from
  * unread_count. */

@@ -72,17 +72,17 @@ hash_fact(const char *field, const char *name, const char *value)
  * query is included because it may filter out confidential rows, and every field because a
  * change to it may have repaired a mistake. */
 static uint64_t
-digest_of_profile(const struct profile *p)
+digest_of_profile(const struct profile *profile)
 {
-    uint64_t sum = hash_fact("", "query", json_text(p->settings, "query")) +
-                   hash_fact("", "fill_down", p->fill_down ? "yes" : "no");
+    uint64_t sum = hash_fact("", "query", json_text(profile->settings, "query")) +
+                   hash_fact("", "fill_down", profile->fill_down ? "yes" : "no");
     for (size_t i = 0; i <= FIELD_TEST; i++) {
         const char *field = field_name(i);
-        json_t *means = json_object_get(p->means, field);
-        sum += hash_fact(field, "constant", i < FIELD_TEST ? p->constants[i] : NULL);
-        for (size_t k = 0; k < p->column_count; k++) {
-            if (p->columns[k].field == i) {
-                sum += hash_fact(field, "column", p->columns[k].heading);
+        json_t *means = json_object_get(profile->means, field);
+        sum += hash_fact(field, "constant", i < FIELD_TEST ? profile->constants[i] : NULL);
+        for (size_t k = 0; k < profile->column_count; k++) {
+            if (profile->columns[k].field == i) {
+                sum += hash_fact(field, "column", profile->columns[k].heading);
             }
         }
         for (void *at = json_object_iter(means); at != NULL;
@@ -109,11 +109,11 @@ read_profiles(const char *home, json_t *digests)
     struct profiles all;
     enum status st = profiles_read(home, &all, error);
     for (size_t i = 0; i < all.count; i++) {
-        const struct profile *p = all.at[i];
+        const struct profile *profile = all.at[i];
         const bool hides_its_name =
-            p->kind == PROFILE_MESSAGES || profile_has_field(p, COLUMN_SENDER);
+            profile->kind == PROFILE_MESSAGES || profile_has_field(profile, COLUMN_SENDER);
         THEN(st, set_digest(digests, hides_its_name ? SETTING_OF_ALL : SETTING_OF_SOURCE,
-                            p->name, digest_of_profile(p)));
+                            profile->name, digest_of_profile(profile)));
     }
     profiles_free(&all);
     return st;
@@ -153,18 +153,18 @@ say(void *engine, const char *line)
 /* Apply the revocations that the store records to the data directory's files.  Then add an
  * entry to `digests` for each revoked credential. */
 static enum status
-read_revoked(const struct network *n, struct store_txn *txn, json_t *digests)
+read_revoked(const struct network *network, struct store_txn *txn, json_t *digests)
 {
     json_auto_t *set = json_object();
-    struct setting s = {.name = SETTING_OF_TOKEN};
-    while (settings_next(txn, n->name, &s) == STATUS_OK) {
-        if (json_set_flag(set, s.name + strlen(SETTING_OF_TOKEN), true) != 0) {
+    struct setting setting = {.name = SETTING_OF_TOKEN};
+    while (settings_next(txn, network->name, &setting) == STATUS_OK) {
+        if (json_set_flag(set, setting.name + strlen(SETTING_OF_TOKEN), true) != 0) {
             return STATUS_CORRUPT; /* The name is not UTF-8. */
         }
     }
-    TRY(revoked_apply(n->engine->path, set, say, n->engine));
+    TRY(revoked_apply(network->engine->path, set, say, network->engine));
     (void)json_object_clear(set);
-    revoked_list(n->engine->path, set);
+    revoked_list(network->engine->path, set);
     for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
         TRY(set_digest(digests, SETTING_OF_TOKEN, json_object_iter_key(at), 1));
     }
@@ -174,51 +174,52 @@ read_revoked(const struct network *n, struct store_txn *txn, json_t *digests)
 /* ---- comparing ---- */
 
 static enum status
-follow_file(struct comparison *c, struct store_txn *txn, const struct setting *stored)
+follow_file(struct comparison *comparison, struct store_txn *txn, const struct setting *stored)
 {
-    const uint64_t digest = (uint64_t)json_number(c->digests, stored->name);
+    const uint64_t digest = (uint64_t)json_number(comparison->digests, stored->name);
     const bool agrees = digest == stored->digest;
     const bool shares_less = stored->digest == 0 && strcmp(stored->name, unfed) == 0;
-    const bool must_wait = stored->replayed && !agrees && !shares_less && c->sink == NULL;
-    struct publisher *p;
+    const bool must_wait =
+        stored->replayed && !agrees && !shares_less && comparison->sink == NULL;
+    struct publisher *publisher;
     if (must_wait || (agrees && !stored->replayed)) {
         return STATUS_OK;
     }
-    c->differences++;
-    if (!c->writes) {
+    comparison->differences++;
+    if (!comparison->writes) {
         return STATUS_OK;
     }
-    c->confirmed += stored->replayed;
-    TRY(settings_put(txn, c->network->name, stored->name, digest, false));
-    if (agrees || !c->journals) {
+    comparison->confirmed += stored->replayed;
+    TRY(settings_put(txn, comparison->network->name, stored->name, digest, false));
+    if (agrees || !comparison->journals) {
         return STATUS_OK;
     }
-    TRY(engine_publisher(c->network, txn, &p));
-    journal_add_setting(p, stored->name, digest);
-    return publisher_flush(p);
+    TRY(engine_publisher(comparison->network, txn, &publisher));
+    journal_add_setting(publisher, stored->name, digest);
+    return publisher_flush(publisher);
 }
 
 static enum status
 compare(struct store_txn *txn, void *ctx)
 {
-    struct comparison *c = ctx;
-    json_auto_t *unknown = json_copy(c->digests);
-    struct setting s = {0};
+    struct comparison *comparison = ctx;
+    json_auto_t *unknown = json_copy(comparison->digests);
+    struct setting setting = {0};
     enum status st;
-    c->confirmed = 0;
-    while ((st = settings_next(txn, c->network->name, &s)) == STATUS_OK) {
-        (void)json_object_del(unknown, s.name);
+    comparison->confirmed = 0;
+    while ((st = settings_next(txn, comparison->network->name, &setting)) == STATUS_OK) {
+        (void)json_object_del(unknown, setting.name);
         /* Skip the settings of tokens, because a revocation is never undone. */
-        if (!text_begins(text_view(s.name), SETTING_OF_TOKEN)) {
-            TRY(follow_file(c, txn, &s));
+        if (!text_begins(text_view(setting.name), SETTING_OF_TOKEN)) {
+            TRY(follow_file(comparison, txn, &setting));
         }
     }
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     for (void *at = json_object_iter(unknown); at != NULL;
          at = json_object_iter_next(unknown, at)) {
-        s = (struct setting){0};
-        snprintf(s.name, sizeof s.name, "%s", json_object_iter_key(at));
-        TRY(follow_file(c, txn, &s));
+        setting = (struct setting){0};
+        snprintf(setting.name, sizeof setting.name, "%s", json_object_iter_key(at));
+        TRY(follow_file(comparison, txn, &setting));
     }
     return STATUS_OK;
 }
@@ -226,140 +227,148 @@ compare(struct store_txn *txn, void *ctx)
 static void
 compared(void *ctx, enum status st)
 {
-    struct comparison *c = ctx;
-    struct sharing *s = network_state(c->network, &engine_sharing_part);
+    struct comparison *comparison = ctx;
+    struct sharing *sharing = network_state(comparison->network, &engine_sharing_part);
     if (st != STATUS_OK) {
-        s->is_due = true;
-        s->looked_ms = net_time_ms() + RETRY_MS;
-    } else if (c->journals) {
-        c->network->pub.dirty = true;
+        sharing->is_due = true;
+        sharing->looked_ms = net_time_ms() + RETRY_MS;
+    } else if (comparison->journals) {
+        comparison->network->pub.dirty = true;
     }
-    if (c->sink != NULL && st != STATUS_OK) {
-        engine_fail(c->sink, CALL_NOT_CHANGED, "{s:s}", "why", status_text(st));
-    } else if (c->sink != NULL) {
-        engine_answer(c->sink, json_pack("{s:I}", "confirmed", c->confirmed));
-        c->sink->done(c->sink->ctx, 0);
+    if (comparison->sink != NULL && st != STATUS_OK) {
+        engine_fail(comparison->sink, CALL_NOT_CHANGED, "{s:s}", "why", status_text(st));
+    } else if (comparison->sink != NULL) {
+        engine_answer(comparison->sink, json_pack("{s:I}", "confirmed", comparison->confirmed));
+        comparison->sink->done(comparison->sink->ctx, 0);
     }
-    json_decref(c->digests);
-    free(c);
+    json_decref(comparison->digests);
+    free(comparison);
 }
 
 /* Return whether a backup was made, restored or configured.  Until then, changed settings need
  * no journal entry, because every future backup will contain them. */
 static bool
-may_have_backup(const struct engine *e)
+may_have_backup(const struct engine *engine)
 {
-    struct backup_history h;
-    backup_history_read(e->path, &h);
-    return h.made_s != 0 || h.restored_s != 0 || e->config->backup.target[0] != '\0' ||
-           e->config->backup.external;
+    struct backup_history history;
+    backup_history_read(engine->path, &history);
+    return history.made_s != 0 || history.restored_s != 0 ||
+           engine->config->backup.target[0] != '\0' || engine->config->backup.external;
 }
 
 static void
-begin_comparison(struct network *n, struct call_sink *sink)
+begin_comparison(struct network *network, struct call_sink *sink)
 {
-    struct engine *e = n->engine;
+    struct engine *engine = network->engine;
     struct store_txn *txn = NULL;
-    struct comparison *c = xcalloc(1, sizeof *c);
-    *c = (struct comparison){.network = n, .sink = sink, .digests = json_object()};
-    enum status st = store_begin_read(e->store, &txn);
-    THEN(st, engine_is_rebuilt(n, txn) ? STATUS_OK : STATUS_NOT_YET);
-    THEN(st, read_revoked(n, txn, c->digests));
-    THEN(st, read_profiles(e->path, c->digests));
-    THEN(st, read_codemap(e->path, c->digests));
-    THEN(st, config_publishes_to(e->config, n->name) ? STATUS_OK
-                                                     : set_digest(c->digests, unfed, "", 1));
-    THEN(st, compare(txn, c));
+    struct comparison *comparison = xcalloc(1, sizeof *comparison);
+    *comparison =
+        (struct comparison){.network = network, .sink = sink, .digests = json_object()};
+    enum status st = store_begin_read(engine->store, &txn);
+    THEN(st, engine_is_rebuilt(network, txn) ? STATUS_OK : STATUS_NOT_YET);
+    THEN(st, read_revoked(network, txn, comparison->digests));
+    THEN(st, read_profiles(engine->path, comparison->digests));
+    THEN(st, read_codemap(engine->path, comparison->digests));
+    THEN(st, config_publishes_to(engine->config, network->name)
+                 ? STATUS_OK
+                 : set_digest(comparison->digests, unfed, "", 1));
+    THEN(st, compare(txn, comparison));
     store_abort(txn);
-    if (st != STATUS_OK || c->differences == 0) {
-        compared(c, st);
+    if (st != STATUS_OK || comparison->differences == 0) {
+        compared(comparison, st);
         return;
     }
-    c->writes = true;
-    c->journals = may_have_backup(e);
-    engine_write(e, &c->job, STORE_EXCHANGE, WRITE_BYTES, compare, compared, c);
+    comparison->writes = true;
+    comparison->journals = may_have_backup(engine);
+    engine_write(engine, &comparison->job, STORE_EXCHANGE, WRITE_BYTES, compare, compared,
+                 comparison);
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        struct sharing *s = network_state(n, &engine_sharing_part);
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        struct sharing *sharing = network_state(network, &engine_sharing_part);
         char path[HOME_IO_PATH_CHARS];
-        if (!timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
+        if (!timer_every(&sharing->looked_ms, now_ms, LOOK_MS)) {
             continue;
         }
         for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
-            s->is_due |= home_io_path(e->path, files[i], path) == STATUS_OK &&
-                         file_changed(path, &s->seen[i]);
+            sharing->is_due |= home_io_path(engine->path, files[i], path) == STATUS_OK &&
+                               file_changed(path, &sharing->seen[i]);
         }
-        s->is_due |= s->is_fed != config_publishes_to(e->config, n->name);
-        s->is_fed = config_publishes_to(e->config, n->name);
-        if (s->is_due && e->asking_until_ms == 0 && engine_can_journal(n)) {
-            s->is_due = false;
-            begin_comparison(n, NULL);
+        sharing->is_due |=
+            sharing->is_fed != config_publishes_to(engine->config, network->name);
+        sharing->is_fed = config_publishes_to(engine->config, network->name);
+        if (sharing->is_due && engine->asking_until_ms == 0 && engine_can_journal(network)) {
+            sharing->is_due = false;
+            begin_comparison(network, NULL);
         }
     }
 }
 
 static void
-on_changed(struct network *n, unsigned what)
+on_changed(struct network *network, unsigned what)
 {
-    struct sharing *s = network_state(n, &engine_sharing_part);
+    struct sharing *sharing = network_state(network, &engine_sharing_part);
     if ((what & CHANGED_REBUILT) != 0) {
-        s->is_due = true;
-        s->looked_ms = 0;
+        sharing->is_due = true;
+        sharing->looked_ms = 0;
     }
 }
 
 static void
-on_confirm(struct network *n, const struct call *call, struct call_sink *sink)
+on_confirm(struct network *network, const struct call *call, struct call_sink *sink)
 {
     (void)call;
-    if (engine_can_journal(n) || engine_may_publish(n, sink)) {
-        begin_comparison(n, sink);
+    if (engine_can_journal(network) || engine_may_publish(network, sink)) {
+        begin_comparison(network, sink);
     }
 }
 
 static bool
-has_tokens(const struct engine *e)
+has_tokens(const struct engine *engine)
 {
-    const struct live_tokens *tokens = tokens_current(e->path);
+    const struct live_tokens *tokens = tokens_current(engine->path);
     return tokens != NULL && tokens->count > 0;
 }
 
 static void
-inspect(struct network *n, struct store_txn *txn, json_t *o)
+inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
-    struct setting s = {0};
-    struct backup_history h;
-    backup_history_read(n->engine->path, &h);
-    while (settings_next(txn, n->name, &s) == STATUS_OK &&
-           !text_begins(text_view(s.name), SETTING_OF_TOKEN)) {
-        const char *subject = s.name + strcspn(s.name, " ") + 1;
-        if (s.replayed) {
+    struct setting setting = {0};
+    struct backup_history history;
+    backup_history_read(network->engine->path, &history);
+    while (settings_next(txn, network->name, &setting) == STATUS_OK &&
+           !text_begins(text_view(setting.name), SETTING_OF_TOKEN)) {
+        const char *subject = setting.name + strcspn(setting.name, " ") + 1;
+        if (setting.replayed) {
             warning_raise(
-                o,
+                status,
                 (struct warning){WARNING_NOW, "restored_settings", .about = subject,
-                                 .since_s = h.restored_s, .command = "huren help restore"},
+                                 .since_s = history.restored_s,
+                                 .command = "huren help restore"},
                 _("What %s says about columns, codes or sharing was changed after the "
                   "backup, so the reports that depend on it are paused. Repeat the change. If "
                   "this warning stays, check the settings and run huren restore --confirm."),
                 subject);
         }
     }
-    const bool awaits_journal = !engine_is_rebuilt(n, txn);
-    if (awaits_journal && n->engine->restored && h.restored_s != 0 && n->current_key != NULL) {
-        warning_raise(o,
+    const bool awaits_journal = !engine_is_rebuilt(network, txn);
+    if (awaits_journal && network->engine->restored && history.restored_s != 0 &&
+        network->current_key != NULL) {
+        warning_raise(status,
                       (struct warning){WARNING_SOON, "restored_decisions",
-                                       .since_s = h.restored_s, .command = "huren help restore",
-                                       .advice = true},
+                                       .since_s = history.restored_s,
+                                       .command = "huren help restore", .advice = true},
                       "%s", restore_advice());
     }
-    if (awaits_journal && engine_now_ms() / 1000 - h.restored_s < TOKENS_SHOWN_S &&
-        has_tokens(n->engine)) {
-        warning_raise(o,
-                      (struct warning){WARNING_SOON, "restored_tokens", .since_s = h.restored_s,
+    if (awaits_journal && engine_now_ms() / 1000 - history.restored_s < TOKENS_SHOWN_S &&
+        has_tokens(network->engine)) {
+        warning_raise(status,
+                      (struct warning){WARNING_SOON, "restored_tokens",
+                                       .since_s = history.restored_s,
                                        .command = "huren token list", .advice = true},
                       _("The restore has brought back the access tokens of the backup. Revoke "
                         "again those that were revoked later."));

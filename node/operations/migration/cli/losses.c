@@ -32,18 +32,18 @@
 
 enum { SETTINGS_BYTES_MAX = 1024 * 1024, DRAFT_HEADER_LINES = 3 };
 
-/* Append a loss to s->losses, unless `count` is 0.  `subject` names what is affected, such as a
- * network, a setting or a file. */
+/* Append a loss to search->losses, unless `count` is 0.  `subject` names what is affected, such
+ * as a network, a setting or a file. */
 static enum status
-add_loss(const struct loss_search *s, const char *kind, const char *subject, uint64_t count,
-         const char *text)
+add_loss(const struct loss_search *search, const char *kind, const char *subject,
+         uint64_t count, const char *text)
 {
     if (count == 0) {
         return STATUS_OK;
     }
     json_t *loss = json_pack("{s:s,s:s,s:I,s:s}", "kind", kind, "subject", subject, "count",
                              (json_int_t)count, "text", text);
-    return json_array_append_new(s->losses, loss) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
+    return json_array_append_new(search->losses, loss) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
 }
 
 /* ---- losses from replacing the store by its pre-upgrade copy ---- */
@@ -70,26 +70,27 @@ static enum status
 count_differences(struct store_txn *in, struct store_txn *other, uint8_t space,
                   const char *network, bool only_missing, uint64_t *count)
 {
-    struct cursor c = cursor_under(in, space, network, text_view(""));
-    while (cursor_next(&c)) {
+    struct cursor cursor = cursor_under(in, space, network, text_view(""));
+    while (cursor_next(&cursor)) {
         struct view theirs = text_view("");
-        const enum status st = store_kv_get(other, space, text_view(network), c.name, &theirs);
+        const enum status st =
+            store_kv_get(other, space, text_view(network), cursor.name, &theirs);
         const bool missing = st == STATUS_NOT_FOUND;
         TRY(missing ? STATUS_OK : st);
-        bool differs = missing || (!only_missing && !view_equal(c.value, theirs));
+        bool differs = missing || (!only_missing && !view_equal(cursor.value, theirs));
         if (differs && space == SPACE_NUMBERS) {
             int64_t ours_s = 0, theirs_s = 0;
-            TRY(moved_at(c.value, &ours_s));
+            TRY(moved_at(cursor.value, &ours_s));
             TRY(missing ? STATUS_OK : moved_at(theirs, &theirs_s));
             differs = ours_s != theirs_s;
         }
         *count += differs;
     }
-    return c.status;
+    return cursor.status;
 }
 
 static enum status
-find_decisions(const struct loss_search *s, const char *network)
+find_decisions(const struct loss_search *search, const char *network)
 {
     static const struct {
         uint8_t space;
@@ -110,40 +111,42 @@ find_decisions(const struct loss_search *s, const char *network)
             "their withdrawals.")}};
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         uint64_t count = 0;
-        TRY(count_differences(s->now, s->before, tables[i].space, network, false, &count));
+        TRY(count_differences(search->now, search->before, tables[i].space, network, false,
+                              &count));
         /* Revoking a grant deletes its row, so also count the rows that only the old store
          * has. */
         if (tables[i].space == SPACE_RELEASE) {
-            TRY(count_differences(s->before, s->now, SPACE_RELEASE, network, true, &count));
+            TRY(count_differences(search->before, search->now, SPACE_RELEASE, network, true,
+                                  &count));
         }
-        TRY(add_loss(s, tables[i].kind, network, count, _(tables[i].text)));
+        TRY(add_loss(search, tables[i].kind, network, count, _(tables[i].text)));
     }
     return STATUS_OK;
 }
 
 static enum status
-find_entries(const struct loss_search *s)
+find_entries(const struct loss_search *search)
 {
     uint64_t published = 0, exchanged = 0, waiting = 0;
     struct store_log log = {.origin = text_view("")};
     enum status st;
-    while ((st = store_log_next(s->now, log.origin, &log)) == STATUS_OK) {
+    while ((st = store_log_next(search->now, log.origin, &log)) == STATUS_OK) {
         struct store_log old = {.size = 0};
-        TRY(none_is_fine(store_log_find(s->before, log.origin, &old)));
+        TRY(none_is_fine(store_log_find(search->before, log.origin, &old)));
         if ((log.flags & STORE_LOG_OWN) != 0 && log.size > old.size) {
             *(origin_is_pub(log.origin) ? &published : &exchanged) += log.size - old.size;
         }
     }
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
-    TRY(count_differences(s->now, s->before, SPACE_QUARANTINE, "", true, &waiting));
-    const char *us = s->config->institution;
-    TRY(add_loss(s, "reports", us, published,
+    TRY(count_differences(search->now, search->before, SPACE_QUARANTINE, "", true, &waiting));
+    const char *us = search->config->institution;
+    TRY(add_loss(search, "reports", us, published,
                  _("Entries that were published since the update lose their reports, which the "
                    "laboratory must resend.")));
-    TRY(add_loss(s, "quarantine", us, waiting,
+    TRY(add_loss(search, "quarantine", us, waiting,
                  _("Messages that entered the quarantine since the update are lost, and must "
                    "be resent.")));
-    return add_loss(s, "exchanges", us, exchanged,
+    return add_loss(search, "exchanges", us, exchanged,
                     _("Entries of the exchange log since the update, such as look-ups and "
                       "outcomes, are lost here."));
 }
@@ -151,7 +154,7 @@ find_entries(const struct loss_search *s)
 /* ---- features that the earlier release lacks ---- */
 
 static enum status
-find_settings(const struct loss_search *s)
+find_settings(const struct loss_search *search)
 {
     static const struct {
         const char *name;
@@ -164,47 +167,48 @@ find_settings(const struct loss_search *s)
                             "from config.yaml.");
     uint8_t *bytes;
     size_t count;
-    TRY(home_io_path(s->home, "config.yaml", path));
-    TRY(file_read(path, SETTINGS_BYTES_MAX, &bytes, &count, s->error));
+    TRY(home_io_path(search->home, "config.yaml", path));
+    TRY(file_read(path, SETTINGS_BYTES_MAX, &bytes, &count, search->error));
     enum status st = STATUS_OK;
     for (size_t i = 0; i < sizeof added / sizeof *added; i++) {
-        if (added[i].in_0_4 && s->format == 4) {
+        if (added[i].in_0_4 && search->format == 4) {
             continue;
         }
         snprintf(line, sizeof line, "\n%s:", added[i].name);
         const bool set = text_begins((struct view){bytes, count}, line + 1) ||
                          strstr((const char *)bytes, line) != NULL;
-        THEN(st, add_loss(s, "setting", added[i].name, set, refused));
+        THEN(st, add_loss(search, "setting", added[i].name, set, refused));
     }
-    const bool mail_over_tls = text_begins(text_view(s->config->alarm_smtp), "smtps:");
-    THEN(st, add_loss(s, "setting", "alarm_smtp", s->format == 4 && mail_over_tls, refused));
+    const bool mail_over_tls = text_begins(text_view(search->config->alarm_smtp), "smtps:");
+    THEN(st, add_loss(search, "setting", "alarm_smtp", search->format == 4 && mail_over_tls,
+                      refused));
     free(bytes);
     return st;
 }
 
 static enum status
-find_sources(const struct loss_search *s)
+find_sources(const struct loss_search *search)
 {
     struct profiles profiles;
     char error[FILE_ERROR_CHARS]; /* A damaged file must not prevent the rollback. */
     const size_t count =
-        profiles_read(s->home, &profiles, error) == STATUS_OK ? profiles.count : 1;
+        profiles_read(search->home, &profiles, error) == STATUS_OK ? profiles.count : 1;
     enum status st = STATUS_OK;
     for (size_t i = 0; i < profiles.count; i++) {
-        const struct profile *p = profiles.at[i];
-        THEN(st, add_loss(s, "patient_numbers", p->name,
-                          p->numbers == NUMBERS_OPEN && profile_asks_numbers(p),
+        const struct profile *profile = profiles.at[i];
+        THEN(st, add_loss(search, "patient_numbers", profile->name,
+                          profile->numbers == NUMBERS_OPEN && profile_asks_numbers(profile),
                           _("The earlier release takes this source's patient numbers for the "
                             "hospital's, so a result may reach the wrong patient. Answer the "
                             "question of huren source add first.")));
     }
     profiles_free(&profiles);
-    if (st != STATUS_OK || s->format >= 6) {
+    if (st != STATUS_OK || search->format >= 6) {
         return st;
     }
     return add_loss(
-        s, "sources", PROFILES_FILE, count,
-        s->format >= 5
+        search, "sources", PROFILES_FILE, count,
+        search->format >= 5
             ? _("The unread columns of sources are no longer watched, and their files are no "
                 "longer repaired.")
             : _("The profiles of sources are ignored: no database is polled, and files "
@@ -212,66 +216,67 @@ find_sources(const struct loss_search *s)
 }
 
 static enum status
-find_removed_sources(const struct loss_search *s)
+find_removed_sources(const struct loss_search *search)
 {
     char error[FILE_ERROR_CHARS];
-    json_auto_t *removals = profiles_removals(s->home, error);
-    const enum status st = store_kv_any(s->now, SPACE_QUARANTINE, "");
+    json_auto_t *removals = profiles_removals(search->home, error);
+    const enum status st = store_kv_any(search->now, SPACE_QUARANTINE, "");
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     const bool may_wait =
         st == STATUS_OK && (removals == NULL || json_object_size(removals) > 0);
-    return add_loss(s, "removed_sources", PROFILES_FILE, may_wait,
+    return add_loss(search, "removed_sources", PROFILES_FILE, may_wait,
                     _("If records of a removed source still wait, the earlier release may "
                       "publish them, even void or confidential ones. Find them with huren "
                       "quarantine list, and drop them first."));
 }
 
 static enum status
-find_attachments(const struct loss_search *s)
+find_attachments(const struct loss_search *search)
 {
     char name[ATTACHMENT_HASH_CHARS] = "";
-    const enum status st = references_next(s->now, name);
+    const enum status st = references_next(search->now, name);
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     return add_loss(
-        s, "attachments", s->config->institution, st == STATUS_OK,
+        search, "attachments", search->config->institution, st == STATUS_OK,
         _("Attachments stay on the disk, but are neither served, backed up nor deleted."));
 }
 
 static enum status
-find_network_keys(const struct loss_search *s, const char *network)
+find_network_keys(const struct loss_search *search, const char *network)
 {
     char error[FILE_ERROR_CHARS];
     struct network_keys_file *file;
     const bool unreadable =
-        network_keys_read(s->home, NULL, network, &file, error) != STATUS_OK || file->encrypted;
+        network_keys_read(search->home, NULL, network, &file, error) != STATUS_OK ||
+        file->encrypted;
     network_keys_free(file);
     return add_loss(
-        s, "network_keys", network, s->format < 4 && unreadable,
+        search, "network_keys", network, search->format < 4 && unreadable,
         _("The earlier release cannot read the authority's encrypted network keys."));
 }
 
 enum token_rank { RANK_ESSENTIAL, RANK_VALID, RANK_ENDED, RANKS };
 
 static enum token_rank
-rank_of(const struct live_token *t, int64_t now_s)
+rank_of(const struct live_token *token, int64_t now_s)
 {
-    if (live_token_state(t, now_s) != LIVE_TOKEN_VALID) {
+    if (live_token_state(token, now_s) != LIVE_TOKEN_VALID) {
         return RANK_ENDED;
     }
-    return live_token_roles(t) == 1U << LIVE_DOCTOR ? RANK_VALID : RANK_ESSENTIAL;
+    return live_token_roles(token) == 1U << LIVE_DOCTOR ? RANK_VALID : RANK_ESSENTIAL;
 }
 
-/* For a release before 0.6.0, cut s->kept_tokens down to KEPT if it has more than the
+/* For a release before 0.6.0, cut search->kept_tokens down to KEPT if it has more than the
  * EARLIER_MAX tokens that the release accepts.  The margin is for JWT clients, which share the
  * token table there. */
 static enum status
-cut_tokens(const struct loss_search *s)
+cut_tokens(const struct loss_search *search)
 {
     enum { EARLIER_MAX = 512, KEPT = 480 };
-    const struct live_tokens *all = s->kept_tokens;
+    const struct live_tokens *all = search->kept_tokens;
     const int64_t now_s = (int64_t)time(NULL);
     struct live_tokens kept = {0};
-    if (s->format >= 6 || all->count <= EARLIER_MAX) {
+    if (search->format >= 6 || all->count <= EARLIER_MAX) {
         return STATUS_OK;
     }
     for (unsigned rank = RANK_ESSENTIAL; rank < RANKS; rank++) {
@@ -282,67 +287,68 @@ cut_tokens(const struct loss_search *s)
         }
     }
     const enum status st = add_loss(
-        s, "tokens", "tokens", all->count - kept.count,
+        search, "tokens", "tokens", all->count - kept.count,
         _("The earlier release holds only 512 access tokens, so all but 480 are deleted: "
           "first the revoked and expired ones, then the newest of physicians."));
-    live_tokens_clear(s->kept_tokens);
-    *s->kept_tokens = kept;
+    live_tokens_clear(search->kept_tokens);
+    *search->kept_tokens = kept;
     return st;
 }
 
 /* Report the loss of security level 3 and of password accounts.  The accounts' tokens are not
  * deleted here, so that they can work again after the next upgrade. */
 static enum status
-find_accounts(const struct loss_search *s)
+find_accounts(const struct loss_search *search)
 {
-    const struct accounts *accounts = accounts_current(s->home);
+    const struct accounts *accounts = accounts_current(search->home);
     struct page holders = {0};
     size_t count = 0;
     TRY(add_loss(
-        s, "level", "level3", accounts->level != LEVEL_2,
+        search, "level", "level3", accounts->level != LEVEL_2,
         _("Level 3 is turned off, so the tokens of people work again without a code.")));
     page_put(&holders, "%s",
              _("These accounts stop working, because the earlier release has no passwords. "
                "Give each holder a token with huren token new --name:"));
-    for (size_t i = 0; i < s->kept_tokens->count; i++) {
-        const struct live_token *t = &s->kept_tokens->at[i];
-        if (t->revoked_s == 0 && json_object_get(accounts->rows, t->id) != NULL) {
-            page_put(&holders, "%s %s (%s)", count++ == 0 ? "" : ",", t->id, t->name);
+    for (size_t i = 0; i < search->kept_tokens->count; i++) {
+        const struct live_token *token = &search->kept_tokens->at[i];
+        if (token->revoked_s == 0 && json_object_get(accounts->rows, token->id) != NULL) {
+            page_put(&holders, "%s %s (%s)", count++ == 0 ? "" : ",", token->id, token->name);
         }
     }
     char *text = page_take(&holders);
-    const enum status st = add_loss(s, "accounts", ACCOUNTS_FILE, count, text);
+    const enum status st = add_loss(search, "accounts", ACCOUNTS_FILE, count, text);
     free(text);
     return st;
 }
 
 static enum status
-find_tokens(const struct loss_search *s)
+find_tokens(const struct loss_search *search)
 {
-    struct live_tokens *tokens = s->kept_tokens;
-    if (!tokens_load(s->home, tokens, s->error)) {
+    struct live_tokens *tokens = search->kept_tokens;
+    if (!tokens_load(search->home, tokens, search->error)) {
         return STATUS_MALFORMED;
     }
-    TRY(find_accounts(s));
+    TRY(find_accounts(search));
     const size_t all = tokens->count;
     struct page holders = {0};
     tokens->count = 0;
     for (size_t i = 0; i < all; i++) {
-        const struct live_token t = tokens->at[i];
-        const bool in_0_3 = t.role <= LIVE_INTEGRATION && t.expires_s == 0 && t.patients == 0;
-        const bool plain = !t.bound && t.more_roles == 0;
-        const bool known_role = s->format == 4 ? t.role <= LIVE_OFFICIAL : in_0_3;
+        const struct live_token token = tokens->at[i];
+        const bool in_0_3 =
+            token.role <= LIVE_INTEGRATION && token.expires_s == 0 && token.patients == 0;
+        const bool plain = !token.bound && token.more_roles == 0;
+        const bool known_role = search->format == 4 ? token.role <= LIVE_OFFICIAL : in_0_3;
         const bool has_new_role =
-            (live_token_roles(&t) & (1U << LIVE_CLERK | 1U << LIVE_PROXY)) != 0;
-        if (!has_new_role && (s->format >= 5 || (plain && known_role))) {
-            tokens->at[tokens->count++] = t;
+            (live_token_roles(&token) & (1U << LIVE_CLERK | 1U << LIVE_PROXY)) != 0;
+        if (!has_new_role && (search->format >= 5 || (plain && known_role))) {
+            tokens->at[tokens->count++] = token;
         } else {
-            page_put(&holders, "%s%s (%s)", holders.size == 0 ? "" : ", ", t.id,
-                     t.name[0] == '\0' ? live_role_name(t.role) : t.name);
+            page_put(&holders, "%s%s (%s)", holders.size == 0 ? "" : ", ", token.id,
+                     token.name[0] == '\0' ? live_role_name(token.role) : token.name);
         }
     }
     if (tokens->count == all) {
-        return cut_tokens(s);
+        return cut_tokens(search);
     }
     char *list = page_take(&holders);
     json_auto_t *text =
@@ -350,22 +356,22 @@ find_tokens(const struct loss_search *s)
                        "read their roles or restrictions. Their holders need new ones: %s"),
                      list);
     free(list);
-    TRY(add_loss(s, "tokens", "tokens", all - tokens->count, json_string_value(text)));
-    return cut_tokens(s);
+    TRY(add_loss(search, "tokens", "tokens", all - tokens->count, json_string_value(text)));
+    return cut_tokens(search);
 }
 
 /* Search this node's publication log for a private summary.  The present policy is no guide,
  * because it may have switched to open summaries since. */
 static bool
-has_private_summaries(const struct loss_search *s, const char *network)
+has_private_summaries(const struct loss_search *search, const char *network)
 {
     char origin[ORIGIN_CHARS_MAX + 1];
     struct store_log log;
     struct ledger_entry entry = {.private_summary = false};
-    origin_pub(network, s->config->institution, origin);
-    enum status st = store_log_find(s->now, text_view(origin), &log);
+    origin_pub(network, search->config->institution, origin);
+    enum status st = store_log_find(search->now, text_view(origin), &log);
     for (uint64_t i = 0; st == STATUS_OK && i < log.size && !entry.private_summary; i++) {
-        st = ledger_entry(s->now, log.id, log.size - 1 - i, &entry);
+        st = ledger_entry(search->now, log.id, log.size - 1 - i, &entry);
     }
     /* An entry that cannot be read may be private. */
     return entry.private_summary || st == STATUS_IO || st == STATUS_NO_MEMORY;
@@ -404,44 +410,45 @@ draft_changes_officials(const char *home, const struct charter *charter)
 }
 
 static enum status
-find_in_charter(const struct loss_search *s, const char *network,
+find_in_charter(const struct loss_search *search, const char *network,
                 enum status (*find)(const struct loss_search *, const char *network,
                                     const struct charter *))
 {
     struct charter *charter;
     char reason[CHARTER_REASON_CHARS];
-    enum status st = charter_store_load(s->now, network, &charter, reason);
+    enum status st = charter_store_load(search->now, network, &charter, reason);
     if (st != STATUS_OK) {
         return none_is_fine(st);
     }
-    st = find(s, network, charter);
+    st = find(search, network, charter);
     charter_free(charter);
     return st;
 }
 
 static enum status
-find_policy(const struct loss_search *s, const char *network, const struct charter *charter)
+find_policy(const struct loss_search *search, const char *network,
+            const struct charter *charter)
 {
     struct charter_settings policy;
     charter_settings(charter, &policy);
-    if (policy.private_summaries || has_private_summaries(s, network)) {
+    if (policy.private_summaries || has_private_summaries(search, network)) {
         snprintf(
-            s->error, FILE_ERROR_CHARS,
+            search->error, FILE_ERROR_CHARS,
             _("the network %s has private summaries, which no release before 0.5.0 can read or "
               "serve"),
             network);
         return STATUS_REFUSED;
     }
-    if (charter_next_hosted(charter, s->config->institution, &(size_t){0}) != NULL) {
-        snprintf(s->error, FILE_ERROR_CHARS,
+    if (charter_next_hosted(charter, search->config->institution, &(size_t){0}) != NULL) {
+        snprintf(search->error, FILE_ERROR_CHARS,
                  _("this node hosts clinics in the network %s, whose results an earlier "
                    "release would take for its own"),
                  network);
         return STATUS_REFUSED;
     }
-    if (draft_changes_officials(s->home, charter)) {
+    if (draft_changes_officials(search->home, charter)) {
         snprintf(
-            s->error, FILE_ERROR_CHARS,
+            search->error, FILE_ERROR_CHARS,
             _("a change of officials is open in the network %s, and an earlier release cannot "
               "complete it. First run huren network sign root, or huren network discard root"),
             network);
@@ -450,9 +457,9 @@ find_policy(const struct loss_search *s, const char *network, const struct chart
     const bool restricts_access =
         policy.basis_required || policy.user_required || policy.basis_count > 0;
     TRY(add_loss(
-        s, "access_policy", network, s->format < 4 && restricts_access,
+        search, "access_policy", network, search->format < 4 && restricts_access,
         _("The network's rules on legal basis and named users are neither met nor enforced.")));
-    return add_loss(s, "clinical_table", network, charter_clinical_rows(charter).count > 0,
+    return add_loss(search, "clinical_table", network, charter_clinical_rows(charter).count > 0,
                     _("The network's clinical table is ignored: the earlier release uses its "
                       "own critical limits and plausible ranges."));
 }
@@ -460,26 +467,26 @@ find_policy(const struct loss_search *s, const char *network, const struct chart
 /* Add a loss of this `kind` and `text` for each configured network that has rows in the store's
  * key space `space`. */
 static enum status
-find_rows(const struct loss_search *s, uint8_t space, const char *kind, const char *text)
+find_rows(const struct loss_search *search, uint8_t space, const char *kind, const char *text)
 {
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        const char *network = s->config->networks[i].name;
-        const enum status st = store_kv_any(s->now, space, network);
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        const char *network = search->config->networks[i].name;
+        const enum status st = store_kv_any(search->now, space, network);
         TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
-        TRY(add_loss(s, kind, network, st == STATUS_OK, text));
+        TRY(add_loss(search, kind, network, st == STATUS_OK, text));
     }
     return STATUS_OK;
 }
 
 static enum status
-find_long_ledger(const struct loss_search *s)
+find_long_ledger(const struct loss_search *search)
 {
     enum { LEDGER_BYTES_MAX = 32 * 1024 * 1024 };
     char path[HOME_IO_PATH_CHARS];
     struct file_seen ledger = {0};
-    TRY(home_io_path(s->home, "findings", path));
+    TRY(home_io_path(search->home, "findings", path));
     (void)file_changed(path, &ledger);
-    return add_loss(s, "findings", "findings", ledger.bytes > LEDGER_BYTES_MAX,
+    return add_loss(search, "findings", "findings", ledger.bytes > LEDGER_BYTES_MAX,
                     _("The earlier release cannot read a ledger of findings over 32 MiB, and "
                       "audits nothing until this file is moved away."));
 }
@@ -487,71 +494,72 @@ find_long_ledger(const struct loss_search *s)
 /* Report the age columns with an unusual heading, because release 0.7.0 recognizes an age
  * column only by its heading. */
 static enum status
-find_age_columns(const struct loss_search *s)
+find_age_columns(const struct loss_search *search)
 {
     struct profiles profiles;
     char error[FILE_ERROR_CHARS];
     size_t count = 0;
-    const bool is_read = profiles_read(s->home, &profiles, error) == STATUS_OK;
+    const bool is_read = profiles_read(search->home, &profiles, error) == STATUS_OK;
     for (size_t i = 0; is_read && i < profiles.count; i++) {
         for (size_t k = 0; k < profiles.at[i]->column_count; k++) {
-            const struct profile_column *c = &profiles.at[i]->columns[k];
-            const bool is_age = c->field == FIELD_AGE || c->field == FIELD_AGE_UNIT;
-            count += is_age && field_of_age(text_view(c->heading)) != c->field;
+            const struct profile_column *column = &profiles.at[i]->columns[k];
+            const bool is_age = column->field == FIELD_AGE || column->field == FIELD_AGE_UNIT;
+            count += is_age && field_of_age(text_view(column->heading)) != column->field;
         }
     }
     profiles_free(&profiles);
     return add_loss(
-        s, "age_columns", PROFILES_FILE, count,
+        search, "age_columns", PROFILES_FILE, count,
         _("Columns of ages with an unusual heading no longer check the ID number."));
 }
 
 static enum status
-find_losses_since_0_7(const struct loss_search *s)
+find_losses_since_0_7(const struct loss_search *search)
 {
     char path[HOME_IO_PATH_CHARS];
     struct page map = {0};
-    const size_t rows = codemap_rows_retire(s->home, &map);
+    const size_t rows = codemap_rows_retire(search->home, &map);
     free(map.bytes);
     TRY(add_loss(
-        s, "code_map", "codemap.csv", rows,
+        search, "code_map", "codemap.csv", rows,
         _("Rows that teach a word become comments, and an examination with several items "
           "keeps only the first. After the next update, delete the # before these rows.")));
-    TRY(home_io_path(s->home, "dictionary.csv", path));
+    TRY(home_io_path(search->home, "dictionary.csv", path));
     TRY(add_loss(
-        s, "dictionary", "dictionary.csv", access(path, F_OK) == 0,
+        search, "dictionary", "dictionary.csv", access(path, F_OK) == 0,
         _("The open questions of the order dictionary are no longer shown. Its answers "
           "stay in the code map.")));
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        const char *network = s->config->networks[i].name;
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        const char *network = search->config->networks[i].name;
         bool any;
-        TRY(recall_row_any(s->now, network, RECALL_ALL,
+        TRY(recall_row_any(search->now, network, RECALL_ALL,
                            (struct recall_row){.kind = RECALL_REISSUED}, &any));
         TRY(add_loss(
-            s, "reissues", network, any,
+            search, "reissues", network, any,
             _("A report that was withdrawn and issued again may be recalled only as "
               "withdrawn, without its new value. Let physicians read their recalls first.")));
     }
-    return find_age_columns(s);
+    return find_age_columns(search);
 }
 
 static enum status
-find_territories(const struct loss_search *s, const char *network, const struct charter *c)
+find_territories(const struct loss_search *search, const char *network,
+                 const struct charter *charter)
 {
-    const Hr__MemberRow *us = charter_member(c, s->config->institution);
+    const Hr__MemberRow *us = charter_member(charter, search->config->institution);
     const bool is_authority = us != NULL && charter_has_role(us, "authority");
     size_t count = 0;
-    for (size_t i = 0; is_authority && i < charter_member_count(c); i++) {
-        count += charter_member_at(c, i)->oversees[0] != '\0';
+    for (size_t i = 0; is_authority && i < charter_member_count(charter); i++) {
+        count += charter_member_at(charter, i)->oversees[0] != '\0';
     }
     return add_loss(
-        s, "territories", network, count,
+        search, "territories", network, count,
         _("Release 0.8.0 drops the auditors' territories with its next change or renewal of "
           "the members. Every auditor then gets the logs and samples of all hospitals."));
 }
 
 static enum status
-find_erasures_elsewhere(const struct loss_search *s, const char *network)
+find_erasures_elsewhere(const struct loss_search *search, const char *network)
 {
     uint8_t person[HANDLE_BYTES] = {0};
     size_t count = 0;
@@ -560,79 +568,80 @@ find_erasures_elsewhere(const struct loss_search *s, const char *network)
         struct pb_box box;
         Hr__ErasedPerson *said;
         pb_box_init(&box);
-        st = erased_next(s->now, network, person, &box.arena, &said);
+        st = erased_next(search->now, network, person, &box.arena, &said);
         count += st == STATUS_OK && said->bars_only && !erased_is_lifted(said);
         pb_close(&box);
     }
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     return add_loss(
-        s, "erased_elsewhere", network, count,
+        search, "erased_elsewhere", network, count,
         _("After a restore or a correction, release 0.8.0 also deletes this network's results "
           "of patients who were erased only in another network."));
 }
 
 static enum status
-find_item_lists(const struct loss_search *s)
+find_item_lists(const struct loss_search *search)
 {
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        const char *network = s->config->networks[i].name;
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        const char *network = search->config->networks[i].name;
         char path[FILE_PATH_CHARS_MAX];
-        snprintf(path, sizeof path, "%s/drafts/%s.derived", s->home, network);
-        TRY(add_loss(s, "local_list", network, access(path, F_OK) == 0,
+        snprintf(path, sizeof path, "%s/drafts/%s.derived", search->home, network);
+        TRY(add_loss(search, "local_list", network, access(path, F_OK) == 0,
                      _("Release 0.8.0 would publish the draft of a local list without its "
                        "rules. Publish or discard that draft first.")));
     }
     size_t lists = 0;
-    struct cursor c = cursor_under(s->now, SPACE_PACKS, "", text_view(""));
-    while (cursor_next(&c) && c.name.count == HASH_BYTES) {
+    struct cursor cursor = cursor_under(search->now, SPACE_PACKS, "", text_view(""));
+    while (cursor_next(&cursor) && cursor.name.count == HASH_BYTES) {
         struct hash address;
         struct pack_header header;
         struct view lines;
-        memcpy(address.bytes, c.name.bytes, HASH_BYTES);
-        lists += store_blob_get(s->now, &address, &lines) == STATUS_OK &&
+        memcpy(address.bytes, cursor.name.bytes, HASH_BYTES);
+        lists += store_blob_get(search->now, &address, &lines) == STATUS_OK &&
                  pack_header_decode(lines, &header) == STATUS_OK && header.annex;
     }
-    TRY(c.status);
-    return add_loss(s, "item_lists", s->config->institution, lists >= ANNEXES_OF_0_8_MAX,
+    TRY(cursor.status);
+    return add_loss(search, "item_lists", search->config->institution,
+                    lists >= ANNEXES_OF_0_8_MAX,
                     _("Release 0.8.0 holds only 64 item lists, so this node could publish no "
                       "further one."));
 }
 
 static enum status
-find_losses_since_0_8(const struct loss_search *s)
+find_losses_since_0_8(const struct loss_search *search)
 {
-    TRY(find_item_lists(s));
-    TRY(add_loss(s, "setting", "publish_to", s->config->publish_to_count > 0,
+    TRY(find_item_lists(search));
+    TRY(add_loss(search, "setting", "publish_to", search->config->publish_to_count > 0,
                  _("The earlier release does not start until this setting is removed from "
                    "config.yaml.")));
     TRY(find_rows(
-        s, SPACE_OUTBOX, "outbox",
+        search, SPACE_OUTBOX, "outbox",
         _("The earlier release does not publish the reports, corrections and opt-outs that "
           "wait for this network.")));
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        TRY(find_in_charter(s, s->config->networks[i].name, find_territories));
-        TRY(find_erasures_elsewhere(s, s->config->networks[i].name));
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        TRY(find_in_charter(search, search->config->networks[i].name, find_territories));
+        TRY(find_erasures_elsewhere(search, search->config->networks[i].name));
     }
     return STATUS_OK;
 }
 
 static enum status
-find_deleted_networks(const struct loss_search *s)
+find_deleted_networks(const struct loss_search *search)
 {
     struct store_log log = {.origin = text_view("")};
     enum status st;
-    while ((st = store_log_next(s->now, log.origin, &log)) == STATUS_OK) {
-        struct origin o;
+    while ((st = store_log_next(search->now, log.origin, &log)) == STATUS_OK) {
+        struct origin origin;
         const bool is_ours = origin_is_pub(log.origin) &&
-                             origin_parse(log.origin, &o) == STATUS_OK &&
-                             strcmp(o.institution, s->config->institution) == 0;
-        if (!is_ours || config_network(s->config, o.network) != NULL) {
+                             origin_parse(log.origin, &origin) == STATUS_OK &&
+                             strcmp(origin.institution, search->config->institution) == 0;
+        if (!is_ours || config_network(search->config, origin.network) != NULL) {
             continue;
         }
         const bool has_requests =
-            store_kv_any(s->now, SPACE_OPT_OUT, o.network) != STATUS_NOT_FOUND ||
-            store_kv_any(s->now, SPACE_ERASED, o.network) != STATUS_NOT_FOUND;
-        TRY(add_loss(s, "deleted_network", o.network, has_requests,
+            store_kv_any(search->now, SPACE_OPT_OUT, origin.network) != STATUS_NOT_FOUND ||
+            store_kv_any(search->now, SPACE_ERASED, origin.network) != STATUS_NOT_FOUND;
+        TRY(add_loss(search, "deleted_network", origin.network, has_requests,
                      _("The earlier release ignores the opt-outs and erasures of this network, "
                        "which config.yaml no longer names, and may publish those patients "
                        "again. Repeat them first.")));
@@ -641,102 +650,104 @@ find_deleted_networks(const struct loss_search *s)
 }
 
 static enum status
-find_losses_since_0_9(const struct loss_search *s)
+find_losses_since_0_9(const struct loss_search *search)
 {
-    TRY(add_loss(s, "setting", "audit_export_when", s->config->exports_at_closing,
+    TRY(add_loss(search, "setting", "audit_export_when", search->config->exports_at_closing,
                  _("The earlier release does not start until this setting is removed from "
                    "config.yaml.")));
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        const char *network = s->config->networks[i].name;
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        const char *network = search->config->networks[i].name;
         bool any;
-        TRY(opted_out_any_ending(s->now, network, &any));
-        TRY(add_loss(s, "opt_ins", network, any,
+        TRY(opted_out_any_ending(search->now, network, &any));
+        TRY(add_loss(search, "opt_ins", network, any,
                      _("Patients whose opt-in waits for this network stay opted out. Repeat "
                        "huren optout in once it can publish.")));
     }
-    return find_deleted_networks(s);
+    return find_deleted_networks(search);
 }
 
 /* Clinics have had a page since format 6. */
 static enum status
-find_saved_reports(const struct loss_search *s)
+find_saved_reports(const struct loss_search *search)
 {
-    if (s->format < 6 || s->format >= 13 || s->config->backup.target[0] == '\0') {
+    if (search->format < 6 || search->format >= 13 ||
+        search->config->backup.target[0] == '\0') {
         return STATUS_OK;
     }
-    return find_rows(s, SPACE_WORKLIST, "saved_reports",
+    return find_rows(search, SPACE_WORKLIST, "saved_reports",
                      _("The earlier release saves typed reports only with each backup. Their "
                        "copy in the backup target is deleted."));
 }
 
 enum status
-losses_find(const struct loss_search *s)
+losses_find(const struct loss_search *search)
 {
-    TRY(find_saved_reports(s));
-    if (s->format >= 10) {
+    TRY(find_saved_reports(search));
+    if (search->format >= 10) {
         return STATUS_OK;
     }
-    TRY(find_losses_since_0_9(s));
-    if (s->format >= 9) {
+    TRY(find_losses_since_0_9(search));
+    if (search->format >= 9) {
         return STATUS_OK;
     }
-    TRY(find_losses_since_0_8(s));
-    if (s->format >= 8) {
+    TRY(find_losses_since_0_8(search));
+    if (search->format >= 8) {
         return STATUS_OK;
     }
-    TRY(find_losses_since_0_7(s));
-    if (s->format >= 7) {
+    TRY(find_losses_since_0_7(search));
+    if (search->format >= 7) {
         return STATUS_OK;
     }
-    TRY(find_rows(s, SPACE_STAND_INS, "stand_ins",
+    TRY(find_rows(search, SPACE_STAND_INS, "stand_ins",
                   _("Other hospitals are no longer told that reports wait here: their "
                     "stand-ins are withdrawn.")));
-    TRY(find_removed_sources(s));
-    TRY(find_rows(s, SPACE_CRITICAL, "telephone",
+    TRY(find_removed_sources(search));
+    TRY(find_rows(search, SPACE_CRITICAL, "telephone",
                   _("Tasks to telephone about a changed critical value are no longer shown. "
                     "Finish any that huren recall list has first.")));
-    if (s->format >= 6) {
-        TRY(find_tokens(s));
-        return find_sources(s);
+    if (search->format >= 6) {
+        TRY(find_tokens(search));
+        return find_sources(search);
     }
-    if (s->before == NULL) {
+    if (search->before == NULL) {
         TRY(find_rows(
-            s, SPACE_WORKLIST, "worklists",
+            search, SPACE_WORKLIST, "worklists",
             _("The earlier release has no page for clinics, so it neither publishes nor erases "
               "the reports on that page. Let clinics publish what waits there first.")));
     }
-    TRY(find_rows(s, SPACE_CLAIMS, "channels",
+    TRY(find_rows(search, SPACE_CLAIMS, "channels",
                   _("A database no longer corrects or withdraws the reports that another "
                     "channel brought first.")));
-    TRY(find_long_ledger(s));
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        const char *network = s->config->networks[i].name;
+    TRY(find_long_ledger(search));
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        const char *network = search->config->networks[i].name;
         TRY(add_loss(
-            s, "paused_sources", network, settings_admit(s->now, network, NULL) != STATUS_OK,
+            search, "paused_sources", network,
+            settings_admit(search->now, network, NULL) != STATUS_OK,
             _("Input that a restore has paused is read again, with its outdated settings.")));
     }
-    if (s->format >= 5) {
-        TRY(find_tokens(s));
-        return find_sources(s);
+    if (search->format >= 5) {
+        TRY(find_tokens(search));
+        return find_sources(search);
     }
-    for (size_t i = 0; i < s->config->network_count; i++) {
-        const char *network = s->config->networks[i].name;
+    for (size_t i = 0; i < search->config->network_count; i++) {
+        const char *network = search->config->networks[i].name;
         bool unreadable;
-        if (s->before != NULL) {
-            TRY(find_decisions(s, network));
+        if (search->before != NULL) {
+            TRY(find_decisions(search, network));
         }
-        TRY(find_in_charter(s, network, find_policy));
-        TRY(find_network_keys(s, network));
-        TRY(rebuild_is_incomplete(s->now, network, &unreadable));
-        TRY(add_loss(s, "journal", network, unreadable,
+        TRY(find_in_charter(search, network, find_policy));
+        TRY(find_network_keys(search, network));
+        TRY(rebuild_is_incomplete(search->now, network, &unreadable));
+        TRY(add_loss(search, "journal", network, unreadable,
                      _("Results are shared again, although the opt-outs under the lost seed "
                        "have not been repeated.")));
     }
-    if (s->before != NULL) {
-        TRY(find_entries(s));
+    if (search->before != NULL) {
+        TRY(find_entries(search));
     }
-    TRY(find_attachments(s));
-    TRY(find_settings(s));
-    TRY(find_tokens(s));
-    return find_sources(s);
+    TRY(find_attachments(search));
+    TRY(find_settings(search));
+    TRY(find_tokens(search));
+    return find_sources(search);
 }

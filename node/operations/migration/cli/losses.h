@@ -23,8 +23,8 @@ struct loss_search {
     char *error;    /* a buffer of FILE_ERROR_CHARS, which may stay empty on failure */
 };
 
-/* Append to s->losses what a rollback to s->format would lose.  After a failure the list is
- * incomplete. */
-MUST_USE enum status losses_find(const struct loss_search *s);
+/* Append to search->losses what a rollback to search->format would lose.  After a failure the
+ * list is incomplete. */
+MUST_USE enum status losses_find(const struct loss_search *search);
 
 #endif

@@ -17,15 +17,15 @@ enum { SLICE_ENTRIES = 8192, SLICE_BYTES = SLICE_ENTRIES * 1024 };
 static enum status
 split_group(struct store_txn *txn, const char *network)
 {
-    struct outcome_group g;
-    TRY(outcomes_take(txn, network, &g));
+    struct outcome_group group;
+    TRY(outcomes_take(txn, network, &group));
     for (size_t i = 0; i < OUTCOME_GROUP_ENTRIES; i++) {
         const struct recall_row row = {.kind = RECALL_OUTCOME,
-                                       .exch_log = g.log,
-                                       .exch = g.first + i,
-                                       .by = g.at[i].by,
-                                       .at_ms = g.at[i].at_ms,
-                                       .what = g.at[i].what};
+                                       .exch_log = group.log,
+                                       .exch = group.first + i,
+                                       .by = group.at[i].by,
+                                       .at_ms = group.at[i].at_ms,
+                                       .what = group.at[i].what};
         TRY(row.what != 0 ? recall_row_put(txn, network, &row) : STATUS_OK);
     }
     return STATUS_OK;
@@ -93,13 +93,14 @@ split_logs(struct store *store, const uint8_t seed[KEY_BYTES])
     struct store_log log;
     enum status st;
     while ((st = next_log(store, origin, &log)) == STATUS_OK) {
-        struct origin o;
+        struct origin parsed;
         uint8_t key[KEY_BYTES];
         if ((log.flags & STORE_LOG_OWN) == 0 ||
-            origin_parse(text_view(origin), &o) != STATUS_OK || o.log != ORIGIN_EXCH) {
+            origin_parse(text_view(origin), &parsed) != STATUS_OK ||
+            parsed.log != ORIGIN_EXCH) {
             continue;
         }
-        keys_ledger(seed, o.network, key);
+        keys_ledger(seed, parsed.network, key);
         st = split_log(store, key, &log);
         sodium_memzero(key, sizeof key);
         TRY(st);

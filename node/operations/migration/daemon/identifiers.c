@@ -8,17 +8,17 @@
 #include "store/log.h"
 
 enum status
-upgrade_identifiers(struct network *n)
+upgrade_identifiers(struct network *network)
 {
     enum { WRITE_BYTES = 65536 };
     struct store_txn *txn;
     struct store_log log = {0};
-    struct meanings m;
-    TRY(copies_gather(n->engine->store, n->name, n->pub.id));
-    TRY(store_begin_write(n->engine->store, STORE_EXCHANGE, WRITE_BYTES, &txn));
-    enum status st = store_log_get(txn, n->pub.id, &log);
-    THEN(st, meanings_read(n, txn, &m));
-    THEN(st, log.size > 0 ? meanings_settle(n, txn, m.edition, true) : STATUS_OK);
+    struct meanings meanings;
+    TRY(copies_gather(network->engine->store, network->name, network->pub.id));
+    TRY(store_begin_write(network->engine->store, STORE_EXCHANGE, WRITE_BYTES, &txn));
+    enum status st = store_log_get(txn, network->pub.id, &log);
+    THEN(st, meanings_read(network, txn, &meanings));
+    THEN(st, log.size > 0 ? meanings_settle(network, txn, meanings.edition, true) : STATUS_OK);
     if (st != STATUS_OK) {
         store_abort(txn);
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;

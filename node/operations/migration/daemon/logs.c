@@ -44,18 +44,18 @@ struct converted {
  * withdrawal directly before it, or an entry with the same report time.  Otherwise it starts a
  * new group. */
 static enum status
-find_group(struct store_txn *txn, const struct converted *c, struct ledger_row *row)
+find_group(struct store_txn *txn, const struct converted *converted, struct ledger_row *row)
 {
     struct ledger_row other;
     enum status st = STATUS_OK;
     row->group = row->leaf;
     if (row->replaces != NO_LEAF) {
-        st = ledger_get(txn, c->id, row->replaces, &other);
+        st = ledger_get(txn, converted->id, row->replaces, &other);
         row->group = st == STATUS_OK ? other.group : row->leaf;
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     for (uint64_t back = 1; st == STATUS_OK && back <= SIBLINGS && back <= row->leaf; back++) {
-        st = ledger_get(txn, c->id, row->leaf - back, &other);
+        st = ledger_get(txn, converted->id, row->leaf - back, &other);
         if (st == STATUS_OK && memcmp(other.handle, row->handle, HANDLE_BYTES) == 0 &&
             (other.what == PUBLISH_WITHDRAW ? back == 1
                                             : other.version.first_s == row->version.first_s)) {
@@ -83,19 +83,19 @@ clear_row(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *any)
 }
 
 static enum status
-convert_row(struct store_txn *txn, const struct converted *c, uint64_t leaf, bool *any)
+convert_row(struct store_txn *txn, const struct converted *converted, uint64_t leaf, bool *any)
 {
     uint8_t k[STORE_SALT_BYTES];
     struct store_own own;
     struct view text;
     struct row1 old;
-    enum status st = store_own_get(txn, c->id, leaf, &own);
+    enum status st = store_own_get(txn, converted->id, leaf, &own);
     if (st != STATUS_OK) {
         /* An entry that peers returned after a restore has no row to convert. */
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     if (!row1_read(own.rank, &old)) {
-        return c->clears ? clear_row(txn, c->id, leaf, any) : STATUS_OK;
+        return converted->clears ? clear_row(txn, converted->id, leaf, any) : STATUS_OK;
     }
     struct ledger_row row = {
         .leaf = leaf,
@@ -107,28 +107,28 @@ convert_row(struct store_txn *txn, const struct converted *c, uint64_t leaf, boo
     memcpy(row.handle, own.report, HANDLE_BYTES);
     memcpy(row.content, own.content, HANDLE_BYTES);
     memcpy(row.person, old.identifier, HANDLE_BYTES);
-    st = store_salt_get(txn, c->id, leaf, k, &text);
+    st = store_salt_get(txn, converted->id, leaf, k, &text);
     sodium_memzero(k, sizeof k);
     row.held = st == STATUS_OK;
-    st = st == STATUS_OK || st == STATUS_NOT_FOUND ? find_group(txn, c, &row) : st;
-    THEN(st, ledger_put_again(txn, c->id, &row));
+    st = st == STATUS_OK || st == STATUS_NOT_FOUND ? find_group(txn, converted, &row) : st;
+    THEN(st, ledger_put_again(txn, converted->id, &row));
     *any = true;
     return st == STATUS_OK && row.replaces != NO_LEAF
-               ? ledger_replace(txn, c->id, row.replaces, leaf)
+               ? ledger_replace(txn, converted->id, row.replaces, leaf)
                : st;
 }
 
 /* Complete the ledger row at `leaf` if it belongs to a restricted report.  This needs no
  * network key, because such a record has its own key in the store. */
 static enum status
-complete_held(struct publisher *p, uint64_t leaf)
+complete_held(struct publisher *publisher, uint64_t leaf)
 {
     struct ledger_row row;
-    enum status st = ledger_get(p->txn, p->log, leaf, &row);
+    enum status st = ledger_get(publisher->txn, publisher->log, leaf, &row);
     st = st == STATUS_OK && row.held && !ledger_is_complete(&row)
-             ? older_complete_row(p, NULL, &row)
+             ? older_complete_row(publisher, NULL, &row)
              : st;
-    publisher_forget(p);
+    publisher_forget(publisher);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
@@ -136,114 +136,117 @@ complete_held(struct publisher *p, uint64_t leaf)
 
 /* Count `entries` as done, and log the percentage at most every SAY_MS. */
 static void
-say_progress(struct upgrade_progress *p, uint64_t entries)
+say_progress(struct upgrade_progress *progress, uint64_t entries)
 {
     int64_t now_ms = net_time_ms();
-    p->done += entries;
-    if (p->total > 0 && timer_every(&p->said_ms, now_ms, SAY_MS)) {
-        engine_say(p->e, "converting the store: %" PRIu64 " %% of %" PRIu64 " entries",
-                   p->done * 100 / p->total, p->total);
+    progress->done += entries;
+    if (progress->total > 0 && timer_every(&progress->said_ms, now_ms, SAY_MS)) {
+        engine_say(progress->engine,
+                   "converting the store: %" PRIu64 " %% of %" PRIu64 " entries",
+                   progress->done * 100 / progress->total, progress->total);
     }
 }
 
-typedef enum status (*step_fn)(struct store_txn *txn, struct converted *c, uint64_t from,
-                               uint64_t to);
+typedef enum status (*step_fn)(struct store_txn *txn, struct converted *converted,
+                               uint64_t from, uint64_t to);
 
 static enum status
-step_rows(struct store_txn *txn, struct converted *c, uint64_t from, uint64_t to)
+step_rows(struct store_txn *txn, struct converted *converted, uint64_t from, uint64_t to)
 {
     enum status st = STATUS_OK;
     bool any = false;
     for (uint64_t i = from; st == STATUS_OK && i < to; i++) {
-        st = convert_row(txn, c, i, &any);
+        st = convert_row(txn, converted, i, &any);
     }
     /* Record that the log may have incomplete rows.  This must be in the same transaction,
      * because a rerun would find these rows converted already. */
     return st == STATUS_OK && any
-               ? store_kv_put_u64(txn, SPACE_OLDER, text_view(c->network->name),
-                                  text_view(c->origin), c->size)
+               ? store_kv_put_u64(txn, SPACE_OLDER, text_view(converted->network->name),
+                                  text_view(converted->origin), converted->size)
                : st;
 }
 
 static enum status
-step_held(struct store_txn *txn, struct converted *c, uint64_t from, uint64_t to)
+step_held(struct store_txn *txn, struct converted *converted, uint64_t from, uint64_t to)
 {
     static const struct network_key none = {0};
-    struct publish_context context = *engine_publish_context(c->network);
-    struct publisher p;
+    struct publish_context context = *engine_publish_context(converted->network);
+    struct publisher publisher;
     /* Use a dummy network key: the real ones come with the charter, and this step needs
      * none. */
     context.network_key = &none;
     context.earlier_count = 0;
-    enum status st = publisher_begin(&p, &context, txn, c->id);
+    enum status st = publisher_begin(&publisher, &context, txn, converted->id);
     for (uint64_t i = from; st == STATUS_OK && i < to; i++) {
-        st = complete_held(&p, i);
+        st = complete_held(&publisher, i);
     }
-    publisher_end(&p);
+    publisher_end(&publisher);
     return st;
 }
 
 static enum status
-step_replaced(struct store_txn *txn, struct converted *c, uint64_t from, uint64_t to)
+step_replaced(struct store_txn *txn, struct converted *converted, uint64_t from, uint64_t to)
 {
     enum { AT_ONCE = 256 };
     struct view entries[AT_ONCE];
     for (size_t got = 1; from < to && got > 0; from += got) {
-        TRY(store_entries_get(txn, c->id, from, AT_ONCE, entries, &got));
-        TRY(replaced_take(txn, c->id, from, entries, got));
+        TRY(store_entries_get(txn, converted->id, from, AT_ONCE, entries, &got));
+        TRY(replaced_take(txn, converted->id, from, entries, got));
     }
     return STATUS_OK;
 }
 
 static enum status
-in_steps(struct converted *c, step_fn step, size_t row_bytes)
+in_steps(struct converted *converted, step_fn step, size_t row_bytes)
 {
-    struct store *s = c->network->engine->store;
+    struct store *store = converted->network->engine->store;
     enum status st = STATUS_OK;
-    for (uint64_t from = 0; st == STATUS_OK && from < c->size; from += STEP_ENTRIES) {
-        uint64_t to = from + STEP_ENTRIES < c->size ? from + STEP_ENTRIES : c->size;
+    for (uint64_t from = 0; st == STATUS_OK && from < converted->size; from += STEP_ENTRIES) {
+        uint64_t to =
+            from + STEP_ENTRIES < converted->size ? from + STEP_ENTRIES : converted->size;
         struct store_txn *txn;
-        TRY(st = store_begin_write(s, STORE_EXCHANGE, (to - from) * row_bytes + 65536, &txn));
-        st = step(txn, c, from, to);
+        TRY(st = store_begin_write(store, STORE_EXCHANGE, (to - from) * row_bytes + 65536,
+                                   &txn));
+        st = step(txn, converted, from, to);
         if (st != STATUS_OK) {
             store_abort(txn);
             return st;
         }
         st = store_commit(txn);
-        say_progress(c->progress, step == step_held ? 0 : to - from);
+        say_progress(converted->progress, step == step_held ? 0 : to - from);
     }
     return st;
 }
 
 static enum status
-convert(struct converted *c, bool own)
+convert(struct converted *converted, bool own)
 {
     if (!own) {
-        return in_steps(c, step_replaced, 16);
+        return in_steps(converted, step_replaced, 16);
     }
-    TRY(in_steps(c, step_rows, ROW_BYTES));
-    return in_steps(c, step_held, 64);
+    TRY(in_steps(converted, step_rows, ROW_BYTES));
+    return in_steps(converted, step_held, 64);
 }
 
 /* ---- all logs ---- */
 
-/* Advance `c` to the next publication log after c->origin in the network `name`, or in any
- * network if `name` is NULL. *own tells whether the log is this node's. */
+/* Advance `converted` to the next publication log after converted->origin in the network
+ * `name`, or in any network if `name` is NULL. *own tells whether the log is this node's. */
 static enum status
-next_log(struct store *s, const char *name, struct converted *c, bool *own)
+next_log(struct store *store, const char *name, struct converted *converted, bool *own)
 {
     struct store_txn *txn;
     struct store_log log;
-    struct origin o;
-    enum status st = store_begin_read(s, &txn);
+    struct origin origin;
+    enum status st = store_begin_read(store, &txn);
     TRY(st);
-    while ((st = store_log_next(txn, text_view(c->origin), &log)) == STATUS_OK) {
-        memset(c->origin, 0, sizeof c->origin);
-        memcpy(c->origin, log.origin.bytes, log.origin.count);
-        if (origin_parse(log.origin, &o) == STATUS_OK && o.log == ORIGIN_PUB &&
-            (name == NULL || strcmp(o.network, name) == 0)) {
-            c->id = log.id;
-            c->size = log.size;
+    while ((st = store_log_next(txn, text_view(converted->origin), &log)) == STATUS_OK) {
+        memset(converted->origin, 0, sizeof converted->origin);
+        memcpy(converted->origin, log.origin.bytes, log.origin.count);
+        if (origin_parse(log.origin, &origin) == STATUS_OK && origin.log == ORIGIN_PUB &&
+            (name == NULL || strcmp(origin.network, name) == 0)) {
+            converted->id = log.id;
+            converted->size = log.size;
             *own = (log.flags & STORE_LOG_OWN) != 0;
             break;
         }
@@ -253,30 +256,32 @@ next_log(struct store *s, const char *name, struct converted *c, bool *own)
 }
 
 enum status
-upgrade_logs(struct network *n, struct upgrade_progress *p)
+upgrade_logs(struct network *network, struct upgrade_progress *progress)
 {
     /* A store of format 2 also reports the number 1, so 1 is treated as 2. */
-    const uint32_t form = store_form(n->engine->store).number;
-    struct converted c = {
-        .network = n, .progress = p, .clears = (form == 1 ? 2 : form) < LEDGER_SINCE};
+    const uint32_t form = store_form(network->engine->store).number;
+    struct converted converted = {.network = network,
+                                  .progress = progress,
+                                  .clears = (form == 1 ? 2 : form) < LEDGER_SINCE};
     enum status st;
     bool own;
-    while ((st = next_log(n->engine->store, n->name, &c, &own)) == STATUS_OK &&
-           (st = convert(&c, own)) == STATUS_OK) {
+    while ((st = next_log(network->engine->store, network->name, &converted, &own)) ==
+               STATUS_OK &&
+           (st = convert(&converted, own)) == STATUS_OK) {
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
 enum status
-upgrade_count(struct engine *e, uint64_t *entries, uint64_t *own)
+upgrade_count(struct engine *engine, uint64_t *entries, uint64_t *own)
 {
-    struct converted c = {.size = 0};
+    struct converted converted = {.size = 0};
     enum status st;
     bool is_own;
     *entries = *own = 0;
-    while ((st = next_log(e->store, NULL, &c, &is_own)) == STATUS_OK) {
-        *entries += c.size;
-        *own += is_own ? c.size : 0;
+    while ((st = next_log(engine->store, NULL, &converted, &is_own)) == STATUS_OK) {
+        *entries += converted.size;
+        *own += is_own ? converted.size : 0;
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

@@ -46,10 +46,10 @@ mib(uint64_t bytes)
 /* Make a copy-on-write clone of the store's data file in the folder `draft`.  Return false if
  * that fails, as on a file system without reflinks. */
 static bool
-clone_store(const struct engine *e, const char *draft)
+clone_store(const struct engine *engine, const char *draft)
 {
     char from[HOME_IO_PATH_CHARS], to[HOME_IO_PATH_CHARS + 16];
-    if (home_io_path(e->path, "store/data.mdb", from) != STATUS_OK) {
+    if (home_io_path(engine->path, "store/data.mdb", from) != STATUS_OK) {
         return false;
     }
     snprintf(to, sizeof to, "%s/data.mdb", draft);
@@ -69,7 +69,7 @@ clone_store(const struct engine *e, const char *draft)
 }
 
 static enum status
-no_room(const struct engine *e, uint64_t needed, uint64_t there, char *error, size_t bytes)
+no_room(const struct engine *engine, uint64_t needed, uint64_t there, char *error, size_t bytes)
 {
     snprintf(
         error, bytes,
@@ -78,36 +78,37 @@ no_room(const struct engine *e, uint64_t needed, uint64_t there, char *error, si
           "%" PRIu64 " MiB on its disk, with the copy that lets you go back, and %" PRIu64
           " MiB are free. Nothing was changed: make room and start again, or go on with the "
           "earlier release"),
-        e->path, mib(needed), mib(there));
+        engine->path, mib(needed), mib(there));
     return STATUS_NO_SPACE;
 }
 
 /* Copy the store to UPGRADE_COPY, if the disk has room for the copy and for the `more` bytes
  * that the conversion needs. */
 static enum status
-make_copy(struct engine *e, uint64_t more, char *error, size_t error_bytes)
+make_copy(struct engine *engine, uint64_t more, char *error, size_t error_bytes)
 {
     char draft[HOME_IO_PATH_CHARS], copy[HOME_IO_PATH_CHARS];
     struct store_room room;
-    enum status st = home_io_path(e->path, DRAFT, draft);
+    enum status st = home_io_path(engine->path, DRAFT, draft);
     TRY(st);
-    TRY(st = home_io_path(e->path, UPGRADE_COPY, copy));
-    TRY(st = store_room(e->store, &room));
+    TRY(st = home_io_path(engine->path, UPGRADE_COPY, copy));
+    TRY(st = store_room(engine->store, &room));
     upgrade_drop_copy(draft);
     if (room.disk_free_bytes < more) {
-        return no_room(e, more, room.disk_free_bytes, error, error_bytes);
+        return no_room(engine, more, room.disk_free_bytes, error, error_bytes);
     }
     if (mkdir(draft, 0700) != 0) {
         return file_trouble(errno, _("make folder"), draft, error);
     }
-    if (!clone_store(e, draft)) {
+    if (!clone_store(engine, draft)) {
         if (room.disk_free_bytes < more + room.used_bytes) {
             (void)rmdir(draft);
-            return no_room(e, more + room.used_bytes, room.disk_free_bytes, error, error_bytes);
+            return no_room(engine, more + room.used_bytes, room.disk_free_bytes, error,
+                           error_bytes);
         }
-        engine_say(e, "copying the store, %" PRIu64 " MiB, to %.300s; about %" PRIu64 " s",
+        engine_say(engine, "copying the store, %" PRIu64 " MiB, to %.300s; about %" PRIu64 " s",
                    mib(room.used_bytes), copy, room.used_bytes / COPY_BYTES_S + 1);
-        st = store_copy(e->store, draft);
+        st = store_copy(engine->store, draft);
     }
     if (st == STATUS_OK) {
         upgrade_drop_copy(copy);
@@ -125,16 +126,17 @@ make_copy(struct engine *e, uint64_t more, char *error, size_t error_bytes)
  * opt-outs or erasures.  These are stored as keyed hashes, so only the operator can apply them
  * to another network's results. */
 static enum status
-note_requests_apart(const struct engine *e, struct store_txn *txn)
+note_requests_apart(const struct engine *engine, struct store_txn *txn)
 {
     size_t published = 0;
     bool has_requests = false;
-    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+    for (const struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
         struct store_log log = {0};
-        TRY(none_is_fine(store_log_get(txn, n->pub.id, &log)));
+        TRY(none_is_fine(store_log_get(txn, network->pub.id, &log)));
         published += log.size > 0;
-        has_requests |= store_kv_any(txn, SPACE_OPT_OUT, n->name) != STATUS_NOT_FOUND ||
-                        store_kv_any(txn, SPACE_ERASED, n->name) != STATUS_NOT_FOUND;
+        has_requests |= store_kv_any(txn, SPACE_OPT_OUT, network->name) != STATUS_NOT_FOUND ||
+                        store_kv_any(txn, SPACE_ERASED, network->name) != STATUS_NOT_FOUND;
     }
     if (published < 2 || !has_requests) {
         return STATUS_OK;
@@ -145,40 +147,43 @@ note_requests_apart(const struct engine *e, struct store_txn *txn)
 /* Record in the store that the conversion has begun (`converting`) or is done.  In the latter
  * case, the last conversion steps run in the same transaction. */
 static enum status
-put_form(struct engine *e, bool converting)
+put_form(struct engine *engine, bool converting)
 {
     struct store_txn *txn;
-    enum status st = store_begin_write(e->store, STORE_EXCHANGE, 65536, &txn);
+    enum status st = store_begin_write(engine->store, STORE_EXCHANGE, 65536, &txn);
     TRY(st);
-    for (size_t i = 0; st == STATUS_OK && !converting && i < e->network_count; i++) {
-        st = store_form(e->store).number < ROWS_SINCE ? upgrade_values(&e->networks[i], txn)
-                                                      : st;
+    for (size_t i = 0; st == STATUS_OK && !converting && i < engine->network_count; i++) {
+        st = store_form(engine->store).number < ROWS_SINCE
+                 ? upgrade_values(&engine->networks[i], txn)
+                 : st;
     }
-    for (size_t i = 0; !converting && store_form(e->store).number < 7 && i < e->network_count;
+    for (size_t i = 0;
+         !converting && store_form(engine->store).number < 7 && i < engine->network_count;
          i++) {
-        THEN(st, channels_keep_senders(txn, e->networks[i].name));
+        THEN(st, channels_keep_senders(txn, engine->networks[i].name));
     }
-    if (!converting && store_form(e->store).number < 9) {
-        THEN(st, note_requests_apart(e, txn));
+    if (!converting && store_form(engine->store).number < 9) {
+        THEN(st, note_requests_apart(engine, txn));
     }
     THEN(st, store_form_put(txn, converting));
     return store_finish(txn, st);
 }
 
 static enum status
-convert_all(struct engine *e, uint64_t entries)
+convert_all(struct engine *engine, uint64_t entries)
 {
-    engine_say(e, "converting %" PRIu64 " entries; about %" PRIu64 " s", entries,
+    engine_say(engine, "converting %" PRIu64 " entries; about %" PRIu64 " s", entries,
                entries / ENTRIES_S + 1);
-    struct upgrade_progress progress = {.e = e, .total = entries, .said_ms = net_time_ms()};
+    struct upgrade_progress progress = {
+        .engine = engine, .total = entries, .said_ms = net_time_ms()};
     enum status st = STATUS_OK;
     /* Finish indexing first, because only indexed rows can be renamed. */
     while (st == STATUS_OK) {
-        st = store_index_some(e->store, UINT64_MAX);
+        st = store_index_some(engine->store, UINT64_MAX);
     }
     st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    for (size_t i = 0; st == STATUS_OK && i < e->network_count; i++) {
-        st = upgrade_logs(&e->networks[i], &progress);
+    for (size_t i = 0; st == STATUS_OK && i < engine->network_count; i++) {
+        st = upgrade_logs(&engine->networks[i], &progress);
     }
     return st;
 }
@@ -191,34 +196,34 @@ say_on_stderr(enum log_level level, const char *line)
 }
 
 static enum status
-upgrade(struct engine *e, const struct store_form *form, char *error, size_t error_bytes)
+upgrade(struct engine *engine, const struct store_form *form, char *error, size_t error_bytes)
 {
     char copy[HOME_IO_PATH_CHARS];
     uint64_t entries = 0, own = 0;
     const bool converts = form->number < ROWS_SINCE;
-    TRY(home_io_path(e->path, UPGRADE_COPY, copy));
-    TRY(converts ? upgrade_count(e, &entries, &own) : STATUS_OK);
+    TRY(home_io_path(engine->path, UPGRADE_COPY, copy));
+    TRY(converts ? upgrade_count(engine, &entries, &own) : STATUS_OK);
     if (form->converting) {
-        engine_say(e,
+        engine_say(engine,
                    "the conversion of this data directory to version %d of its store goes on",
                    FORMAT_HOME);
     } else {
-        engine_say(e,
+        engine_say(engine,
                    "this data directory was written by an earlier release; its store is "
                    "converted to version %d",
                    FORMAT_HOME);
-        TRY(make_copy(e, own * ENTRY_BYTES + SPARE_BYTES, error, error_bytes));
+        TRY(make_copy(engine, own * ENTRY_BYTES + SPARE_BYTES, error, error_bytes));
     }
 
-    enum status st = put_form(e, true);
-    THEN(st, converts ? convert_all(e, entries) : STATUS_OK);
-    for (size_t i = 0; form->number < 7 && i < e->network_count; i++) {
-        THEN(st, upgrade_identifiers(&e->networks[i]));
+    enum status st = put_form(engine, true);
+    THEN(st, converts ? convert_all(engine, entries) : STATUS_OK);
+    for (size_t i = 0; form->number < 7 && i < engine->network_count; i++) {
+        THEN(st, upgrade_identifiers(&engine->networks[i]));
     }
-    THEN(st, put_form(e, false));
+    THEN(st, put_form(engine, false));
     if (st == STATUS_OK) {
         engine_say(
-            e,
+            engine,
             "the store is converted; as it was before, it lies in %.300s (huren help upgrade)",
             copy);
     } else if (st == STATUS_NO_SPACE) {
@@ -226,12 +231,12 @@ upgrade(struct engine *e, const struct store_form *form, char *error, size_t err
                  _("the conversion of the data directory %s has stopped: its disk is full. "
                    "Make room and "
                    "start again; it goes on where it was"),
-                 e->path);
+                 engine->path);
     }
     return st;
 }
 
-/* Convert the newly opened store of `e`, if an earlier release wrote it.
+/* Convert the newly opened store of `engine`, if an earlier release wrote it.
  *
  * The store is first copied for a rollback, and then converted in place.  The next start
  * resumes an interrupted conversion.  Earlier releases refuse the store once the conversion has
@@ -241,22 +246,23 @@ upgrade(struct engine *e, const struct store_form *form, char *error, size_t err
  * initial check finds too little disk space, the status is STATUS_NO_SPACE and the store is
  * unchanged. */
 static enum status
-upgrade_home(struct engine *e, char *error, size_t error_bytes)
+upgrade_home(struct engine *engine, char *error, size_t error_bytes)
 {
-    const struct store_form form = store_form(e->store);
-    log_writer *say = e->say;
+    const struct store_form form = store_form(engine->store);
+    log_writer *say = engine->say;
     if (form.number == FORMAT_HOME && !form.converting) {
         return STATUS_OK;
     }
-    e->say = say == NULL ? say_on_stderr : say;
-    home_io_converts(e->home, true);
-    enum status st = upgrade(e, &form, error, error_bytes);
-    home_io_converts(e->home, false);
-    e->say = say;
+    engine->say = say == NULL ? say_on_stderr : say;
+    home_io_converts(engine->home, true);
+    enum status st = upgrade(engine, &form, error, error_bytes);
+    home_io_converts(engine->home, false);
+    engine->say = say;
 
     char why[ENGINE_ROOM_CHARS];
     if (st != STATUS_OK && error[0] == '\0') {
-        snprintf(error, error_bytes, _("opening %s: %s"), e->path, engine_why(e, st, why));
+        snprintf(error, error_bytes, _("opening %s: %s"), engine->path,
+                 engine_why(engine, st, why));
     }
     return st;
 }

@@ -22,17 +22,17 @@ struct founding {
     } packs[FOUNDING_PACKS_MAX];
 };
 
-/* Add to `f` the built-in rule packs whose territory overlaps the region.  They apply from the
- * day `since`.  If that is NULL, a pack applies from its own start date, or else from 1 January
- * after the year in its id, but then no later than today.  Return false after printing an
- * error. */
-MUST_USE bool founding_find_packs(struct cli *cli, struct founding *f, const char *region,
-                                  const char *since);
+/* Add to `founding` the built-in rule packs whose territory overlaps the region.  They apply
+ * from the day `since`.  If that is NULL, a pack applies from its own start date, or else from
+ * 1 January after the year in its id, but then no later than today.  Return false after
+ * printing an error. */
+MUST_USE bool founding_find_packs(struct cli *cli, struct founding *founding,
+                                  const char *region, const char *since);
 
 /* Build, sign and adopt the charter documents.  The authority is the only member, with the keys
  * in the join file `join_path`, and nobody has a quality assessment yet.  Return false after
  * printing an error. */
-MUST_USE bool founding_adopt(struct cli *cli, struct founding *f, struct signers *all,
+MUST_USE bool founding_adopt(struct cli *cli, struct founding *founding, struct signers *all,
                              const char *join_path);
 
 #endif

@@ -26,23 +26,25 @@ struct authority {
 };
 
 static bool
-authority_open(struct cli *cli, const char *given, struct authority *a)
+authority_open(struct cli *cli, const char *given, struct authority *authority)
 {
     char network[NETWORK_CHARS_MAX + 1], error[ENROL_ERROR_CHARS] = "";
     struct config *config = NULL;
-    struct beside b;
-    *a = (struct authority){0};
-    if (!charter_beside(cli, given, &b, network)) {
+    struct beside beside;
+    *authority = (struct authority){0};
+    if (!charter_beside(cli, given, &beside, network)) {
         return false;
     }
-    enum status st = charter_store_load(b.txn, network, &a->charter, error);
-    beside_close(&b);
+    enum status st = charter_store_load(beside.txn, network, &authority->charter, error);
+    beside_close(&beside);
     THEN(st, config_read(cli->home, &config, error, sizeof error));
     if (st == STATUS_OK) {
-        snprintf(a->institution, sizeof a->institution, "%s", config->institution);
-        const Hr__MemberRow *own = charter_member(a->charter, a->institution);
-        a->region = own != NULL ? own->territory : "";
-        st = enrol_list(cli->home, a->charter, time(NULL), &a->records, &a->count, error);
+        snprintf(authority->institution, sizeof authority->institution, "%s",
+                 config->institution);
+        const Hr__MemberRow *own = charter_member(authority->charter, authority->institution);
+        authority->region = own != NULL ? own->territory : "";
+        st = enrol_list(cli->home, authority->charter, time(NULL), &authority->records,
+                        &authority->count, error);
     }
     config_free(config);
     if (st != STATUS_OK) {
@@ -52,10 +54,10 @@ authority_open(struct cli *cli, const char *given, struct authority *a)
 }
 
 static void
-authority_close(struct authority *a)
+authority_close(struct authority *authority)
 {
-    free(a->records);
-    charter_free(a->charter);
+    free(authority->records);
+    charter_free(authority->charter);
 }
 
 /* ---- lists of hospitals ---------------------------------------------------- */
@@ -84,10 +86,10 @@ invite_read(struct cli *cli, const char *path, const struct cli_values *means,
 }
 
 static bool
-is_taken(const char *code, const struct hospitals *list, const struct charter *c,
+is_taken(const char *code, const struct hospitals *list, const struct charter *charter,
          const struct enrol_record *taken, size_t taken_count)
 {
-    bool found = c != NULL && charter_member(c, code) != NULL;
+    bool found = charter != NULL && charter_member(charter, code) != NULL;
     for (size_t i = 0; !found && i < list->count; i++) {
         found = strcmp(list->at[i].institution, code) == 0;
     }
@@ -98,19 +100,20 @@ is_taken(const char *code, const struct hospitals *list, const struct charter *c
 }
 
 size_t
-invite_number(struct hospitals *list, const char *region, const struct charter *c,
+invite_number(struct hospitals *list, const char *region, const struct charter *charter,
               const struct enrol_record *taken, size_t taken_count)
 {
     size_t numbered = 0, next = 1;
-    for (struct enrol_hospital *h = list->at; h < list->at + list->count; h++) {
+    for (struct enrol_hospital *hospital = list->at; hospital < list->at + list->count;
+         hospital++) {
         char code[INSTITUTION_CHARS_MAX + 1];
-        if (h->institution[0] != '\0') {
+        if (hospital->institution[0] != '\0') {
             continue;
         }
         do {
             snprintf(code, sizeof code, "%.6s%03zu", region, next++);
-        } while (is_taken(code, list, c, taken, taken_count));
-        strcpy(h->institution, code);
+        } while (is_taken(code, list, charter, taken, taken_count));
+        strcpy(hospital->institution, code);
         numbered++;
     }
     return numbered;
@@ -127,18 +130,18 @@ word(const char *ours)
 }
 
 static bool
-is_hospital(const struct enrol_hospital *h)
+is_hospital(const struct enrol_hospital *hospital)
 {
-    return h->roles[0] == '\0' || strstr(h->roles, "hospital") != NULL;
+    return hospital->roles[0] == '\0' || strstr(hospital->roles, "hospital") != NULL;
 }
 
 /* Return whether a hospital needs a territory of its own, because the default, the network's
  * `region`, is a whole province.  A hosted clinic takes its host's territory. */
 static bool
-lacks_city(const struct enrol_hospital *h, const char *region)
+lacks_city(const struct enrol_hospital *hospital, const char *region)
 {
-    return is_hospital(h) && h->host[0] == '\0' && h->territory[0] == '\0' &&
-           territory_is_province(region);
+    return is_hospital(hospital) && hospital->host[0] == '\0' &&
+           hospital->territory[0] == '\0' && territory_is_province(region);
 }
 
 void
@@ -146,21 +149,23 @@ invite_show(struct cli *cli, const struct hospitals *list, const char *region, s
             bool is_short)
 {
     size_t unknown = 0, unreachable = 0, cityless = 0;
-    for (const struct enrol_hospital *h = list->at; h < list->at + list->count; h++) {
-        const char *level = word(h->level), *ownership = word(h->ownership);
-        const bool is_unknown = is_hospital(h) && (level[0] == '?' || ownership[0] == '?');
+    for (const struct enrol_hospital *hospital = list->at; hospital < list->at + list->count;
+         hospital++) {
+        const char *level = word(hospital->level), *ownership = word(hospital->ownership);
+        const bool is_unknown =
+            is_hospital(hospital) && (level[0] == '?' || ownership[0] == '?');
         unknown += is_unknown;
-        cityless += lacks_city(h, region);
-        unreachable += h->telephone[0] == '\0' && h->host[0] == '\0';
-        const bool is_routine = numbered == 0 && !is_unknown && !lacks_city(h, region);
+        cityless += lacks_city(hospital, region);
+        unreachable += hospital->telephone[0] == '\0' && hospital->host[0] == '\0';
+        const bool is_routine = numbered == 0 && !is_unknown && !lacks_city(hospital, region);
         if (cli->json || (is_short && is_routine)) {
             continue;
         }
 
-        fprintf(cli->out, "  %s  %s  %s, %s  %s\n", h->institution, h->name, level, ownership,
-                h->telephone);
-        if (h->host[0] != '\0') {
-            cli_print(cli, "      hosted by %s\n", h->host);
+        fprintf(cli->out, "  %s  %s  %s, %s  %s\n", hospital->institution, hospital->name,
+                level, ownership, hospital->telephone);
+        if (hospital->host[0] != '\0') {
+            cli_print(cli, "      hosted by %s\n", hospital->host);
         }
     }
     fflush(cli->out);
@@ -189,25 +194,25 @@ invite_show(struct cli *cli, const struct hospitals *list, const char *region, s
 }
 
 static bool
-write_one(struct cli *cli, const struct enrol_record *r, const char *folder, json_t *all)
+write_one(struct cli *cli, const struct enrol_record *record, const char *folder, json_t *all)
 {
     char path[FILE_PATH_CHARS_MAX], text[INVITATION_BYTES_MAX];
     errno = ENAMETOOLONG;
     if (snprintf(path, sizeof path, "%s/invitations/%s.invitation", folder,
-                 r->hospital.institution) >= (int)sizeof path ||
+                 record->hospital.institution) >= (int)sizeof path ||
         !file_make_folders(path)) {
         return cli_fail(cli, "%s: %s", folder, _(strerror(errno)));
     }
-    invitation_encode(&r->invitation, text);
-    json_array_append_new(all,
-                          json_pack("{s:s,s:s,s:s,s:I}", "institution", r->hospital.institution,
-                                    "name", r->hospital.name, "file", path, "expires",
-                                    (json_int_t)r->invitation.expires_s));
+    invitation_encode(&record->invitation, text);
+    json_array_append_new(all, json_pack("{s:s,s:s,s:s,s:I}", "institution",
+                                         record->hospital.institution, "name",
+                                         record->hospital.name, "file", path, "expires",
+                                         (json_int_t)record->invitation.expires_s));
     return write_or_say(cli, path, text_view(text), 0600, true) == CLI_YES;
 }
 
 bool
-invite_write(struct cli *cli, const struct charter *c, const char *authority,
+invite_write(struct cli *cli, const struct charter *charter, const char *authority,
              const struct hospitals *list, const char *folder, json_t *answer)
 {
     char error[ENROL_ERROR_CHARS] = "", until[CHARTER_DATE_CHARS];
@@ -215,8 +220,8 @@ invite_write(struct cli *cli, const struct charter *c, const char *authority,
     const int64_t now_s = time(NULL);
     json_t *all = json_array();
     progress_begin();
-    bool good = enrol_invite_all(cli->home, c, authority, list->at, list->count, now_s, made,
-                                 error) == STATUS_OK;
+    bool good = enrol_invite_all(cli->home, charter, authority, list->at, list->count, now_s,
+                                 made, error) == STATUS_OK;
     const bool recorded = good;
     progress_step(_("writing the invitations"), list->count);
     for (size_t i = 0; good && i < list->count; i++) {
@@ -252,46 +257,52 @@ invite_write(struct cli *cli, const struct charter *c, const char *authority,
 
 /* The last invitation of a hospital, by its code or, if it has none, by its name. */
 static const struct enrol_record *
-find_record(const struct authority *a, const struct enrol_hospital *h)
+find_record(const struct authority *authority, const struct enrol_hospital *hospital)
 {
-    for (const struct enrol_record *r = a->records; r < a->records + a->count; r++) {
-        if (h->institution[0] != '\0' ? strcmp(h->institution, r->hospital.institution) == 0
-                                      : strcmp(h->name, r->hospital.name) == 0) {
-            return r;
+    for (const struct enrol_record *record = authority->records;
+         record < authority->records + authority->count; record++) {
+        if (hospital->institution[0] != '\0'
+                ? strcmp(hospital->institution, record->hospital.institution) == 0
+                : strcmp(hospital->name, record->hospital.name) == 0) {
+            return record;
         }
     }
     return NULL;
 }
 
 static bool
-is_member(const struct charter *c, const struct enrol_hospital *h)
+is_member(const struct charter *charter, const struct enrol_hospital *hospital)
 {
-    for (size_t i = 0; h->institution[0] == '\0' && i < charter_member_count(c); i++) {
-        if (strcmp(charter_member_at(c, i)->name, h->name) == 0) {
+    for (size_t i = 0; hospital->institution[0] == '\0' && i < charter_member_count(charter);
+         i++) {
+        if (strcmp(charter_member_at(charter, i)->name, hospital->name) == 0) {
             return true;
         }
     }
-    return h->institution[0] != '\0' && charter_member(c, h->institution) != NULL;
+    return hospital->institution[0] != '\0' &&
+           charter_member(charter, hospital->institution) != NULL;
 }
 
 /* Drop members, and hospitals whose invitation is still open, from `list`, so that the user can
  * submit the same list again. */
 static void
-keep_uninvited(struct cli *cli, const struct authority *a, struct hospitals *list)
+keep_uninvited(struct cli *cli, const struct authority *authority, struct hospitals *list)
 {
     size_t kept = 0, members = 0, open = 0;
-    for (struct enrol_hospital *h = list->at; h < list->at + list->count; h++) {
-        const struct enrol_record *r = find_record(a, h);
-        if (r != NULL) {
-            strcpy(h->institution, r->hospital.institution);
+    for (struct enrol_hospital *hospital = list->at; hospital < list->at + list->count;
+         hospital++) {
+        const struct enrol_record *record = find_record(authority, hospital);
+        if (record != NULL) {
+            strcpy(hospital->institution, record->hospital.institution);
         }
-        if (is_member(a->charter, h)) {
+        if (is_member(authority->charter, hospital)) {
             members++;
-        } else if (r != NULL && (r->state == ENROL_INVITED || r->state == ENROL_REQUESTED ||
-                                 r->state == ENROL_APPROVED)) {
+        } else if (record != NULL &&
+                   (record->state == ENROL_INVITED || record->state == ENROL_REQUESTED ||
+                    record->state == ENROL_APPROVED)) {
             open++;
         } else {
-            list->at[kept++] = *h;
+            list->at[kept++] = *hospital;
         }
     }
     if (kept < list->count) {
@@ -303,57 +314,59 @@ keep_uninvited(struct cli *cli, const struct authority *a, struct hospitals *lis
     list->count = kept;
 }
 
-/* Fill `h` for the hospital whose code or name is `named`.  Start from its last invitation, or
- * from its member row if it is hosted, and apply the options in `given`.  Return false after
- * printing an error. */
+/* Fill `hospital` for the hospital whose code or name is `named`.  Start from its last
+ * invitation, or from its member row if it is hosted, and apply the options in `given`.  Return
+ * false after printing an error. */
 static bool
-one_hospital(struct cli *cli, const struct authority *a, const char *named,
-             const char *const given[HOSPITAL_FIELDS], struct enrol_hospital *h)
+one_hospital(struct cli *cli, const struct authority *authority, const char *named,
+             const char *const given[HOSPITAL_FIELDS], struct enrol_hospital *hospital)
 {
     char error[ENROL_ERROR_CHARS];
-    if (origin_fold_institution(named, h->institution) != STATUS_OK) {
-        h->institution[0] = '\0';
-        text_show(text_view(named), h->name, sizeof h->name);
+    if (origin_fold_institution(named, hospital->institution) != STATUS_OK) {
+        hospital->institution[0] = '\0';
+        text_show(text_view(named), hospital->name, sizeof hospital->name);
     }
-    const struct enrol_record *before = find_record(a, h);
-    const Hr__MemberRow *member = charter_member(a->charter, h->institution);
+    const struct enrol_record *before = find_record(authority, hospital);
+    const Hr__MemberRow *member = charter_member(authority->charter, hospital->institution);
     if (member != NULL && charter_is_member(member, time(NULL)) && !charter_is_hosted(member)) {
         return cli_fail(cli, "%s is a member already; if it lost its keys, see huren help init",
-                        h->institution);
+                        hospital->institution);
     }
-    *h = before != NULL ? before->hospital : *h;
+    *hospital = before != NULL ? before->hospital : *hospital;
     /* A hosted clinic is getting its own node, and keeps the details in its member row. */
     if (member != NULL && charter_is_hosted(member)) {
-        *h = (struct enrol_hospital){0};
-        snprintf(h->institution, sizeof h->institution, "%s", member->institution);
-        snprintf(h->name, sizeof h->name, "%s", member->name);
-        snprintf(h->telephone, sizeof h->telephone, "%s", member->telephone);
-        snprintf(h->level, sizeof h->level, "%s", member->level);
-        snprintf(h->ownership, sizeof h->ownership, "%s", member->ownership);
-        snprintf(h->territory, sizeof h->territory, "%s", member->territory);
+        *hospital = (struct enrol_hospital){0};
+        snprintf(hospital->institution, sizeof hospital->institution, "%s",
+                 member->institution);
+        snprintf(hospital->name, sizeof hospital->name, "%s", member->name);
+        snprintf(hospital->telephone, sizeof hospital->telephone, "%s", member->telephone);
+        snprintf(hospital->level, sizeof hospital->level, "%s", member->level);
+        snprintf(hospital->ownership, sizeof hospital->ownership, "%s", member->ownership);
+        snprintf(hospital->territory, sizeof hospital->territory, "%s", member->territory);
     }
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
-        const struct hospital_field *f = &hospital_fields[i];
-        if (given[i] != NULL &&
-            (size_t)snprintf((char *)h + f->offset, f->room, "%s", given[i]) >= f->room) {
-            return cli_fail(cli, "--%s is too long", f->name);
+        const struct hospital_field *field = &hospital_fields[i];
+        if (given[i] != NULL && (size_t)snprintf((char *)hospital + field->offset, field->room,
+                                                 "%s", given[i]) >= field->room) {
+            return cli_fail(cli, "--%s is too long", field->name);
         }
     }
-    if (h->institution[0] == '\0' || h->name[0] == '\0') {
+    if (hospital->institution[0] == '\0' || hospital->name[0] == '\0') {
         return cli_fail(
             cli, "'%s' was not invited before; usage: huren network invite CODE --name NAME",
             named);
     }
-    if (hospital_vet(h, error) != STATUS_OK) {
+    if (hospital_vet(hospital, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
 
     char city[DIALOGUE_CHARS], area[TERRITORY_CHARS];
-    while (lacks_city(h, a->region) &&
+    while (lacks_city(hospital, authority->region) &&
            dialogue_ask(cli, _("Six-digit division code of its city or county"), "", city) &&
            city[0] != '\0') {
         if (territory_read(city, area)) {
-            snprintf(h->territory, sizeof h->territory, "%s%s", area, &"000000"[strlen(area)]);
+            snprintf(hospital->territory, sizeof hospital->territory, "%s%s", area,
+                     &"000000"[strlen(area)]);
         }
     }
     return true;
@@ -388,28 +401,30 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
                          "usage: huren network invite CODE [--name NAME ...], or huren network "
                          "invite --hospitals WORKBOOK");
     }
-    struct authority a;
+    struct authority authority;
     struct enrol_hospital one = {0};
     struct hospitals list = {.at = table == NULL ? &one : NULL, .count = 1};
     json_t *answer = json_object();
-    bool good = authority_open(cli, network, &a) &&
+    bool good = authority_open(cli, network, &authority) &&
                 (table != NULL ? invite_read(cli, table, &means, &list)
-                               : one_hospital(cli, &a, argv[1], given, &one));
+                               : one_hospital(cli, &authority, argv[1], given, &one));
     if (good && table != NULL) {
-        keep_uninvited(cli, &a, &list);
+        keep_uninvited(cli, &authority, &list);
     }
     if (good) {
-        invite_show(cli, &list, a.region,
-                    invite_number(&list, a.region, a.charter, a.records, a.count), false);
-        good = invite_write(cli, a.charter, a.institution, &list, folder != NULL ? folder : ".",
-                            answer);
+        invite_show(cli, &list, authority.region,
+                    invite_number(&list, authority.region, authority.charter, authority.records,
+                                  authority.count),
+                    false);
+        good = invite_write(cli, authority.charter, authority.institution, &list,
+                            folder != NULL ? folder : ".", answer);
     }
     if (good && cli->json) {
         cli_answer(cli, answer);
     }
     json_decref(answer);
     free(table != NULL ? list.at : NULL);
-    authority_close(&a);
+    authority_close(&authority);
     return good ? CLI_YES : CLI_TROUBLE;
 }
 
@@ -418,37 +433,39 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
 /* Return whether an admitted hospital has left the network.  Only the charter shows this,
  * because the enrolment record stays ENROL_ADMITTED. */
 static bool
-has_left(const struct charter *c, const struct enrol_record *r)
+has_left(const struct charter *charter, const struct enrol_record *record)
 {
-    const Hr__MemberRow *m = charter_member(c, r->hospital.institution);
-    return r->state == ENROL_ADMITTED && m != NULL && !charter_is_member(m, time(NULL));
+    const Hr__MemberRow *member = charter_member(charter, record->hospital.institution);
+    return record->state == ENROL_ADMITTED && member != NULL &&
+           !charter_is_member(member, time(NULL));
 }
 
 /* Print one enrolment record.  The fingerprint's last group is withheld, so that the official
  * must hear it from the hospital by telephone. */
 static void
-list_one(struct cli *cli, const struct enrol_record *r, bool left)
+list_one(struct cli *cli, const struct enrol_record *record, bool left)
 {
-    const struct enrol_hospital *h = &r->hospital;
+    const struct enrol_hospital *hospital = &record->hospital;
     char until[CHARTER_DATE_CHARS], begins[FINGERPRINT_CHARS + 1];
-    snprintf(begins, sizeof begins, "%.*s", FINGERPRINT_CHARS - 5, r->fingerprint);
-    charter_date(r->invitation.expires_s, until);
+    snprintf(begins, sizeof begins, "%.*s", FINGERPRINT_CHARS - 5, record->fingerprint);
+    charter_date(record->invitation.expires_s, until);
     if (cli->json) {
         cli_answer_new(cli, json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:I,s:s}", "institution",
-                                      h->institution, "name", h->name, "state",
-                                      left ? "left" : record_state_word(r->state), "telephone",
-                                      h->telephone, "fingerprint_begins", begins, "address",
-                                      r->address, "expires",
-                                      (json_int_t)r->invitation.expires_s, "note", r->note));
+                                      hospital->institution, "name", hospital->name, "state",
+                                      left ? "left" : record_state_word(record->state),
+                                      "telephone", hospital->telephone, "fingerprint_begins",
+                                      begins, "address", record->address, "expires",
+                                      (json_int_t)record->invitation.expires_s, "note",
+                                      record->note));
         return;
     }
-    fprintf(cli->out, "%s  %s  %s\n", h->institution, h->name,
-            left ? _("has left the network") : enrol_state_text(r->state));
-    if (r->state == ENROL_INVITED) {
+    fprintf(cli->out, "%s  %s  %s\n", hospital->institution, hospital->name,
+            left ? _("has left the network") : enrol_state_text(record->state));
+    if (record->state == ENROL_INVITED) {
         cli_print(cli, "    valid until %s\n", until);
-    } else if (r->state == ENROL_REQUESTED) {
+    } else if (record->state == ENROL_REQUESTED) {
         cli_print(cli, "    telephone %s; the fingerprint begins with %s\n",
-                  h->telephone[0] != '\0' ? h->telephone : "?", begins);
+                  hospital->telephone[0] != '\0' ? hospital->telephone : "?", begins);
     }
 }
 
@@ -457,44 +474,44 @@ cmd_network_list(struct cli *cli, int argc, char **argv)
 {
     const char *network;
     const struct cli_option options[] = {{"--network", .value = &network}, {0}};
-    struct authority a = {0};
+    struct authority authority = {0};
     size_t waiting = 0, admitted = 0;
-    bool good =
-        cli_operands(cli, options, &argc, argv, 0, 0, NULL) && authority_open(cli, network, &a);
-    for (size_t i = 0; good && i < a.count; i++) {
-        const bool left = has_left(a.charter, &a.records[i]);
-        list_one(cli, &a.records[i], left);
-        waiting += a.records[i].state == ENROL_REQUESTED;
-        admitted += a.records[i].state == ENROL_ADMITTED && !left;
+    bool good = cli_operands(cli, options, &argc, argv, 0, 0, NULL) &&
+                authority_open(cli, network, &authority);
+    for (size_t i = 0; good && i < authority.count; i++) {
+        const bool left = has_left(authority.charter, &authority.records[i]);
+        list_one(cli, &authority.records[i], left);
+        waiting += authority.records[i].state == ENROL_REQUESTED;
+        admitted += authority.records[i].state == ENROL_ADMITTED && !left;
     }
     if (good && !cli->json) {
         cli_print(cli,
                   "hospitals invited: %zu; admitted: %zu; awaiting the telephone call: %zu\n",
-                  a.count, admitted, waiting);
+                  authority.count, admitted, waiting);
     }
-    authority_close(&a);
+    authority_close(&authority);
     return good ? CLI_YES : CLI_TROUBLE;
 }
 
 /* Fail if a charter draft admits the hospital, because signing that draft would override a
  * refusal.  Return the exit code. */
 static int
-check_not_drafted(struct cli *cli, const char *network, const struct enrol_record *r)
+check_not_drafted(struct cli *cli, const char *network, const struct enrol_record *record)
 {
-    struct drafts d = {.lock = -1};
+    struct drafts drafts = {.lock = -1};
     struct charter *drafted = NULL;
-    int code = drafts_open(cli, network, &d);
+    int code = drafts_open(cli, network, &drafts);
     if (code == CLI_YES) {
-        code = draft_charter(&d, &drafted);
+        code = draft_charter(&drafts, &drafted);
     }
-    const Hr__MemberRow *m = charter_member(drafted, r->hospital.institution);
-    if (m != NULL && charter_is_member(m, (int64_t)time(NULL))) {
+    const Hr__MemberRow *member = charter_member(drafted, record->hospital.institution);
+    if (member != NULL && charter_is_member(member, (int64_t)time(NULL))) {
         code =
             cli_error(cli, CLI_NO, "a draft admits %s; run huren network discard members first",
-                      r->hospital.name);
+                      record->hospital.name);
     }
     charter_free(drafted);
-    drafts_close(&d);
+    drafts_close(&drafts);
     return code;
 }
 
@@ -505,30 +522,30 @@ cmd_network_refuse(struct cli *cli, int argc, char **argv)
     const struct cli_option options[] = {
         {"--network", .value = &network}, {"--reason", .value = &reason}, {0}};
     char error[ENROL_ERROR_CHARS];
-    struct authority a = {0};
-    struct enrol_record r;
+    struct authority authority = {0};
+    struct enrol_record record;
     const int64_t now_s = time(NULL);
     if (!cli_operands(cli, options, &argc, argv, 1, 1,
                       "usage: huren network refuse CODE [--reason TEXT]") ||
-        !authority_open(cli, network, &a)) {
-        authority_close(&a);
+        !authority_open(cli, network, &authority)) {
+        authority_close(&authority);
         return CLI_TROUBLE;
     }
-    enum status st = enrol_find(cli->home, a.charter, argv[1], now_s, &r, error);
-    const bool is_approved = st == STATUS_OK && r.state == ENROL_APPROVED;
-    const int code = is_approved ? check_not_drafted(cli, network, &r) : CLI_YES;
+    enum status st = enrol_find(cli->home, authority.charter, argv[1], now_s, &record, error);
+    const bool is_approved = st == STATUS_OK && record.state == ENROL_APPROVED;
+    const int code = is_approved ? check_not_drafted(cli, network, &record) : CLI_YES;
     if (code != CLI_YES) {
-        authority_close(&a);
+        authority_close(&authority);
         return code;
     }
-    THEN(st, enrol_refuse(cli->home, a.charter, r.id, reason, now_s, error));
-    THEN(st, enrol_find(cli->home, a.charter, argv[1], now_s, &r, error));
-    authority_close(&a);
+    THEN(st, enrol_refuse(cli->home, authority.charter, record.id, reason, now_s, error));
+    THEN(st, enrol_find(cli->home, authority.charter, argv[1], now_s, &record, error));
+    authority_close(&authority);
     if (st != STATUS_OK) {
         return cli_error(cli,
                          st == STATUS_NOT_FOUND || st == STATUS_REFUSED ? CLI_NO : CLI_TROUBLE,
                          "%s", error);
     }
-    list_one(cli, &r, false);
+    list_one(cli, &record, false);
     return CLI_YES;
 }

@@ -16,9 +16,9 @@ MUST_USE bool invite_read(struct cli *cli, const char *path, const struct cli_va
                           struct hospitals *list);
 
 /* Give each hospital that has no code a new one, made of the region and a serial number.  Avoid
- * the codes in `taken` and in the charter `c`, which may be NULL.  Return the number of codes
- * assigned. */
-size_t invite_number(struct hospitals *list, const char *region, const struct charter *c,
+ * the codes in `taken` and in the charter `charter`, which may be NULL.  Return the number of
+ * codes assigned. */
+size_t invite_number(struct hospitals *list, const char *region, const struct charter *charter,
                      const struct enrol_record *taken, size_t taken_count);
 
 /* Print the hospitals, and warn about missing levels, ownerships, cities and telephone numbers.
@@ -29,7 +29,8 @@ void invite_show(struct cli *cli, const struct hospitals *list, const char *regi
 
 /* Record the invitations, and write FOLDER/invitations/CODE.invitation for each hospital that
  * is not hosted.  List the files in `answer`.  Return false after printing an error. */
-MUST_USE bool invite_write(struct cli *cli, const struct charter *c, const char *authority,
-                           const struct hospitals *list, const char *folder, json_t *answer);
+MUST_USE bool invite_write(struct cli *cli, const struct charter *charter,
+                           const char *authority, const struct hospitals *list,
+                           const char *folder, json_t *answer);
 
 #endif

@@ -35,14 +35,14 @@ find_line(const char *from, const char *start)
 static void
 splice_value(char **text, const char *at, size_t length, const char *label, const char *value)
 {
-    struct page p = {0};
-    page_put(&p, "%.*s%s \"", (int)(at - *text), *text, label);
+    struct page page = {0};
+    page_put(&page, "%.*s%s \"", (int)(at - *text), *text, label);
     for (; *value != '\0'; value++) {
-        page_put(&p, *value == '"' || *value == '\\' ? "\\%c" : "%c", *value);
+        page_put(&page, *value == '"' || *value == '\\' ? "\\%c" : "%c", *value);
     }
-    page_put(&p, "\"%s%s", length == 0 ? "\n" : "", at + length);
+    page_put(&page, "\"%s%s", length == 0 ? "\n" : "", at + length);
     free(*text);
-    *text = page_take(&p);
+    *text = page_take(&page);
 }
 
 /* Set a top-level entry such as "alarm:".  A new one goes above its commented example. */
@@ -121,22 +121,22 @@ vet(struct cli *cli, enum operation_setting setting, const char *value)
 
 /* The passphrase is typed twice, because a mistyped one would lose every backup. */
 static bool
-ask_passphrase(struct cli *cli, struct operation *o)
+ask_passphrase(struct cli *cli, struct operation *operation)
 {
     bool answered = true;
     cli_print(cli, "Backups hold this node's keys, so they are encrypted. Write the passphrase "
                    "down and keep it in a safe: without it no backup can be restored.\n");
-    while (answered && o->passphrase[0] == '\0') {
+    while (answered && operation->passphrase[0] == '\0') {
         struct view first = {0}, second = {0};
         fflush(cli->out);
         fflush(cli->bytes);
         answered = passphrase_ask(cli, _("Choose a passphrase for the backups: "), &first) &&
                    passphrase_ask(cli, _("Type it again: "), &second);
         const bool fits =
-            first.count >= PASSPHRASE_BYTES_MIN && first.count < sizeof o->passphrase;
+            first.count >= PASSPHRASE_BYTES_MIN && first.count < sizeof operation->passphrase;
         if (answered && fits && view_equal(first, second)) {
-            memcpy(o->passphrase, first.bytes, first.count);
-            o->passphrase[first.count] = '\0';
+            memcpy(operation->passphrase, first.bytes, first.count);
+            operation->passphrase[first.count] = '\0';
         } else if (answered) {
             cli_print(cli, "Type the same passphrase twice, with at least 12 characters.\n");
         }
@@ -147,10 +147,11 @@ ask_passphrase(struct cli *cli, struct operation *o)
 }
 
 bool
-operation_vet(struct cli *cli, const struct operation *o)
+operation_vet(struct cli *cli, const struct operation *operation)
 {
-    for (enum operation_setting i = 0; i < OPERATION_SETTINGS; i++) {
-        if (o->values[i] != NULL && !vet(cli, i, o->values[i])) {
+    for (enum operation_setting setting = 0; setting < OPERATION_SETTINGS; setting++) {
+        if (operation->values[setting] != NULL &&
+            !vet(cli, setting, operation->values[setting])) {
             return false;
         }
     }
@@ -158,26 +159,28 @@ operation_vet(struct cli *cli, const struct operation *o)
 }
 
 bool
-operation_ask(struct cli *cli, struct operation *o, const char *proposed_http)
+operation_ask(struct cli *cli, struct operation *operation, const char *proposed_http)
 {
     static const char *const questions[OPERATION_SETTINGS] = {
         N_("At which address and port do PCs open the pages?"),
         N_("Which directory, on another disk, takes the nightly backups? (- skips this)"),
         N_("Where do alarms go: a chat bot's URL, or an email address? (- skips this)")};
-    for (enum operation_setting i = 0; i < OPERATION_SETTINGS; i++) {
-        const char *proposal = i == OPERATION_HTTP ? proposed_http : "-";
-        while (proposed_http != NULL && o->values[i] == NULL &&
-               dialogue_ask(cli, _(questions[i]), proposal, o->typed[i]) &&
-               strcmp(o->typed[i], "-") != 0) {
-            o->values[i] = vet(cli, i, o->typed[i]) ? o->typed[i] : NULL;
+    for (enum operation_setting setting = 0; setting < OPERATION_SETTINGS; setting++) {
+        const char *proposal = setting == OPERATION_HTTP ? proposed_http : "-";
+        while (proposed_http != NULL && operation->values[setting] == NULL &&
+               dialogue_ask(cli, _(questions[setting]), proposal, operation->typed[setting]) &&
+               strcmp(operation->typed[setting], "-") != 0) {
+            operation->values[setting] =
+                vet(cli, setting, operation->typed[setting]) ? operation->typed[setting] : NULL;
             fflush(cli->err);
         }
     }
-    const char *target = o->values[OPERATION_BACKUP];
+    const char *target = operation->values[OPERATION_BACKUP];
     const bool may_ask =
         proposed_http != NULL && !cli->json && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
-    const bool needs_passphrase = target != NULL && target[0] == '/' && !o->has_passphrase;
-    return !may_ask || !needs_passphrase || ask_passphrase(cli, o);
+    const bool needs_passphrase =
+        target != NULL && target[0] == '/' && !operation->has_passphrase;
+    return !may_ask || !needs_passphrase || ask_passphrase(cli, operation);
 }
 
 /* ---- applying ---- */
@@ -231,11 +234,12 @@ set_passphrase(const char *home, char **text, const char *passphrase, char *erro
 /* Extract the host from the pages' address `http`.  For a wildcard address, use the host at
  * which the first network's members reach this node, if there is one. */
 static void
-host_of(const struct config *c, const char *http, char host[ADDRESS_CHARS_MAX + 1])
+host_of(const struct config *config, const char *http, char host[ADDRESS_CHARS_MAX + 1])
 {
-    if (text_begins_any(text_view(http), "0.0.0.0:|[::]:") > 0 && c->network_count > 0) {
-        const char *url = c->networks[0].advertise[0] != '\0' ? c->networks[0].advertise
-                                                              : c->networks[0].listen;
+    if (text_begins_any(text_view(http), "0.0.0.0:|[::]:") > 0 && config->network_count > 0) {
+        const char *url = config->networks[0].advertise[0] != '\0'
+                              ? config->networks[0].advertise
+                              : config->networks[0].listen;
         http = url[0] != '\0' ? url + strlen("tcp://") : http;
     }
     const bool has_brackets = http[0] == '[';
@@ -248,18 +252,18 @@ host_of(const struct config *c, const char *http, char host[ADDRESS_CHARS_MAX + 
  * that the hospital supplied is kept, unless `switches` asks for the prepared next root
  * certificate. */
 static enum status
-set_certificate(const char *home, const struct config *c, char **text, const char *http,
+set_certificate(const char *home, const struct config *config, char **text, const char *http,
                 bool switches, char *error)
 {
-    const bool is_foreign =
-        c->http_certificate[0] != '\0' && strcmp(c->http_certificate, PAGES_CERTIFICATE) != 0;
-    const bool is_needed = !is_loopback(http) || c->http_certificate[0] != '\0';
+    const bool is_foreign = config->http_certificate[0] != '\0' &&
+                            strcmp(config->http_certificate, PAGES_CERTIFICATE) != 0;
+    const bool is_needed = !is_loopback(http) || config->http_certificate[0] != '\0';
     char host[ADDRESS_CHARS_MAX + 1], before[sizeof host];
     if (!switches && (is_foreign || !is_needed)) {
         return STATUS_OK;
     }
-    host_of(c, http, host);
-    host_of(c, c->http, before);
+    host_of(config, http, host);
+    host_of(config, config->http, before);
     TRY(switches ? pages_root_switch(home, host, error)
                  : pages_root_provide(home, host, strcmp(host, before) != 0, error));
     set_entry(text, "http_certificate:", PAGES_CERTIFICATE);
@@ -268,7 +272,7 @@ set_certificate(const char *home, const struct config *c, char **text, const cha
 }
 
 static void
-add_fed_network(char **text, const struct config *c, const char *network)
+add_fed_network(char **text, const struct config *config, const char *network)
 {
     const char *old = find_line(*text, "publish_to:");
     const char *at = old != NULL ? old : find_line(*text, "networks:");
@@ -279,56 +283,57 @@ add_fed_network(char **text, const struct config *c, const char *network)
         end += strcspn(end, "\n");
         end += *end != '\0';
     }
-    struct page p = {0};
-    page_put(&p, "%.*spublish_to: [", (int)(at - *text), *text);
-    for (size_t i = 0; i < c->network_count; i++) {
-        if (config_publishes_to(c, c->networks[i].name)) {
-            page_put(&p, "%s, ", c->networks[i].name);
+    struct page page = {0};
+    page_put(&page, "%.*spublish_to: [", (int)(at - *text), *text);
+    for (size_t i = 0; i < config->network_count; i++) {
+        if (config_publishes_to(config, config->networks[i].name)) {
+            page_put(&page, "%s, ", config->networks[i].name);
         }
     }
-    page_put(&p, "%s]\n%s", network, end);
+    page_put(&page, "%s]\n%s", network, end);
     free(*text);
-    *text = page_take(&p);
+    *text = page_take(&page);
 }
 
 static enum status
-edit(const char *home, const struct config *c, const struct operation *o, char **text,
-     char *error)
+edit(const char *home, const struct config *config, const struct operation *operation,
+     char **text, char *error)
 {
-    const char *http = o->values[OPERATION_HTTP];
-    if (http != NULL && strcmp(http, c->http) != 0) {
+    const char *http = operation->values[OPERATION_HTTP];
+    if (http != NULL && strcmp(http, config->http) != 0) {
         set_value(text, OPERATION_HTTP, http);
     }
     if (http != NULL && http[0] != '\0') {
-        TRY(set_certificate(home, c, text, http, o->switches_root, error));
+        TRY(set_certificate(home, config, text, http, operation->switches_root, error));
     }
-    if (o->values[OPERATION_BACKUP] != NULL) {
-        TRY(set_backup(home, text, o->values[OPERATION_BACKUP], error));
+    if (operation->values[OPERATION_BACKUP] != NULL) {
+        TRY(set_backup(home, text, operation->values[OPERATION_BACKUP], error));
     }
-    if (o->passphrase[0] != '\0') {
-        TRY(set_passphrase(home, text, o->passphrase, error));
+    if (operation->passphrase[0] != '\0') {
+        TRY(set_passphrase(home, text, operation->passphrase, error));
     }
-    if (o->values[OPERATION_ALARM] != NULL) {
-        set_value(text, OPERATION_ALARM, o->values[OPERATION_ALARM]);
+    if (operation->values[OPERATION_ALARM] != NULL) {
+        set_value(text, OPERATION_ALARM, operation->values[OPERATION_ALARM]);
     }
-    if (o->fed_network != NULL && !config_publishes_to(c, o->fed_network)) {
-        add_fed_network(text, c, o->fed_network);
+    if (operation->fed_network != NULL &&
+        !config_publishes_to(config, operation->fed_network)) {
+        add_fed_network(text, config, operation->fed_network);
     }
     return check_text(*text, "config.yaml", error);
 }
 
 bool
-operation_apply(struct cli *cli, const struct operation *o)
+operation_apply(struct cli *cli, const struct operation *operation)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS] = "";
-    struct config *c = NULL;
+    struct config *config = NULL;
     uint8_t *before = NULL;
     size_t count;
     snprintf(path, sizeof path, "%s/config.yaml", cli->home);
-    enum status st = config_read(cli->home, &c, error, sizeof error);
+    enum status st = config_read(cli->home, &config, error, sizeof error);
     THEN(st, file_read(path, CONFIG_BYTES_MAX, &before, &count, error));
     char *text = st == STATUS_OK ? xstrdup((const char *)before) : NULL;
-    THEN(st, edit(cli->home, c, o, &text, error));
+    THEN(st, edit(cli->home, config, operation, &text, error));
     if (st == STATUS_OK && strcmp(text, (const char *)before) != 0) {
         st = file_write(path, text_view(text), 0600, true, error);
     }
@@ -339,30 +344,31 @@ operation_apply(struct cli *cli, const struct operation *o)
     }
     free(text);
     free(before);
-    config_free(c);
+    config_free(config);
     return st == STATUS_OK;
 }
 
 bool
-operation_revise(struct cli *cli, struct operation *o)
+operation_revise(struct cli *cli, struct operation *operation)
 {
     char error[CONFIG_ERROR_CHARS];
-    struct config *c;
-    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+    struct config *config;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    o->has_passphrase = c->backup.passphrase_file[0] != '\0';
+    operation->has_passphrase = config->backup.passphrase_file[0] != '\0';
     const bool asked =
-        operation_vet(cli, o) && operation_ask(cli, o, c->http[0] != '\0' ? c->http : "-");
+        operation_vet(cli, operation) &&
+        operation_ask(cli, operation, config->http[0] != '\0' ? config->http : "-");
     /* Apply the current address again, so that a missing certificate is created. */
-    if (o->values[OPERATION_HTTP] == NULL) {
-        snprintf(o->typed[OPERATION_HTTP], DIALOGUE_CHARS, "%s", c->http);
-        o->values[OPERATION_HTTP] = o->typed[OPERATION_HTTP];
+    if (operation->values[OPERATION_HTTP] == NULL) {
+        snprintf(operation->typed[OPERATION_HTTP], DIALOGUE_CHARS, "%s", config->http);
+        operation->values[OPERATION_HTTP] = operation->typed[OPERATION_HTTP];
     }
-    config_free(c);
+    config_free(config);
     char before[CERTIFICATE_PEM_CHARS], after[CERTIFICATE_PEM_CHARS];
     (void)pages_root_read(cli->home, PAGES_CERTIFICATE, before);
-    const bool good = asked && operation_apply(cli, o);
+    const bool good = asked && operation_apply(cli, operation);
     if (good && !cli->json) {
         cli_print(cli, "The settings are saved. A running node applies them at once.\n");
     }
@@ -379,27 +385,27 @@ int
 operation_root(struct cli *cli, const char *step)
 {
     char error[FILE_ERROR_CHARS], host[ADDRESS_CHARS_MAX + 1];
-    struct config *c;
-    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+    struct config *config;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    const struct operation o = {.values[OPERATION_HTTP] = c->http,
-                                .switches_root = strcmp(step, "switch") == 0};
+    const struct operation operation = {.values[OPERATION_HTTP] = config->http,
+                                        .switches_root = strcmp(step, "switch") == 0};
     int code = CLI_YES;
-    host_of(c, c->http, host);
+    host_of(config, config->http, host);
     if (host[0] == '\0') {
         code = cli_error(cli, CLI_TROUBLE,
                          "the pages have no address yet: run huren doctor --setup");
-    } else if (o.switches_root) {
-        code = operation_apply(cli, &o) ? CLI_YES : CLI_TROUBLE;
+    } else if (operation.switches_root) {
+        code = operation_apply(cli, &operation) ? CLI_YES : CLI_TROUBLE;
     } else if (pages_root_prepare(cli->home, host, error) != STATUS_OK) {
         code = cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    config_free(c);
+    config_free(config);
     if (code != CLI_YES || cli->json) {
         return code;
     }
-    if (o.switches_root) {
+    if (operation.switches_root) {
         cli_print(cli, "The pages now use the new root. Remove the earlier certificate from "
                        "each PC and the HIS, and make a backup.\n");
     } else {
@@ -416,17 +422,17 @@ operation_root(struct cli *cli, const char *step)
 /* If the request to join the first configured network is still pending, write its fingerprint
  * to `out`. */
 static void
-find_fingerprint(const char *home, const struct config *c, char out[FINGERPRINT_CHARS + 1])
+find_fingerprint(const char *home, const struct config *config, char out[FINGERPRINT_CHARS + 1])
 {
     char error[FILE_ERROR_CHARS], path[HOME_IO_PATH_CHARS];
-    struct invitation v;
+    struct invitation invitation;
     uint8_t *bytes;
     size_t count;
-    if (pending_read(home, &v, error) == STATUS_OK && c->network_count > 0 &&
-        strcmp(c->networks[0].name, v.network) == 0 &&
-        join_io_path(home, c, v.network, path) == STATUS_OK &&
+    if (pending_read(home, &invitation, error) == STATUS_OK && config->network_count > 0 &&
+        strcmp(config->networks[0].name, invitation.network) == 0 &&
+        join_io_path(home, config, invitation.network, path) == STATUS_OK &&
         file_read_own(path, JOINFILE_BYTES_MAX, &bytes, &count, error) == STATUS_OK) {
-        fingerprint_make(&v, (struct view){bytes, count}, out);
+        fingerprint_make(&invitation, (struct view){bytes, count}, out);
         free(bytes);
     }
 }
@@ -435,18 +441,18 @@ int
 operation_show(struct cli *cli, struct readiness *out)
 {
     char error[CONFIG_ERROR_CHARS], pem[CERTIFICATE_PEM_CHARS];
-    struct config *c;
-    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+    struct config *config;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    out->has_certificate = c->http_certificate[0] != '\0' &&
-                           pages_root_offered(cli->home, c->http_certificate, pem) &&
+    out->has_certificate = config->http_certificate[0] != '\0' &&
+                           pages_root_offered(cli->home, config->http_certificate, pem) &&
                            fputs(pem, cli->bytes) != EOF;
     out->is_reachable =
-        c->public_url[0] != '\0' || (out->has_certificate && !is_loopback(c->http));
-    out->has_backup = c->backup.target[0] != '\0' || c->backup.external;
-    out->has_alarm = c->alarm[0] != '\0';
-    find_fingerprint(cli->home, c, out->fingerprint);
-    config_free(c);
+        config->public_url[0] != '\0' || (out->has_certificate && !is_loopback(config->http));
+    out->has_backup = config->backup.target[0] != '\0' || config->backup.external;
+    out->has_alarm = config->alarm[0] != '\0';
+    find_fingerprint(cli->home, config, out->fingerprint);
+    config_free(config);
     return CLI_YES;
 }

@@ -25,22 +25,23 @@ struct operation {
 };
 
 /* clang-format off */
-#define OPERATION_OPTIONS(o) \
-    {"--http", .value = &(o).values[OPERATION_HTTP]}, \
-    {"--backup", .value = &(o).values[OPERATION_BACKUP]}, \
-    {"--alarm", .value = &(o).values[OPERATION_ALARM]}
+#define OPERATION_OPTIONS(operation) \
+    {"--http", .value = &(operation).values[OPERATION_HTTP]}, \
+    {"--backup", .value = &(operation).values[OPERATION_BACKUP]}, \
+    {"--alarm", .value = &(operation).values[OPERATION_ALARM]}
 /* clang-format on */
 
 /* Check the settings that options gave. */
-MUST_USE bool operation_vet(struct cli *cli, const struct operation *o);
+MUST_USE bool operation_vet(struct cli *cli, const struct operation *operation);
 /* Unless `proposed_http` is NULL, ask at a terminal for the missing settings, and propose that
  * address for the pages. */
-MUST_USE bool operation_ask(struct cli *cli, struct operation *o, const char *proposed_http);
+MUST_USE bool operation_ask(struct cli *cli, struct operation *operation,
+                            const char *proposed_http);
 /* Write the settings to config.yaml, with a certificate if other machines reach the pages. */
-MUST_USE bool operation_apply(struct cli *cli, const struct operation *o);
+MUST_USE bool operation_apply(struct cli *cli, const struct operation *operation);
 /* Run `huren doctor --setup`: ask for an existing node's settings, and write them to
  * config.yaml. */
-MUST_USE bool operation_revise(struct cli *cli, struct operation *o);
+MUST_USE bool operation_revise(struct cli *cli, struct operation *operation);
 /* Run `huren doctor --root new|switch`, and return its exit code. */
 int operation_root(struct cli *cli, const char *step);
 

@@ -27,12 +27,12 @@ enum { MEMBERS_PORT = 7411, PAGES_PORT = 8420, HOST_CHARS = 64, UNIT_CHARS = 128
 
 /* Format the host of a socket address numerically, in brackets for IPv6. */
 static bool
-host_text(const struct sockaddr *a, char out[HOST_CHARS])
+host_text(const struct sockaddr *address, char out[HOST_CHARS])
 {
     char number[HOST_CHARS - 2];
-    bool six = a->sa_family == AF_INET6;
-    if (getnameinfo(a, six ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in), number,
-                    sizeof number, NULL, 0, NI_NUMERICHOST) != 0) {
+    bool six = address->sa_family == AF_INET6;
+    if (getnameinfo(address, six ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in),
+                    number, sizeof number, NULL, 0, NI_NUMERICHOST) != 0) {
         return false;
     }
     snprintf(out, HOST_CHARS, six ? "[%s]" : "%s", number);
@@ -79,10 +79,11 @@ only_host(char out[HOST_CHARS])
     if (getifaddrs(&list) != 0) {
         return false;
     }
-    for (const struct ifaddrs *i = list; i != NULL; i = i->ifa_next) {
-        count += i->ifa_addr != NULL && i->ifa_addr->sa_family == AF_INET &&
-                 (i->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP &&
-                 host_text(i->ifa_addr, out);
+    for (const struct ifaddrs *interface = list; interface != NULL;
+         interface = interface->ifa_next) {
+        count += interface->ifa_addr != NULL && interface->ifa_addr->sa_family == AF_INET &&
+                 (interface->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP &&
+                 host_text(interface->ifa_addr, out);
     }
     freeifaddrs(list);
     return count == 1;
@@ -91,21 +92,21 @@ only_host(char out[HOST_CHARS])
 /* Validate the addresses before anything is created, by writing and parsing a dummy
  * configuration in memory. */
 static bool
-vet_addresses(struct cli *cli, struct config_network n)
+vet_addresses(struct cli *cli, struct config_network network)
 {
     static char text[CONFIG_BYTES_MAX];
     char error[CONFIG_ERROR_CHARS];
     struct config *parsed = NULL;
     size_t count;
-    n.name = "n";
-    const struct config c = {.institution = "i",
-                             .name = "i",
-                             .passphrase_file = "",
-                             .http = "",
-                             .network_count = 1,
-                             .networks = &n};
+    network.name = "n";
+    const struct config config = {.institution = "i",
+                                  .name = "i",
+                                  .passphrase_file = "",
+                                  .http = "",
+                                  .network_count = 1,
+                                  .networks = &network};
     snprintf(error, sizeof error, "%s", _(status_text(STATUS_TOO_BIG)));
-    bool good = config_write(&c, text, sizeof text, &count) == STATUS_OK &&
+    bool good = config_write(&config, text, sizeof text, &count) == STATUS_OK &&
                 config_parse(text_view(text), "", &parsed, error, sizeof error) == STATUS_OK;
     /* Skip the error's line number, which refers to generated text that the user never sees. */
     const char *reason = strstr(error, ": ");
@@ -117,13 +118,13 @@ vet_addresses(struct cli *cli, struct config_network n)
 }
 
 bool
-setup_ask(struct cli *cli, struct setup *s)
+setup_ask(struct cli *cli, struct setup *setup)
 {
     char host[HOST_CHARS], proposal[HOST_CHARS + 16];
-    const bool asks = !s->is_trial && !home_io_is_home(cli->home);
-    const char *port = s->listen == NULL ? NULL : strrchr(s->listen, ':');
+    const bool asks = !setup->is_trial && !home_io_is_home(cli->home);
+    const char *port = setup->listen == NULL ? NULL : strrchr(setup->listen, ':');
     if (port != NULL) {
-        const char *from = s->listen + strlen("tcp://");
+        const char *from = setup->listen + strlen("tcp://");
         snprintf(host, sizeof host, "%.*s", (int)(port - from), from);
     } else if (!only_host(host)) {
         strcpy(host, "127.0.0.1");
@@ -131,53 +132,54 @@ setup_ask(struct cli *cli, struct setup *s)
     snprintf(proposal, sizeof proposal, "%s:%u", host,
              asks && isatty(STDIN_FILENO) ? ports_choose(cli->home, host, PAGES_PORT)
                                           : PAGES_PORT);
-    const bool good = operation_ask(cli, &s->operation, asks ? proposal : NULL);
-    s->http = s->operation.values[OPERATION_HTTP];
+    const bool good = operation_ask(cli, &setup->operation, asks ? proposal : NULL);
+    setup->http = setup->operation.values[OPERATION_HTTP];
     /* Adding a network to a node does not change the address of its pages. */
     if (home_io_is_home(cli->home)) {
-        s->operation.values[OPERATION_HTTP] = NULL;
+        setup->operation.values[OPERATION_HTTP] = NULL;
     }
-    if (s->http == NULL) {
-        snprintf(s->own_http, sizeof s->own_http, "127.0.0.1:%u",
+    if (setup->http == NULL) {
+        snprintf(setup->own_http, sizeof setup->own_http, "127.0.0.1:%u",
                  ports_choose(cli->home, "127.0.0.1", PAGES_PORT));
-        s->http = s->own_http;
+        setup->http = setup->own_http;
     }
     return good;
 }
 
 bool
-setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer)
+setup_addresses(struct cli *cli, struct setup *setup, bool online, const char *peer)
 {
     char host[HOST_CHARS];
-    struct config *c = NULL;
+    struct config *config = NULL;
     char error[CONFIG_ERROR_CHARS];
     /* Further networks share the port of the first. */
-    if (s->listen == NULL && online && home_io_is_home(cli->home) &&
-        config_read(cli->home, &c, error, sizeof error) == STATUS_OK && c->network_count > 0 &&
-        c->networks[0].listen[0] != '\0') {
-        snprintf(s->own_listen, sizeof s->own_listen, "%s", c->networks[0].listen);
-        s->listen = s->own_listen;
+    if (setup->listen == NULL && online && home_io_is_home(cli->home) &&
+        config_read(cli->home, &config, error, sizeof error) == STATUS_OK &&
+        config->network_count > 0 && config->networks[0].listen[0] != '\0') {
+        snprintf(setup->own_listen, sizeof setup->own_listen, "%s", config->networks[0].listen);
+        setup->listen = setup->own_listen;
     }
-    config_free(c);
-    if (s->listen == NULL && online) {
+    config_free(config);
+    if (setup->listen == NULL && online) {
         if (peer != NULL ? !host_towards(peer, host) : !only_host(host)) {
             return cli_fail(
                 cli, "it is not clear at which address the other members reach this machine: "
                      "give it, as in --listen tcp://10.1.0.5:7411, or add --offline if it "
                      "exchanges by USB drive");
         }
-        snprintf(s->own_listen, sizeof s->own_listen, "tcp://%s:%u", host,
+        snprintf(setup->own_listen, sizeof setup->own_listen, "tcp://%s:%u", host,
                  ports_choose(cli->home, host, MEMBERS_PORT));
-        s->listen = s->own_listen;
+        setup->listen = setup->own_listen;
     }
-    const struct config_network given = {.listen = s->listen != NULL ? s->listen : "",
-                                         .advertise = s->advertise != NULL ? s->advertise : ""};
+    const struct config_network given = {.listen = setup->listen != NULL ? setup->listen : "",
+                                         .advertise =
+                                             setup->advertise != NULL ? setup->advertise : ""};
     if (online && reach_address(&given)[0] == '\0') {
         return cli_fail(
             cli, "other members cannot connect to %s: add --advertise tcp://ADDRESS:PORT",
             given.listen);
     }
-    return vet_addresses(cli, given) && operation_vet(cli, &s->operation);
+    return vet_addresses(cli, given) && operation_vet(cli, &setup->operation);
 }
 
 /* ---- the data directory ---------------------------------------------------- */
@@ -192,13 +194,13 @@ unit_of(const char *home, char out[UNIT_CHARS])
         return false;
     }
     const char *rest = home + strlen(base);
-    int n = (int)strspn(rest, "abcdefghijklmnopqrstuvwxyz0123456789._-");
-    if (rest[n + (int)strspn(rest + n, "/")] != '\0' ||
-        (n > 0 && (rest[0] != '-' || n == 1 || n > INSTITUTION_CHARS_MAX))) {
+    int length = (int)strspn(rest, "abcdefghijklmnopqrstuvwxyz0123456789._-");
+    if (rest[length + (int)strspn(rest + length, "/")] != '\0' ||
+        (length > 0 && (rest[0] != '-' || length == 1 || length > INSTITUTION_CHARS_MAX))) {
         return false;
     }
-    snprintf(out, UNIT_CHARS, "huren%s%.*s.service", n > 0 ? "@" : "", n > 0 ? n - 1 : 0,
-             rest + (n > 0));
+    snprintf(out, UNIT_CHARS, "huren%s%.*s.service", length > 0 ? "@" : "",
+             length > 0 ? length - 1 : 0, rest + (length > 0));
     return true;
 }
 
@@ -218,12 +220,15 @@ make_service_folder(struct cli *cli)
 }
 
 static bool
-run_init(struct cli *cli, const struct setup *s, const char *institution, const char *name,
+run_init(struct cli *cli, const struct setup *setup, const char *institution, const char *name,
          const char *network)
 {
-    const char *const given[][2] = {{"--institution", institution}, {"--name", name},
-                                    {"--network", network},         {"--listen", s->listen},
-                                    {"--advertise", s->advertise},  {"--http", s->http}};
+    const char *const given[][2] = {{"--institution", institution},
+                                    {"--name", name},
+                                    {"--network", network},
+                                    {"--listen", setup->listen},
+                                    {"--advertise", setup->advertise},
+                                    {"--http", setup->http}};
     const char *argv[2 * (sizeof given / sizeof *given) + 3] = {"init", "--map-exact"};
     struct cli quiet = *cli;
     int argc = 2;
@@ -240,42 +245,43 @@ run_init(struct cli *cli, const struct setup *s, const char *institution, const 
 }
 
 bool
-setup_home(struct cli *cli, struct setup *s, const char *institution, const char *name,
+setup_home(struct cli *cli, struct setup *setup, const char *institution, const char *name,
            const char *network)
 {
     char error[CONFIG_ERROR_CHARS];
-    struct config *c = NULL;
-    s->restart = home_io_is_home(cli->home) &&
-                 config_read(cli->home, &c, error, sizeof error) == STATUS_OK &&
-                 config_network(c, network) == NULL;
-    config_free(c);
-    if (!make_service_folder(cli) || !run_init(cli, s, institution, name, network) ||
-        !operation_apply(cli, &s->operation)) {
+    struct config *config = NULL;
+    setup->restart = home_io_is_home(cli->home) &&
+                     config_read(cli->home, &config, error, sizeof error) == STATUS_OK &&
+                     config_network(config, network) == NULL;
+    config_free(config);
+    if (!make_service_folder(cli) || !run_init(cli, setup, institution, name, network) ||
+        !operation_apply(cli, &setup->operation)) {
         return false;
     }
-    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    const struct config_network *n = config_network(c, network);
-    snprintf(s->address, sizeof s->address, "%s", reach_address(n));
-    if (s->listen != NULL && s->listen != s->own_listen && strcmp(s->listen, n->listen) != 0) {
+    const struct config_network *configured = config_network(config, network);
+    snprintf(setup->address, sizeof setup->address, "%s", reach_address(configured));
+    if (setup->listen != NULL && setup->listen != setup->own_listen &&
+        strcmp(setup->listen, configured->listen) != 0) {
         cli_error(cli, CLI_YES,
                   "--listen was not used: %s/config.yaml sets the address already", cli->home);
     }
-    config_free(c);
-    return setup_join_path(cli, network, s->join_path);
+    config_free(config);
+    return setup_join_path(cli, network, setup->join_path);
 }
 
 bool
 setup_join_path(struct cli *cli, const char *network, char out[HOME_IO_PATH_CHARS])
 {
     char error[CONFIG_ERROR_CHARS];
-    struct config *c = NULL;
-    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+    struct config *config = NULL;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    const enum status st = join_io_path(cli->home, c, network, out);
-    config_free(c);
+    const enum status st = join_io_path(cli->home, config, network, out);
+    config_free(config);
     if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, status_text(st));
     }
@@ -283,11 +289,11 @@ setup_join_path(struct cli *cli, const char *network, char out[HOME_IO_PATH_CHAR
 }
 
 static void
-show_refusal(struct cli *cli, const json_t *o, void *ctx)
+show_refusal(struct cli *cli, const json_t *answer, void *ctx)
 {
     (void)ctx;
-    if (json_says(o, "result", "refused")) {
-        cli_error(cli, CLI_NO, "refused: %s", json_text(o, "reason"));
+    if (json_says(answer, "result", "refused")) {
+        cli_error(cli, CLI_NO, "refused: %s", json_text(answer, "reason"));
     }
 }
 
@@ -331,16 +337,16 @@ setup_tokens(struct cli *cli, const enum live_role *roles, unsigned more_roles, 
 {
     static struct live_tokens had;
     char error[CONFIG_ERROR_CHARS], pages[CONFIG_TEXT_CHARS_MAX] = "";
-    struct config *c = NULL;
+    struct config *config = NULL;
     if (!tokens_load(cli->home, &had, error) ||
-        config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+        config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    if (c->http[0] != '\0') {
-        snprintf(pages, sizeof pages, "http%s://%s/", c->http_certificate[0] != '\0' ? "s" : "",
-                 c->http);
+    if (config->http[0] != '\0') {
+        snprintf(pages, sizeof pages, "http%s://%s/",
+                 config->http_certificate[0] != '\0' ? "s" : "", config->http);
     }
-    config_free(c);
+    config_free(config);
     json_t *tokens = json_object();
     json_set_text(answer, "pages", pages);
     json_object_set_new(answer, "tokens", tokens);
@@ -379,8 +385,8 @@ static bool
 systemctl(const char *verb, const char *option, const char *unit, bool quiet)
 {
     const char *const argv[] = {"systemctl", verb, option, unit, NULL};
-    const struct process p = {argv, .err = quiet ? -1 : STDERR_FILENO};
-    return process_wait(process_start(&p)) == 0;
+    const struct process process = {argv, .err = quiet ? -1 : STDERR_FILENO};
+    return process_wait(process_start(&process)) == 0;
 }
 
 static bool
@@ -393,14 +399,14 @@ agrees(struct cli *cli, const char *unit)
 }
 
 bool
-setup_service(struct cli *cli, const struct setup *s)
+setup_service(struct cli *cli, const struct setup *setup)
 {
     char unit[UNIT_CHARS];
     bool installed =
-        !s->no_service && unit_of(cli->home, unit) && systemctl("cat", "--", unit, true);
-    bool enabled = installed && !s->restart && systemctl("is-enabled", "--", unit, true) &&
+        !setup->no_service && unit_of(cli->home, unit) && systemctl("cat", "--", unit, true);
+    bool enabled = installed && !setup->restart && systemctl("is-enabled", "--", unit, true) &&
                    systemctl("is-active", "--", unit, true);
-    if (installed && !enabled && (s->service || agrees(cli, unit))) {
+    if (installed && !enabled && (setup->service || agrees(cli, unit))) {
         fflush(cli->out);
         /* Give root's new files to the node's user before the service starts. */
         (void)owner_io_keep(cli->home);
@@ -414,7 +420,7 @@ setup_service(struct cli *cli, const struct setup *s)
         }
         enabled = true;
     }
-    if (s->service && !installed) {
+    if (setup->service && !installed) {
         return cli_fail(
             cli,
             "the node is set up, but no service is installed for %s; run: huren --home %s "
@@ -433,7 +439,7 @@ setup_service(struct cli *cli, const struct setup *s)
         cli_print(cli, "\nStart the node, and keep it running: huren --home %s serve\n",
                   cli->home);
     }
-    if (s->restart && !enabled) {
+    if (setup->restart && !enabled) {
         cli_print(cli, "If it runs already, restart it: it has a further network.\n");
     }
     return true;

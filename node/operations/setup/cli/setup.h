@@ -21,26 +21,27 @@ struct setup {
     bool restart; /* A network was added to an existing node, which needs a restart. */
 };
 
-/* The rows of a struct cli_option table that fill the struct setup `s`. */
+/* The rows of a struct cli_option table that fill a struct setup. */
 /* clang-format off */
-#define SETUP_OPTIONS(s) \
-    {"--listen", .value = &(s).listen}, {"--advertise", .value = &(s).advertise}, \
-    OPERATION_OPTIONS((s).operation), {"--service", .flag = &(s).service}, \
-    {"--no-service", .flag = &(s).no_service}
+#define SETUP_OPTIONS(setup) \
+    {"--listen", .value = &(setup).listen}, {"--advertise", .value = &(setup).advertise}, \
+    OPERATION_OPTIONS((setup).operation), {"--service", .flag = &(setup).service}, \
+    {"--no-service", .flag = &(setup).no_service}
 /* clang-format on */
 
 /* Check the options, without asking anything.  Without --listen, a new `online` node listens on
  * a free port of the address from which this machine reaches `peer`, or of the machine's only
  * IPv4 address if `peer` is NULL.  Return false after printing an error. */
-MUST_USE bool setup_addresses(struct cli *cli, struct setup *s, bool online, const char *peer);
+MUST_USE bool setup_addresses(struct cli *cli, struct setup *setup, bool online,
+                              const char *peer);
 
 /* After setup_addresses, ask for a new node's missing settings of pages, backups and alarms.
  * Return false if a required answer is missing. */
-MUST_USE bool setup_ask(struct cli *cli, struct setup *s);
+MUST_USE bool setup_ask(struct cli *cli, struct setup *setup);
 
 /* Create the data directory, or add the network to the institution's existing one.  Return
  * false after printing an error. */
-MUST_USE bool setup_home(struct cli *cli, struct setup *s, const char *institution,
+MUST_USE bool setup_home(struct cli *cli, struct setup *setup, const char *institution,
                          const char *name, const char *network);
 
 /* Get the path of the data directory's join file for this network.  Return false after printing
@@ -61,6 +62,6 @@ MUST_USE bool setup_tokens(struct cli *cli, const enum live_role *roles, unsigne
 
 /* Offer to enable the packaged systemd service, or print how to start the node.  Return false
  * after printing an error. */
-MUST_USE bool setup_service(struct cli *cli, const struct setup *s);
+MUST_USE bool setup_service(struct cli *cli, const struct setup *setup);
 
 #endif

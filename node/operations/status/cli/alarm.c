@@ -68,7 +68,7 @@ write_known(struct cli *cli, const char *path, const json_t *known)
 /* Send the alarms that are due, and update the alarm state in the file `path`.  Return the exit
  * code. */
 static int
-tell_news(struct cli *cli, const struct config *c, const char *path)
+tell_news(struct cli *cli, const struct config *config, const char *path)
 {
     char reply[DELIVER_REPLY_CHARS] = "";
     const int64_t now_s = (int64_t)time(NULL);
@@ -79,8 +79,8 @@ tell_news(struct cli *cli, const struct config *c, const char *path)
     }
     probe_pages(status);
     json_auto_t *todo = todo_list(status), *known = read_known(path);
-    char *text = alarm_message(known, todo, c->name, now_s);
-    if (text != NULL && deliver(c, text, reply)) {
+    char *text = alarm_message(known, todo, config->name, now_s);
+    if (text != NULL && deliver(config, text, reply)) {
         alarm_sent(known, now_s);
     } else if (text != NULL) {
         code = CLI_TROUBLE;
@@ -97,7 +97,7 @@ tell_news(struct cli *cli, const struct config *c, const char *path)
  * operator's command do not both send the same alarm.  If the file cannot be opened, as on the
  * first run, go on without the lock. */
 static int
-tell_news_alone(struct cli *cli, const struct config *c)
+tell_news_alone(struct cli *cli, const struct config *config)
 {
     char path[HOME_IO_PATH_CHARS];
     if (home_io_path(cli->home, "alarms", path) != STATUS_OK) {
@@ -105,10 +105,10 @@ tell_news_alone(struct cli *cli, const struct config *c)
     }
     const int lock = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     if (lock < 0) {
-        return tell_news(cli, c, path);
+        return tell_news(cli, config, path);
     }
     (void)flock(lock, LOCK_EX);
-    const int code = tell_news(cli, c, path);
+    const int code = tell_news(cli, config, path);
     (void)close(lock);
     return code;
 }
@@ -124,23 +124,24 @@ daemon_runs(const struct cli *cli)
 
 /* Send a test alarm, and return the result as a new JSON object {sent, reply}. */
 static json_t *
-send_test(const struct config *c)
+send_test(const struct config *config)
 {
     char text[2 * CONFIG_TEXT_CHARS_MAX], reply[DELIVER_REPLY_CHARS] = "";
-    snprintf(text, sizeof text, _("Huren, %s:\nThis is a test; nothing is wrong.\n"), c->name);
-    const bool sent = deliver(c, text, reply);
+    snprintf(text, sizeof text, _("Huren, %s:\nThis is a test; nothing is wrong.\n"),
+             config->name);
+    const bool sent = deliver(config, text, reply);
     return json_pack("{s:b,s:s}", "sent", sent, "reply", reply);
 }
 
 static int
-test(struct cli *cli, const struct config *c)
+test(struct cli *cli, const struct config *config)
 {
     const bool by_daemon = daemon_runs(cli);
-    json_t *o = by_daemon ? NULL : send_test(c);
-    int code = by_daemon ? call_run_read(cli, "alarm-test", json_object(), &o) : CLI_YES;
-    if (code == CLI_YES && !json_flag(o, "sent")) {
+    json_t *answer = by_daemon ? NULL : send_test(config);
+    int code = by_daemon ? call_run_read(cli, "alarm-test", json_object(), &answer) : CLI_YES;
+    if (code == CLI_YES && !json_flag(answer, "sent")) {
         code = cli_error(cli, CLI_TROUBLE, "the alarm could not be sent: %s",
-                         json_text(o, "reply"));
+                         json_text(answer, "reply"));
     } else if (code == CLI_YES) {
         cli_print(cli, "sent\n");
         if (!by_daemon) {
@@ -149,38 +150,38 @@ test(struct cli *cli, const struct config *c)
                   cli->err);
         }
     }
-    json_decref(o);
+    json_decref(answer);
     return code;
 }
 
 /* Do the job of the daemon's alarm worker: send a requested test message, if any, and then the
  * alarms that are due. */
 static int
-work(struct cli *cli, const struct config *c)
+work(struct cli *cli, const struct config *config)
 {
     json_auto_t *claim = NULL, *nothing = NULL;
     if (daemon_runs(cli) &&
         call_run_read(cli, "alarm-claim", json_object(), &claim) == CLI_YES &&
         json_flag(claim, "test")) {
-        (void)call_run_read(cli, "alarm-tested", send_test(c), &nothing);
+        (void)call_run_read(cli, "alarm-tested", send_test(config), &nothing);
     }
-    return tell_news_alone(cli, c);
+    return tell_news_alone(cli, config);
 }
 
 static int
 with_receiver(struct cli *cli, int (*then)(struct cli *, const struct config *))
 {
     char error[CONFIG_ERROR_CHARS];
-    struct config *c;
-    if (config_read(cli->home, &c, error, sizeof error) != STATUS_OK) {
+    struct config *config;
+    if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    const int code = c->alarm[0] == '\0'
+    const int code = config->alarm[0] == '\0'
                          ? cli_error(cli, CLI_TROUBLE,
                                      "config.yaml names nobody to receive alarms; choose a "
                                      "recipient with huren doctor --setup")
-                         : then(cli, c);
-    config_free(c);
+                         : then(cli, config);
+    config_free(config);
     return code;
 }
 

@@ -15,34 +15,34 @@ struct trial {
 static enum status
 try_as_tool(void *user)
 {
-    struct trial *t = user;
+    struct trial *trial = user;
     if (!confine_tool(&(struct confine_tool){.program = "dcmdump", .input = -1})) {
         return STATUS_IO;
     }
-    t->found.hides_home = open(t->home, O_RDONLY) < 0 && errno == EACCES;
-    t->found.filters_calls = socket(AF_UNIX, SOCK_STREAM, 0) < 0 && errno == EACCES;
+    trial->found.hides_home = open(trial->home, O_RDONLY) < 0 && errno == EACCES;
+    trial->found.filters_calls = socket(AF_UNIX, SOCK_STREAM, 0) < 0 && errno == EACCES;
     return STATUS_OK;
 }
 
 static enum status
 try_as_decoder(void *user, FILE *out)
 {
-    struct trial *t = user;
+    struct trial *trial = user;
     (void)out;
-    t->found.filters_calls = t->found.filters_calls && access("/", F_OK) != 0;
+    trial->found.filters_calls = trial->found.filters_calls && access("/", F_OK) != 0;
     return STATUS_OK;
 }
 
 struct confinement
 confinement_try(const char *home)
 {
-    struct trial t = {.home = home};
-    const struct child_work work = {try_as_decoder, &t, &t.found, sizeof t.found,
+    struct trial trial = {.home = home};
+    const struct child_work work = {try_as_decoder, &trial, &trial.found, sizeof trial.found,
                                     .prepare = try_as_tool};
     uint8_t *nothing;
     size_t count;
     if (child_run(&work, &nothing, &count) == STATUS_OK) {
         free(nothing);
     }
-    return t.found;
+    return trial.found;
 }

@@ -8,6 +8,6 @@ enum { DELIVER_REPLY_CHARS = 600 };
 
 /* Send `text`, and return whether the recipient accepted it.  `reply` gets the recipient's
  * answer or the error, if any, as printable text. */
-bool deliver(const struct config *c, const char *text, char reply[DELIVER_REPLY_CHARS]);
+bool deliver(const struct config *config, const char *text, char reply[DELIVER_REPLY_CHARS]);
 
 #endif

@@ -80,8 +80,9 @@ times_out(const char *url)
     }
     int error = ECONNREFUSED;
     bool late = false;
-    for (const struct addrinfo *a = all; a != NULL && error != 0 && !late; a = a->ai_next) {
-        error = request_health(a, authority);
+    for (const struct addrinfo *address = all; address != NULL && error != 0 && !late;
+         address = address->ai_next) {
+        error = request_health(address, authority);
         late = error == EAGAIN || error == EINPROGRESS || error == ETIMEDOUT;
     }
     freeaddrinfo(all);

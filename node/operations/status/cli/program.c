@@ -31,8 +31,8 @@ program_run(const char *const *argv, const char *input, int seconds, char *out, 
         (void)waitpid(pid, NULL, 0);
     } else if (ended > 0) {
         code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-        const ssize_t n = pread(reply, out, cap - 1, 0);
-        out[n < 0 ? 0 : n] = '\0';
+        const ssize_t got = pread(reply, out, cap - 1, 0);
+        out[got < 0 ? 0 : got] = '\0';
     }
     (void)(in < 0 ? 0 : close(in));
     (void)(reply < 0 ? 0 : close(reply));

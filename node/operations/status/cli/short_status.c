@@ -56,11 +56,11 @@ static void
 write_network(struct cli *cli, const json_t *network)
 {
     size_t members = 0, connected = 0, by_drive = 0;
-    JSON_EACH (m, json_object_get(network, "members")) {
-        if (!json_flag(m, "left")) {
+    JSON_EACH (member, json_object_get(network, "members")) {
+        if (!json_flag(member, "left")) {
             members++;
-            connected += json_flag(m, "connected");
-            by_drive += json_flag(m, "by_drive") && !json_flag(m, "connected");
+            connected += json_flag(member, "connected");
+            by_drive += json_flag(member, "by_drive") && !json_flag(member, "connected");
         }
     }
 

@@ -6,6 +6,6 @@
 
 /* Print one warning with its urgency, its start time and the command that helps, and optionally
  * its network. */
-void todo_print(struct cli *cli, const json_t *o, bool names_network);
+void todo_print(struct cli *cli, const json_t *status, bool names_network);
 
 #endif

@@ -18,11 +18,11 @@ struct alarm_test {
 extern const struct part engine_alarm_test_part;
 
 static void
-finish(struct engine *e, bool sent, const char *reply)
+finish(struct engine *engine, bool sent, const char *reply)
 {
-    struct alarm_test *t = engine_state(e, &engine_alarm_test_part);
-    struct call_sink *sink = t->waiting;
-    *t = (struct alarm_test){.waiting = NULL};
+    struct alarm_test *test = engine_state(engine, &engine_alarm_test_part);
+    struct call_sink *sink = test->waiting;
+    *test = (struct alarm_test){.waiting = NULL};
     if (sink != NULL) {
         engine_answer(sink, json_pack("{s:b,s:s}", "sent", sent, "reply", reply));
         sink->done(sink->ctx, 0);
@@ -30,56 +30,56 @@ finish(struct engine *e, bool sent, const char *reply)
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    const struct alarm_test *t = engine_state(e, &engine_alarm_test_part);
-    return t->waiting != NULL && !t->claimed;
+    const struct alarm_test *test = engine_state(engine, &engine_alarm_test_part);
+    return test->waiting != NULL && !test->claimed;
 }
 
 static void
-give_up(struct engine *e)
+give_up(struct engine *engine)
 {
-    finish(e, false, _("the daemon did not finish the test"));
+    finish(engine, false, _("the daemon did not finish the test"));
 }
 
 static void
-test_call(struct engine *e, const struct call *call, struct call_sink *sink)
+test_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    struct alarm_test *t = engine_state(e, &engine_alarm_test_part);
+    struct alarm_test *test = engine_state(engine, &engine_alarm_test_part);
     (void)call;
-    give_up(e); /* Fail any earlier test that is still waiting. */
-    *t = (struct alarm_test){.waiting = sink, .until_ms = net_time_ms() + WAIT_MS};
-    if (!e->daemon) {
-        give_up(e);
+    give_up(engine); /* Fail any earlier test that is still waiting. */
+    *test = (struct alarm_test){.waiting = sink, .until_ms = net_time_ms() + WAIT_MS};
+    if (!engine->daemon) {
+        give_up(engine);
     }
 }
 
 static void
-claim_call(struct engine *e, const struct call *call, struct call_sink *sink)
+claim_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    struct alarm_test *t = engine_state(e, &engine_alarm_test_part);
+    struct alarm_test *test = engine_state(engine, &engine_alarm_test_part);
     (void)call;
-    engine_answer(sink, json_pack("{s:b}", "test", has_work(e)));
-    t->claimed = t->waiting != NULL;
+    engine_answer(sink, json_pack("{s:b}", "test", has_work(engine)));
+    test->claimed = test->waiting != NULL;
     sink->done(sink->ctx, 0);
 }
 
 static void
-tested_call(struct engine *e, const struct call *call, struct call_sink *sink)
+tested_call(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    const struct alarm_test *t = engine_state(e, &engine_alarm_test_part);
-    if (t->claimed) {
-        finish(e, json_flag(call->args, "sent"), json_text(call->args, "reply"));
+    const struct alarm_test *test = engine_state(engine, &engine_alarm_test_part);
+    if (test->claimed) {
+        finish(engine, json_flag(call->args, "sent"), json_text(call->args, "reply"));
     }
     sink->done(sink->ctx, 0);
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    const struct alarm_test *t = engine_state(e, &engine_alarm_test_part);
-    if (t->waiting != NULL && now_ms > t->until_ms) {
-        give_up(e);
+    const struct alarm_test *test = engine_state(engine, &engine_alarm_test_part);
+    if (test->waiting != NULL && now_ms > test->until_ms) {
+        give_up(engine);
     }
 }
 

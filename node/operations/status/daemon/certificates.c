@@ -34,21 +34,21 @@ warn_of_expiry(json_t *status, const char *listener, const char *file, int64_t e
                const char *until)
 {
     const int64_t left_s = end_s - engine_system_ms() / 1000;
-    struct warning w = {left_s < URGENT_S ? WARNING_NOW : WARNING_SOON, "certificate",
-                        .about = listener};
+    struct warning warning = {left_s < URGENT_S ? WARNING_NOW : WARNING_SOON, "certificate",
+                              .about = listener};
     if (strcmp(file, PAGES_CERTIFICATE) == 0) {
-        w.command = "huren help certificate";
+        warning.command = "huren help certificate";
     }
     if (end_s == 0) {
-        warning_raise(status, w,
+        warning_raise(status, warning,
                       _("The certificate %s cannot be read: nobody can connect safely."), file);
     } else if (left_s <= 0) {
-        warning_raise(status, w,
+        warning_raise(status, warning,
                       _("The certificate %s ended on %.10s, so clients refuse to connect. "
                         "Replace it; no restart is needed."),
                       file, until);
     } else if (left_s < NOTICE_S) {
-        warning_raise(status, w,
+        warning_raise(status, warning,
                       _("The certificate %s ends on %.10s: put a new one in its place, which "
                         "is read without a restart."),
                       file, until);
@@ -58,16 +58,17 @@ warn_of_expiry(json_t *status, const char *listener, const char *file, int64_t e
 /* Warn if the pages' private key is unreadable or does not match their certificate.  A running
  * web server hides this fault, because it keeps its earlier certificate until it stops. */
 static void
-warn_of_key(const struct engine *e, json_t *status)
+warn_of_key(const struct engine *engine, json_t *status)
 {
     char base[HOME_IO_PATH_CHARS], path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS] = "";
     char pem[CERTIFICATE_PEM_CHARS];
-    const struct config *c = e->config;
+    const struct config *config = engine->config;
     uint8_t *key;
     size_t count;
-    if (c->http_key[0] == '\0' || !pages_root_read(e->path, c->http_certificate, pem) ||
-        home_io_path(e->path, "config.yaml", base) != STATUS_OK ||
-        !file_beside(base, c->http_key, path)) {
+    if (config->http_key[0] == '\0' ||
+        !pages_root_read(engine->path, config->http_certificate, pem) ||
+        home_io_path(engine->path, "config.yaml", base) != STATUS_OK ||
+        !file_beside(base, config->http_key, path)) {
         return;
     }
     bool fits = file_read_secret(path, PEM_BYTES_MAX, &key, &count, error) == STATUS_OK;
@@ -80,20 +81,22 @@ warn_of_key(const struct engine *e, json_t *status)
                       (struct warning){WARNING_NOW, "certificate", "http_key",
                                        .command = "huren help certificate"},
                       _("The certificate %s cannot be used with the key %s. %s"),
-                      c->http_certificate, c->http_key, error);
+                      config->http_certificate, config->http_key, error);
     }
 }
 
 static void
-on_status(const struct engine *e, json_t *status)
+on_status(const struct engine *engine, json_t *status)
 {
     const struct {
         const char *door, *file;
-    } all[] = {{"http", e->config->http_certificate}, {"mllp", e->config->mllp_certificate}};
+    } all[] = {{"http", engine->config->http_certificate},
+               {"mllp", engine->config->mllp_certificate}};
     char base[HOME_IO_PATH_CHARS], until[CHARTER_TIME_CHARS];
     json_t *out = json_array();
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
-        if (all[i].file[0] != '\0' && home_io_path(e->path, "config.yaml", base) == STATUS_OK) {
+        if (all[i].file[0] != '\0' &&
+            home_io_path(engine->path, "config.yaml", base) == STATUS_OK) {
             const int64_t end_s = read_end(base, all[i].file, until);
             warn_of_expiry(status, all[i].door, all[i].file, end_s, until);
             json_array_append_new(out, json_pack("{s:s,s:s,s:s}", "door", all[i].door, "file",
@@ -101,7 +104,7 @@ on_status(const struct engine *e, json_t *status)
         }
     }
     json_object_set_new(status, "certificates", out);
-    warn_of_key(e, status);
+    warn_of_key(engine, status);
 }
 
 const struct part engine_certificates_part = {.status = on_status};

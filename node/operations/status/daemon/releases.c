@@ -9,46 +9,48 @@
 extern const struct part engine_releases_part;
 
 static json_t **
-releases_in(const struct network *n)
+releases_in(const struct network *network)
 {
-    return network_state(n, &engine_releases_part);
+    return network_state(network, &engine_releases_part);
 }
 
 static void
-on_peer(struct network *n, const struct net_event *ev)
+on_peer(struct network *network, const struct net_event *ev)
 {
     if (ev->type != NET_UP) {
         return;
     }
-    if (*releases_in(n) == NULL) {
-        *releases_in(n) = json_object();
+    if (*releases_in(network) == NULL) {
+        *releases_in(network) = json_object();
     }
-    json_object_set_new(*releases_in(n), ev->institution, json_string(ev->software));
+    json_object_set_new(*releases_in(network), ev->institution, json_string(ev->software));
 }
 
 static void
-releases_call(struct network *n, const struct call *call, struct call_sink *sink)
+releases_call(struct network *network, const struct call *call, struct call_sink *sink)
 {
     const json_t *dial = json_object_get(call->args, "dial");
-    for (size_t i = 0; n->engine->daemon && i < json_array_size(dial); i++) {
+    for (size_t i = 0; network->engine->daemon && i < json_array_size(dial); i++) {
         const char *member = json_string_value(json_array_get(dial, i));
         int64_t skew_ms;
-        if (member != NULL && !net_skew_ms(n->engine->net, n->name, member, &skew_ms)) {
+        if (member != NULL &&
+            !net_skew_ms(network->engine->net, network->name, member, &skew_ms)) {
             /* The member is not connected, and may have changed its release since its last
              * session. */
-            json_object_del(*releases_in(n), member);
-            engine_dial(n, member);
+            json_object_del(*releases_in(network), member);
+            engine_dial(network, member);
         }
     }
-    engine_answer(sink, *releases_in(n) == NULL ? json_object() : json_copy(*releases_in(n)));
+    engine_answer(sink, *releases_in(network) == NULL ? json_object()
+                                                      : json_copy(*releases_in(network)));
     sink->done(sink->ctx, 0);
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    for (size_t i = 0; i < e->network_count; i++) {
-        json_decrefp(releases_in(&e->networks[i]));
+    for (size_t i = 0; i < engine->network_count; i++) {
+        json_decrefp(releases_in(&engine->networks[i]));
     }
 }
 

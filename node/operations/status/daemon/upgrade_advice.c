@@ -10,9 +10,10 @@
 #include "node/oversight/authority/officials.h"
 
 static bool
-has_copy(const struct engine *e, char path[HOME_IO_PATH_CHARS])
+has_copy(const struct engine *engine, char path[HOME_IO_PATH_CHARS])
 {
-    return home_io_path(e->path, UPGRADE_COPY, path) == STATUS_OK && access(path, F_OK) == 0;
+    return home_io_path(engine->path, UPGRADE_COPY, path) == STATUS_OK &&
+           access(path, F_OK) == 0;
 }
 
 static struct warning
@@ -23,11 +24,11 @@ advice(const char *about, const char *command)
 }
 
 static void
-on_status(const struct engine *e, json_t *o)
+on_status(const struct engine *engine, json_t *status)
 {
     char path[HOME_IO_PATH_CHARS];
-    if (has_copy(e, path)) {
-        warning_raise(o, advice("copy", "huren help upgrade"),
+    if (has_copy(engine, path)) {
+        warning_raise(status, advice("copy", "huren help upgrade"),
                       _("The upgrade left a copy of the store, with patients' data, in %s. "
                         "Delete it when you are sure that you will not roll back."),
                       path);
@@ -35,24 +36,24 @@ on_status(const struct engine *e, json_t *o)
 }
 
 static void
-on_network_status(struct network *n, json_t *o)
+on_network_status(struct network *network, json_t *status)
 {
     char path[HOME_IO_PATH_CHARS];
     struct charter_settings settings;
     struct officials all;
-    if (!network_is_authority(n) || !has_copy(n->engine, path)) {
+    if (!network_is_authority(network) || !has_copy(network->engine, path)) {
         return;
     }
-    charter_settings(n->charter, &settings);
+    charter_settings(network->charter, &settings);
     if (settings.format < CHARTER_FORMAT_5) {
         warning_raise(
-            o, advice("format", "huren network format 5"),
+            status, advice("format", "huren network format 5"),
             _("The network still uses the earlier format, without private summaries and hosted "
               "clinics. Switch when all members have upgraded; the switch cannot be undone."));
     }
-    if (officials_read(charter_document(n->charter, CHARTER_ROOT), &all) == STATUS_OK &&
+    if (officials_read(charter_document(network->charter, CHARTER_ROOT), &all) == STATUS_OK &&
         officials_who_sign(&all, CHARTER_ROOT) <= all.thresholds[CHARTER_ROOT]) {
-        warning_raise(o, advice("recovery_key", "huren help official"),
+        warning_raise(status, advice("recovery_key", "huren help official"),
                       _("If one official's key is lost, the officials can never be changed "
                         "again. Add a recovery key or another official."));
     }

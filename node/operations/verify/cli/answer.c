@@ -19,7 +19,7 @@ verify_refuse(struct cli *cli, const char *path, const char *reason)
 }
 
 int
-verify_report_failure(struct cli *cli, const char *path, const struct verified *v)
+verify_report_failure(struct cli *cli, const char *path, const struct verified *verified)
 {
     /* These statuses mean that the check could not be completed, not that the input is
      * invalid. */
@@ -27,9 +27,10 @@ verify_report_failure(struct cli *cli, const char *path, const struct verified *
         [STATUS_NO_MEMORY] = true, [STATUS_UNSUPPORTED] = true, [STATUS_NEWER] = true,
         [STATUS_GAP] = true,       [STATUS_UNAVAILABLE] = true, [STATUS_IO] = true,
         [STATUS_CORRUPT] = true};
-    const char *reason = v->reason[0] != '\0' ? v->reason : status_text(v->status);
+    const char *reason =
+        verified->reason[0] != '\0' ? verified->reason : status_text(verified->status);
 
-    if (cannot_tell[v->status]) {
+    if (cannot_tell[verified->status]) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", path, reason);
     }
     return verify_refuse(cli, path, reason);
@@ -44,21 +45,22 @@ verify_add_caveat(json_t *answer, const char *code, const char *label, const cha
 }
 
 void
-verify_add_judgement(json_t *answer, const struct trust *t, const struct judgement *j)
+verify_add_judgement(json_t *answer, const struct trust *trust,
+                     const struct judgement *judgement)
 {
-    json_set_flag(answer, "compared", j->compared);
-    json_set_flag(answer, "disputed", j->disputed);
+    json_set_flag(answer, "compared", judgement->compared);
+    json_set_flag(answer, "disputed", judgement->disputed);
     (void)json_array_in(answer, "caveats");
 
-    if (j->disputed) {
+    if (judgement->disputed) {
         verify_add_caveat(answer, "disputed", _("Which history of the log is true"),
                           _("This part of the log is disputed, because its hospital has signed "
                             "more than one history. Ask the authority."));
-    } else if (t->node == NULL) {
+    } else if (trust->node == NULL) {
         verify_add_caveat(answer, "without_node", _("What only a node can check"),
                           _("Without a node, a later revocation of the key, a replaced "
                             "official or a rewritten log cannot be excluded."));
-    } else if (!j->compared) {
+    } else if (!judgement->compared) {
         verify_add_caveat(answer, "not_compared", _("That the log was not rewritten"),
                           _("This node has no copy of this part of the log, so a rewritten log "
                             "cannot be excluded."));
@@ -84,11 +86,11 @@ verify_print_root(struct cli *cli, const json_t *root)
 }
 
 void
-verify_answer(struct cli *cli, const char *path, const struct trust *t, json_t *answer,
+verify_answer(struct cli *cli, const char *path, const struct trust *trust, json_t *answer,
               verify_details *print)
 {
-    if (t->known.root != NULL) {
-        json_object_set_new(answer, "root", verify_describe_root(t->known.root));
+    if (trust->known.root != NULL) {
+        json_object_set_new(answer, "root", verify_describe_root(trust->known.root));
     }
     if (cli->json) {
         cli_answer(cli, answer);
@@ -97,7 +99,7 @@ verify_answer(struct cli *cli, const char *path, const struct trust *t, json_t *
 
     FILE *out = cli->out;
     struct page held = {0};
-    if (t->is_short) {
+    if (trust->is_short) {
         cli->out = short_form_stream(&held);
     }
 
@@ -111,7 +113,7 @@ verify_answer(struct cli *cli, const char *path, const struct trust *t, json_t *
     }
     verify_print_root(cli, json_object_get(safe, "root"));
 
-    if (t->is_short) {
+    if (trust->is_short) {
         (void)fclose(cli->out);
         cli->out = out;
         short_form_print(out, &held);
@@ -122,8 +124,8 @@ verify_answer(struct cli *cli, const char *path, const struct trust *t, json_t *
 }
 
 int
-verify_report_signed(struct cli *cli, const char *path, const struct trust *t, json_t *answer,
-                     verify_details *print, uint64_t witnesses)
+verify_report_signed(struct cli *cli, const char *path, const struct trust *trust,
+                     json_t *answer, verify_details *print, uint64_t witnesses)
 {
     const size_t cosigned = (size_t)json_number(answer, "cosigned_by");
     const char *lead = json_flag(answer, "disputed")
@@ -135,7 +137,7 @@ verify_report_signed(struct cli *cli, const char *path, const struct trust *t, j
     json_object_set_new(answer, "headline",
                         json_sprintf("%s%s%s", lead, _(": "), json_text(answer, "conclusion")));
 
-    verify_answer(cli, path, t, answer, print);
+    verify_answer(cli, path, trust, answer, print);
     if (cosigned >= witnesses) {
         return CLI_YES;
     }

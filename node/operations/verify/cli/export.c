@@ -33,27 +33,28 @@ verify_is_export(const char *path, struct logfile *out)
 }
 
 static bool
-carry(struct carried *c, const char *path, const char *name, size_t max)
+carry(struct carried *carried, const char *path, const char *name, size_t max)
 {
     char error[FILE_ERROR_CHARS], reason[CHARTER_REASON_CHARS];
-    struct charter_opened *o = &c->files[c->count];
-    enum status st = c->count == CARRIED_MAX
+    struct charter_opened *opened = &carried->files[carried->count];
+    enum status st = carried->count == CARRIED_MAX
                          ? STATUS_TOO_BIG
-                         : sources_read(path, name, max, &o->bytes, &o->count, error);
+                         : sources_read(path, name, max, &opened->bytes, &opened->count, error);
     if (st != STATUS_OK) {
-        c->damaged = c->damaged || st != STATUS_NOT_FOUND;
+        carried->damaged = carried->damaged || st != STATUS_NOT_FOUND;
         return false;
     }
-    c->documents[c->count++] = &o->doc;
-    st = charter_document_decode((struct view){o->bytes, o->count}, &o->doc, reason);
-    c->damaged = c->damaged || st != STATUS_OK;
+    carried->documents[carried->count++] = &opened->doc;
+    st = charter_document_decode((struct view){opened->bytes, opened->count}, &opened->doc,
+                                 reason);
+    carried->damaged = carried->damaged || st != STATUS_OK;
     return st == STATUS_OK;
 }
 
 /* Read the export's root documents below and then above the version `trusted`, each time until
  * one is missing or damaged. */
 static void
-carry_roots(struct carried *c, const char *path, uint64_t trusted)
+carry_roots(struct carried *carried, const char *path, uint64_t trusted)
 {
     char name[sizeof LOGFILE_ROOT + 20];
     for (int step = -1; step <= 1; step += 2) {
@@ -61,23 +62,24 @@ carry_roots(struct carried *c, const char *path, uint64_t trusted)
         do {
             version += (uint64_t)step;
             snprintf(name, sizeof name, LOGFILE_ROOT, version);
-        } while (carry(c, path, name, ROOT_BYTES_MAX));
+        } while (carry(carried, path, name, ROOT_BYTES_MAX));
     }
 }
 
 /* Build a charter from the export's documents.  On a node, they are merged into its charter by
  * the rules of adoption, so the node's newer documents take precedence. */
 static enum status
-join_carried(const struct carried *c, const struct trust *t, struct charter **out)
+join_carried(const struct carried *carried, const struct trust *trust, struct charter **out)
 {
     char reason[CHARTER_REASON_CHARS];
-    if (t->node == NULL) {
-        TRY(charter_load(t->known.root, c->documents, c->count, out, reason));
+    if (trust->node == NULL) {
+        TRY(charter_load(trust->known.root, carried->documents, carried->count, out, reason));
         return charter_document(*out, CHARTER_MEMBERS) != NULL ? STATUS_OK : STATUS_THRESHOLD;
     }
-    struct charter_step *steps = xcalloc(c->count, sizeof *steps);
-    const enum status st = charter_adopt_plan(t->node, charter_network(t->node), c->documents,
-                                              c->count, (int64_t)time(NULL), steps, out);
+    struct charter_step *steps = xcalloc(carried->count, sizeof *steps);
+    const enum status st =
+        charter_adopt_plan(trust->node, charter_network(trust->node), carried->documents,
+                           carried->count, (int64_t)time(NULL), steps, out);
     free(steps);
     return st;
 }
@@ -85,37 +87,37 @@ join_carried(const struct carried *c, const struct trust *t, struct charter **ou
 /* Build the charter against which the exported log is checked, and return the exit code.  The
  * caller frees *out even on failure. */
 static int
-check_carried(struct cli *cli, const char *path, struct carried *c, const struct trust *t,
-              struct charter **out)
+check_carried(struct cli *cli, const char *path, struct carried *carried,
+              const struct trust *trust, struct charter **out)
 {
     const struct charter_document *start =
-        t->node == NULL ? t->known.root : charter_document(t->node, CHARTER_ROOT);
-    carry_roots(c, path, start->header.version);
-    if (c->damaged || join_carried(c, t, out) != STATUS_OK) {
+        trust->node == NULL ? trust->known.root : charter_document(trust->node, CHARTER_ROOT);
+    carry_roots(carried, path, start->header.version);
+    if (carried->damaged || join_carried(carried, trust, out) != STATUS_OK) {
         return verify_refuse(
             cli, path, _("its charter is damaged, or does not follow from the trusted root"));
     }
-    const struct knowledge joined = {.root = t->known.root,
-                                     .charter = *out != NULL ? *out : t->node};
+    const struct knowledge joined = {.root = trust->known.root,
+                                     .charter = *out != NULL ? *out : trust->node};
     return trust_link(cli, path, &joined, false);
 }
 
 static int
-audit_export_by(struct cli *cli, const char *path, const struct charter *c,
-                const struct trust *t, const struct demands *more)
+audit_export_by(struct cli *cli, const char *path, const struct charter *charter,
+                const struct trust *trust, const struct demands *more)
 {
-    json_auto_t *limits = c == NULL || t->node != NULL ? NULL : trust_limits(c);
-    const bool trusts_root = c != NULL && (more->root != NULL || more->vkey == NULL);
-    json_auto_t *root = trusts_root ? verify_describe_root(t->known.root) : NULL;
+    json_auto_t *limits = charter == NULL || trust->node != NULL ? NULL : trust_limits(charter);
+    const bool trusts_root = charter != NULL && (more->root != NULL || more->vkey == NULL);
+    json_auto_t *root = trusts_root ? verify_describe_root(trust->known.root) : NULL;
     json_auto_t *remarks = json_pack("{s:O*,s:O*}", "without_node", limits, "root", root);
-    const struct audit_arguments a = {.vkey = more->root == NULL ? more->vkey : NULL,
-                                      .charter = c,
-                                      .remarks = remarks,
-                                      .only_reads = true,
-                                      .threads = 1,
-                                      .limits = trail_limits_default};
+    const struct audit_arguments arguments = {.vkey = more->root == NULL ? more->vkey : NULL,
+                                              .charter = charter,
+                                              .remarks = remarks,
+                                              .only_reads = true,
+                                              .threads = 1,
+                                              .limits = trail_limits_default};
     const int code =
-        audit_logs(cli, TRAIL_VERIFY, &a, 2, (char *[]){NULL, (char *)(uintptr_t)path});
+        audit_logs(cli, TRAIL_VERIFY, &arguments, 2, (char *[]){NULL, (char *)(uintptr_t)path});
     if (limits != NULL && !cli->json) {
         fprintf(cli->out, "%s\n", json_text(limits, "text"));
     }
@@ -128,36 +130,37 @@ audit_export_by(struct cli *cli, const char *path, const struct charter *c,
 int
 verify_export(struct cli *cli, const char *path, const char *log, const struct demands *more)
 {
-    struct origin o;
-    struct trust t = {0};
+    struct origin origin;
+    struct trust trust = {0};
     struct audit_keys keys;
     struct charter *joined = NULL;
     if (more->standing || more->witnesses > 0 || more->patient != NULL) {
         return cli_error(cli, CLI_TROUBLE,
                          "--patient, --standing and --witnesses do not apply to a whole log");
     }
-    if (origin_parse(text_view(log), &o) != STATUS_OK) {
-        return audit_export_by(cli, path, NULL, &t, more);
+    if (origin_parse(text_view(log), &origin) != STATUS_OK) {
+        return audit_export_by(cli, path, NULL, &trust, more);
     }
-    struct carried *c = xcalloc(1, sizeof *c);
-    const bool carries = carry(c, path, LOGFILE_MEMBERS, CHARTER_FILE_BYTES_MAX) || c->damaged;
-    int code = trust_find(cli, path, o.network, carries, more, &t);
+    struct carried *carried = xcalloc(1, sizeof *carried);
+    const bool carries =
+        carry(carried, path, LOGFILE_MEMBERS, CHARTER_FILE_BYTES_MAX) || carried->damaged;
+    int code = trust_find(cli, path, origin.network, carries, more, &trust);
     /* Close the store here, because audit_logs opens it again. */
-    beside_close(&t.store);
-    if (code == CLI_YES && carries && t.known.root != NULL) {
-        code = check_carried(cli, path, c, &t, &joined);
+    beside_close(&trust.store);
+    if (code == CLI_YES && carries && trust.known.root != NULL) {
+        code = check_carried(cli, path, carried, &trust, &joined);
     } else if (code == CLI_YES && carries && more->vkey == NULL) {
         cli_error(cli, CLI_YES,
                   "a log cannot vouch for itself: name the network's root with --root");
     }
-    const struct charter *charter = joined != NULL ? joined : t.node;
+    const struct charter *charter = joined != NULL ? joined : trust.node;
     code = code == CLI_YES ? trust_keys(cli, path, charter, log, more, &keys) : code;
-    code = code == CLI_YES ? audit_export_by(cli, path, charter, &t, more) : code;
-    while (c->count > 0) {
-        charter_opened_free(&c->files[--c->count]);
+    code = code == CLI_YES ? audit_export_by(cli, path, charter, &trust, more) : code;
+    while (carried->count > 0) {
+        charter_opened_free(&carried->files[--carried->count]);
     }
-    free(c);
+    free(carried);
     charter_free(joined);
-    trust_close(&t);
+    trust_close(&trust);
     return code;
 }

@@ -34,10 +34,10 @@ struct repeat {
 };
 
 /* Return a member's name, or `code` if the evidence has no name for it. */
-const char *repeat_member_name(const struct repeat *r, const char *code);
+const char *repeat_member_name(const struct repeat *repeat, const char *code);
 
 /* Describe the verified repeat as a new JSON object.  Its `conclusion` is a sentence, and
  * `statement` and `not_proven` are lists of {label, text}. */
-json_t *repeat_describe(const struct repeat *r);
+json_t *repeat_describe(const struct repeat *repeat);
 
 #endif

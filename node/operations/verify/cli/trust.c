@@ -12,20 +12,20 @@
 int
 trust_link(struct cli *cli, const char *path, const struct knowledge *known, bool allows_gap)
 {
-    struct verified v = {.reason = ""};
+    struct verified verified = {.reason = ""};
     struct charter *joined;
-    v.status = roots_join(known, NULL, 0, &joined, v.reason);
+    verified.status = roots_join(known, NULL, 0, &joined, verified.reason);
     charter_free(joined);
 
-    if (v.status == STATUS_OK || (v.status == STATUS_GAP && allows_gap)) {
+    if (verified.status == STATUS_OK || (verified.status == STATUS_GAP && allows_gap)) {
         return CLI_YES;
     }
-    if (v.status == STATUS_FORK) {
+    if (verified.status == STATUS_FORK) {
         return verify_refuse(cli, path,
                              _("the root of --root contradicts the roots that this node has "
                                "of that network"));
     }
-    return verify_report_failure(cli, path, &v);
+    return verify_report_failure(cli, path, &verified);
 }
 
 int
@@ -66,10 +66,10 @@ trust_find(struct cli *cli, const char *path, const char *network, bool carries,
 }
 
 void
-trust_close(struct trust *t)
+trust_close(struct trust *trust)
 {
-    charter_free(t->node);
-    beside_close(&t->store);
+    charter_free(trust->node);
+    beside_close(&trust->store);
 }
 
 int
@@ -86,18 +86,18 @@ int
 verify_roots(struct cli *cli, const char *network)
 {
     char name[NETWORK_CHARS_MAX + 1] = "";
-    struct beside b;
+    struct beside beside;
     struct view next, note;
     uint32_t rows;
-    enum status st = beside_open(cli, &b);
+    enum status st = beside_open(cli, &beside);
 
     while (st == STATUS_OK &&
-           (st = store_charter_next_network(b.txn, text_view(name), &next)) == STATUS_OK) {
+           (st = store_charter_next_network(beside.txn, text_view(name), &next)) == STATUS_OK) {
         struct store_charter_key key = {next, STORE_CHARTER_ROOT, UINT64_MAX};
         struct charter_opened root = {0};
         snprintf(name, sizeof name, "%.*s", (int)next.count, next.bytes);
-        st = store_charter_newest(b.txn, &key, &note, &rows);
-        THEN(st, charter_open_stored(b.txn, name, CHARTER_ROOT, key.version, &root));
+        st = store_charter_newest(beside.txn, &key, &note, &rows);
+        THEN(st, charter_open_stored(beside.txn, name, CHARTER_ROOT, key.version, &root));
         if (st == STATUS_OK && network == NULL) {
             cli_answer_new(cli, verify_describe_root(&root.doc));
         } else if (st == STATUS_OK && strcmp(name, network) == 0) {
@@ -106,18 +106,18 @@ verify_roots(struct cli *cli, const char *network)
         charter_opened_free(&root);
     }
 
-    beside_close(&b);
+    beside_close(&beside);
     return st == STATUS_NOT_FOUND ? CLI_YES
                                   : cli_error(cli, CLI_TROUBLE, "%s", status_text(st));
 }
 
 int
-trust_keys(struct cli *cli, const char *path, const struct charter *c, const char *log,
+trust_keys(struct cli *cli, const char *path, const struct charter *charter, const char *log,
            const struct demands *more, struct audit_keys *out)
 {
     struct note_key key;
-    audit_keys_of(c, text_view(log), NULL, out);
-    if (more->root != NULL && c == NULL) {
+    audit_keys_of(charter, text_view(log), NULL, out);
+    if (more->root != NULL && charter == NULL) {
         return cli_error(cli, CLI_TROUBLE,
                          "%s: no key of the log %s is known under this root, because the file "
                          "has no charter: name a data directory of that network with --home",
@@ -142,13 +142,14 @@ trust_keys(struct cli *cli, const char *path, const struct charter *c, const cha
 }
 
 json_t *
-trust_limits(const struct charter *c)
+trust_limits(const struct charter *charter)
 {
-    const struct charter_header *h = &charter_document(c, CHARTER_MEMBERS)->header;
+    const struct charter_header *header = &charter_document(charter, CHARTER_MEMBERS)->header;
     char at[CHARTER_TIME_CHARS];
-    charter_time_text(h->issued_at_s, at);
+    charter_time_text(header->issued_at_s, at);
     return json_pack(
-        "{s:I,s:s,s:o}", "members_version", (json_int_t)h->version, "issued_at", at, "text",
+        "{s:I,s:s,s:o}", "members_version", (json_int_t)header->version, "issued_at", at,
+        "text",
         json_sprintf(
             _("The key is that of the member list of %.10s, which came with the file. "
               "Without a node, a later revocation of the key or a rewritten log cannot "

@@ -48,20 +48,21 @@ struct trust {
  * trust_close even on failure. */
 int trust_find(struct cli *cli, const char *path, const char *network, bool carries,
                const struct demands *more, struct trust *out);
-void trust_close(struct trust *t);
+void trust_close(struct trust *trust);
 /* Check that the roots of known->charter form one chain with the trusted root.  With
  * `allows_gap`, missing versions are tolerated.  Return the exit code. */
 int trust_link(struct cli *cli, const char *path, const struct knowledge *known,
                bool allows_gap);
 /* Print the error that no trusted root of this network is available, and return CLI_TROUBLE. */
 int trust_report_no_root(struct cli *cli, const char *path, const char *network);
-/* Get a log's public keys from the charter `c`, which may be NULL.  A key given with --vkey
- * replaces them, or, if --root is given too, must be one of them.  Return the exit code. */
-int trust_keys(struct cli *cli, const char *path, const struct charter *c, const char *log,
-               const struct demands *more, struct audit_keys *out);
-/* Return the caveat for a check without a node, which must rely on the member list in `c`, as a
- * new object {members_version, issued_at, text}. */
-json_t *trust_limits(const struct charter *c);
+/* Get a log's public keys from the charter `charter`, which may be NULL.  A key given with
+ * --vkey replaces them, or, if --root is given too, must be one of them.  Return the exit code.
+ */
+int trust_keys(struct cli *cli, const char *path, const struct charter *charter,
+               const char *log, const struct demands *more, struct audit_keys *out);
+/* Return the caveat for a check without a node, which must rely on the member list in
+ * `charter`, as a new object {members_version, issued_at, text}. */
+json_t *trust_limits(const struct charter *charter);
 
 /* ---- answers (answer.c) ---- */
 
@@ -69,24 +70,25 @@ json_t *trust_limits(const struct charter *c);
 int verify_refuse(struct cli *cli, const char *path, const char *reason);
 /* Print why a check failed.  Return CLI_NO if the file is invalid, or CLI_TROUBLE if this
  * program could not check it. */
-int verify_report_failure(struct cli *cli, const char *path, const struct verified *v);
+int verify_report_failure(struct cli *cli, const char *path, const struct verified *verified);
 
 /* Add {code, label, text} to `caveats`.  The label names what is not proven. */
 void verify_add_caveat(json_t *answer, const char *code, const char *label, const char *text);
-/* Copy the flags `compared` and `disputed` from `j` into `answer`.  Add a caveat if the log is
- * disputed, or was not compared with a node's copy. */
-void verify_add_judgement(json_t *answer, const struct trust *t, const struct judgement *j);
+/* Copy the flags `compared` and `disputed` from `judgement` into `answer`.  Add a caveat if the
+ * log is disputed, or was not compared with a node's copy. */
+void verify_add_judgement(json_t *answer, const struct trust *trust,
+                          const struct judgement *judgement);
 
 /* A callback that prints the lines below an answer's headline.  The texts in `answer` are safe
  * to print. */
 typedef void verify_details(struct cli *cli, const json_t *answer);
 /* Add the trusted root, if any, to `answer`, and print the answer as JSON or as text.  The
  * caller has set its `headline`. */
-void verify_answer(struct cli *cli, const char *path, const struct trust *t, json_t *answer,
+void verify_answer(struct cli *cli, const char *path, const struct trust *trust, json_t *answer,
                    verify_details *print);
 /* Build a headline from the answer's `conclusion`, and print the answer with verify_answer.
  * Return CLI_NO if its `cosigned_by` is less than `witnesses`, and otherwise CLI_YES. */
-int verify_report_signed(struct cli *cli, const char *path, const struct trust *t,
+int verify_report_signed(struct cli *cli, const char *path, const struct trust *trust,
                          json_t *answer, verify_details *print, uint64_t witnesses);
 /* Describe a root document as a new JSON object {network, version, fingerprint}. */
 json_t *verify_describe_root(const struct charter_document *root);
@@ -96,16 +98,18 @@ void verify_print_root(struct cli *cli, const json_t *root);
 /* ---- the kinds of input ---- */
 
 /* Print what the verified evidence of a result proves, and return the exit code. */
-int verify_report_found(struct cli *cli, const char *path, const struct trust *t,
-                        struct evidence_found *f, const struct demands *more);
+int verify_report_found(struct cli *cli, const char *path, const struct trust *trust,
+                        struct evidence_found *found, const struct demands *more);
 /* Print what the proof of a fork shows. */
-int verify_report_fork(struct cli *cli, const char *path, const struct trust *t, json_t *fork);
+int verify_report_fork(struct cli *cli, const char *path, const struct trust *trust,
+                       json_t *fork);
 
 /* Judge a claim with claim_judge.  If that finds a fork, judge again, telling it whether the
  * audit's findings in `home` have this proof: a finding's proof may come from a rewritten log,
  * and so contradict the node's copy. */
-MUST_USE enum status verify_accusation(const char *home, const struct trust *t, struct claim *c,
-                                       struct judgement *out, char reason[CLAIM_REASON_CHARS]);
+MUST_USE enum status verify_accusation(const char *home, const struct trust *trust,
+                                       struct claim *claim, struct judgement *out,
+                                       char reason[CLAIM_REASON_CHARS]);
 
 /* Check a signed checkpoint, or the inclusion proof of a log entry. */
 int verify_log(struct cli *cli, const char *path, const struct logfile *file,

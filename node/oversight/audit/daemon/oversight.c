@@ -16,29 +16,29 @@ struct schedule {
 extern const struct part engine_oversight_part;
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct schedule *s = engine_state(e, &engine_oversight_part);
+    struct schedule *schedule = engine_state(engine, &engine_oversight_part);
     char path[FILE_PATH_CHARS_MAX];
-    if (!e->daemon || e->config->http[0] == '\0' ||
-        !timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
+    if (!engine->daemon || engine->config->http[0] == '\0' ||
+        !timer_every(&schedule->looked_ms, now_ms, LOOK_MS)) {
         return;
     }
-    nightly_path(e->path, "oversight", path);
-    if (file_changed(path, &s->file)) {
-        json_auto_t *lists = nightly_read(e->path, "oversight");
-        s->began_s = json_number(lists, "began");
-        s->next_s = json_number(lists, "next");
+    nightly_path(engine->path, "oversight", path);
+    if (file_changed(path, &schedule->file)) {
+        json_auto_t *lists = nightly_read(engine->path, "oversight");
+        schedule->began_s = json_number(lists, "began");
+        schedule->next_s = json_number(lists, "next");
     }
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    const struct schedule *s = engine_state(e, &engine_oversight_part);
+    const struct schedule *schedule = engine_state(engine, &engine_oversight_part);
     const int64_t now_s = engine_now_ms() / 1000;
-    return s->file.bytes > 0 && engine_clock_error_ms() == 0 &&
-           (now_s >= s->next_s || now_s < s->began_s);
+    return schedule->file.bytes > 0 && engine_clock_error_ms() == 0 &&
+           (now_s >= schedule->next_s || now_s < schedule->began_s);
 }
 
 const struct part engine_oversight_part = {.state_bytes = sizeof(struct schedule),

@@ -22,14 +22,15 @@ struct who_patient {
     struct patients_search search;
 };
 
-/* Find the identifiers and results of patient `id`.  The caller sets p->network and p->member
- * first, and frees p->found and p->search even on failure. */
-MUST_USE enum status who_patient_find(struct who_patient *p, struct store_txn *txn,
+/* Find the identifiers and results of patient `id`.  The caller sets patient->network and
+ * patient->member first, and frees patient->found and patient->search even on failure. */
+MUST_USE enum status who_patient_find(struct who_patient *patient, struct store_txn *txn,
                                       const Hr__Identifier *id);
 
-bool who_patient_is_named(const struct who_patient *p, const Hr__Kept *kept);
+bool who_patient_is_named(const struct who_patient *who_patient, const Hr__Kept *kept);
 /* Return the patient's result at `leaf`, or NULL if that leaf is not one of the patient's
  * results. */
-const struct candidate *who_patient_result(const struct who_patient *p, const Hr__Leaf *leaf);
+const struct candidate *who_patient_result(const struct who_patient *patient,
+                                           const Hr__Leaf *leaf);
 
 #endif

@@ -32,17 +32,17 @@ struct crew_hand {
 /* Duplicates are common, because the decisions of one order all refer to the same few visits
  * and answers. */
 enum status
-crew_keep(struct crew_hand *hand, const struct trail_fact *f)
+crew_keep(struct crew_hand *hand, const struct trail_fact *fact)
 {
-    struct trail_fact *before = &hand->recent[f->key[0]];
-    if (night_is_redundant(before, f)) {
+    struct trail_fact *before = &hand->recent[fact->key[0]];
+    if (night_is_redundant(before, fact)) {
         return STATUS_OK;
     }
-    *before = *f;
+    *before = *fact;
     if (hand->facts == NULL) {
         hand->facts = sorter_open(FACTS_IN_MEMORY / hand->crew->size, NULL);
     }
-    return sorter_add(hand->facts, f);
+    return sorter_add(hand->facts, fact);
 }
 
 struct charters *
@@ -55,14 +55,14 @@ static void *
 run_worker(void *ctx)
 {
     struct crew_hand *hand = ctx;
-    struct crew *c = hand->crew;
+    struct crew *crew = hand->crew;
     enum status st = STATUS_OK;
-    for (size_t i;
-         st == STATUS_OK && !c->has_failed && (i = c->next++) < c->plan->sources->count;) {
-        if (hand == c->hands) {
-            c->plan->work->place->done = i;
+    for (size_t i; st == STATUS_OK && !crew->has_failed &&
+                   (i = crew->next++) < crew->plan->sources->count;) {
+        if (hand == crew->hands) {
+            crew->plan->work->place->done = i;
         }
-        st = c->job(c->ctx, hand, i);
+        st = crew->job(crew->ctx, hand, i);
     }
     if (hand->facts != NULL) {
         /* Sort on this thread, in parallel with the others. */
@@ -71,7 +71,7 @@ run_worker(void *ctx)
     hand->trouble = st;
     hand->error = errno;
     if (st != STATUS_OK) {
-        c->has_failed = true;
+        crew->has_failed = true;
     }
     return NULL;
 }
@@ -79,27 +79,28 @@ run_worker(void *ctx)
 enum status
 crew_run(struct read_plan *plan, crew_job *job, void *ctx)
 {
-    struct crew c = {.plan = plan, .job = job, .ctx = ctx, .size = plan->work->threads};
+    struct crew crew = {.plan = plan, .job = job, .ctx = ctx, .size = plan->work->threads};
     size_t begun = 0;
-    assert(c.size > 0);
-    c.hands = xcalloc(c.size, sizeof *c.hands);
-    for (size_t i = 0; i < c.size; i++) {
-        c.hands[i].crew = &c;
-        c.hands[i].charters.store = plan->store;
+    assert(crew.size > 0);
+    crew.hands = xcalloc(crew.size, sizeof *crew.hands);
+    for (size_t i = 0; i < crew.size; i++) {
+        crew.hands[i].crew = &crew;
+        crew.hands[i].charters.store = plan->store;
     }
 
-    while (c.size > 1 && begun < c.size && begun < plan->sources->count &&
-           pthread_create(&c.hands[begun].thread, NULL, run_worker, &c.hands[begun]) == 0) {
+    while (crew.size > 1 && begun < crew.size && begun < plan->sources->count &&
+           pthread_create(&crew.hands[begun].thread, NULL, run_worker, &crew.hands[begun]) ==
+               0) {
         begun++;
     }
     if (begun == 0) {
-        (void)run_worker(c.hands);
+        (void)run_worker(crew.hands);
     }
 
     enum status st = STATUS_OK;
     int error = 0;
-    for (size_t i = 0; i < c.size; i++) {
-        struct crew_hand *hand = &c.hands[i];
+    for (size_t i = 0; i < crew.size; i++) {
+        struct crew_hand *hand = &crew.hands[i];
         if (i < begun) {
             (void)pthread_join(hand->thread, NULL);
         }
@@ -113,7 +114,7 @@ crew_run(struct read_plan *plan, crew_job *job, void *ctx)
         charters_free(&hand->charters);
     }
 
-    free(c.hands);
+    free(crew.hands);
     errno = error;
     return st;
 }

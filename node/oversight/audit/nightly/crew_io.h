@@ -19,7 +19,7 @@ MUST_USE enum status crew_run(struct read_plan *plan, crew_job *job, void *ctx);
 
 /* Add a fact to the worker's sorter, unless it duplicates a recent fact.  Returns the statuses
  * of sorter_add. */
-MUST_USE enum status crew_keep(struct crew_hand *hand, const struct trail_fact *f);
+MUST_USE enum status crew_keep(struct crew_hand *hand, const struct trail_fact *fact);
 struct charters *crew_charters(struct crew_hand *hand);
 
 #endif

@@ -24,7 +24,7 @@ struct increment_task {
 /* Audit the new entries, and return the counts of audit_trail plus "monthly", "reread" and
  * "interim". "interim" is the month just closed if another run must follow at once, and
  * otherwise 0.  Only one such audit may run in a data directory at a time. */
-json_t *increment_audit(const struct audit_work *w);
+json_t *increment_audit(const struct audit_work *audit_work);
 /* Let the next audit continue this one.  Call it once the findings are safe in the ledger. */
 MUST_USE enum status increment_commit(const char *home, char error[FILE_ERROR_CHARS]);
 

@@ -13,9 +13,9 @@
 _Static_assert(TRAIL_ISSUERS < 16 && LOGS_MAX <= 65536, "topics and logs fit a row");
 
 uint64_t
-keys_prefix(const struct trail_fact *f)
+keys_prefix(const struct trail_fact *fact)
 {
-    return (uint64_t)f->topic << 44 | get_be64(f->key) >> 20;
+    return (uint64_t)fact->topic << 44 | get_be64(fact->key) >> 20;
 }
 
 /* Add a row to a cheap rolling checksum.  Each closing checks all rows, and a CRC would take
@@ -30,9 +30,9 @@ add_to_checksum(uint64_t sum, const struct key_row *row)
 }
 
 enum status
-keys_append(struct keys *k, const char *home, int32_t month, const struct key_row *row)
+keys_append(struct keys *keys, const char *home, int32_t month, const struct key_row *row)
 {
-    if (k->file == NULL) {
+    if (keys->file == NULL) {
         char path[FILE_PATH_CHARS_MAX];
         nightly_path(home, record_name(month, "keys").text, path);
         (void)file_make_folders(path); /* If this fails, open() fails too. */
@@ -40,53 +40,53 @@ keys_append(struct keys *k, const char *home, int32_t month, const struct key_ro
         if (fd < 0) {
             return STATUS_IO;
         }
-        k->file = fdopen(fd, "wb");
-        if (k->file == NULL) {
+        keys->file = fdopen(fd, "wb");
+        if (keys->file == NULL) {
             (void)close(fd);
             return STATUS_IO;
         }
     }
-    k->checksum = add_to_checksum(k->checksum, row);
-    return fwrite(row, sizeof *row, 1, k->file) == 1 ? STATUS_OK : STATUS_IO;
+    keys->checksum = add_to_checksum(keys->checksum, row);
+    return fwrite(row, sizeof *row, 1, keys->file) == 1 ? STATUS_OK : STATUS_IO;
 }
 
 bool
-keys_map(struct keys *k, const char *home, int32_t month, uint64_t checksum)
+keys_map(struct keys *keys, const char *home, int32_t month, uint64_t checksum)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
-    struct stat s;
+    struct stat info;
     int fd;
     nightly_path(home, record_name(month, "keys").text, path);
     if (file_open(path, &fd, error) != STATUS_OK) {
         return checksum == 0;
     }
 
-    const size_t count = fstat(fd, &s) == 0 ? (size_t)s.st_size / sizeof *k->rows : 0;
-    void *rows = mmap(NULL, count * sizeof *k->rows, PROT_READ, MAP_PRIVATE, fd, 0);
+    const size_t count = fstat(fd, &info) == 0 ? (size_t)info.st_size / sizeof *keys->rows : 0;
+    void *rows = mmap(NULL, count * sizeof *keys->rows, PROT_READ, MAP_PRIVATE, fd, 0);
     (void)close(fd);
     if (rows == MAP_FAILED) {
         return false;
     }
 
-    *k = (struct keys){.rows = rows, .count = count};
+    *keys = (struct keys){.rows = rows, .count = count};
     uint64_t sum = 0;
     for (size_t i = 0; i < count; i++) {
-        sum = add_to_checksum(sum, &k->rows[i]);
+        sum = add_to_checksum(sum, &keys->rows[i]);
     }
     if (sum != checksum) {
-        (void)keys_close(k);
+        (void)keys_close(keys);
         return false;
     }
     return true;
 }
 
 enum status
-keys_close(struct keys *k)
+keys_close(struct keys *keys)
 {
-    const bool written = k->file == NULL || fclose(k->file) == 0;
-    if (k->rows != NULL) {
-        (void)munmap(k->rows, k->count * sizeof *k->rows);
+    const bool written = keys->file == NULL || fclose(keys->file) == 0;
+    if (keys->rows != NULL) {
+        (void)munmap(keys->rows, keys->count * sizeof *keys->rows);
     }
-    *k = (struct keys){0};
+    *keys = (struct keys){0};
     return written ? STATUS_OK : STATUS_IO;
 }

@@ -19,7 +19,7 @@ struct key_row {
 
 /* Return 48 bits made of a fact's topic and the start of its key.  A collision only causes an
  * entry to be read needlessly. */
-uint64_t keys_prefix(const struct trail_fact *f);
+uint64_t keys_prefix(const struct trail_fact *fact);
 
 /* One month's keys file, open either for writing or for reading.  Zero-initialize it before
  * use. */
@@ -32,12 +32,12 @@ struct keys {
 
 /* Append a row to the month's keys file, which the first call creates.  On STATUS_IO, errno is
  * set. */
-MUST_USE enum status keys_append(struct keys *k, const char *home, int32_t month,
+MUST_USE enum status keys_append(struct keys *keys, const char *home, int32_t month,
                                  const struct key_row *row);
 /* Map the month's keys file into memory.  Returns false if the file is missing or does not
  * match `checksum`.  A month without rows has checksum 0 and needs no file. */
-bool keys_map(struct keys *k, const char *home, int32_t month, uint64_t checksum);
+bool keys_map(struct keys *keys, const char *home, int32_t month, uint64_t checksum);
 /* Close or unmap the file.  Returns STATUS_IO if not all rows could be written. */
-enum status keys_close(struct keys *k);
+enum status keys_close(struct keys *keys);
 
 #endif

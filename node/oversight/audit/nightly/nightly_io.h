@@ -28,7 +28,7 @@ MUST_USE enum status nightly_run_write(const char *home, const struct nightly_ru
 void nightly_path(const char *home, const char *name, char out[FILE_PATH_CHARS_MAX]);
 /* Read HOME/audit/NAME as JSON.  Returns NULL if the file is missing or damaged. */
 json_t *nightly_read(const char *home, const char *name);
-MUST_USE enum status nightly_write(const char *home, const char *name, const json_t *o,
+MUST_USE enum status nightly_write(const char *home, const char *name, const json_t *json,
                                    char error[FILE_ERROR_CHARS]);
 
 struct nightly_findings {

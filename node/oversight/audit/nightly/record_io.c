@@ -38,13 +38,13 @@ record_add(json_t *hospitals, const char *hospital, const struct night_sums *sum
                    {"outcomes", sums->outcomes},
                    {"asked", sums->asked},
                    {"unanswered", sums->unanswered}};
-    json_t *o = json_object_in(hospitals, hospital);
+    json_t *object = json_object_in(hospitals, hospital);
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
         /* Add modulo 2^32: the checksums are meant to wrap, and no monthly count comes near
          * that limit. */
         const uint32_t sum =
-            (uint32_t)((uint64_t)json_number(o, members[i].name) + members[i].value);
-        json_set_number(o, members[i].name, sum);
+            (uint32_t)((uint64_t)json_number(object, members[i].name) + members[i].value);
+        json_set_number(object, members[i].name, sum);
     }
 }
 

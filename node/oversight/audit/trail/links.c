@@ -5,27 +5,27 @@
 #include "proto/list.h"
 
 size_t
-trail_links(const struct trail_fact *f, uint64_t links[TRAIL_LINKS_MAX])
+trail_links(const struct trail_fact *fact, uint64_t links[TRAIL_LINKS_MAX])
 {
-    const bool has_visit =
-        f->topic == TRAIL_DECISION && f->role == ROLE_DECIDED && (f->flags & FACT_FOUND) != 0;
+    const bool has_visit = fact->topic == TRAIL_DECISION && fact->role == ROLE_DECIDED &&
+                           (fact->flags & FACT_FOUND) != 0;
     size_t count = 0;
 
-    links[count++] = get_be64(f->key);
+    links[count++] = get_be64(fact->key);
     if (has_visit) {
-        links[count++] = f->who;
+        links[count++] = fact->who;
     }
     return count;
 }
 
 bool
-trail_lacks_issuer(const struct trail *t, const struct trail_fact *f)
+trail_lacks_issuer(const struct trail *trail, const struct trail_fact *fact)
 {
-    if (f->topic != TRAIL_ISSUERS) {
+    if (fact->topic != TRAIL_ISSUERS) {
         return false;
     }
 
     size_t at;
-    LIST_PLACE(at, t->issuer_count, t->issuers[at].who < f->who);
-    return at == t->issuer_count || t->issuers[at].who != f->who;
+    LIST_PLACE(at, trail->issuer_count, trail->issuers[at].who < fact->who);
+    return at == trail->issuer_count || trail->issuers[at].who != fact->who;
 }

@@ -13,10 +13,10 @@ enum { TRAIL_LINKS_MAX = 2 };
 /* Write the links of a fact for which trail_is_counted is true, and return their number.  A
  * link is a number that identifies a decision, a visit, or one look-up's request to one
  * issuer. */
-size_t trail_links(const struct trail_fact *f, uint64_t links[TRAIL_LINKS_MAX]);
+size_t trail_links(const struct trail_fact *fact, uint64_t links[TRAIL_LINKS_MAX]);
 
 /* Whether the fact names an issuer that trail_name_issuers did not know.  Such a fact may count
  * under a later charter. */
-bool trail_lacks_issuer(const struct trail *t, const struct trail_fact *f);
+bool trail_lacks_issuer(const struct trail *trail, const struct trail_fact *fact);
 
 #endif

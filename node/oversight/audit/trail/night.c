@@ -7,17 +7,18 @@
 enum { CARRIED_MONTHS = 3 };
 
 bool
-night_compares(const struct trail_fact *f)
+night_compares(const struct trail_fact *fact)
 {
-    return f->role != ROLE_REMINDER &&
-           (f->topic == TRAIL_ASKING || f->topic == TRAIL_DECISION ||
-            f->topic == TRAIL_DOUBTS || f->topic == TRAIL_MINUTES);
+    return fact->role != ROLE_REMINDER &&
+           (fact->topic == TRAIL_ASKING || fact->topic == TRAIL_DECISION ||
+            fact->topic == TRAIL_DOUBTS || fact->topic == TRAIL_MINUTES);
 }
 
 bool
-night_is_indexed(const struct trail_fact *f)
+night_is_indexed(const struct trail_fact *fact)
 {
-    return f->topic != TRAIL_DOUBTS && f->topic != TRAIL_MINUTES && f->topic != TRAIL_DATED;
+    return fact->topic != TRAIL_DOUBTS && fact->topic != TRAIL_MINUTES &&
+           fact->topic != TRAIL_DATED;
 }
 
 bool
@@ -33,14 +34,14 @@ night_skim(struct trail *part)
 }
 
 bool
-night_is_redundant(const struct trail_fact *before, const struct trail_fact *f)
+night_is_redundant(const struct trail_fact *before, const struct trail_fact *fact)
 {
-    const bool may_recur = f->topic == TRAIL_VISITS || f->topic == TRAIL_RESULTS ||
-                           f->topic == TRAIL_ISSUERS ||
-                           (f->topic == TRAIL_ASKING && f->role == ROLE_USED);
+    const bool may_recur = fact->topic == TRAIL_VISITS || fact->topic == TRAIL_RESULTS ||
+                           fact->topic == TRAIL_ISSUERS ||
+                           (fact->topic == TRAIL_ASKING && fact->role == ROLE_USED);
     struct trail_fact moved = *before;
-    moved.entry = f->entry;
-    return may_recur && memcmp(&moved, f, sizeof moved) == 0;
+    moved.entry = fact->entry;
+    return may_recur && memcmp(&moved, fact, sizeof moved) == 0;
 }
 
 bool
@@ -53,156 +54,158 @@ night_may_conflict(enum trail_topic topic, uint64_t count, bool alike)
 }
 
 bool
-night_has_month(const struct trail *t, int32_t month)
+night_has_month(const struct trail *trail, int32_t month)
 {
-    const struct night_closing *c = t->night.closing;
-    return c == NULL || c->is_open(c->ctx, month);
+    const struct night_closing *closing = trail->night.closing;
+    return closing == NULL || closing->is_open(closing->ctx, month);
 }
 
 bool
-night_has_pattern(const struct trail *t, enum trail_code code, int32_t month)
+night_has_pattern(const struct trail *trail, enum trail_code code, int32_t month)
 {
-    if (code == TRAIL_CHANGED || night_has_month(t, month)) {
+    if (code == TRAIL_CHANGED || night_has_month(trail, month)) {
         return true;
     }
     return (code == TRAIL_OMITTED || code == TRAIL_ALTERED) &&
-           month == t->night.closing->due_before;
+           month == trail->night.closing->due_before;
 }
 
 bool
-night_has_outcome(const struct trail *t, const struct trail_fact *decided,
+night_has_outcome(const struct trail *trail, const struct trail_fact *decided,
                   const struct trail_fact *outcome)
 {
     const int32_t month = trail_month_of(decided->at_ms);
     const bool is_timely =
         outcome->at_ms >= trail_month_ms(month) && outcome->at_ms < trail_due_ms(month);
-    return !is_timely || night_has_month(t, month);
+    return !is_timely || night_has_month(trail, month);
 }
 
 static int32_t
-first_carried_month(const struct trail *t)
+first_carried_month(const struct trail *trail)
 {
-    return trail_month_of(t->options.now_ms) - CARRIED_MONTHS;
+    return trail_month_of(trail->options.now_ms) - CARRIED_MONTHS;
 }
 
-/* Whether the author of `f` has only one log.  After a restore, a request may be in two logs,
- * and an earlier audit may already have read its answer. */
+/* Whether the author of `fact` has only one log.  After a restore, a request may be in two
+ * logs, and an earlier audit may already have read its answer. */
 static bool
-has_one_log(const struct trail *t, const struct trail_fact *f)
+has_one_log(const struct trail *trail, const struct trail_fact *fact)
 {
-    const uint64_t who = t->rows[f->log].who;
-    const size_t second = trail_first_of(t, who) + 1;
-    return second >= t->row_count || t->by_who[second].who != who;
+    const uint64_t who = trail->rows[fact->log].who;
+    const size_t second = trail_first_of(trail, who) + 1;
+    return second >= trail->row_count || trail->by_who[second].who != who;
 }
 
 /* Whether the next closing will judge the finding again, with further entries that may refute
  * it. */
 static bool
-is_judged_again(const struct trail *t, const struct trail_finding *f)
+is_judged_again(const struct trail *trail, const struct trail_finding *finding)
 {
     char due[8];
-    trail_month_name(t->night.closing->due, due);
-    if (f->code == TRAIL_OMITTED || f->code == TRAIL_ALTERED) {
-        return strcmp(f->month, due) >= 0;
+    trail_month_name(trail->night.closing->due, due);
+    if (finding->code == TRAIL_OMITTED || finding->code == TRAIL_ALTERED) {
+        return strcmp(finding->month, due) >= 0;
     }
-    if (f->hospital != NULL) {
-        return strcmp(f->month, due) > 0;
+    if (finding->hospital != NULL) {
+        return strcmp(finding->month, due) > 0;
     }
-    if (f->code == TRAIL_REASON) {
-        return strcmp(f->repeat.month, due) > 0;
+    if (finding->code == TRAIL_REASON) {
+        return strcmp(finding->repeat.month, due) > 0;
     }
-    const bool is_of_whole_log = f->at_ms == 0;
-    return is_of_whole_log || t->group.key.topic == TRAIL_DOUBTS ||
-           trail_month_of(f->at_ms) > t->night.closing->due;
+    const bool is_of_whole_log = finding->at_ms == 0;
+    return is_of_whole_log || trail->group.key.topic == TRAIL_DOUBTS ||
+           trail_month_of(finding->at_ms) > trail->night.closing->due;
 }
 
 static bool
-can_report_finding(const struct trail *t, const struct trail_finding *f)
+can_report_finding(const struct trail *trail, const struct trail_finding *finding)
 {
-    if (t->night.closing != NULL) {
-        return !t->night.closing->is_interim || !is_judged_again(t, f);
+    if (trail->night.closing != NULL) {
+        return !trail->night.closing->is_interim || !is_judged_again(trail, finding);
     }
     /* Among the statistical patterns, only `emergency` and `browsing` have all their facts
      * carried over between audits. */
-    if (f->hospital != NULL) {
+    if (finding->hospital != NULL) {
         char first[8];
-        trail_month_name(first_carried_month(t), first);
-        return (f->code == TRAIL_EMERGENCY || f->code == TRAIL_BROWSING) &&
-               strcmp(f->month, first) >= 0;
+        trail_month_name(first_carried_month(trail), first);
+        return (finding->code == TRAIL_EMERGENCY || finding->code == TRAIL_BROWSING) &&
+               strcmp(finding->month, first) >= 0;
     }
-    if (t->group.key.topic == TRAIL_DOUBTS) {
+    if (trail->group.key.topic == TRAIL_DOUBTS) {
         return true;
     }
-    if (f->code == TRAIL_UNANSWERED) {
-        return has_one_log(t, &t->group.asked);
+    if (finding->code == TRAIL_UNANSWERED) {
+        return has_one_log(trail, &trail->group.asked);
     }
-    return f->code != TRAIL_REFERENCE && f->code != TRAIL_UNASKED;
+    return finding->code != TRAIL_REFERENCE && finding->code != TRAIL_UNASKED;
 }
 
 void
-night_begin(struct trail *t, const struct night_options *options)
+night_begin(struct trail *trail, const struct night_options *options)
 {
-    t->night = *options;
-    t->can_tell = can_report_finding;
+    trail->night = *options;
+    trail->can_tell = can_report_finding;
 }
 
 static void
-carry_to_next_audit(const struct trail *t, const struct trail_fact *f)
+carry_to_next_audit(const struct trail *trail, const struct trail_fact *fact)
 {
-    if (t->night.carry != NULL && f->topic != 0) {
-        t->night.carry(t->night.ctx, f);
+    if (trail->night.carry != NULL && fact->topic != 0) {
+        trail->night.carry(trail->night.ctx, fact);
     }
 }
 
 void
-night_carry_fact(const struct trail *t, const struct trail_fact *f)
+night_carry_fact(const struct trail *trail, const struct trail_fact *fact)
 {
-    if (t->night.closing != NULL) {
-        t->night.closing->fact(t->night.closing->ctx, f);
+    if (trail->night.closing != NULL) {
+        trail->night.closing->fact(trail->night.closing->ctx, fact);
     }
     /* An unmatched answer is carried over indefinitely: its request may still come by USB
      * drive, and would then seem unanswered. */
-    const bool is_answer =
-        f->topic == TRAIL_ASKING && (f->role == ROLE_ANSWERED || f->role == ROLE_REFUSED);
-    if (f->topic == TRAIL_DOUBTS || (is_answer && t->group.asked.topic == 0) ||
-        (f->topic == TRAIL_MINUTES && trail_month_of(f->at_ms) >= first_carried_month(t))) {
-        carry_to_next_audit(t, f);
+    const bool is_answer = fact->topic == TRAIL_ASKING &&
+                           (fact->role == ROLE_ANSWERED || fact->role == ROLE_REFUSED);
+    if (fact->topic == TRAIL_DOUBTS || (is_answer && trail->group.asked.topic == 0) ||
+        (fact->topic == TRAIL_MINUTES &&
+         trail_month_of(fact->at_ms) >= first_carried_month(trail))) {
+        carry_to_next_audit(trail, fact);
     }
 }
 
 void
-night_carry_question(const struct trail *t, const struct trail_group *g)
+night_carry_question(const struct trail *trail, const struct trail_group *group)
 {
-    if (g->asked.topic != 0 && !g->answered &&
-        trail_month_of(g->asked.at_ms) >= first_carried_month(t)) {
-        carry_to_next_audit(t, &g->asked);
-        carry_to_next_audit(t, &g->used);
+    if (group->asked.topic != 0 && !group->answered &&
+        trail_month_of(group->asked.at_ms) >= first_carried_month(trail)) {
+        carry_to_next_audit(trail, &group->asked);
+        carry_to_next_audit(trail, &group->used);
     }
 }
 
 void
-night_carry_head(const struct trail *t, const struct trail_fact *f)
+night_carry_head(const struct trail *trail, const struct trail_fact *fact)
 {
-    if (t->night.closing != NULL && trail_month_of(f->at_ms) <= t->night.closing->due) {
-        carry_to_next_audit(t, f);
+    if (trail->night.closing != NULL &&
+        trail_month_of(fact->at_ms) <= trail->night.closing->due) {
+        carry_to_next_audit(trail, fact);
     }
 }
 
 void
-night_remind(const struct trail *t, const struct trail_fact *f)
+night_remind(const struct trail *trail, const struct trail_fact *fact)
 {
     struct trail_fact reminder = {
-        .topic = f->topic, .role = ROLE_REMINDER, .log = f->log, .at_ms = f->at_ms};
-    memcpy(reminder.key, f->key, sizeof f->key);
-    carry_to_next_audit(t, &reminder);
+        .topic = fact->topic, .role = ROLE_REMINDER, .log = fact->log, .at_ms = fact->at_ms};
+    memcpy(reminder.key, fact->key, sizeof fact->key);
+    carry_to_next_audit(trail, &reminder);
 }
 
 void
-night_await_log(const struct trail *t, const struct trail_fact *f)
+night_await_log(const struct trail *trail, const struct trail_fact *fact)
 {
-    if (t->night.closing != NULL &&
-        t->night.closing->due - trail_month_of(f->at_ms) <= REMINDED_MONTHS) {
-        night_remind(t, f);
+    if (trail->night.closing != NULL &&
+        trail->night.closing->due - trail_month_of(fact->at_ms) <= REMINDED_MONTHS) {
+        night_remind(trail, fact);
     }
 }
 
@@ -210,19 +213,19 @@ night_await_log(const struct trail *t, const struct trail_fact *f)
  * repeated, or for one at most REMINDED_MONTHS older whose outcome changed.  A repeat's result
  * may be cited for a month, and that period ends after the decision's month has closed. */
 void
-night_follow_decision(const struct trail *t, const struct trail_group *g)
+night_follow_decision(const struct trail *trail, const struct trail_group *group)
 {
-    if (t->night.closing == NULL || g->decided.topic == 0) {
+    if (trail->night.closing == NULL || group->decided.topic == 0) {
         return;
     }
-    const int32_t age = t->night.closing->due - trail_month_of(g->decided.at_ms);
-    const bool has_outcome = g->when_due.topic != 0;
-    const bool was_repeated =
-        g->repeated.topic != 0 || (has_outcome && (g->when_due.flags & FACT_RECOGNIZED) == 0);
+    const int32_t age = trail->night.closing->due - trail_month_of(group->decided.at_ms);
+    const bool has_outcome = group->when_due.topic != 0;
+    const bool was_repeated = group->repeated.topic != 0 ||
+                              (has_outcome && (group->when_due.flags & FACT_RECOGNIZED) == 0);
     const bool was_changed =
-        has_outcome && ((g->when_due.flags ^ g->last.flags) & FACT_RECOGNIZED) != 0;
+        has_outcome && ((group->when_due.flags ^ group->last.flags) & FACT_RECOGNIZED) != 0;
     if ((was_repeated && age == 0) || (was_changed && age <= REMINDED_MONTHS)) {
-        night_remind(t, &g->decided);
+        night_remind(trail, &group->decided);
     }
 }
 

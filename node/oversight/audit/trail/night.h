@@ -32,7 +32,7 @@ struct night_closing {
     bool is_interim;
     bool (*is_open)(void *ctx, int32_t month);
     /* Called for each fact, in sorted order. */
-    void (*fact)(void *ctx, const struct trail_fact *f);
+    void (*fact)(void *ctx, const struct trail_fact *fact);
     /* Adds to the sums of an open month. */
     void (*sum)(void *ctx, const char *hospital, int32_t month, const struct night_sums *sums);
     /* Returns the night_sums.outcomes that was recorded for a hospital's closed month. */
@@ -43,15 +43,15 @@ struct night_closing {
 struct night_options {
     const struct night_closing *closing; /* NULL if only the new entries are compared */
     /* Takes each fact that the next audit must compare again.  May be NULL. */
-    void (*carry)(void *ctx, const struct trail_fact *f);
+    void (*carry)(void *ctx, const struct trail_fact *fact);
     void *ctx;
 };
 /* Set the trail up for a nightly audit.  Call this before the first trail_fact. */
-void night_begin(struct trail *t, const struct night_options *options);
+void night_begin(struct trail *trail, const struct night_options *options);
 /* Whether a partial audit has any use for this fact. */
-bool night_compares(const struct trail_fact *f);
+bool night_compares(const struct trail_fact *fact);
 /* Whether facts of this topic go into the keys file when their month closes. */
-bool night_is_indexed(const struct trail_fact *f);
+bool night_is_indexed(const struct trail_fact *fact);
 /* Whether a reader must have seen earlier look-ups or heads to give this fact correctly.  It
  * gives any other fact during the fact's own entry, and needs at most the earlier decisions of
  * the same look-up. */
@@ -59,8 +59,8 @@ bool night_needs_context(const struct trail_fact *fact);
 /* From now on, let the log reader `part` omit facts that need no context.  That saves unpacking
  * nearly all entries, so none of the remaining ones may be malformed. */
 void night_skim(struct trail *part);
-/* Whether a comparison learns nothing from `f` after it has seen `before`. */
-bool night_is_redundant(const struct trail_fact *before, const struct trail_fact *f);
+/* Whether a comparison learns nothing from `fact` after it has seen `before`. */
+bool night_is_redundant(const struct trail_fact *before, const struct trail_fact *fact);
 /* Whether `count` facts that share a key can give a finding.  `alike` says that they all have
  * the same digest. */
 bool night_may_conflict(enum trail_topic topic, uint64_t count, bool alike);

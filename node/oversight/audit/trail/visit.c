@@ -9,54 +9,58 @@ enum { VISIT_CASES_MAX = 1024 };
 
 /* A ward monitors its patients, so a test that it does again proves nothing. */
 static bool
-is_cross_checked(const struct trail_case *c)
+is_cross_checked(const struct trail_case *trail_case)
 {
-    return c->recognized && !c->inpatient;
+    return trail_case->recognized && !trail_case->inpatient;
 }
 
 static void
-add_to_month(struct trail_month *m, const struct trail_case *c)
+add_to_month(struct trail_month *month, const struct trail_case *trail_case)
 {
-    m->accepted++;
-    m->accepted_weight += c->accepted_weight;
-    m->reordered += c->reordered;
-    m->reordered_weight += c->reordered ? c->accepted_weight : 0;
+    month->accepted++;
+    month->accepted_weight += trail_case->accepted_weight;
+    month->reordered += trail_case->reordered;
+    month->reordered_weight += trail_case->reordered ? trail_case->accepted_weight : 0;
 }
 
 enum status
-trail_end_visit(struct trail *t)
+trail_end_visit(struct trail *trail)
 {
-    struct trail_visit_cases *v = &t->visit;
-    const struct trail_visit_cases whole = *v;
-    v->count = v->eligible = v->accepted = 0;
+    struct trail_visit_cases *visit_cases = &trail->visit;
+    const struct trail_visit_cases whole = *visit_cases;
+    visit_cases->count = visit_cases->eligible = visit_cases->accepted = 0;
 
     for (size_t i = 0; i < whole.count; i++) {
-        struct trail_case *c = &v->cases[i].one;
-        c->eligible_weight = c->prompt ? VISIT_WEIGHT / whole.eligible : 0;
-        c->accepted_weight = is_cross_checked(c) ? VISIT_WEIGHT / whole.accepted : 0;
-        if (v->cases[i].month != NULL && is_cross_checked(c)) {
-            add_to_month(v->cases[i].month, c);
+        struct trail_case *trail_case = &visit_cases->cases[i].one;
+        trail_case->eligible_weight = trail_case->prompt ? VISIT_WEIGHT / whole.eligible : 0;
+        trail_case->accepted_weight =
+            is_cross_checked(trail_case) ? VISIT_WEIGHT / whole.accepted : 0;
+        if (visit_cases->cases[i].month != NULL && is_cross_checked(trail_case)) {
+            add_to_month(visit_cases->cases[i].month, trail_case);
         }
-        if (t->options.counted != NULL && trail_month_of(c->at_ms) == t->options.month) {
-            TRY(t->options.counted(t->options.ctx, c));
+        if (trail->options.counted != NULL &&
+            trail_month_of(trail_case->at_ms) == trail->options.month) {
+            TRY(trail->options.counted(trail->options.ctx, trail_case));
         }
     }
     return STATUS_OK;
 }
 
 enum status
-trail_add_to_visit(struct trail *t, const struct trail_fact *use, const struct trail_case *c,
-                   struct trail_month *month)
+trail_add_to_visit(struct trail *trail, const struct trail_fact *use,
+                   const struct trail_case *trail_case, struct trail_month *month)
 {
-    struct trail_visit_cases *v = &t->visit;
-    if (memcmp(v->key, use->key, sizeof v->key) != 0 || v->count == VISIT_CASES_MAX) {
-        TRY(trail_end_visit(t));
-        memcpy(v->key, use->key, sizeof v->key);
+    struct trail_visit_cases *visit_cases = &trail->visit;
+    if (memcmp(visit_cases->key, use->key, sizeof visit_cases->key) != 0 ||
+        visit_cases->count == VISIT_CASES_MAX) {
+        TRY(trail_end_visit(trail));
+        memcpy(visit_cases->key, use->key, sizeof visit_cases->key);
     }
 
-    list_grow(&v->cases, &v->room, v->count + 1, sizeof *v->cases);
-    v->cases[v->count++] = (struct trail_held_case){*c, month};
-    v->eligible += c->prompt;
-    v->accepted += is_cross_checked(c);
+    list_grow(&visit_cases->cases, &visit_cases->room, visit_cases->count + 1,
+              sizeof *visit_cases->cases);
+    visit_cases->cases[visit_cases->count++] = (struct trail_held_case){*trail_case, month};
+    visit_cases->eligible += trail_case->prompt;
+    visit_cases->accepted += is_cross_checked(trail_case);
     return STATUS_OK;
 }

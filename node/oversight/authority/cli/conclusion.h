@@ -5,10 +5,10 @@
 
 #include "node/oversight/authority/cli/draft.h"
 
-void draft_print_changes(struct cli *cli, const struct document_state *s);
-int draft_publish_and_print(struct drafts *d, const struct document_state *s);
-/* Show the draft.  If `signs`, sign it with any keys in d->keys.  If `publishes`, publish it
- * unless it is outdated or lacks signatures. */
-int draft_conclude(struct drafts *d, enum charter_kind kind, bool signs, bool publishes);
+void draft_print_changes(struct cli *cli, const struct document_state *state);
+int draft_publish_and_print(struct drafts *drafts, const struct document_state *state);
+/* Show the draft.  If `signs`, sign it with any keys in drafts->keys.  If `publishes`, publish
+ * it unless it is outdated or lacks signatures. */
+int draft_conclude(struct drafts *drafts, enum charter_kind kind, bool signs, bool publishes);
 
 #endif

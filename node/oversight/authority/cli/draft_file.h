@@ -18,20 +18,20 @@ struct draft {
 /* Read the draft file that out->kind or out->is_reservation selects.  A missing file is not an
  * error.  After this function and each draft_load function, free out->opened even on
  * failure. */
-MUST_USE int draft_file_read(struct drafts *d, struct draft *out);
-MUST_USE int draft_load(struct drafts *d, enum charter_kind kind, struct draft *out);
+MUST_USE int draft_file_read(struct drafts *drafts, struct draft *out);
+MUST_USE int draft_load(struct drafts *drafts, enum charter_kind kind, struct draft *out);
 /* Load a draft.  Fails if there is none, or if `hash` is not NULL and differs from the draft's
  * hash. */
-MUST_USE int draft_load_seen(struct drafts *d, enum charter_kind kind, const char *hash,
+MUST_USE int draft_load_seen(struct drafts *drafts, enum charter_kind kind, const char *hash,
                              struct draft *out);
 /* Like draft_load_seen, but also fail if the draft is not based on the version in force. */
-MUST_USE int draft_load_current(struct drafts *d, enum charter_kind kind, const char *hash,
+MUST_USE int draft_load_current(struct drafts *drafts, enum charter_kind kind, const char *hash,
                                 struct draft *out);
-MUST_USE int draft_store(struct drafts *d, const struct draft *draft, struct view file);
+MUST_USE int draft_store(struct drafts *drafts, const struct draft *draft, struct view file);
 
-bool draft_exists(const struct drafts *d, const struct draft *draft);
-bool draft_is_outdated(const struct drafts *d, const struct draft *draft);
-MUST_USE int draft_refuse_outdated(struct drafts *d, const struct draft *draft);
+bool draft_exists(const struct drafts *drafts, const struct draft *draft);
+bool draft_is_outdated(const struct drafts *drafts, const struct draft *draft);
+MUST_USE int draft_refuse_outdated(struct drafts *drafts, const struct draft *draft);
 void draft_hash_text(const struct charter_document *document, char out[GOVERN_HASH_CHARS]);
 
 #endif

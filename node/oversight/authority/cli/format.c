@@ -12,9 +12,9 @@
 enum { DIALS_AT_ONCE = 32, POLLS = 30, POLL_NS = 100 * 1000 * 1000 };
 
 static bool
-has_node(const Hr__MemberRow *m)
+has_node(const Hr__MemberRow *member)
 {
-    return m->n_keys > 0 && charter_is_member(m, time(NULL));
+    return member->n_keys > 0 && charter_is_member(member, time(NULL));
 }
 
 static bool
@@ -28,7 +28,7 @@ knows_format_5(const char *software)
 }
 
 static int
-check_some(struct drafts *d, const Hr__MemberRow *const *members, size_t count)
+check_some(struct drafts *drafts, const Hr__MemberRow *const *members, size_t count)
 {
     json_auto_t *releases = NULL;
     json_auto_t *dial = json_array();
@@ -39,9 +39,9 @@ check_some(struct drafts *d, const Hr__MemberRow *const *members, size_t count)
     for (int poll = 0; waiting && poll < POLLS; poll++) {
         nanosleep(&(struct timespec){.tv_nsec = poll == 0 ? 0 : POLL_NS}, NULL);
         json_decref(releases);
-        json_t *args = json_pack("{s:s,s:O*}", "network", charter_network(d->charter), "dial",
-                                 poll == 0 ? dial : NULL);
-        const int code = call_run_read(d->cli, "releases", args, &releases);
+        json_t *args = json_pack("{s:s,s:O*}", "network", charter_network(drafts->charter),
+                                 "dial", poll == 0 ? dial : NULL);
+        const int code = call_run_read(drafts->cli, "releases", args, &releases);
         if (code != CLI_YES) {
             return code;
         }
@@ -52,35 +52,36 @@ check_some(struct drafts *d, const Hr__MemberRow *const *members, size_t count)
         }
     }
     for (size_t i = 0; i < count; i++) {
-        const Hr__MemberRow *m = members[i];
-        const char *software = json_string_value(json_object_get(releases, m->institution));
+        const Hr__MemberRow *member = members[i];
+        const char *software =
+            json_string_value(json_object_get(releases, member->institution));
         if (software == NULL) {
-            cli_error(d->cli, CLI_YES,
+            cli_error(drafts->cli, CLI_YES,
                       "%s (%s) could not be reached: ask whether it runs release 0.5 or later",
-                      m->name, m->institution);
+                      member->name, member->institution);
         } else if (!knows_format_5(software)) {
-            cli_error(d->cli, CLI_YES, "%s (%s) runs %s and needs an update", m->name,
-                      m->institution, software);
+            cli_error(drafts->cli, CLI_YES, "%s (%s) runs %s and needs an update", member->name,
+                      member->institution, software);
         }
     }
     return CLI_YES;
 }
 
 int
-format_check_nodes(struct drafts *d)
+format_check_nodes(struct drafts *drafts)
 {
     const Hr__MemberRow *some[DIALS_AT_ONCE];
-    const size_t members = charter_member_count(d->charter);
+    const size_t members = charter_member_count(drafts->charter);
     char own[INSTITUTION_CHARS_MAX + 1];
     size_t count = 0;
-    int code = own_institution(d->cli, own);
+    int code = own_institution(drafts->cli, own);
     for (size_t i = 0; code == CLI_YES && i < members; i++) {
-        const Hr__MemberRow *m = charter_member_at(d->charter, i);
-        if (has_node(m) && strcmp(m->institution, own) != 0) {
-            some[count++] = m;
+        const Hr__MemberRow *member = charter_member_at(drafts->charter, i);
+        if (has_node(member) && strcmp(member->institution, own) != 0) {
+            some[count++] = member;
         }
         if (count == DIALS_AT_ONCE || i + 1 == members) {
-            code = check_some(d, some, count);
+            code = check_some(drafts, some, count);
             count = 0;
         }
     }
@@ -88,18 +89,19 @@ format_check_nodes(struct drafts *d)
 }
 
 static bool
-proposes_open_summaries(const struct drafts *d)
+proposes_open_summaries(const struct drafts *drafts)
 {
     struct charter_settings settings;
-    charter_settings(d->charter, &settings);
-    for (size_t i = 0; !settings.private_summaries && i < charter_member_count(d->charter);
+    charter_settings(drafts->charter, &settings);
+    for (size_t i = 0; !settings.private_summaries && i < charter_member_count(drafts->charter);
          i++) {
-        const Hr__MemberRow *m = charter_member_at(d->charter, i);
-        if (has_node(m) && charter_has_role(m, "hospital") && m->n_addresses == 0) {
-            cli_error(d->cli, CLI_YES,
+        const Hr__MemberRow *member = charter_member_at(drafts->charter, i);
+        if (has_node(member) && charter_has_role(member, "hospital") &&
+            member->n_addresses == 0) {
+            cli_error(drafts->cli, CLI_YES,
                       "%s (%s) has no address, so summaries stay open. If it is online, add "
                       "--private-summaries",
-                      m->name, m->institution);
+                      member->name, member->institution);
             return true;
         }
     }
@@ -128,65 +130,67 @@ set_format(ProtobufCMessage *row, void *user)
 }
 
 static int
-propose_settings(struct drafts *d, struct format_edit edit)
+propose_settings(struct drafts *drafts, struct format_edit edit)
 {
     struct charter_next next = {0};
-    int code = draft_begin(d, CHARTER_POLICY, &next);
+    int code = draft_begin(drafts, CHARTER_POLICY, &next);
     if (code == CLI_YES && next.base != NULL &&
-        !charter_next_copy(d->cli, &next, set_format, &edit)) {
+        !charter_next_copy(drafts->cli, &next, set_format, &edit)) {
         code = CLI_TROUBLE;
     }
     if (code == CLI_YES && !edit.done) {
-        code = cli_error(d->cli, CLI_NO,
+        code = cli_error(drafts->cli, CLI_NO,
                          "the policy has no settings yet: add settings.format: 5 to its "
                          "source; huren help charter");
     }
     if (code == CLI_YES) {
-        code = draft_save(d, &next);
+        code = draft_save(drafts, &next);
     }
     charter_next_end(&next);
     return code;
 }
 
 int
-propose_format(struct drafts *d, enum format_summaries summaries)
+propose_format(struct drafts *drafts, enum format_summaries summaries)
 {
     if (summaries == FORMAT_SUMMARIES_DIGEST) {
         struct charter_settings now;
-        charter_settings(d->charter, &now);
+        charter_settings(drafts->charter, &now);
         return propose_settings(
-            d, (struct format_edit){.open_summaries = !now.private_summaries, .digest = true});
+            drafts,
+            (struct format_edit){.open_summaries = !now.private_summaries, .digest = true});
     }
     const bool opens = summaries == FORMAT_SUMMARIES_PROPOSED
-                           ? proposes_open_summaries(d)
+                           ? proposes_open_summaries(drafts)
                            : summaries != FORMAT_SUMMARIES_PRIVATE;
-    return propose_settings(d,
+    return propose_settings(drafts,
                             (struct format_edit){.open_summaries = opens,
                                                  .full = summaries == FORMAT_SUMMARIES_FULL});
 }
 
 int
-propose_for_offline(struct drafts *d, bool *drafted)
+propose_for_offline(struct drafts *drafts, bool *drafted)
 {
     struct charter *after = NULL;
     bool any = false;
-    const int code = draft_charter(d, &after);
+    const int code = draft_charter(drafts, &after);
     for (size_t i = 0; after != NULL && !any && i < charter_member_count(after); i++) {
-        any = changes_leave_without_values(d->charter, charter_member_at(after, i), time(NULL));
+        any = changes_leave_without_values(drafts->charter, charter_member_at(after, i),
+                                           time(NULL));
     }
     charter_free(after);
     struct charter_settings settings;
-    charter_settings(d->charter, &settings);
+    charter_settings(drafts->charter, &settings);
     const struct format_edit edit = {
         .keeps_format = true,
         .open_summaries = true,
-        .full = any && dialogue_agrees(d->cli, dialogue_replication_question(), false)};
+        .full = any && dialogue_agrees(drafts->cli, dialogue_replication_question(), false)};
     *drafted =
         edit.full || (any && settings.private_summaries &&
-                      dialogue_agrees(d->cli,
+                      dialogue_agrees(drafts->cli,
                                       _("With open summaries it can at least request values by "
                                         "drive, but every hospital can read the days and items "
                                         "of new reports without a trace. Open the summaries?"),
                                       false));
-    return *drafted ? propose_settings(d, edit) : code;
+    return *drafted ? propose_settings(drafts, edit) : code;
 }

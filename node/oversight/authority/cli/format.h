@@ -7,7 +7,7 @@
 
 /* Ask the other members' nodes for their release, and warn of each that is too old or does not
  * answer. */
-MUST_USE int format_check_nodes(struct drafts *d);
+MUST_USE int format_check_nodes(struct drafts *drafts);
 
 enum format_summaries {
     /* Make summaries private, unless they are open now and a hospital's node has no address. */
@@ -19,11 +19,11 @@ enum format_summaries {
      * digests. */
     FORMAT_SUMMARIES_DIGEST
 };
-MUST_USE int propose_format(struct drafts *d, enum format_summaries summaries);
+MUST_USE int propose_format(struct drafts *drafts, enum format_summaries summaries);
 
 /* If the drafted member list newly leaves a hospital without an address and replication is not
  * full, offer full replication, or else open summaries, at the terminal.  If the official
  * accepts, set *drafted and draft that change of the policy. */
-MUST_USE int propose_for_offline(struct drafts *d, bool *drafted);
+MUST_USE int propose_for_offline(struct drafts *drafts, bool *drafted);
 
 #endif

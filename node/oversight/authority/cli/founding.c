@@ -23,14 +23,14 @@ find(const struct charter_opened *opened, size_t count, enum charter_kind kind)
 
 /* Add the institutions of a members or quality document to the set `codes`, in their order. */
 static enum status
-read_institutions(const struct charter_document *d, json_t *codes)
+read_institutions(const struct charter_document *document, json_t *codes)
 {
     char reason[CHARTER_REASON_CHARS];
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < d->row_count; i++) {
+    for (size_t i = 0; st == STATUS_OK && i < document->row_count; i++) {
         struct pb_box box;
-        st = charter_row_open(&d->header, d->rows[i], &box, reason);
-        if (st == STATUS_OK && d->header.kind == CHARTER_MEMBERS) {
+        st = charter_row_open(&document->header, document->rows[i], &box, reason);
+        if (st == STATUS_OK && document->header.kind == CHARTER_MEMBERS) {
             json_set_flag(codes, ((const Hr__MemberRow *)box.message)->institution, true);
         } else if (st == STATUS_OK) {
             json_set_flag(codes, ((const Hr__QualityRow *)box.message)->institution, true);

@@ -14,25 +14,26 @@ struct item_list_options {
 };
 
 /* The rows of a command's options that fill a struct item_list_options. */
-#define ITEM_LIST_OPTIONS(o)                                                                   \
-    {"--means", .values = &(o).means, .most = CLI_VALUES_MAX},                                 \
-        {"--answers", .value = &(o).answers_path}, {"--limit", .value = &(o).limit},           \
+#define ITEM_LIST_OPTIONS(options)                                                             \
+    {"--means", .values = &(options).means, .most = CLI_VALUES_MAX},                           \
+        {"--answers", .value = &(options).answers_path},                                       \
+        {"--limit", .value = &(options).limit},                                                \
     {                                                                                          \
-        "--citation", .value = &(o).citation                                                   \
+        "--citation", .value = &(options).citation                                             \
     }
 
 /* Print the preview of an item list, and return the annex's two parts in *first and *more.
  * This fails if a row needs confirmation, or if `new_items` (NULL means 0) is not the number of
  * new items; with --json, only these cases print the preview.  Returns the exit code; after
  * CLI_YES the caller frees both parts. */
-int item_list_build(struct cli *cli, const struct item_list_options *o,
+int item_list_build(struct cli *cli, const struct item_list_options *options,
                     const struct policy_set *set, const char *new_items, char **first,
                     char **more);
 
-/* Like item_list_build, but for a web page: `answers` are added to those in `o`, and the
+/* Like item_list_build, but for a web page: `answers` are added to those in `options`, and the
  * preview goes into `review`.  Returns CLI_NO without the parts if a row needs confirmation, no
  * item is listed, or `new_items` is NULL or below the number of new items. */
-int item_list_review(struct cli *cli, const struct item_list_options *o,
+int item_list_review(struct cli *cli, const struct item_list_options *options,
                      const struct policy_set *set, const struct review_answer *answers,
                      size_t answer_count, const char *new_items, struct review *review,
                      char **first, char **more);

@@ -35,17 +35,17 @@ is_named(const struct current_pack *pack, const char *id)
 }
 
 static int
-take(const struct search *s, const struct current_pack *pack, struct list_pack *out)
+take(const struct search *search, const struct current_pack *pack, struct list_pack *out)
 {
-    const char *citation = s->proposal->list.citation;
+    const char *citation = search->proposal->list.citation;
     const struct hr_text cited = hr_pack_document(pack->rules);
     if (pack->is_local && citation != NULL && !hr_text_is(cited, citation)) {
-        cli_error(s->cli, CLI_YES,
+        cli_error(search->cli, CLI_YES,
                   "%s is recorded for this list's rows; verdicts still cite %.*s, which set "
                   "the territory's rules",
                   citation, (int)cited.size, cited.bytes);
     }
-    const Hr__PolicyRow *in_force = charter_pack(s->drafts->charter, pack->row->pack);
+    const Hr__PolicyRow *in_force = charter_pack(search->drafts->charter, pack->row->pack);
     out->row = in_force != NULL ? *in_force : *pack->row;
     return CLI_YES;
 }
@@ -53,39 +53,42 @@ take(const struct search *s, const struct current_pack *pack, struct list_pack *
 /* Select the pack that the official named.  Without a name, select the only non-local pack in
  * the policy in force, or else the only such pack that covers the authority's territory. */
 static int
-take_named(const struct search *s, struct list_pack *out)
+take_named(const struct search *search, struct list_pack *out)
 {
-    const char *given = s->proposal->pack;
+    const char *given = search->proposal->pack;
     const struct current_pack *any = NULL, *regional = NULL;
     size_t found = 0, found_regional = 0;
     char ids[ERROR_CHARS] = "";
-    for (const struct current_pack *p = s->packs; p < s->packs + s->count; p++) {
-        snprintf(ids + strlen(ids), sizeof ids - strlen(ids), " %s", p->row->pack);
-        const bool has_begun = charter_pack(s->drafts->charter, p->row->pack) != NULL;
-        if (given != NULL ? !is_named(p, given) : p->is_local || !has_begun) {
+    for (const struct current_pack *pack = search->packs; pack < search->packs + search->count;
+         pack++) {
+        snprintf(ids + strlen(ids), sizeof ids - strlen(ids), " %s", pack->row->pack);
+        const bool has_begun = charter_pack(search->drafts->charter, pack->row->pack) != NULL;
+        if (given != NULL ? !is_named(pack, given) : pack->is_local || !has_begun) {
             continue;
         }
-        any = p;
+        any = pack;
         found++;
-        if (jurisdiction_digits(p->rules, s->region) > 0) {
-            regional = p;
+        if (jurisdiction_digits(pack->rules, search->region) > 0) {
+            regional = pack;
             found_regional++;
         }
     }
     if (found == 1 || found_regional == 1) {
-        return take(s, found == 1 ? any : regional, out);
+        return take(search, found == 1 ? any : regional, out);
     }
-    return cli_error(s->cli, CLI_TROUBLE,
+    return cli_error(search->cli, CLI_TROUBLE,
                      "say to which rule pack the list belongs (--pack), one of:%s", ids);
 }
 
 static bool
-is_in_network(const struct search *s)
+is_in_network(const struct search *search)
 {
-    const struct charter *c = s->drafts->charter;
-    bool is_in = s->region[0] != '\0' && text_begins(text_view(s->territory), s->region);
-    for (size_t i = 0; i < charter_member_count(c); i++) {
-        is_in |= text_begins(text_view(charter_member_at(c, i)->territory), s->territory);
+    const struct charter *charter = search->drafts->charter;
+    bool is_in =
+        search->region[0] != '\0' && text_begins(text_view(search->territory), search->region);
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        is_in |=
+            text_begins(text_view(charter_member_at(charter, i)->territory), search->territory);
     }
     return is_in;
 }
@@ -94,9 +97,10 @@ static bool
 prints(const struct hr_pack *pack, const char *mark)
 {
     const struct hr_text text = {mark, strlen(mark)};
-    struct hr_marking m;
-    hr_pack_mark(pack, HR_LAB, &m);
-    return hr_text_equal_unspaced(text, m.text) || hr_text_equal_unspaced(text, m.row_sign);
+    struct hr_marking marking;
+    hr_pack_mark(pack, HR_LAB, &marking);
+    return hr_text_equal_unspaced(text, marking.text) ||
+           hr_text_equal_unspaced(text, marking.row_sign);
 }
 
 /* Return whether `text` can go into a pack's field unchanged: it is printable, trimmed, at most
@@ -111,42 +115,44 @@ is_plain(const char *text, size_t bytes_max)
 }
 
 static int
-check_new(const struct search *s, const struct derivation *d)
+check_new(const struct search *search, const struct derivation *derivation)
 {
-    if (d->parent == SIZE_MAX && !is_in_network(s)) {
-        return cli_error(s->cli, CLI_NO, "the territory %s lies outside this network",
-                         d->territory);
+    if (derivation->parent == SIZE_MAX && !is_in_network(search)) {
+        return cli_error(search->cli, CLI_NO, "the territory %s lies outside this network",
+                         derivation->territory);
     }
-    if (d->mark == NULL || !is_plain(d->mark, DECISION_MARK_BYTES_MAX)) {
+    if (derivation->mark == NULL || !is_plain(derivation->mark, DECISION_MARK_BYTES_MAX)) {
         return cli_error(
-            s->cli, CLI_TROUBLE,
+            search->cli, CLI_TROUBLE,
             "a territory's first list needs its mark (--mark), of at most ten characters");
     }
-    if (d->document == NULL || !is_plain(d->document, ITEM_TEXT_BYTES)) {
+    if (derivation->document == NULL || !is_plain(derivation->document, ITEM_TEXT_BYTES)) {
         return cli_error(
-            s->cli, CLI_TROUBLE,
+            search->cli, CLI_TROUBLE,
             "a territory's first list needs the number of its document (--citation)");
     }
     size_t others = 0;
-    for (const struct current_pack *p = s->packs; p < s->packs + s->count; p++) {
+    for (const struct current_pack *pack = search->packs; pack < search->packs + search->count;
+         pack++) {
         const bool is_same_territory =
-            jurisdiction_digits(p->rules, d->territory) == strlen(d->territory) &&
-            hr_pack_territory_count(p->rules) == 1;
-        if (p->rules == NULL) {
-            return cli_error(s->cli, CLI_TROUBLE,
+            jurisdiction_digits(pack->rules, derivation->territory) ==
+                strlen(derivation->territory) &&
+            hr_pack_territory_count(pack->rules) == 1;
+        if (pack->rules == NULL) {
+            return cli_error(search->cli, CLI_TROUBLE,
                              "this node lacks the rules %s: store them with huren policy adopt",
-                             p->row->pack);
+                             pack->row->pack);
         }
-        if (!is_same_territory && jurisdiction_overlaps(p->rules, d->territory) &&
-            prints(p->rules, d->mark)) {
-            return cli_error(s->cli, CLI_NO,
+        if (!is_same_territory && jurisdiction_overlaps(pack->rules, derivation->territory) &&
+            prints(pack->rules, derivation->mark)) {
+            return cli_error(search->cli, CLI_NO,
                              "%s is the mark of %s: give this territory its own (--mark)",
-                             d->mark, p->row->pack);
+                             derivation->mark, pack->row->pack);
         }
-        others += strcmp(p->row->pack, d->id) != 0;
+        others += strcmp(pack->row->pack, derivation->id) != 0;
     }
     if (others >= PACKS_IN_FORCE_MAX) {
-        return cli_error(s->cli, CLI_NO,
+        return cli_error(search->cli, CLI_NO,
                          "at most %d rule packs can be in force: put these items on the list "
                          "of a wider territory",
                          PACKS_IN_FORCE_MAX);
@@ -154,33 +160,33 @@ check_new(const struct search *s, const struct derivation *d)
     return CLI_YES;
 }
 
-/* Derive a local pack for s->territory, and add it to s->set.  If `parent` is not NULL, the new
- * pack is in force on the same dates as that pack. */
+/* Derive a local pack for search->territory, and add it to search->set.  If `parent` is not
+ * NULL, the new pack is in force on the same dates as that pack. */
 static int
-derive(const struct search *s, const struct current_pack *parent, struct list_pack *out)
+derive(const struct search *search, const struct current_pack *parent, struct list_pack *out)
 {
     char id[PACK_ID_CHARS_MAX + 1], error[ERROR_CHARS] = "";
     struct hash address;
-    snprintf(id, sizeof id, LOCAL_PACK_PREFIX "%s", s->territory);
-    struct derivation d = {id, s->territory, s->proposal->mark, s->proposal->list.citation,
-                           SIZE_MAX};
+    snprintf(id, sizeof id, LOCAL_PACK_PREFIX "%s", search->territory);
+    struct derivation derivation = {id, search->territory, search->proposal->mark,
+                                    search->proposal->list.citation, SIZE_MAX};
     if (parent != NULL) {
-        d.parent = decision_pack(s->set, parent->row);
+        derivation.parent = decision_pack(search->set, parent->row);
         out->row.in_force_from = parent->row->in_force_from;
         out->row.in_force_to = parent->row->in_force_to;
-    } else if (d.mark == NULL) {
-        d.mark = "互认";
+    } else if (derivation.mark == NULL) {
+        derivation.mark = "互认";
     }
-    const int code = check_new(s, &d);
+    const int code = check_new(search, &derivation);
     if (code != CLI_YES) {
         return code;
     }
-    enum status st = pack_derive(s->set, &d, &out->bytes, &out->count);
+    enum status st = pack_derive(search->set, &derivation, &out->bytes, &out->count);
     const struct view file = {out->bytes, out->count};
     THEN(st, pack_file_decode(file, &out->file));
-    THEN(st, policy_set_add_file(s->set, file, NULL, 0, &address, error, sizeof error));
+    THEN(st, policy_set_add_file(search->set, file, NULL, 0, &address, error, sizeof error));
     if (st != STATUS_OK) {
-        return cli_error(s->cli, CLI_TROUBLE, "%s: %s", id,
+        return cli_error(search->cli, CLI_TROUBLE, "%s: %s", id,
                          error[0] != '\0' ? error : status_text(st));
     }
     out->row.pack = out->file.id;
@@ -188,104 +194,111 @@ derive(const struct search *s, const struct current_pack *parent, struct list_pa
     return CLI_YES;
 }
 
-/* Return whether `p` is a better parent for a new local pack than `best`, which may be NULL.
+/* Return whether `pack` is a better parent for a new local pack than `best`, which may be NULL.
  * If the official named a non-local pack, only that one qualifies.  Otherwise prefer a
  * non-local pack, and then the wider territory. */
 static bool
-is_better_parent(const struct search *s, const struct current_pack *p,
+is_better_parent(const struct search *search, const struct current_pack *pack,
                  const struct current_pack *best)
 {
-    if (s->proposal->pack != NULL && pack_local_territory(s->proposal->pack) == NULL) {
-        return is_named(p, s->proposal->pack);
+    if (search->proposal->pack != NULL &&
+        pack_local_territory(search->proposal->pack) == NULL) {
+        return is_named(pack, search->proposal->pack);
     }
-    if (best == NULL || best->is_local != p->is_local) {
+    if (best == NULL || best->is_local != pack->is_local) {
         return best == NULL || best->is_local;
     }
-    return jurisdiction_digits(p->rules, s->territory) <
-           jurisdiction_digits(best->rules, s->territory);
+    return jurisdiction_digits(pack->rules, search->territory) <
+           jurisdiction_digits(best->rules, search->territory);
 }
 
 static int
-take_of_territory(struct search *s, struct list_pack *out)
+take_of_territory(struct search *search, struct list_pack *out)
 {
-    const struct item_proposal *given = s->proposal;
+    const struct item_proposal *given = search->proposal;
     const struct current_pack *own = NULL, *parent = NULL;
-    if (!territory_read(given->territory != NULL ? given->territory : s->region,
-                        s->territory)) {
+    if (!territory_read(given->territory != NULL ? given->territory : search->region,
+                        search->territory)) {
         return cli_error(
-            s->cli, CLI_TROUBLE,
+            search->cli, CLI_TROUBLE,
             "give the territory (--territory) as a code of 2, 4 or 6 digits, such as 4202");
     }
-    for (const struct current_pack *p = s->packs; p < s->packs + s->count; p++) {
-        const size_t digits = jurisdiction_digits(p->rules, s->territory);
-        if (digits == strlen(s->territory) && hr_pack_reads_annex(p->rules)) {
-            own = p;
-        } else if (digits > 0 && is_better_parent(s, p, parent)) {
-            parent = p;
+    for (const struct current_pack *pack = search->packs; pack < search->packs + search->count;
+         pack++) {
+        const size_t digits = jurisdiction_digits(pack->rules, search->territory);
+        if (digits == strlen(search->territory) && hr_pack_reads_annex(pack->rules)) {
+            own = pack;
+        } else if (digits > 0 && is_better_parent(search, pack, parent)) {
+            parent = pack;
         }
     }
     if (given->pack != NULL && !is_named(own, given->pack) && !is_named(parent, given->pack)) {
-        return cli_error(s->cli, CLI_TROUBLE, "name either the territory or the rule pack");
+        return cli_error(search->cli, CLI_TROUBLE,
+                         "name either the territory or the rule pack");
     }
     /* A local pack that is not yet in force has decided nothing, so it may still be derived
      * anew. */
     const bool may_correct = own != NULL && own->is_local &&
-                             charter_pack(s->drafts->charter, own->row->pack) == NULL;
+                             charter_pack(search->drafts->charter, own->row->pack) == NULL;
     if (own == NULL || (may_correct && given->mark != NULL)) {
-        return derive(s, parent, out);
+        return derive(search, parent, out);
     }
     if (given->mark != NULL && !prints(own->rules, given->mark)) {
-        return cli_error(s->cli, CLI_NO,
+        return cli_error(search->cli, CLI_NO,
                          "this territory has the rules %s, with another mark. Leave out the "
                          "mark to replace their list",
                          own->row->pack);
     }
-    return take(s, own, out);
+    return take(search, own, out);
 }
 
 int
-list_pack_find(struct drafts *d, const char *own, const struct item_proposal *p,
+list_pack_find(struct drafts *drafts, const char *own, const struct item_proposal *proposal,
                struct policy_set *set, struct list_pack *out)
 {
     char today[CHARTER_DATE_CHARS];
-    struct search s = {.drafts = d, .cli = d->cli, .proposal = p, .set = set};
+    struct search search = {
+        .drafts = drafts, .cli = drafts->cli, .proposal = proposal, .set = set};
     *out = (struct list_pack){.row = HR__POLICY_ROW__INIT};
-    const enum status st = timetable_planned(d, INT64_MAX, &out->planned);
+    const enum status st = timetable_planned(drafts, INT64_MAX, &out->planned);
     if (st != STATUS_OK) {
-        return cli_error(d->cli, CLI_TROUBLE, "%s: %s", document_title(CHARTER_POLICY),
+        return cli_error(drafts->cli, CLI_TROUBLE, "%s: %s", document_title(CHARTER_POLICY),
                          status_text(st));
     }
-    const Hr__MemberRow *authority = charter_member(d->charter, own);
-    (void)territory_read(authority != NULL ? authority->territory : "", s.region);
+    const Hr__MemberRow *authority = charter_member(drafts->charter, own);
+    (void)territory_read(authority != NULL ? authority->territory : "", search.region);
     charter_date(time(NULL), today);
     bool has_regulation = false;
-    s.packs = xcalloc(charter_pack_count(out->planned) + 1, sizeof *s.packs);
+    search.packs = xcalloc(charter_pack_count(out->planned) + 1, sizeof *search.packs);
     for (size_t i = 0; i < charter_pack_count(out->planned); i++) {
         const Hr__PolicyRow *row = charter_pack_at(out->planned, i);
         const bool is_local = pack_local_territory(row->pack) != NULL;
         if (!pack_has_ended(row, today)) {
-            s.packs[s.count++] = (struct current_pack){
+            search.packs[search.count++] = (struct current_pack){
                 row, policy_set_pack(set, decision_pack(set, row)), is_local};
             has_regulation |= !is_local;
         }
     }
-    const bool is_by_territory = p->territory != NULL || p->mark != NULL || p->start != NULL ||
-                                 s.count == 0 || (p->pack == NULL && !has_regulation);
-    const int code = is_by_territory ? take_of_territory(&s, out) : take_named(&s, out);
-    free(s.packs);
+    const bool is_by_territory = proposal->territory != NULL || proposal->mark != NULL ||
+                                 proposal->start != NULL || search.count == 0 ||
+                                 (proposal->pack == NULL && !has_regulation);
+    const int code =
+        is_by_territory ? take_of_territory(&search, out) : take_named(&search, out);
+    free(search.packs);
     return code;
 }
 
 int
-list_pack_start(struct cli *cli, const struct list_pack *pack, const struct item_proposal *p,
-                const struct policy_set *set, struct item_preview *out)
+list_pack_start(struct cli *cli, const struct list_pack *pack,
+                const struct item_proposal *proposal, const struct policy_set *set,
+                struct item_preview *out)
 {
     enum item_start start = 0;
-    while (start < ITEM_STARTS && strcmp(item_start_names[start], p->start) != 0) {
+    while (start < ITEM_STARTS && strcmp(item_start_names[start], proposal->start) != 0) {
         start++;
     }
     int32_t limit_days;
-    const char *limit = p->list.limit;
+    const char *limit = proposal->list.limit;
     if (start == ITEM_STARTS) {
         return cli_error(cli, CLI_TROUBLE, "--start is province or all");
     }
@@ -307,7 +320,7 @@ list_pack_start(struct cli *cli, const struct list_pack *pack, const struct item
                      "Hunan start from the whole catalog (--start all)"));
     }
 
-    const char *citation = p->list.citation;
+    const char *citation = proposal->list.citation;
     item_start_preview(set, province, start, limit != NULL ? &limit_days : NULL,
                        citation != NULL ? rule_text(citation) : hr_pack_document(rules), out);
     if (out->of[ITEM_TO_CONFIRM] > 0) {

@@ -18,12 +18,13 @@ struct list_pack {
 /* Find the rule pack to which the proposed item list belongs, or derive a local pack and add it
  * to `set`.  `own` is the code of the authority, whose territory is the default.  Returns the
  * exit code.  Call list_pack_free even after a failure. */
-MUST_USE int list_pack_find(struct drafts *d, const char *own, const struct item_proposal *p,
-                            struct policy_set *set, struct list_pack *out);
-/* Make the rows of a local list from p->start and the parent of `pack`.  *out must be zeroed;
- * free it with item_preview_free whatever the exit code. */
+MUST_USE int list_pack_find(struct drafts *drafts, const char *own,
+                            const struct item_proposal *proposal, struct policy_set *set,
+                            struct list_pack *out);
+/* Make the rows of a local list from proposal->start and the parent of `pack`.  *out must be
+ * zeroed; free it with item_preview_free whatever the exit code. */
 MUST_USE int list_pack_start(struct cli *cli, const struct list_pack *pack,
-                             const struct item_proposal *p, const struct policy_set *set,
+                             const struct item_proposal *proposal, const struct policy_set *set,
                              struct item_preview *out);
 void list_pack_free(struct list_pack *pack);
 

@@ -10,16 +10,16 @@
 
 #include "node/oversight/authority/cli/draft.h"
 
-/* Return whether `c` has a local pack that the charter `known` lacks.  If `known` is NULL, any
- * local pack counts. */
-bool listings_are_needed(const struct charter *c, const struct charter *known);
+/* Return whether `charter` has a local pack that the charter `known` lacks.  If `known` is
+ * NULL, any local pack counts. */
+bool listings_are_needed(const struct charter *charter, const struct charter *known);
 
 /* listings_complete and listings_copy leave *out empty if they add no listing period.  Free
  * *out whatever the status. */
 
 /* Copy the member list `members` to *out, adding the missing listings under present and future
  * local packs. */
-MUST_USE enum status listings_complete(struct drafts *d, struct view members,
+MUST_USE enum status listings_complete(struct drafts *drafts, struct view members,
                                        struct charter_opened *out);
 
 /* Copy the member list next->base to *out, adding the missing listings under the local packs of

@@ -20,19 +20,17 @@ answer_in_options(const struct cli_values *means, const char *text)
 /* Ask the question at the terminal, and read the answer into `line`.  Returns false with
  * --json, without a terminal, or at the end of the input. */
 static bool
-ask(struct cli *cli, const struct member_question *q, char line[LINE_CHARS])
+ask(struct cli *cli, const struct member_question *question, char line[LINE_CHARS])
 {
     if (cli->json || isatty(STDIN_FILENO) != 1 || isatty(STDOUT_FILENO) != 1) {
         return false;
     }
-    if (q->column == NULL) {
-        cli_print(cli,
-                  "What does the column \"%s\" hold? (%s; - if it is not needed): ", q->text,
-                  q->offer);
+    if (question->column == NULL) {
+        cli_print(cli, "What does the column \"%s\" hold? (%s; - if it is not needed): ",
+                  question->text, question->offer);
     } else {
-        cli_print(cli,
-                  "What does \"%s\" mean in the column \"%s\"? (%s; - if unknown): ", q->text,
-                  q->column, q->offer);
+        cli_print(cli, "What does \"%s\" mean in the column \"%s\"? (%s; - if unknown): ",
+                  question->text, question->column, question->offer);
     }
     (void)fflush(cli->out);
     if (fgets(line, LINE_CHARS, stdin) == NULL) {
@@ -45,22 +43,22 @@ ask(struct cli *cli, const struct member_question *q, char line[LINE_CHARS])
 const char *
 member_dialogue_answer(void *user, const struct member_question *question)
 {
-    struct member_dialogue *d = user;
+    struct member_dialogue *dialogue = user;
     char key[2 * LINE_CHARS], line[LINE_CHARS];
     snprintf(key, sizeof key, "%s\n%s", question->offer, question->text);
-    const char *known = json_string_value(json_object_get(d->typed, key));
+    const char *known = json_string_value(json_object_get(dialogue->typed, key));
     if (known == NULL) {
-        known = answer_in_options(d->means, question->text);
+        known = answer_in_options(dialogue->means, question->text);
     }
     if (known != NULL && !question->again) {
         return known;
     }
-    if (!ask(d->cli, question, line)) {
-        d->unanswered = true;
+    if (!ask(dialogue->cli, question, line)) {
+        dialogue->unanswered = true;
         return NULL;
     }
-    json_set_text(d->typed, key, line);
-    return json_string_value(json_object_get(d->typed, key));
+    json_set_text(dialogue->typed, key, line);
+    return json_string_value(json_object_get(dialogue->typed, key));
 }
 
 const char *

@@ -10,30 +10,33 @@
 #include "node/oversight/authority/cli/quality.h"
 
 /* Admit the approved hospitals that enrol_approved_table lists. */
-MUST_USE int propose_admission(struct drafts *d);
+MUST_USE int propose_admission(struct drafts *drafts);
 
 /* Let members, named by code or name, leave today.  Suitable hospitals, if there are any,
  * replace them as witnesses. */
-MUST_USE int propose_removal(struct drafts *d, const char *const *members, size_t count);
+MUST_USE int propose_removal(struct drafts *drafts, const char *const *members, size_t count);
 /* Accept `log`, which a member began after a restore or a fork, by adding it to that member's
  * linked logs. */
-MUST_USE int propose_link(struct drafts *d, const char *log);
+MUST_USE int propose_link(struct drafts *drafts, const char *log);
 
 /* Change a member, which is named by its code or name, or add a hosted one. */
-MUST_USE int propose_edit(struct drafts *d, const char *member, const struct member_edit *e);
+MUST_USE int propose_edit(struct drafts *drafts, const char *member,
+                          const struct member_edit *edit);
 /* Suspend the member with this code, order it to rectify, or list it again.  The change applies
  * from today, under each rule pack that lists the member. */
-MUST_USE int propose_standing(struct drafts *d, const char *member, struct govern_standing s);
+MUST_USE int propose_standing(struct drafts *drafts, const char *member,
+                              struct govern_standing standing);
 /* Like propose_standing, but `given` may be the member's code or its name. */
-MUST_USE int propose_standing_of(struct drafts *d, const char *given, struct govern_standing s);
+MUST_USE int propose_standing_of(struct drafts *drafts, const char *given,
+                                 struct govern_standing standing);
 /* Make exactly these members the witnesses. */
-MUST_USE int propose_witnesses(struct drafts *d, const char *const *members, size_t count);
+MUST_USE int propose_witnesses(struct drafts *drafts, const char *const *members, size_t count);
 /* Apply a workbook or CSV file to the member list.  Members and cells that the file omits stay
  * unchanged. */
-MUST_USE int propose_member_table(struct drafts *d, const char *path);
+MUST_USE int propose_member_table(struct drafts *drafts, const char *path);
 /* Set *out to a JSON array with the names of the logs that members began after a restore, and
  * that are not linked yet. */
-MUST_USE int link_requests(struct drafts *d, json_t **out);
+MUST_USE int link_requests(struct drafts *drafts, json_t **out);
 
 /* A change of officials. joining[i] takes over the roles of leaving[i], or gets all roles if
  * there is no leaving[i]. */
@@ -44,11 +47,11 @@ struct signer_proposal {
     /* the number of signatures needed; NULL keeps the present thresholds */
     const char *threshold;
 };
-MUST_USE int propose_signers(struct drafts *d, const struct signer_proposal *p);
+MUST_USE int propose_signers(struct drafts *drafts, const struct signer_proposal *proposal);
 
 /* Add the table of a quality round to the draft of the quality document. *drafted is false if
  * the table held nothing new. */
-MUST_USE int propose_quality(struct drafts *d, const struct quality_table *table,
+MUST_USE int propose_quality(struct drafts *drafts, const struct quality_table *table,
                              bool *drafted);
 
 struct item_proposal {
@@ -70,20 +73,20 @@ struct item_proposal {
     struct review *review;
 };
 /* Replace the item list of a rule pack, or the clinical table if the file is one. */
-MUST_USE int propose_items(struct drafts *d, const struct item_proposal *p);
+MUST_USE int propose_items(struct drafts *drafts, const struct item_proposal *proposal);
 
 /* What a look-up must state (access/basis.h).  A proposal replaces all three settings. */
 struct access_proposal {
     struct cli_values bases; /* the accepted legal bases; an empty list accepts all */
     bool basis_required, user_required;
 };
-MUST_USE int propose_access(struct drafts *d, const struct access_proposal *p);
+MUST_USE int propose_access(struct drafts *drafts, const struct access_proposal *proposal);
 
 /* Draft a document again with the same content and a new period of validity.  If `valid_days`
  * is NULL, the period is as long as before.  For the member list, `new_epoch` also begins a new
  * network key. */
-MUST_USE int propose_renewal(struct drafts *d, enum charter_kind kind, const char *valid_days,
-                             bool new_epoch);
+MUST_USE int propose_renewal(struct drafts *drafts, enum charter_kind kind,
+                             const char *valid_days, bool new_epoch);
 
 /* Read the institution code from this data directory's configuration. */
 MUST_USE int own_institution(struct cli *cli, char out[INSTITUTION_CHARS_MAX + 1]);

@@ -20,18 +20,19 @@ struct quality_table {
 };
 
 /* The rows of a command's options that fill a struct quality_table. */
-#define QUALITY_OPTIONS(o)                                                                     \
-    {"--map", .value = &(o).map}, {"--organiser", .value = &(o).fixed.organiser},              \
-        {"--date", .value = &(o).fixed.date}, {"--limit", .value = &(o).fixed.limit},          \
-        {"--institution", .value = &(o).fixed.institution},                                    \
-        {"--item", .value = &(o).fixed.item},                                                  \
+#define QUALITY_OPTIONS(options)                                                               \
+    {"--map", .value = &(options).map}, {"--organiser", .value = &(options).fixed.organiser},  \
+        {"--date", .value = &(options).fixed.date},                                            \
+        {"--limit", .value = &(options).fixed.limit},                                          \
+        {"--institution", .value = &(options).fixed.institution},                              \
+        {"--item", .value = &(options).fixed.item},                                            \
     {                                                                                          \
-        "--corrects", .flag = &(o).corrects                                                    \
+        "--corrects", .flag = &(options).corrects                                              \
     }
 
 /* Make the next version of the quality document, and print what the table held. next->file
  * stays NULL if nothing is new.  Returns the exit code. */
-MUST_USE int quality_next(struct cli *cli, const struct quality_table *o,
+MUST_USE int quality_next(struct cli *cli, const struct quality_table *table,
                           struct charter_next *next);
 
 #endif

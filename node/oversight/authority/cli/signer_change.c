@@ -18,43 +18,46 @@ find_named(struct officials *all, const char *name)
 }
 
 static int
-add_official(struct cli *cli, struct officials *all, const struct official *o)
+add_official(struct cli *cli, struct officials *all, const struct official *official)
 {
-    if (find_named(all, o->name) != NULL || officials_find(all, o->public_key) != NULL) {
-        return cli_error(cli, CLI_NO, "%s is an official already", o->name);
+    if (find_named(all, official->name) != NULL ||
+        officials_find(all, official->public_key) != NULL) {
+        return cli_error(cli, CLI_NO, "%s is an official already", official->name);
     }
     if (all->count == CHARTER_KEYS_MAX) {
         return cli_error(cli, CLI_NO, "a network has at most %d officials", CHARTER_KEYS_MAX);
     }
-    all->at[all->count++] = *o;
+    all->at[all->count++] = *official;
     return CLI_YES;
 }
 
 static int
-exchange_officials(struct cli *cli, const struct signer_proposal *p, struct officials *all)
+exchange_officials(struct cli *cli, const struct signer_proposal *proposal,
+                   struct officials *all)
 {
     int code = CLI_YES;
-    for (size_t i = 0; code == CLI_YES && (i < p->leaving_count || i < p->joining_count); i++) {
+    for (size_t i = 0;
+         code == CLI_YES && (i < proposal->leaving_count || i < proposal->joining_count); i++) {
         struct official place = {.signs = {true, true, true, true}};
-        if (i < p->leaving_count) {
-            struct official *leaves = find_named(all, p->leaving[i]);
+        if (i < proposal->leaving_count) {
+            struct official *leaves = find_named(all, proposal->leaving[i]);
             if (leaves == NULL) {
-                return cli_error(cli, CLI_NO, "%s is not an official", p->leaving[i]);
+                return cli_error(cli, CLI_NO, "%s is not an official", proposal->leaving[i]);
             }
             place = *leaves;
             *leaves = all->at[--all->count];
         }
-        if (i >= p->joining_count) {
+        if (i >= proposal->joining_count) {
             continue;
         }
-        if (memcmp(place.public_key, p->joining[i].public_key, KEY_BYTES) == 0) {
+        if (memcmp(place.public_key, proposal->joining[i].public_key, KEY_BYTES) == 0) {
             return cli_error(cli, CLI_NO,
                              "%s would keep the old key: write the new one to another folder "
                              "with --out",
                              place.name);
         }
-        memcpy(place.name, p->joining[i].name, sizeof place.name);
-        memcpy(place.public_key, p->joining[i].public_key, KEY_BYTES);
+        memcpy(place.name, proposal->joining[i].name, sizeof place.name);
+        memcpy(place.public_key, proposal->joining[i].public_key, KEY_BYTES);
         code = add_official(cli, all, &place);
     }
     return code;
@@ -78,32 +81,34 @@ set_thresholds(struct cli *cli, const char *given, struct officials *all)
 }
 
 static int
-change_root(struct drafts *d, const struct signer_proposal *p, struct charter_next *next)
+change_root(struct drafts *drafts, const struct signer_proposal *proposal,
+            struct charter_next *next)
 {
-    const struct charter_document *held = charter_document(d->charter, CHARTER_ROOT);
+    const struct charter_document *held = charter_document(drafts->charter, CHARTER_ROOT);
     char reason[CHARTER_REASON_CHARS] = "";
     struct officials all;
     enum status st = officials_read(next->base, &all);
-    if (st == STATUS_OK && (exchange_officials(d->cli, p, &all) != CLI_YES ||
-                            set_thresholds(d->cli, p->threshold, &all) != CLI_YES)) {
+    if (st == STATUS_OK &&
+        (exchange_officials(drafts->cli, proposal, &all) != CLI_YES ||
+         set_thresholds(drafts->cli, proposal->threshold, &all) != CLI_YES)) {
         return CLI_NO;
     }
     THEN(st,
          officials_write(&all, &next->header, held, &next->file, &next->file_bytes, reason));
     if (st != STATUS_OK) {
-        return cli_error(d->cli, CLI_TROUBLE, "%s",
+        return cli_error(drafts->cli, CLI_TROUBLE, "%s",
                          reason[0] != '\0' ? reason : _(status_text(st)));
     }
-    return draft_save(d, next);
+    return draft_save(drafts, next);
 }
 
 int
-propose_signers(struct drafts *d, const struct signer_proposal *p)
+propose_signers(struct drafts *drafts, const struct signer_proposal *proposal)
 {
     struct charter_next next = {0};
-    int code = draft_begin(d, CHARTER_ROOT, &next);
+    int code = draft_begin(drafts, CHARTER_ROOT, &next);
     if (code == CLI_YES) {
-        code = change_root(d, p, &next);
+        code = change_root(drafts, proposal, &next);
     }
     charter_next_end(&next);
     return code;

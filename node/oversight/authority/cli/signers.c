@@ -36,21 +36,21 @@ signers_vet(struct cli *cli, const struct signers *all)
 }
 
 static void
-derive_public(struct signer *s)
+derive_public(struct signer *signer)
 {
     struct sign_key pair;
-    keys_sign_key(s->key.secret, &pair);
-    memcpy(s->public.public_key, pair.public_key, KEY_BYTES);
+    keys_sign_key(signer->key.secret, &pair);
+    memcpy(signer->public.public_key, pair.public_key, KEY_BYTES);
     sodium_memzero(&pair, sizeof pair);
 }
 
 void
-signer_draw(struct signer *s)
+signer_draw(struct signer *signer)
 {
-    s->key.kind = KEYFILE_SIGNING;
-    strcpy(s->key.name, s->public.name);
-    randombytes_buf(s->key.secret, sizeof s->key.secret);
-    derive_public(s);
+    signer->key.kind = KEYFILE_SIGNING;
+    strcpy(signer->key.name, signer->public.name);
+    randombytes_buf(signer->key.secret, sizeof signer->key.secret);
+    derive_public(signer);
 }
 
 struct keyfile_lock
@@ -67,11 +67,11 @@ bool
 recovery_write(struct cli *cli, const char *folder, struct recovery *out)
 {
     static const char letters[] = "abcdefghjkmnpqrstuvwxyz23456789";
-    struct signer s = {.public.name = "recovery"};
+    struct signer signer = {.public.name = "recovery"};
     char error[FILE_ERROR_CHARS];
     snprintf(out->path, sizeof out->path, "%.4000s/recovery.key", folder);
     for (unsigned n = 2; access(out->path, F_OK) == 0; n++) {
-        snprintf(s.public.name, sizeof s.public.name, "recovery-%u", n);
+        snprintf(signer.public.name, sizeof signer.public.name, "recovery-%u", n);
         snprintf(out->path, sizeof out->path, "%.4000s/recovery-%u.key", folder, n);
     }
     for (size_t i = 0; i < sizeof out->passphrase; i++) {
@@ -79,13 +79,13 @@ recovery_write(struct cli *cli, const char *folder, struct recovery *out)
             (char)(i % 6 == 5 ? '-' : letters[randombytes_uniform(sizeof letters - 1)]);
     }
     out->passphrase[sizeof out->passphrase - 1] = '\0';
-    signer_draw(&s);
-    out->public = s.public;
+    signer_draw(&signer);
+    out->public = signer.public;
     struct keyfile_lock lock = signer_lock(text_view(out->passphrase));
     /* The passphrase has 148 random bits, so it needs no costly key derivation. */
     lock.memory_kib = KEYFILE_MEMORY_KIB_MIN;
-    const bool good = keyfile_io_write(out->path, &s.key, &lock, error) == STATUS_OK;
-    keyfile_wipe(&s.key);
+    const bool good = keyfile_io_write(out->path, &signer.key, &lock, error) == STATUS_OK;
+    keyfile_wipe(&signer.key);
     if (!good) {
         cli_error(cli, CLI_TROUBLE, "%s", error);
     }
@@ -93,15 +93,15 @@ recovery_write(struct cli *cli, const char *folder, struct recovery *out)
 }
 
 static bool
-ask_new(struct cli *cli, struct signer *s)
+ask_new(struct cli *cli, struct signer *signer)
 {
     char prompt[PROMPT_CHARS];
     struct view again = {0};
     snprintf(prompt, sizeof prompt, _("Choose a passphrase for the key of %s: "),
-             s->public.name);
-    bool good = passphrase_ask(cli, prompt, &s->passphrase) &&
+             signer->public.name);
+    bool good = passphrase_ask(cli, prompt, &signer->passphrase) &&
                 passphrase_ask(cli, _("Type it again: "), &again);
-    if (good && !view_equal(again, s->passphrase)) {
+    if (good && !view_equal(again, signer->passphrase)) {
         cli_error(cli, CLI_TROUBLE, "the two passphrases differ; nothing was created");
         good = false;
     }
@@ -110,13 +110,14 @@ ask_new(struct cli *cli, struct signer *s)
 }
 
 static bool
-get_passphrase(struct cli *cli, struct signers *all, size_t i)
+get_passphrase(struct cli *cli, struct signers *all, size_t index)
 {
     const struct cli_values *files = &all->passphrase_files;
-    struct signer *s = &all->at[i];
+    struct signer *signer = &all->at[index];
     char prompt[PROMPT_CHARS];
     if (files->count > 0) {
-        return passphrase_read(cli, files->at[files->count == 1 ? 0 : i], &s->passphrase);
+        return passphrase_read(cli, files->at[files->count == 1 ? 0 : index],
+                               &signer->passphrase);
     }
     if (all->no_passphrase) {
         return true;
@@ -125,14 +126,15 @@ get_passphrase(struct cli *cli, struct signers *all, size_t i)
         return cli_fail(cli,
                         "no terminal can be asked for the passphrase of %s: give %s "
                         "FILE, or --no-passphrase",
-                        s->public.name, all->passphrase_option);
+                        signer->public.name, all->passphrase_option);
     }
-    snprintf(prompt, sizeof prompt, _("Passphrase of %.200s: "), s->path);
-    return s->is_new ? ask_new(cli, s) : passphrase_ask(cli, prompt, &s->passphrase);
+    snprintf(prompt, sizeof prompt, _("Passphrase of %.200s: "), signer->path);
+    return signer->is_new ? ask_new(cli, signer)
+                          : passphrase_ask(cli, prompt, &signer->passphrase);
 }
 
 static bool
-read_public(struct cli *cli, const char *path, struct signer *s)
+read_public(struct cli *cli, const char *path, struct signer *signer)
 {
     char error[FILE_ERROR_CHARS];
     uint8_t *bytes;
@@ -140,7 +142,7 @@ read_public(struct cli *cli, const char *path, struct signer *s)
     if (file_read(path, CHARTER_PUBLIC_KEY_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    enum status st = charter_public_key_decode((struct view){bytes, count}, &s->public);
+    enum status st = charter_public_key_decode((struct view){bytes, count}, &signer->public);
     free(bytes);
     if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE,
@@ -150,35 +152,36 @@ read_public(struct cli *cli, const char *path, struct signer *s)
 }
 
 static bool
-prepare(struct cli *cli, struct signers *all, size_t i)
+prepare(struct cli *cli, struct signers *all, size_t index)
 {
-    struct signer *s = &all->at[i];
+    struct signer *signer = &all->at[index];
     char error[FILE_ERROR_CHARS], public_path[PUBLIC_PATH_CHARS];
-    snprintf(public_path, sizeof public_path, "%s.pub", s->path);
-    s->is_new = access(s->path, F_OK) != 0;
-    if (s->is_new && access(public_path, F_OK) == 0) {
-        s->is_new = false;
-        return read_public(cli, public_path, s);
+    snprintf(public_path, sizeof public_path, "%s.pub", signer->path);
+    signer->is_new = access(signer->path, F_OK) != 0;
+    if (signer->is_new && access(public_path, F_OK) == 0) {
+        signer->is_new = false;
+        return read_public(cli, public_path, signer);
     }
     /* Try an existing key without a passphrase first, because it may be unencrypted. */
-    bool open =
-        !s->is_new && keyfile_io_read(s->path, s->passphrase, &s->key, error) == STATUS_OK;
-    if (!open && !get_passphrase(cli, all, i)) {
+    bool open = !signer->is_new && keyfile_io_read(signer->path, signer->passphrase,
+                                                   &signer->key, error) == STATUS_OK;
+    if (!open && !get_passphrase(cli, all, index)) {
         return false;
     }
-    if (s->is_new) {
-        signer_draw(s);
-    } else if (!open && keyfile_io_read(s->path, s->passphrase, &s->key, error) != STATUS_OK) {
+    if (signer->is_new) {
+        signer_draw(signer);
+    } else if (!open && keyfile_io_read(signer->path, signer->passphrase, &signer->key,
+                                        error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    if (s->key.kind != KEYFILE_SIGNING ||
-        keys_vet_name(s->key.name, INSTITUTION_CHARS_MAX) != STATUS_OK) {
+    if (signer->key.kind != KEYFILE_SIGNING ||
+        keys_vet_name(signer->key.name, INSTITUTION_CHARS_MAX) != STATUS_OK) {
         return cli_fail(cli, "%s is not the key file of an official, such as official.key",
-                        s->path);
+                        signer->path);
     }
-    strcpy(s->public.name, s->key.name);
-    derive_public(s);
-    s->present = true;
+    strcpy(signer->public.name, signer->key.name);
+    derive_public(signer);
+    signer->present = true;
     return true;
 }
 
@@ -187,16 +190,16 @@ signers_prepare(struct cli *cli, struct signers *all, const char *folder)
 {
     size_t present = 0;
     for (size_t i = 0; i < all->names.count; i++) {
-        struct signer *s = &all->at[all->count++];
-        strcpy(s->public.name, all->names.at[i]);
-        if (snprintf(s->path, sizeof s->path, "%s/%s.key", folder, all->names.at[i]) >=
-            (int)sizeof s->path) {
+        struct signer *signer = &all->at[all->count++];
+        strcpy(signer->public.name, all->names.at[i]);
+        if (snprintf(signer->path, sizeof signer->path, "%s/%s.key", folder,
+                     all->names.at[i]) >= (int)sizeof signer->path) {
             return cli_fail(cli, "the name of the file is too long");
         }
         if (!prepare(cli, all, i)) {
             return false;
         }
-        present += s->present;
+        present += signer->present;
     }
     if (present < all->threshold) {
         cli_error(
@@ -210,18 +213,18 @@ signers_prepare(struct cli *cli, struct signers *all, const char *folder)
 bool
 signers_write(struct cli *cli, const struct signers *all)
 {
-    for (const struct signer *s = all->at; s < all->at + all->count; s++) {
+    for (const struct signer *signer = all->at; signer < all->at + all->count; signer++) {
         char error[FILE_ERROR_CHARS], path[PUBLIC_PATH_CHARS],
             text[CHARTER_PUBLIC_KEY_BYTES_MAX];
-        struct keyfile_lock lock = signer_lock(s->passphrase);
-        if (!s->is_new) {
+        struct keyfile_lock lock = signer_lock(signer->passphrase);
+        if (!signer->is_new) {
             continue;
         }
-        snprintf(path, sizeof path, "%.*s.pub", (int)sizeof s->path - 1, s->path);
+        snprintf(path, sizeof path, "%.*s.pub", (int)sizeof signer->path - 1, signer->path);
         struct view public = {(const uint8_t *)text,
-                              charter_public_key_encode(&s->public, text)};
-        if (keyfile_io_write(s->path, &s->key, s->passphrase.count > 0 ? &lock : NULL, error) !=
-                STATUS_OK ||
+                              charter_public_key_encode(&signer->public, text)};
+        if (keyfile_io_write(signer->path, &signer->key,
+                             signer->passphrase.count > 0 ? &lock : NULL, error) != STATUS_OK ||
             file_write(path, public, 0644, false, error) != STATUS_OK) {
             return cli_fail(cli, "%s", error);
         }
@@ -233,23 +236,23 @@ bool
 signers_sign(struct cli *cli, const struct signers *all, const char *network, uint8_t **file,
              size_t *count)
 {
-    for (const struct signer *s = all->at; s < all->at + all->count; s++) {
+    for (const struct signer *each = all->at; each < all->at + all->count; each++) {
         char name[KEY_NAME_CHARS_MAX + 1], reason[CHARTER_REASON_CHARS] = "";
         struct note_signer signer;
         uint8_t *signed_file = NULL;
-        if (!s->present) {
+        if (!each->present) {
             continue;
         }
-        origin_charter_name(network, s->public.name, name);
+        origin_charter_name(network, each->public.name, name);
         enum status st =
-            note_signer_make(text_view(name), NOTE_KEY_ED25519, s->key.secret, &signer);
+            note_signer_make(text_view(name), NOTE_KEY_ED25519, each->key.secret, &signer);
         if (st == STATUS_OK) {
             st = charter_sign((struct view){*file, *count}, &signer, &signed_file, count,
                               reason);
         }
         note_signer_wipe(&signer);
         if (st != STATUS_OK) {
-            return cli_fail(cli, "%s: %s", s->path,
+            return cli_fail(cli, "%s: %s", each->path,
                             reason[0] != '\0' ? reason : _(status_text(st)));
         }
         free(*file);

@@ -33,8 +33,8 @@ struct signers {
 /* Check the officials' names and the passphrase options.  Returns false after reporting an
  * error. */
 MUST_USE bool signers_vet(struct cli *cli, const struct signers *all);
-/* Generate a random signing key for the official s->public.name. */
-void signer_draw(struct signer *s);
+/* Generate a random signing key for the official signer->public.name. */
+void signer_draw(struct signer *signer);
 /* Return the parameters for encrypting a new key file with `passphrase`, with a fresh salt and
  * nonce. */
 struct keyfile_lock signer_lock(struct view passphrase);

@@ -46,16 +46,17 @@ read_one(struct cli *cli, const char *path, struct view passphrase, struct keyfi
 }
 
 int
-signing_keys_read(struct cli *cli, const struct signing_options *o, struct signing_keys *out)
+signing_keys_read(struct cli *cli, const struct signing_options *options,
+                  struct signing_keys *out)
 {
     struct view passphrase;
-    if (!passphrase_read(cli, o->passphrase_file, &passphrase)) {
+    if (!passphrase_read(cli, options->passphrase_file, &passphrase)) {
         return CLI_TROUBLE;
     }
     int code = CLI_YES;
-    for (out->count = 0; code == CLI_YES && out->count < o->files.count; out->count++) {
-        out->paths[out->count] = o->files.at[out->count];
-        code = read_one(cli, o->files.at[out->count], passphrase, &out->at[out->count]);
+    for (out->count = 0; code == CLI_YES && out->count < options->files.count; out->count++) {
+        out->paths[out->count] = options->files.at[out->count];
+        code = read_one(cli, options->files.at[out->count], passphrase, &out->at[out->count]);
     }
     passphrase_free(passphrase);
     return code;
@@ -104,12 +105,12 @@ signing_key_here(const struct charter_document *root, char *path, size_t path_by
     struct officials all;
     size_t found = 0;
     DIR *here = officials_read(root, &all) == STATUS_OK ? opendir(".") : NULL;
-    for (const struct dirent *e; here != NULL && (e = readdir(here)) != NULL;) {
+    for (const struct dirent *entry; here != NULL && (entry = readdir(here)) != NULL;) {
         char public_path[FILE_PATH_CHARS_MAX];
-        snprintf(public_path, sizeof public_path, "%s.pub", e->d_name);
-        if (text_ends_any(text_view(e->d_name), ".key") > 0 && is_listed(&all, public_path) &&
-            found++ == 0) {
-            snprintf(path, path_bytes, "%s", e->d_name);
+        snprintf(public_path, sizeof public_path, "%s.pub", entry->d_name);
+        if (text_ends_any(text_view(entry->d_name), ".key") > 0 &&
+            is_listed(&all, public_path) && found++ == 0) {
+            snprintf(path, path_bytes, "%s", entry->d_name);
         }
     }
     if (here != NULL) {

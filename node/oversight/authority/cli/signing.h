@@ -25,15 +25,15 @@ struct signing_options {
 };
 
 /* The rows of a command's options that fill a struct signing_options. */
-#define SIGNING_OPTIONS(o)                                                                     \
-    {"--key", .values = &(o).files, .most = SIGNING_KEYS_MAX},                                 \
+#define SIGNING_OPTIONS(options)                                                               \
+    {"--key", .values = &(options).files, .most = SIGNING_KEYS_MAX},                           \
     {                                                                                          \
-        "--passphrase-file", .value = &(o).passphrase_file                                     \
+        "--passphrase-file", .value = &(options).passphrase_file                               \
     }
 
 /* Read the key files.  Without a passphrase file, a terminal is asked for the passphrase of
  * each encrypted key.  Returns the exit code. */
-MUST_USE int signing_keys_read(struct cli *cli, const struct signing_options *o,
+MUST_USE int signing_keys_read(struct cli *cli, const struct signing_options *options,
                                struct signing_keys *out);
 
 /* Add a key from the bytes of its file.  Returns the exit code. */

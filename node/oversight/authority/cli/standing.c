@@ -19,20 +19,22 @@ struct new_periods {
  * the sanction overrode, including its end date and any future periods.  Nothing is added if
  * that listing has ended or is an exit. */
 static void
-readmit(struct new_periods *p, const Hr__MemberRow *m, Hr__Listing period, char *exit_day)
+readmit(struct new_periods *periods, const Hr__MemberRow *member, Hr__Listing period,
+        char *exit_day)
 {
     static char exited_status[] = "exited";
     const Hr__Listing *plan = NULL;
-    for (size_t i = 0; i < m->n_listings; i++) {
-        const Hr__Listing *l = m->listings[i];
+    for (size_t i = 0; i < member->n_listings; i++) {
+        const Hr__Listing *listing = member->listings[i];
         const bool begun =
-            strcmp(l->pack, period.pack) == 0 && strcmp(l->from, period.from) <= 0;
-        const bool ended = l->to[0] != '\0' && strcmp(l->to, period.from) < 0;
+            strcmp(listing->pack, period.pack) == 0 && strcmp(listing->from, period.from) <= 0;
+        const bool ended = listing->to[0] != '\0' && strcmp(listing->to, period.from) < 0;
         /* Ignore a period that has ended if an earlier one was found already, or if no sanction
          * or other period overrode it on its last day. */
-        const bool superseded = ended && (plan != NULL || listing_on(m, l->pack, l->to) == l);
-        if (begun && !superseded && text_is_any(text_view(l->status), "listed|exited")) {
-            plan = l;
+        const bool superseded = ended && (plan != NULL || listing_on(member, listing->pack,
+                                                                     listing->to) == listing);
+        if (begun && !superseded && text_is_any(text_view(listing->status), "listed|exited")) {
+            plan = listing;
         }
     }
     period.to = plan != NULL ? plan->to : period.to;
@@ -41,22 +43,22 @@ readmit(struct new_periods *p, const Hr__MemberRow *m, Hr__Listing period, char 
     if (exited || (ends && strcmp(period.to, period.from) < 0)) {
         return;
     }
-    p->added[p->count++] = period;
-    if (ends && listing_on(m, period.pack, period.to) != plan) {
+    periods->added[periods->count++] = period;
+    if (ends && listing_on(member, period.pack, period.to) != plan) {
         /* Add an exit after the listing's last day, or the sanction would apply again from then
          * on. */
         const int64_t last = hr_date_parse((struct hr_text){period.to, strlen(period.to)}).day;
         charter_date((last + 1) * 86400, exit_day);
-        Hr__Listing *gone = &p->added[p->count++];
+        Hr__Listing *gone = &periods->added[periods->count++];
         hr__listing__init(gone);
         gone->pack = period.pack;
         gone->status = exited_status;
         gone->from = exit_day;
     }
-    for (size_t i = 0; i < m->n_listings; i++) {
-        const Hr__Listing *l = m->listings[i];
-        if (strcmp(l->pack, period.pack) == 0 && strcmp(l->from, period.from) > 0) {
-            p->added[p->count++] = *l;
+    for (size_t i = 0; i < member->n_listings; i++) {
+        const Hr__Listing *listing = member->listings[i];
+        if (strcmp(listing->pack, period.pack) == 0 && strcmp(listing->from, period.from) > 0) {
+            periods->added[periods->count++] = *listing;
         }
     }
 }
@@ -64,78 +66,80 @@ readmit(struct new_periods *p, const Hr__MemberRow *m, Hr__Listing period, char 
 static void
 add_periods(ProtobufCMessage *row, void *user)
 {
-    struct new_periods *p = user;
-    Hr__MemberRow *m = (Hr__MemberRow *)row;
-    const size_t room = (m->n_listings + 2) * GOVERN_PACKS_MAX;
-    if (strcmp(m->institution, p->member) != 0) {
+    struct new_periods *periods = user;
+    Hr__MemberRow *member = (Hr__MemberRow *)row;
+    const size_t room = (member->n_listings + 2) * GOVERN_PACKS_MAX;
+    if (strcmp(member->institution, periods->member) != 0) {
         return;
     }
-    p->added = xcalloc(room, sizeof *p->added);
-    p->all = xcalloc(m->n_listings + room, sizeof(Hr__Listing *));
-    const bool readmits = strcmp(p->period.status, "listed") == 0;
+    periods->added = xcalloc(room, sizeof *periods->added);
+    periods->all = xcalloc(member->n_listings + room, sizeof(Hr__Listing *));
+    const bool readmits = strcmp(periods->period.status, "listed") == 0;
     size_t changed = 0;
     /* A member with unknown listings counts as listed only if the new period has no end.  After
      * a deadline, such a member would be on no list for good. */
-    const bool counts_as_listed = !m->listings_known && p->period.to[0] == '\0';
-    for (size_t i = 0; i < charter_pack_count(p->charter) && changed < GOVERN_PACKS_MAX; i++) {
-        p->period.pack = charter_pack_at(p->charter, i)->pack;
-        const Hr__Listing *now = listing_on(m, p->period.pack, p->period.from);
+    const bool counts_as_listed = !member->listings_known && periods->period.to[0] == '\0';
+    for (size_t i = 0; i < charter_pack_count(periods->charter) && changed < GOVERN_PACKS_MAX;
+         i++) {
+        periods->period.pack = charter_pack_at(periods->charter, i)->pack;
+        const Hr__Listing *now = listing_on(member, periods->period.pack, periods->period.from);
         /* A readmission must not put the member on a list that it was not on. */
         const bool is_on_list =
             now != NULL ? strcmp(now->status, "exited") != 0 : counts_as_listed;
-        const bool is_so = now != NULL && strcmp(now->status, p->period.status) == 0 &&
-                           (readmits || strcmp(now->to, p->period.to) == 0);
+        const bool is_so = now != NULL && strcmp(now->status, periods->period.status) == 0 &&
+                           (readmits || strcmp(now->to, periods->period.to) == 0);
         if (!is_on_list || is_so) {
             continue;
         }
         if (readmits) {
-            readmit(p, m, p->period, p->exit_days[changed]);
+            readmit(periods, member, periods->period, periods->exit_days[changed]);
         } else {
-            p->added[p->count++] = p->period;
+            periods->added[periods->count++] = periods->period;
         }
         changed++;
     }
-    for (size_t i = 0; i < m->n_listings + p->count; i++) {
-        p->all[i] = i < m->n_listings ? m->listings[i] : &p->added[i - m->n_listings];
+    for (size_t i = 0; i < member->n_listings + periods->count; i++) {
+        periods->all[i] = i < member->n_listings ? member->listings[i]
+                                                 : &periods->added[i - member->n_listings];
     }
-    m->listings = p->all;
-    m->n_listings += p->count;
-    m->listings_known = true;
+    member->listings = periods->all;
+    member->n_listings += periods->count;
+    member->listings_known = true;
 }
 
 int
-propose_standing(struct drafts *d, const char *member, struct govern_standing s)
+propose_standing(struct drafts *drafts, const char *member, struct govern_standing standing)
 {
     char today[CHARTER_DATE_CHARS];
-    struct new_periods p = {
-        .charter = d->charter, .member = member, .period = HR__LISTING__INIT};
+    struct new_periods periods = {
+        .charter = drafts->charter, .member = member, .period = HR__LISTING__INIT};
     struct charter_next next = {0};
-    int code = draft_begin(d, CHARTER_MEMBERS, &next);
+    int code = draft_begin(drafts, CHARTER_MEMBERS, &next);
     charter_date(next.header.issued_at_s, today);
-    p.period.status = s.status;
-    p.period.reason = s.reason;
-    p.period.from = today;
-    if (code == CLI_YES && strcmp(s.status, "rectifying") == 0) {
-        p.period.to = s.deadline;
-        if (strcmp(s.deadline, today) < 0) {
-            code = cli_error(d->cli, CLI_NO,
+    periods.period.status = standing.status;
+    periods.period.reason = standing.reason;
+    periods.period.from = today;
+    if (code == CLI_YES && strcmp(standing.status, "rectifying") == 0) {
+        periods.period.to = standing.deadline;
+        if (strcmp(standing.deadline, today) < 0) {
+            code = cli_error(drafts->cli, CLI_NO,
                              "a rectification needs a deadline that has not passed");
         }
     }
-    if (code == CLI_YES && !charter_next_copy(d->cli, &next, add_periods, &p)) {
+    if (code == CLI_YES && !charter_next_copy(drafts->cli, &next, add_periods, &periods)) {
         code = CLI_TROUBLE;
     }
     if (code == CLI_YES) {
         code =
-            p.count > 0
-                ? draft_save(d, &next)
+            periods.count > 0
+                ? draft_save(drafts, &next)
                 : cli_error(
-                      d->cli, CLI_NO,
+                      drafts->cli, CLI_NO,
                       "%s is in this state already, or is on no list of recognized hospitals",
                       member);
     }
-    free(p.added);
-    free(p.all);
+    free(periods.added);
+    free(periods.all);
     charter_next_end(&next);
     return code;
 }

@@ -31,31 +31,32 @@ struct succession {
 
 /* Collect the documents that must be signed together with `draft`.  The draft may be of any
  * kind, and must outlive *out.  Call succession_close even after a failure. */
-MUST_USE int succession_open(struct drafts *d, const struct charter_document *draft,
+MUST_USE int succession_open(struct drafts *drafts, const struct charter_document *draft,
                              struct succession *out);
-void succession_close(struct succession *s);
-MUST_USE enum status succession_add_listings(struct succession *s,
+void succession_close(struct succession *succession);
+MUST_USE enum status succession_add_listings(struct succession *succession,
                                              const struct charter_document *members);
 
-/* Return the largest number of signatures that any of s->documents still lacks. */
-size_t succession_missing(const struct succession *s);
+/* Return the largest number of signatures that any of succession->documents still lacks. */
+size_t succession_missing(const struct succession *succession);
 /* Whether a document that lacks signatures could get one from this key. */
-bool succession_awaits(const struct succession *s, const uint8_t public_key[KEY_BYTES]);
+bool succession_awaits(const struct succession *succession,
+                       const uint8_t public_key[KEY_BYTES]);
 /* Add sentences to `out` that tell the official what is signed along with the draft. */
-void succession_describe(const struct succession *s, struct changes *out);
+void succession_describe(const struct succession *succession, struct changes *out);
 
-/* Sign the documents with the keys of s->drafts.  If s->root is set and the network keys are
- * stored encrypted, also prepare their file for the new officials. */
-MUST_USE int succession_sign(struct succession *s);
-/* If `copy`, which was signed offline, is one of s->documents, set *taken and store its
- * signatures. */
-MUST_USE int succession_merge(struct succession *s, const struct charter_document *copy,
-                              bool *taken);
-/* If s->root is set and the authority's file of network keys is encrypted, replace it by the
- * one for the new officials. */
-MUST_USE int succession_hand_over(struct succession *s);
+/* Sign the documents with the keys of succession->drafts.  If succession->root is set and the
+ * network keys are stored encrypted, also prepare their file for the new officials. */
+MUST_USE int succession_sign(struct succession *succession);
+/* If `copy`, which was signed offline, is one of succession->documents, set *taken and store
+ * its signatures. */
+MUST_USE int succession_merge(struct succession *succession,
+                              const struct charter_document *copy, bool *taken);
+/* If succession->root is set and the authority's file of network keys is encrypted, replace it
+ * by the one for the new officials. */
+MUST_USE int succession_hand_over(struct succession *succession);
 /* Delete the accompanying documents and network keys that were stored for the draft of this
  * kind. */
-void succession_forget(const struct drafts *d, enum charter_kind kind);
+void succession_forget(const struct drafts *drafts, enum charter_kind kind);
 
 #endif

@@ -44,12 +44,12 @@ put_later(struct page *out, const char *code, const struct item_row *listing,
 }
 
 static const struct item_row *
-listing_of(const struct item_preview *p, struct hr_text code)
+listing_of(const struct item_preview *preview, struct hr_text code)
 {
-    for (size_t i = 0; i < p->count; i++) {
-        if (is_listed(&p->rows[i]) && strlen(p->rows[i].code) == code.size &&
-            memcmp(p->rows[i].code, code.bytes, code.size) == 0) {
-            return &p->rows[i];
+    for (size_t i = 0; i < preview->count; i++) {
+        if (is_listed(&preview->rows[i]) && strlen(preview->rows[i].code) == code.size &&
+            memcmp(preview->rows[i].code, code.bytes, code.size) == 0) {
+            return &preview->rows[i];
         }
     }
     return NULL;
@@ -75,12 +75,13 @@ put_built_in(struct page *known, struct page *later, const struct hr_catalog *ca
 /* Write the listed rows in their printed order, and then the narrower items that they cover.
  * Items that every release knows go to `known`, and the others to `later`. */
 static void
-put_rows(const struct item_preview *p, struct page *known, struct page *later)
+put_rows(const struct item_preview *preview, struct page *known, struct page *later)
 {
     struct policy_set *built_in = policy_set_load_catalog();
     const struct hr_catalog *catalog = policy_set_catalog(built_in);
-    const struct item_row **unwritten = item_rows_deciding(p, built_in);
-    for (const struct item_row *row = p->rows; row < p->rows + p->count; row++) {
+    const struct item_row **unwritten = item_rows_deciding(preview, built_in);
+    for (const struct item_row *row = preview->rows; row < preview->rows + preview->count;
+         row++) {
         const struct hr_item *item = policy_set_item(built_in, row->code);
         if (is_listed(row) && item == NULL) {
             put_later(later, row->code, row, &row->item);
@@ -98,25 +99,26 @@ put_rows(const struct item_preview *p, struct page *known, struct page *later)
 }
 
 enum status
-item_list_write(const struct item_preview *p, const struct policy_set *set, char **first,
+item_list_write(const struct item_preview *preview, const struct policy_set *set, char **first,
                 char **more)
 {
     struct page known = {.size = 0}, later = {.size = 0};
     const struct network_item *item;
     const struct hr_item *twin;
     *first = *more = NULL;
-    if (p->of[ITEM_TO_CONFIRM] > 0 || p->of[ITEM_UNDERSTOOD] + p->of[ITEM_NEW] == 0) {
+    if (preview->of[ITEM_TO_CONFIRM] > 0 ||
+        preview->of[ITEM_UNDERSTOOD] + preview->of[ITEM_NEW] == 0) {
         return STATUS_REFUSED;
     }
     page_put(&known, "code,limit_days,citation\n");
     page_put(&later, "%s", "");
-    put_rows(p, &known, &later);
+    put_rows(preview, &known, &later);
     /* Add the network's items that the list omits.  If the catalog has since gained an
      * equivalent item (`twin`) that is listed, list the network's item too, to cover its
      * earlier results. */
     for (size_t i = 0; (item = policy_set_network_item(set, i, &twin)) != NULL; i++) {
-        if (listing_of(p, (struct hr_text){item->code, strlen(item->code)}) == NULL) {
-            put_later(&later, item->code, twin == NULL ? NULL : listing_of(p, twin->code),
+        if (listing_of(preview, (struct hr_text){item->code, strlen(item->code)}) == NULL) {
+            put_later(&later, item->code, twin == NULL ? NULL : listing_of(preview, twin->code),
                       item);
         }
     }

@@ -201,11 +201,12 @@ clinical_sheet_compare(struct view rows_before, struct view rows_after,
     struct view lists[2] = {rows_before, rows_after};
     char code[CELL_CHARS] = "", name[CELL_CHARS];
     while (next_code(lists, code)) {
-        struct view a = rows_in_force(rows_before, code), b = rows_in_force(rows_after, code);
-        while (a.count > 0 || b.count > 0) {
+        struct view one = rows_in_force(rows_before, code),
+                    other = rows_in_force(rows_after, code);
+        while (one.count > 0 || other.count > 0) {
             struct clinical_row before = {0}, after = {0};
-            clinical_next_row(&a, &before);
-            clinical_next_row(&b, &after);
+            clinical_next_row(&one, &before);
+            clinical_next_row(&other, &after);
             compare_rows(item_name(set, code, name), code, &before, &after, out);
         }
     }
@@ -281,26 +282,26 @@ struct reader {
     char *error;
 };
 
-/* Find the row of headings, and store each column's index in r->places (SIZE_MAX if it is
+/* Find the row of headings, and store each column's index in reader->places (SIZE_MAX if it is
  * missing).  Returns false if the sheet is not a clinical table. */
 static bool
-find_headings(struct reader *r)
+find_headings(struct reader *reader)
 {
-    for (size_t row = 0; row < r->sheet->row_count && row < TITLE_ROWS_MAX; row++) {
+    for (size_t row = 0; row < reader->sheet->row_count && row < TITLE_ROWS_MAX; row++) {
         for (size_t column = 0; column < CLINICAL_COLUMNS; column++) {
-            r->places[column] = SIZE_MAX;
-            for (size_t place = 0; place < r->sheet->rows[row].count; place++) {
-                struct view text = text_view(sheet_cell(r->sheet, row, place));
+            reader->places[column] = SIZE_MAX;
+            for (size_t place = 0; place < reader->sheet->rows[row].count; place++) {
+                struct view text = text_view(sheet_cell(reader->sheet, row, place));
                 if (text_is_nocase(text, headings[column].english) ||
                     text_is(text, headings[column].chinese)) {
-                    r->places[column] = place;
+                    reader->places[column] = place;
                 }
             }
         }
-        bool has_own_column = r->places[CLINICAL_CRITICAL_HIGH] != SIZE_MAX ||
-                              r->places[CLINICAL_PLAUSIBLE_HIGH] != SIZE_MAX;
+        bool has_own_column = reader->places[CLINICAL_CRITICAL_HIGH] != SIZE_MAX ||
+                              reader->places[CLINICAL_PLAUSIBLE_HIGH] != SIZE_MAX;
         if (has_own_column) {
-            r->heading_row = row;
+            reader->heading_row = row;
             return true;
         }
     }
@@ -314,31 +315,31 @@ clinical_sheet_is(const struct sheet *sheet)
 }
 
 static const char *
-cell_of(const struct reader *r, size_t row, size_t column)
+cell_of(const struct reader *reader, size_t row, size_t column)
 {
-    const char *text = sheet_cell(r->sheet, row, r->places[column]);
+    const char *text = sheet_cell(reader->sheet, row, reader->places[column]);
     const struct term *term = find_term(text_view(text), column);
     return term != NULL ? term->english : text;
 }
 
 static double
-number_of(const struct reader *r, size_t row, size_t column, double otherwise)
+number_of(const struct reader *reader, size_t row, size_t column, double otherwise)
 {
-    return clinical_cell_number(text_view(cell_of(r, row, column)), otherwise);
+    return clinical_cell_number(text_view(cell_of(reader, row, column)), otherwise);
 }
 
 static enum status
-refuse(const struct reader *r, size_t row, size_t column, const char *problem)
+refuse(const struct reader *reader, size_t row, size_t column, const char *problem)
 {
-    snprintf(r->error, CLINICAL_ERROR_CHARS, _("clinical table, row %u, column %s: %s"),
-             (unsigned)r->sheet->rows[row].line, spoken(&headings[column]), problem);
+    snprintf(reader->error, CLINICAL_ERROR_CHARS, _("clinical table, row %u, column %s: %s"),
+             (unsigned)reader->sheet->rows[row].line, spoken(&headings[column]), problem);
     return STATUS_MALFORMED;
 }
 
 static bool
-is_special(const struct entry *e)
+is_special(const struct entry *entry)
 {
-    return isfinite(e->until_age_days) || e->specimen[0] != '\0';
+    return isfinite(entry->until_age_days) || entry->specimen[0] != '\0';
 }
 
 static bool
@@ -373,19 +374,19 @@ holds_days(size_t column)
 
 /* Return what is wrong with a cell, or NULL. */
 static const char *
-cell_problem(const struct reader *r, size_t row, size_t column)
+cell_problem(const struct reader *reader, size_t row, size_t column)
 {
-    const char *cell = cell_of(r, row, column);
+    const char *cell = cell_of(reader, row, column);
     struct view text = text_view(cell);
     enum clinical_kind kind;
     char ucum[UNIT_CHARS];
     uint32_t days;
-    bool limits_change = cell_of(r, row, CLINICAL_CHANGE_RISE)[0] != '\0' ||
-                         cell_of(r, row, CLINICAL_CHANGE_FALL)[0] != '\0';
+    bool limits_change = cell_of(reader, row, CLINICAL_CHANGE_RISE)[0] != '\0' ||
+                         cell_of(reader, row, CLINICAL_CHANGE_FALL)[0] != '\0';
     bool required =
         (column == CLINICAL_CHANGE_DAYS && limits_change) || column == CLINICAL_CODE ||
         column == CLINICAL_KIND || column == CLINICAL_DAYS ||
-        (column == CLINICAL_UNIT && strcmp(cell_of(r, row, CLINICAL_KIND), "text") != 0);
+        (column == CLINICAL_UNIT && strcmp(cell_of(reader, row, CLINICAL_KIND), "text") != 0);
     if (text.count == 0) {
         return required ? _("fill in this cell") : NULL;
     }
@@ -393,7 +394,7 @@ cell_problem(const struct reader *r, size_t row, size_t column)
         return _("shorten this text");
     }
     if ((column == CLINICAL_CODE || column == CLINICAL_SAME_AS) &&
-        policy_set_item(r->set, cell) == NULL) {
+        policy_set_item(reader->set, cell) == NULL) {
         return _("the catalog has no item with this code");
     }
     if (column == CLINICAL_KIND && !clinical_cell_kind(text, &kind)) {
@@ -418,8 +419,8 @@ cell_problem(const struct reader *r, size_t row, size_t column)
     }
     bool is_upper = column == CLINICAL_USUAL_HIGH || column == CLINICAL_PLAUSIBLE_HIGH ||
                     column == CLINICAL_CRITICAL_HIGH;
-    if (is_upper &&
-        number_of(r, row, column, INFINITY) <= number_of(r, row, column - 1, -INFINITY)) {
+    if (is_upper && number_of(reader, row, column, INFINITY) <=
+                        number_of(reader, row, column - 1, -INFINITY)) {
         return _("the upper limit must be above the lower one");
     }
     return NULL;
@@ -427,27 +428,27 @@ cell_problem(const struct reader *r, size_t row, size_t column)
 
 /* Write a cell in its normal form, so that an unchanged row equals the built-in one. */
 static void
-put_cell(const struct reader *r, size_t row, size_t column, struct page *out)
+put_cell(const struct reader *reader, size_t row, size_t column, struct page *out)
 {
     char text[CELL_CHARS];
-    if (column > CLINICAL_SOURCE && cell_of(r, row, CLINICAL_CHANGE_DAYS)[0] == '\0') {
+    if (column > CLINICAL_SOURCE && cell_of(reader, row, CLINICAL_CHANGE_DAYS)[0] == '\0') {
         /* A row without change_days inherits the built-in limits for a rise or fall.  Copy them
          * only if the row has the same unit as the built-in one. */
         struct view rows =
-            clinical_rows_of(clinical_built_in_rows, cell_of(r, row, CLINICAL_CODE));
+            clinical_rows_of(clinical_built_in_rows, cell_of(reader, row, CLINICAL_CODE));
         struct clinical_row built_in;
         if (clinical_next_row(&rows, &built_in) &&
-            text_is(built_in.cells[CLINICAL_UNIT], cell_of(r, row, CLINICAL_UNIT))) {
+            text_is(built_in.cells[CLINICAL_UNIT], cell_of(reader, row, CLINICAL_UNIT))) {
             page_put(out, "%s", shown_cell(&built_in, column, text));
         }
         return;
     }
-    double number = number_of(r, row, column, NAN);
+    double number = number_of(reader, row, column, NAN);
     if (holds_number(column) && !isnan(number)) {
         page_put(out, "%.12g", number);
         return;
     }
-    const struct view cell = text_view(cell_of(r, row, column));
+    const struct view cell = text_view(cell_of(reader, row, column));
     text_show(holds_days(column) ? spreadsheet_number(cell) : cell, text, sizeof text);
     for (struct view rest = text_view(text); rest.count > 0;) {
         size_t separator = text_begins_any(rest, ",|，|；|、");
@@ -459,49 +460,50 @@ put_cell(const struct reader *r, size_t row, size_t column, struct page *out)
 /* Return whether the cell is a critical limit outside the item's plausible range.  That
  * suggests a typing error, such as 62 for a potassium of 6.2. */
 static bool
-is_unreachable(const struct reader *r, size_t first_row, size_t row, size_t column)
+is_unreachable(const struct reader *reader, size_t first_row, size_t row, size_t column)
 {
-    double limit = number_of(r, row, column, NAN);
+    double limit = number_of(reader, row, column, NAN);
     return (column == CLINICAL_CRITICAL_LOW || column == CLINICAL_CRITICAL_HIGH) &&
-           (limit < number_of(r, first_row, CLINICAL_PLAUSIBLE_LOW, -INFINITY) ||
-            limit > number_of(r, first_row, CLINICAL_PLAUSIBLE_HIGH, INFINITY));
+           (limit < number_of(reader, first_row, CLINICAL_PLAUSIBLE_LOW, -INFINITY) ||
+            limit > number_of(reader, first_row, CLINICAL_PLAUSIBLE_HIGH, INFINITY));
 }
 
 /* Check and write one row.  `first` is the first row of the same item. */
 static enum status
-put_entry(const struct reader *r, const struct entry *first, const struct entry *e,
+put_entry(const struct reader *reader, const struct entry *first, const struct entry *entry,
           struct page *out)
 {
     for (size_t column = 0; column < CLINICAL_COLUMNS; column++) {
-        const char *cell = cell_of(r, e->row, column);
-        bool inherited = is_special(e) && column > CLINICAL_CODE &&
+        const char *cell = cell_of(reader, entry->row, column);
+        bool inherited = is_special(entry) && column > CLINICAL_CODE &&
                          (column < CLINICAL_UNTIL_AGE_DAYS || column > CLINICAL_SOURCE);
-        if (inherited && cell[0] != '\0' && strcmp(cell, cell_of(r, first->row, column)) != 0) {
+        if (inherited && cell[0] != '\0' &&
+            strcmp(cell, cell_of(reader, first->row, column)) != 0) {
             return refuse(
-                r, e->row, column,
+                reader, entry->row, column,
                 _("only critical limits can depend on age or specimen; leave this cell empty"));
         }
         if (!inherited) {
-            const char *problem = cell_problem(r, e->row, column);
+            const char *problem = cell_problem(reader, entry->row, column);
             if (problem != NULL) {
-                return refuse(r, e->row, column, problem);
+                return refuse(reader, entry->row, column, problem);
             }
-            if (is_unreachable(r, first->row, e->row, column)) {
-                return refuse(r, e->row, column,
+            if (is_unreachable(reader, first->row, entry->row, column)) {
+                return refuse(reader, entry->row, column,
                               _("this limit is outside the plausible range; check its decimal "
                                 "point and unit"));
             }
-            put_cell(r, e->row, column, out);
+            put_cell(reader, entry->row, column, out);
         }
         page_put(out, "%c", column + 1 == CLINICAL_COLUMNS ? '\n' : ',');
     }
     if (is_special(first)) {
-        return refuse(r, e->row, CLINICAL_CODE,
+        return refuse(reader, entry->row, CLINICAL_CODE,
                       _("the item also needs a row without age and specimen"));
     }
-    if (e > first && e[-1].until_age_days == e->until_age_days &&
-        strcmp(e[-1].specimen, e->specimen) == 0) {
-        return refuse(r, e->row, CLINICAL_CODE,
+    if (entry > first && entry[-1].until_age_days == entry->until_age_days &&
+        strcmp(entry[-1].specimen, entry->specimen) == 0) {
+        return refuse(reader, entry->row, CLINICAL_CODE,
                       _("another row has the same item, age and specimen"));
     }
     return STATUS_OK;
@@ -513,35 +515,36 @@ put_entry(const struct reader *r, const struct entry *first, const struct entry 
 static int
 entry_order(const void *left, const void *right)
 {
-    const struct entry *a = left, *b = right;
-    if (strcmp(a->code, b->code) != 0) {
-        return strcmp(a->code, b->code);
+    const struct entry *one = left, *other = right;
+    if (strcmp(one->code, other->code) != 0) {
+        return strcmp(one->code, other->code);
     }
-    if (is_special(a) != is_special(b)) {
-        return is_special(a) ? 1 : -1;
+    if (is_special(one) != is_special(other)) {
+        return is_special(one) ? 1 : -1;
     }
-    if (strcmp(a->specimen, b->specimen) != 0) {
-        return strcmp(b->specimen, a->specimen);
+    if (strcmp(one->specimen, other->specimen) != 0) {
+        return strcmp(other->specimen, one->specimen);
     }
-    return (a->until_age_days > b->until_age_days) - (a->until_age_days < b->until_age_days);
+    return (one->until_age_days > other->until_age_days) -
+           (one->until_age_days < other->until_age_days);
 }
 
 static enum status
-read_rows(const struct reader *r, struct page *out)
+read_rows(const struct reader *reader, struct page *out)
 {
-    size_t count = r->sheet->row_count - r->heading_row - 1;
+    size_t count = reader->sheet->row_count - reader->heading_row - 1;
     if (count == 0 || count > ROWS_MAX) {
-        return refuse(r, r->heading_row, CLINICAL_CODE,
+        return refuse(reader, reader->heading_row, CLINICAL_CODE,
                       _("the table must have 1 to 20000 rows"));
     }
     struct entry *entries = xcalloc(count, sizeof *entries);
     for (size_t i = 0; i < count; i++) {
-        size_t row = r->heading_row + 1 + i;
-        bool has_age = cell_of(r, row, CLINICAL_UNTIL_AGE_DAYS)[0] != '\0';
-        entries[i] =
-            (struct entry){cell_of(r, row, CLINICAL_CODE), row,
-                           number_of(r, row, CLINICAL_UNTIL_AGE_DAYS, has_age ? 0 : INFINITY),
-                           cell_of(r, row, CLINICAL_SPECIMEN)};
+        size_t row = reader->heading_row + 1 + i;
+        bool has_age = cell_of(reader, row, CLINICAL_UNTIL_AGE_DAYS)[0] != '\0';
+        entries[i] = (struct entry){
+            cell_of(reader, row, CLINICAL_CODE), row,
+            number_of(reader, row, CLINICAL_UNTIL_AGE_DAYS, has_age ? 0 : INFINITY),
+            cell_of(reader, row, CLINICAL_SPECIMEN)};
     }
     qsort(entries, count, sizeof *entries, entry_order);
     enum status st = STATUS_OK;
@@ -549,7 +552,7 @@ read_rows(const struct reader *r, struct page *out)
         if (strcmp(entries[i].code, entries[first].code) != 0) {
             first = i;
         }
-        st = put_entry(r, &entries[first], &entries[i], out);
+        st = put_entry(reader, &entries[first], &entries[i], out);
     }
     free(entries);
     return st;
@@ -617,10 +620,10 @@ enum status
 clinical_sheet_read(const struct sheet *sheet, struct view rows, const struct policy_set *set,
                     char **out, char error[CLINICAL_ERROR_CHARS])
 {
-    struct reader r = {.sheet = sheet, .set = set, .error = error};
-    bool found = find_headings(&r);
+    struct reader reader = {.sheet = sheet, .set = set, .error = error};
+    bool found = find_headings(&reader);
     for (size_t column = 0; column <= CLINICAL_SOURCE; column++) {
-        if (!found || r.places[column] == SIZE_MAX) {
+        if (!found || reader.places[column] == SIZE_MAX) {
             snprintf(error, CLINICAL_ERROR_CHARS,
                      _("the clinical table lacks the column %s; start from an exported table"),
                      spoken(&headings[column]));
@@ -629,7 +632,7 @@ clinical_sheet_read(const struct sheet *sheet, struct view rows, const struct po
     }
     error[0] = '\0';
     struct page read = {0}, merged = {0};
-    enum status st = read_rows(&r, &read);
+    enum status st = read_rows(&reader, &read);
     struct view uploaded = {(const uint8_t *)read.bytes, read.size},
                 lists[2] = {uploaded, rows};
     char code[CELL_CHARS] = "";

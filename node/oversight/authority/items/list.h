@@ -99,13 +99,13 @@ bool item_list_is_fixed(const struct policy_set *set, const char *pack);
  * whatever the status.  Returns STATUS_TOO_BIG for more than ITEM_ROWS_MAX rows. */
 MUST_USE enum status item_list_preview(const struct item_list *list,
                                        const struct policy_set *set, struct item_preview *out);
-void item_preview_free(struct item_preview *p);
+void item_preview_free(struct item_preview *preview);
 
 /* Write the annex as two allocated CSV texts: *first has the items that every release knows,
  * and *more, which may be empty, has the others.  The annex includes each row's narrower items
  * (narrower.h), and keeps the definitions of omitted network items for members that join later.
  * Returns STATUS_REFUSED if a row needs confirmation, or if no item is listed. */
-MUST_USE enum status item_list_write(const struct item_preview *p, const struct policy_set *set,
-                                     char **first, char **more);
+MUST_USE enum status item_list_write(const struct item_preview *preview,
+                                     const struct policy_set *set, char **first, char **more);
 
 #endif

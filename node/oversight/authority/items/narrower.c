@@ -76,12 +76,12 @@ is_narrower(const struct hr_catalog *catalog, const struct hr_item *item,
             const struct hr_item *wider)
 {
     size_t count;
-    const struct relation_row *r = hr_catalog_relations(catalog, item, &count);
+    const struct relation_row *row = hr_catalog_relations(catalog, item, &count);
     for (size_t i = 0; i < count; i++) {
-        if (r[i].relation != RELATION_NARROWER && r[i].relation != RELATION_NARROWER_IF) {
+        if (row[i].relation != RELATION_NARROWER && row[i].relation != RELATION_NARROWER_IF) {
             continue;
         }
-        const struct hr_item *next = hr_catalog_by_code(catalog, r[i].to);
+        const struct hr_item *next = hr_catalog_by_code(catalog, row[i].to);
         if (next == wider || is_narrower(catalog, next, wider)) {
             return true;
         }
@@ -90,22 +90,25 @@ is_narrower(const struct hr_catalog *catalog, const struct hr_item *item,
 }
 
 static bool
-stands_for(const struct extension *e, size_t wider, const struct hr_item *item)
+stands_for(const struct extension *extension, size_t wider, const struct hr_item *item)
 {
-    return e->printed[wider] != NULL &&
-           is_narrower(e->catalog, item, &e->catalog->items[wider]) &&
-           has_what_row_names(item, &e->catalog->items[wider], e->printed[wider]);
+    return extension->printed[wider] != NULL &&
+           is_narrower(extension->catalog, item, &extension->catalog->items[wider]) &&
+           has_what_row_names(item, &extension->catalog->items[wider],
+                              extension->printed[wider]);
 }
 
 /* Return whether a more specific row than that of `wider`, not a panel's or class's, covers
  * `item`.  For example, the row for the knee decides about the left knee, whatever the row for
  * all limbs says. */
 static bool
-has_nearer_row(const struct extension *e, size_t wider, const struct hr_item *item)
+has_nearer_row(const struct extension *extension, size_t wider, const struct hr_item *item)
 {
-    for (size_t i = 0; i < e->catalog->count; i++) {
-        if (e->printed[i] != NULL && !e->printed[i]->of_group && stands_for(e, i, item) &&
-            is_narrower(e->catalog, &e->catalog->items[i], &e->catalog->items[wider])) {
+    for (size_t i = 0; i < extension->catalog->count; i++) {
+        if (extension->printed[i] != NULL && !extension->printed[i]->of_group &&
+            stands_for(extension, i, item) &&
+            is_narrower(extension->catalog, &extension->catalog->items[i],
+                        &extension->catalog->items[wider])) {
             return true;
         }
     }
@@ -113,39 +116,42 @@ has_nearer_row(const struct extension *e, size_t wider, const struct hr_item *it
 }
 
 static const struct item_row *
-deciding_row(const struct extension *e, size_t index)
+deciding_row(const struct extension *extension, size_t index)
 {
-    const struct hr_item *item = &e->catalog->items[index];
-    const struct item_row *best = e->printed[index];
+    const struct hr_item *item = &extension->catalog->items[index];
+    const struct item_row *best = extension->printed[index];
     if (best != NULL && !best->of_group) {
         return best;
     }
-    for (size_t i = 0; i < e->catalog->count; i++) {
-        if (stands_for(e, i, item) &&
-            (best == NULL || item_row_leniency(e->printed[i]) < item_row_leniency(best)) &&
-            !has_nearer_row(e, i, item)) {
-            best = e->printed[i];
+    for (size_t i = 0; i < extension->catalog->count; i++) {
+        if (stands_for(extension, i, item) &&
+            (best == NULL ||
+             item_row_leniency(extension->printed[i]) < item_row_leniency(best)) &&
+            !has_nearer_row(extension, i, item)) {
+            best = extension->printed[i];
         }
     }
     return best;
 }
 
 const struct item_row **
-item_rows_deciding(const struct item_preview *p, const struct policy_set *set)
+item_rows_deciding(const struct item_preview *preview, const struct policy_set *set)
 {
     const struct hr_catalog *catalog = policy_set_catalog(set);
     assert(policy_set_network_item(set, 0, NULL) == NULL);
-    const struct extension e = {catalog, xcalloc(catalog->count, sizeof(struct item_row *))};
+    const struct extension extension = {catalog,
+                                        xcalloc(catalog->count, sizeof(struct item_row *))};
     const struct item_row **deciding = xcalloc(catalog->count, sizeof(struct item_row *));
-    for (const struct item_row *row = p->rows; row < p->rows + p->count; row++) {
+    for (const struct item_row *row = preview->rows; row < preview->rows + preview->count;
+         row++) {
         const struct hr_item *item = policy_set_item(set, row->code);
         if (item != NULL && row->fate != ITEM_OTHER) {
-            e.printed[item - catalog->items] = row;
+            extension.printed[item - catalog->items] = row;
         }
     }
     for (size_t i = 0; i < catalog->count; i++) {
-        deciding[i] = deciding_row(&e, i);
+        deciding[i] = deciding_row(&extension, i);
     }
-    free(e.printed);
+    free(extension.printed);
     return deciding;
 }

@@ -12,7 +12,7 @@
  * That is the item's own row, or else the strictest of its panel's row and the rows of its
  * nearest wider items.  It may be a row that excludes.  The caller frees the array.
  * `set` must have only built-in items, because a network's item and its twin form a cycle. */
-MUST_USE const struct item_row **item_rows_deciding(const struct item_preview *p,
+MUST_USE const struct item_row **item_rows_deciding(const struct item_preview *preview,
                                                     const struct policy_set *set);
 
 #endif

@@ -37,28 +37,29 @@ struct item_names; /* opaque: the catalog, the names that regulations print, and
 
 MUST_USE enum status item_names_new(const struct item_list *list, const struct policy_set *set,
                                     struct item_names **out);
-void item_names_free(struct item_names *n);
+void item_names_free(struct item_names *item_names);
 
 /* Return the last answer that was given for `text`, or NULL if there is none. */
 const char *item_answer(const struct item_list *list, const char *text);
 
 /* Return whether `name` has an answer, or identifies one catalog item in the context of the row
- * `c`. */
-bool item_is_known(const struct item_names *n, const struct item_cells *c, const char *name);
+ * `cells`. */
+bool item_is_known(const struct item_names *names, const struct item_cells *cells,
+                   const char *name);
 
 /* Identify the item that row->text names.  Sets the row's `fate`, `code`, `suggestion` and
  * `item` as they apply, and raises doubts. */
-void item_identify(const struct item_names *n, const struct item_cells *c,
+void item_identify(const struct item_names *names, const struct item_cells *cells,
                    struct item_row *row);
 
 /* Find the items of a name that stands for a panel or class.  Returns false if it does not, if
  * the catalog, the row or an answer makes one item of it, or if an unconfirmed panel does not
  * fit the row's context. */
-bool item_expand(const struct item_names *n, const struct item_cells *c, const char *name,
-                 struct item_group *out);
+bool item_expand(const struct item_names *names, const struct item_cells *cells,
+                 const char *name, struct item_group *out);
 
 /* Fill `row` with `member`, one of the items that item_expand found for a panel or class. */
-void item_take_member(const struct item_names *n, const struct item_cells *c,
+void item_take_member(const struct item_names *names, const struct item_cells *cells,
                       const struct catalog_item *member, struct item_row *row);
 
 /* Return whether a cell says yes (是, √) or no (否, ×).  An empty cell says neither. */

@@ -51,34 +51,36 @@ struct waiting {
 extern const struct part engine_enrol_listener_part;
 
 static struct guest *
-find_guest(struct listener *d, uint32_t session)
+find_guest(struct listener *listener, uint32_t session)
 {
-    for (struct guest *g = d->guests; g < d->guests + GUESTS_MAX; g++) {
-        if (g->session == session) {
-            return g;
+    for (struct guest *guest = listener->guests; guest < listener->guests + GUESTS_MAX;
+         guest++) {
+        if (guest->session == session) {
+            return guest;
         }
     }
     return NULL;
 }
 
 static bool
-is_guest(struct network *n, const uint8_t session_public[KEY_BYTES],
+is_guest(struct network *network, const uint8_t session_public[KEY_BYTES],
          char name[INSTITUTION_CHARS_MAX])
 {
-    struct listener *d = engine_state(n->engine, &engine_enrol_listener_part);
-    struct enrol_record r;
+    struct listener *listener = engine_state(network->engine, &engine_enrol_listener_part);
+    struct enrol_record record;
     struct dh_key key;
     char error[ENROL_ERROR_CHARS];
     int64_t now_s = engine_now_ms() / 1000, now_ms = net_time_ms();
-    int64_t *due_ms = &d->due_ms[session_public[0] % RATES];
+    int64_t *due_ms = &listener->due_ms[session_public[0] % RATES];
     invitation_id(session_public, name);
     if (*due_ms > now_ms + (int64_t)RATE_BURST * RATE_MS ||
-        record_read(n->engine->path, n->charter, name, now_s, &r, error) != STATUS_OK) {
+        record_read(network->engine->path, network->charter, name, now_s, &record, error) !=
+            STATUS_OK) {
         return false;
     }
-    invitation_key(&r.invitation, &key);
+    invitation_key(&record.invitation, &key);
     bool known = sodium_memcmp(key.public_key, session_public, KEY_BYTES) == 0 &&
-                 now_s <= r.invitation.expires_s + KNOWN_S;
+                 now_s <= record.invitation.expires_s + KNOWN_S;
     sodium_memzero(&key, sizeof key);
     if (known) {
         *due_ms = (*due_ms > now_ms ? *due_ms : now_ms) + RATE_MS;
@@ -87,11 +89,11 @@ is_guest(struct network *n, const uint8_t session_public[KEY_BYTES],
 }
 
 static void
-add_document(struct reply *reply, const struct charter_document *d)
+add_document(struct reply *reply, const struct charter_document *document)
 {
-    size_t count = charter_file_bytes(d->note, d->rows, d->row_count);
+    size_t count = charter_file_bytes(document->note, document->rows, document->row_count);
     uint8_t *file = xmalloc(count);
-    charter_file_encode(d->note, d->rows, d->row_count, file);
+    charter_file_encode(document->note, document->rows, document->row_count, file);
     reply->documents[reply->document_count++] = (struct view){file, count};
 }
 
@@ -99,12 +101,12 @@ add_document(struct reply *reply, const struct charter_document *d)
  * has the rules for its first import.  A large quality document is left out, and arrives by
  * gossip. */
 static void
-add_documents(struct reply *reply, const struct charter *c)
+add_documents(struct reply *reply, const struct charter *charter)
 {
-    const struct charter_document *policy = charter_document(c, CHARTER_POLICY),
-                                  *quality = charter_document(c, CHARTER_QUALITY),
-                                  *root = charter_document(c, CHARTER_ROOT);
-    add_document(reply, charter_document(c, CHARTER_MEMBERS));
+    const struct charter_document *policy = charter_document(charter, CHARTER_POLICY),
+                                  *quality = charter_document(charter, CHARTER_QUALITY),
+                                  *root = charter_document(charter, CHARTER_ROOT);
+    add_document(reply, charter_document(charter, CHARTER_MEMBERS));
     if (policy != NULL) {
         add_document(reply, policy);
     }
@@ -113,7 +115,7 @@ add_documents(struct reply *reply, const struct charter *c)
         add_document(reply, quality);
     }
     for (; root != NULL && reply->document_count < REPLY_DOCUMENTS_MAX;
-         root = charter_root_version(c, root->header.version - 1)) {
+         root = charter_root_version(charter, root->header.version - 1)) {
         add_document(reply, root);
     }
 }
@@ -121,62 +123,66 @@ add_documents(struct reply *reply, const struct charter *c)
 /* Receive the join request for the invitation `id`, unless it is empty, and fill *reply.
  * Returns false if the register could not be read or written. */
 static bool
-decide(struct network *n, const char *id, struct view request, struct reply *reply)
+decide(struct network *network, const char *id, struct view request, struct reply *reply)
 {
     static const enum reply_state of_state[] = {
         [ENROL_INVITED] = REPLY_UNUSED,      [ENROL_EXPIRED] = REPLY_EXPIRED,
         [ENROL_REQUESTED] = REPLY_WAITING,   [ENROL_APPROVED] = REPLY_WAITING,
         [ENROL_ADMITTED] = REPLY_ADMITTED,   [ENROL_REFUSED] = REPLY_REFUSED,
         [ENROL_WITHDRAWN] = REPLY_WITHDRAWN, [ENROL_REPLACED] = REPLY_REPLACED};
-    struct enrol_record r;
-    struct request q;
+    struct enrol_record record;
+    struct request decoded;
     char error[ENROL_ERROR_CHARS];
     int64_t now_s = engine_now_ms() / 1000;
-    enum status st = record_read(n->engine->path, n->charter, id, now_s, &r, error);
-    const bool was_unused = r.state == ENROL_INVITED;
+    enum status st =
+        record_read(network->engine->path, network->charter, id, now_s, &record, error);
+    const bool was_unused = record.state == ENROL_INVITED;
     if (st == STATUS_OK && request.count > 0) {
-        st = request_decode(request, &q) != STATUS_OK || strcmp(q.id, id) != 0
+        st = request_decode(request, &decoded) != STATUS_OK || strcmp(decoded.id, id) != 0
                  ? STATUS_MALFORMED
-                 : enrol_receive(n->engine->path, n->charter, request, now_s, &r, error);
+                 : enrol_receive(network->engine->path, network->charter, request, now_s,
+                                 &record, error);
     }
     if (st != STATUS_OK && st != STATUS_MALFORMED && st != STATUS_EXISTS &&
         st != STATUS_REFUSED) {
-        engine_warn(n->engine, "%s: a request to join could not be stored: %s", n->name, error);
+        engine_warn(network->engine, "%s: a request to join could not be stored: %s",
+                    network->name, error);
         return false;
     }
-    reply->state = st == STATUS_MALFORMED ? REPLY_INVALID : of_state[r.state];
+    reply->state = st == STATUS_MALFORMED ? REPLY_INVALID : of_state[record.state];
     if ((reply->state == REPLY_WAITING || reply->state == REPLY_ADMITTED) &&
         (st == STATUS_EXISTS || request.count == 0)) {
         reply->state = REPLY_USED;
     }
     if (reply->state == REPLY_REFUSED || reply->state == REPLY_WITHDRAWN) {
-        snprintf(reply->note, sizeof reply->note, "%s", r.note);
+        snprintf(reply->note, sizeof reply->note, "%s", record.note);
     }
     if (was_unused && reply->state == REPLY_WAITING) {
-        engine_say(n->engine, "%s: %s asks to join; see huren network list", n->name,
-                   r.hospital.institution);
+        engine_say(network->engine, "%s: %s asks to join; see huren network list",
+                   network->name, record.hospital.institution);
     }
     if (reply->state == REPLY_ADMITTED) {
-        add_documents(reply, n->charter);
+        add_documents(reply, network->charter);
     }
     return true;
 }
 
 static bool
-answer(struct network *n, const char *id, const struct net_event *ev)
+answer(struct network *network, const char *id, const struct net_event *ev)
 {
     struct reply reply = {0};
     char *bytes = NULL;
     size_t count = 0;
-    FILE *f = decide(n, id, ev->frame.raw, &reply) ? open_memstream(&bytes, &count) : NULL;
-    if (f != NULL) {
-        reply_write(&reply, f);
+    FILE *file =
+        decide(network, id, ev->frame.raw, &reply) ? open_memstream(&bytes, &count) : NULL;
+    if (file != NULL) {
+        reply_write(&reply, file);
     }
-    bool good = f != NULL && fclose(f) == 0 && count <= REPLY_BYTES_MAX;
+    bool good = file != NULL && fclose(file) == 0 && count <= REPLY_BYTES_MAX;
     for (size_t at = 0; good && at < count; at += CHUNK_BYTES) {
         bool last = count - at <= CHUNK_BYTES;
         struct view chunk = {(const uint8_t *)bytes + at, last ? count - at : CHUNK_BYTES};
-        good = net_send(n->engine->net, ev->session, ev->frame.request,
+        good = net_send(network->engine->net, ev->session, ev->frame.request,
                         FRAME_CHARTER | FRAME_ANSWER, last, (struct view){NULL, 0},
                         chunk) == STATUS_OK;
     }
@@ -188,78 +194,83 @@ answer(struct network *n, const char *id, const struct net_event *ev)
 }
 
 static void
-on_guest(struct network *n, const char *name, const struct net_event *ev)
+on_guest(struct network *network, const char *name, const struct net_event *ev)
 {
-    struct listener *d = engine_state(n->engine, &engine_enrol_listener_part);
-    struct guest *g = find_guest(d, ev->type == NET_UP ? 0 : ev->session);
-    bool stays = g != NULL;
-    if (g != NULL && ev->type == NET_UP) {
-        *g = (struct guest){.session = ev->session, .until_ms = net_time_ms() + GUEST_ASK_MS};
-    } else if (g != NULL && ev->type == NET_DOWN) {
-        *g = (struct guest){0};
-    } else if (g != NULL) {
-        stays = !g->asked && ev->frame.kind == FRAME_CHARTER && ev->frame.request != 0 &&
+    struct listener *listener = engine_state(network->engine, &engine_enrol_listener_part);
+    struct guest *guest = find_guest(listener, ev->type == NET_UP ? 0 : ev->session);
+    bool stays = guest != NULL;
+    if (guest != NULL && ev->type == NET_UP) {
+        *guest =
+            (struct guest){.session = ev->session, .until_ms = net_time_ms() + GUEST_ASK_MS};
+    } else if (guest != NULL && ev->type == NET_DOWN) {
+        *guest = (struct guest){0};
+    } else if (guest != NULL) {
+        stays = !guest->asked && ev->frame.kind == FRAME_CHARTER && ev->frame.request != 0 &&
                 ev->frame.message.count == 0 && ev->frame.raw.count <= REQUEST_BYTES_MAX &&
-                answer(n, name, ev);
-        g->asked = true;
-        g->until_ms = net_time_ms() + GUEST_READ_MS;
+                answer(network, name, ev);
+        guest->asked = true;
+        guest->until_ms = net_time_ms() + GUEST_READ_MS;
     }
     if (!stays) {
-        net_close_session(n->engine->net, ev->session);
+        net_close_session(network->engine->net, ev->session);
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct listener *d = engine_state(e, &engine_enrol_listener_part);
-    for (const struct guest *g = d->guests; g < d->guests + GUESTS_MAX; g++) {
-        if (g->session != 0 && now_ms > g->until_ms) {
-            net_close_session(e->net, g->session);
+    struct listener *listener = engine_state(engine, &engine_enrol_listener_part);
+    for (const struct guest *guest = listener->guests; guest < listener->guests + GUESTS_MAX;
+         guest++) {
+        if (guest->session != 0 && now_ms > guest->until_ms) {
+            net_close_session(engine->net, guest->session);
         }
     }
 }
 
 static void
-on_network_status(struct network *n, json_t *o)
+on_network_status(struct network *network, json_t *status)
 {
-    struct waiting *w = network_state(n, &engine_enrol_listener_part);
+    struct waiting *waiting = network_state(network, &engine_enrol_listener_part);
     const struct charter_document *members =
-        n->charter == NULL ? NULL : charter_document(n->charter, CHARTER_MEMBERS);
+        network->charter == NULL ? NULL : charter_document(network->charter, CHARTER_MEMBERS);
     char path[FILE_PATH_CHARS_MAX], error[ENROL_ERROR_CHARS];
     struct stat sb;
-    if (members == NULL || record_path(n->engine->path, "", "", path, error) != STATUS_OK ||
+    if (members == NULL ||
+        record_path(network->engine->path, "", "", path, error) != STATUS_OK ||
         stat(path, &sb) != 0) {
         return;
     }
-    if (net_time_ms() >= w->until_ms || w->version != members->header.version ||
-        w->changed.tv_sec != sb.st_mtim.tv_sec || w->changed.tv_nsec != sb.st_mtim.tv_nsec) {
+    if (net_time_ms() >= waiting->until_ms || waiting->version != members->header.version ||
+        waiting->changed.tv_sec != sb.st_mtim.tv_sec ||
+        waiting->changed.tv_nsec != sb.st_mtim.tv_nsec) {
         struct enrol_record *all;
         size_t count;
-        *w = (struct waiting){.changed = sb.st_mtim,
-                              .version = members->header.version,
-                              .until_ms = net_time_ms() + RECOUNT_MS};
-        if (enrol_list(n->engine->path, n->charter, engine_now_ms() / 1000, &all, &count,
-                       error) != STATUS_OK) {
-            engine_warn(n->engine, "%s: %s", n->name, error);
+        *waiting = (struct waiting){.changed = sb.st_mtim,
+                                    .version = members->header.version,
+                                    .until_ms = net_time_ms() + RECOUNT_MS};
+        if (enrol_list(network->engine->path, network->charter, engine_now_ms() / 1000, &all,
+                       &count, error) != STATUS_OK) {
+            engine_warn(network->engine, "%s: %s", network->name, error);
         }
         for (size_t i = 0; i < count; i++) {
             const char *host = all[i].hospital.host;
             const bool joins_with_host =
-                host[0] != '\0' && charter_member(n->charter, host) == NULL;
+                host[0] != '\0' && charter_member(network->charter, host) == NULL;
             const bool waits =
                 all[i].state == ENROL_REQUESTED || all[i].state == ENROL_APPROVED;
-            w->count += waits && !joins_with_host;
+            waiting->count += waits && !joins_with_host;
         }
         free(all);
     }
-    if (w->count > 0) {
-        json_set_number(o, "join_requests", w->count);
+    if (waiting->count > 0) {
+        json_set_number(status, "join_requests", waiting->count);
         warning_raise(
-            o, (struct warning){WARNING_SOON, "join_requests", .command = "huren network list"},
+            status,
+            (struct warning){WARNING_SOON, "join_requests", .command = "huren network list"},
             _("Hospitals wait for admission (%lld): compare their fingerprints by telephone, "
               "then sign and publish."),
-            (long long)w->count);
+            (long long)waiting->count);
     }
 }
 

@@ -15,21 +15,22 @@ struct pending {
 extern const struct part engine_enrol_pending_part;
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct pending *p = engine_state(e, &engine_enrol_pending_part);
-    struct invitation v;
+    struct pending *pending = engine_state(engine, &engine_enrol_pending_part);
+    struct invitation invitation;
     char error[FILE_ERROR_CHARS];
-    if (e->daemon && timer_every(&p->looked_ms, now_ms, LOOK_MS)) {
-        p->asks = pending_read(e->path, &v, error) == STATUS_OK && v.address[0] != '\0' &&
-                  engine_network(e, v.network) != NULL;
+    if (engine->daemon && timer_every(&pending->looked_ms, now_ms, LOOK_MS)) {
+        pending->asks = pending_read(engine->path, &invitation, error) == STATUS_OK &&
+                        invitation.address[0] != '\0' &&
+                        engine_network(engine, invitation.network) != NULL;
     }
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    return ((const struct pending *)engine_state(e, &engine_enrol_pending_part))->asks;
+    return ((const struct pending *)engine_state(engine, &engine_enrol_pending_part))->asks;
 }
 
 const struct part engine_enrol_pending_part = {.state_bytes = sizeof(struct pending),

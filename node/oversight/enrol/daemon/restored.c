@@ -26,26 +26,26 @@ warn_of_request(json_t *status, const char *origin, const char *name)
 /* Return a JSON array with the names of current members' logs that are neither linked nor
  * frozen.  If `status` is not NULL, also raise a warning in it for each log. */
 static json_t *
-unlinked_logs(struct network *n, struct store_txn *txn, json_t *status)
+unlinked_logs(struct network *network, struct store_txn *txn, json_t *status)
 {
     json_t *list = json_array();
-    if (n->charter == NULL || n->gossip == NULL) {
+    if (network->charter == NULL || network->gossip == NULL) {
         return list;
     }
-    for (size_t i = 0; i < gossip_log_count(n->gossip); i++) {
+    for (size_t i = 0; i < gossip_log_count(network->gossip); i++) {
         struct gossip_log_state log;
-        struct origin o;
-        gossip_log_get(n->gossip, i, &log);
-        if (log.frozen || origin_parse(text_view(log.origin), &o) != STATUS_OK ||
-            linked_log(n->charter, txn, text_view(log.origin))) {
+        struct origin origin;
+        gossip_log_get(network->gossip, i, &log);
+        if (log.frozen || origin_parse(text_view(log.origin), &origin) != STATUS_OK ||
+            linked_log(network->charter, txn, text_view(log.origin))) {
             continue;
         }
-        const Hr__MemberRow *m = charter_member(n->charter, o.institution);
-        if (m != NULL && charter_is_member(m, engine_now_ms() / 1000)) {
+        const Hr__MemberRow *member = charter_member(network->charter, origin.institution);
+        if (member != NULL && charter_is_member(member, engine_now_ms() / 1000)) {
             json_array_append_new(list, json_string(log.origin));
             if (status != NULL) {
                 warn_of_request(status, log.origin,
-                                warning_member_name(n->charter, o.institution));
+                                warning_member_name(network->charter, origin.institution));
             }
         }
     }
@@ -53,17 +53,17 @@ unlinked_logs(struct network *n, struct store_txn *txn, json_t *status)
 }
 
 static void
-inspect(struct network *n, struct store_txn *txn, json_t *o)
+inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
-    if (network_is_authority(n)) {
-        json_object_set_new(o, "link_requests", unlinked_logs(n, txn, o));
+    if (network_is_authority(network)) {
+        json_object_set_new(status, "link_requests", unlinked_logs(network, txn, status));
     }
 }
 
 static enum status
-list_requests(struct rpc *r, struct store_txn *txn)
+list_requests(struct rpc *rpc, struct store_txn *txn)
 {
-    return rpc_answer(r, json_pack("{s:o}", "logs", unlinked_logs(r->network, txn, NULL)));
+    return rpc_answer(rpc, json_pack("{s:o}", "logs", unlinked_logs(rpc->network, txn, NULL)));
 }
 
 static const struct part_call calls[] = {

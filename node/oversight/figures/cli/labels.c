@@ -46,28 +46,28 @@ add_entry(json_t *entries, const char *log, uint64_t entry)
 }
 
 static void
-copy_text(const json_t *o, const char *name, char out[FIGURES_KEY_CHARS])
+copy_text(const json_t *object, const char *name, char out[FIGURES_KEY_CHARS])
 {
-    text_show(text_view(json_text(o, name)), out, FIGURES_KEY_CHARS);
+    text_show(text_view(json_text(object, name)), out, FIGURES_KEY_CHARS);
 }
 
 int
-figures_name_persons(struct cli *cli, struct figures_table *t)
+figures_name_persons(struct cli *cli, struct figures_table *table)
 {
     json_auto_t *entries = json_array(), *answers = json_array();
-    for (size_t i = 0; i < t->count; i++) {
-        if (t->rows[i].log[0] != '\0') {
-            add_entry(entries, t->rows[i].log, t->rows[i].entry);
-            add_entry(entries, t->rows[i].log, t->rows[i].oldest_entry);
+    for (size_t i = 0; i < table->count; i++) {
+        if (table->rows[i].log[0] != '\0') {
+            add_entry(entries, table->rows[i].log, table->rows[i].entry);
+            add_entry(entries, table->rows[i].log, table->rows[i].oldest_entry);
         }
     }
     const int code = ask(cli, entries, true, answers);
-    for (size_t i = 0, k = 0; code == CLI_YES && i < t->count; i++) {
-        if (t->rows[i].log[0] != '\0') {
+    for (size_t i = 0, k = 0; code == CLI_YES && i < table->count; i++) {
+        if (table->rows[i].log[0] != '\0') {
             /* Erasing a patient also erases the staff number stored with that patient's
              * entries.  If the newest entry has none, use the oldest. */
             const bool erased = !json_has_text(json_array_get(answers, k), "person");
-            copy_text(json_array_get(answers, k + erased), "person", t->rows[i].person);
+            copy_text(json_array_get(answers, k + erased), "person", table->rows[i].person);
             k += 2;
         }
     }
@@ -85,15 +85,16 @@ figures_describe(struct cli *cli, struct figures_case *cases, size_t count, bool
     }
     const int code = ask(cli, entries, named, answers);
     for (size_t i = 0; code == CLI_YES && i < count; i++) {
-        struct figures_case *c = &cases[i];
+        struct figures_case *figures_case = &cases[i];
         const json_t *decision = json_array_get(answers, 2 * i);
-        copy_text(decision, "issuer", c->issuer);
-        copy_text(decision, "encounter", c->encounter);
-        copy_text(json_array_get(answers, 2 * i + 1), "person", c->person);
-        c->examined_s = json_number(decision, "examined");
-        c->fen = prices == NULL
-                     ? -1
-                     : trail_price(prices, price_item(json_text(decision, "item")), c->at_ms);
+        copy_text(decision, "issuer", figures_case->issuer);
+        copy_text(decision, "encounter", figures_case->encounter);
+        copy_text(json_array_get(answers, 2 * i + 1), "person", figures_case->person);
+        figures_case->examined_s = json_number(decision, "examined");
+        figures_case->fen = prices == NULL
+                                ? -1
+                                : trail_price(prices, price_item(json_text(decision, "item")),
+                                              figures_case->at_ms);
     }
     return code;
 }

@@ -8,7 +8,7 @@
 
 /* Set each row's `person` to the staff number, which only the hospital's own node can
  * decrypt. */
-int figures_name_persons(struct cli *cli, struct figures_table *t);
+int figures_name_persons(struct cli *cli, struct figures_table *table);
 
 /* Fill in each case's issuer, time of examination and price.  If `named` is set, also fill in
  * the staff number and the encounter.  `prices` may be NULL. */

@@ -10,10 +10,10 @@ lookup_rate_applies(unsigned by)
 }
 
 static bool
-is_asked_for(const struct figures_query *q, const struct overview_hospital *h)
+is_asked_for(const struct figures_query *query, const struct overview_hospital *hospital)
 {
-    const char *only = q->is[FIGURES_HOSPITAL];
-    return only == NULL || strcmp(only, h->institution) == 0;
+    const char *only = query->is[FIGURES_HOSPITAL];
+    return only == NULL || strcmp(only, hospital->institution) == 0;
 }
 
 static bool
@@ -23,14 +23,15 @@ fits_row(const struct figures_row *row, unsigned by, enum figures_key key, const
 }
 
 struct overview_lookups
-lookup_rate_of(const struct figures_query *q, const struct figures_row *row, unsigned by)
+lookup_rate_of(const struct figures_query *query, const struct figures_row *row, unsigned by)
 {
     struct overview_lookups sum = {0};
-    for (size_t i = 0; lookup_rate_applies(by) && i < q->overview->count; i++) {
-        const struct overview_hospital *h = &q->overview->hospitals[i];
-        if (is_asked_for(q, h) && fits_row(row, by, FIGURES_HOSPITAL, h->institution) &&
-            fits_row(row, by, FIGURES_CITY, h->city)) {
-            const struct overview_lookups one = overview_lookups(h, q->month);
+    for (size_t i = 0; lookup_rate_applies(by) && i < query->overview->count; i++) {
+        const struct overview_hospital *hospital = &query->overview->hospitals[i];
+        if (is_asked_for(query, hospital) &&
+            fits_row(row, by, FIGURES_HOSPITAL, hospital->institution) &&
+            fits_row(row, by, FIGURES_CITY, hospital->city)) {
+            const struct overview_lookups one = overview_lookups(hospital, query->month);
             sum.is_known |= one.is_known;
             sum.looked_up += one.looked_up;
             sum.not_looked_up += one.not_looked_up;
@@ -40,22 +41,26 @@ lookup_rate_of(const struct figures_query *q, const struct figures_row *row, uns
 }
 
 void
-lookup_rate_add_rows(const struct figures_query *q, struct figures_table *t)
+lookup_rate_add_rows(const struct figures_query *query, struct figures_table *table)
 {
-    for (size_t i = 0; i < q->overview->count; i++) {
-        const struct overview_hospital *h = &q->overview->hospitals[i];
-        const struct overview_lookups totals = overview_lookups(h, q->month);
+    for (size_t i = 0; i < query->overview->count; i++) {
+        const struct overview_hospital *hospital = &query->overview->hospitals[i];
+        const struct overview_lookups totals = overview_lookups(hospital, query->month);
         size_t at;
-        LIST_PLACE(at, t->count, strcmp(t->rows[at].key[FIGURES_HOSPITAL], h->institution) < 0);
-        const bool has_row =
-            at < t->count && strcmp(t->rows[at].key[FIGURES_HOSPITAL], h->institution) == 0;
-        if (has_row || !is_asked_for(q, h) || totals.looked_up + totals.not_looked_up == 0) {
+        LIST_PLACE(at, table->count,
+                   strcmp(table->rows[at].key[FIGURES_HOSPITAL], hospital->institution) < 0);
+        const bool has_row = at < table->count && strcmp(table->rows[at].key[FIGURES_HOSPITAL],
+                                                         hospital->institution) == 0;
+        if (has_row || !is_asked_for(query, hospital) ||
+            totals.looked_up + totals.not_looked_up == 0) {
             continue;
         }
 
-        t->rows = xrealloc(t->rows, (t->count + 1) * sizeof *t->rows);
-        memmove(t->rows + at + 1, t->rows + at, (t->count++ - at) * sizeof *t->rows);
-        t->rows[at] = (struct figures_row){.prompts = 0};
-        snprintf(t->rows[at].key[FIGURES_HOSPITAL], FIGURES_KEY_CHARS, "%s", h->institution);
+        table->rows = xrealloc(table->rows, (table->count + 1) * sizeof *table->rows);
+        memmove(table->rows + at + 1, table->rows + at,
+                (table->count++ - at) * sizeof *table->rows);
+        table->rows[at] = (struct figures_row){.prompts = 0};
+        snprintf(table->rows[at].key[FIGURES_HOSPITAL], FIGURES_KEY_CHARS, "%s",
+                 hospital->institution);
     }
 }

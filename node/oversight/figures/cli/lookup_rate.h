@@ -10,11 +10,11 @@
 bool lookup_rate_applies(unsigned by);
 
 /* Add up the known totals of the row's hospitals.  For the table's total, `by` is 0. */
-struct overview_lookups lookup_rate_of(const struct figures_query *q,
+struct overview_lookups lookup_rate_of(const struct figures_query *query,
                                        const struct figures_row *row, unsigned by);
 
 /* A hospital that never looks up has no cases, and so no row.  Give it an empty row in a table
  * by hospital, if it has patients who count for the rate. */
-void lookup_rate_add_rows(const struct figures_query *q, struct figures_table *t);
+void lookup_rate_add_rows(const struct figures_query *query, struct figures_table *table);
 
 #endif

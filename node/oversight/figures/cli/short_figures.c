@@ -31,14 +31,14 @@ rate_among(const struct figures_row *row, uint64_t eligible)
 }
 
 static struct office_text
-rate_of_lookups(const struct overview_lookups *l)
+rate_of_lookups(const struct overview_lookups *lookups)
 {
-    return office_percent(
-        office_share((struct portion){l->looked_up, l->looked_up + l->not_looked_up}));
+    return office_percent(office_share(
+        (struct portion){lookups->looked_up, lookups->looked_up + lookups->not_looked_up}));
 }
 
 static void
-put_row(struct page *p, const struct office_names *names, const struct figures_row *row,
+put_row(struct page *page, const struct office_names *names, const struct figures_row *row,
         unsigned by, const struct counts *totals)
 {
     const char *gap = "";
@@ -49,19 +49,19 @@ put_row(struct page *p, const struct office_names *names, const struct figures_r
              * node. */
             const char *staff = row->person[0] != '\0' ? row->person : row->key[key];
             office_name(names, (enum office_key)key, row->key[key], staff, &named);
-            page_put(p, "%s%s", gap, named.name);
+            page_put(page, "%s%s", gap, named.name);
             if (key == FIGURES_CITY && named.aside[0] != '\0') {
-                page_put(p, " %s", named.aside);
+                page_put(page, " %s", named.aside);
             }
             gap = " / ";
         }
     }
 
-    page_put(p, "\v%s", rate_among(row, row->prompts).text);
+    page_put(page, "\v%s", rate_among(row, row->prompts).text);
     const struct counts counts = counts_of(row);
     for (size_t i = 0; i < COUNTS; i++) {
         if (totals->at[i].count > 0) {
-            page_put(p, "\v%s",
+            page_put(page, "\v%s",
                      counts.at[i].count == 0 ? "-" : office_number(counts.at[i].count).text);
         }
     }
@@ -69,7 +69,7 @@ put_row(struct page *p, const struct office_names *names, const struct figures_r
 
 /* A heading of two words takes two lines, which leaves more room for the names. */
 static void
-put_headings(struct page *p, const char *const *headings, size_t count)
+put_headings(struct page *page, const char *const *headings, size_t count)
 {
     struct page upper = {0}, lower = {0};
     bool has_upper = false;
@@ -81,20 +81,20 @@ put_headings(struct page *p, const char *const *headings, size_t count)
     }
 
     if (has_upper) {
-        page_put(p, "%s\n", upper.bytes);
+        page_put(page, "%s\n", upper.bytes);
     }
-    page_put(p, "%s\n", lower.bytes);
+    page_put(page, "%s\n", lower.bytes);
     free(upper.bytes);
     free(lower.bytes);
 }
 
 static void
-put_table(struct page *p, const struct office_names *names, const struct figures_query *q,
-          const struct figures_table *t, unsigned by)
+put_table(struct page *page, const struct office_names *names,
+          const struct figures_query *query, const struct figures_table *table, unsigned by)
 {
     const bool has_lookups =
-        lookup_rate_applies(by) && lookup_rate_of(q, &t->total, 0).is_known;
-    struct counts totals = counts_of(&t->total);
+        lookup_rate_applies(by) && lookup_rate_of(query, &table->total, 0).is_known;
+    struct counts totals = counts_of(&table->total);
     if (has_lookups) {
         /* A terminal has no room for both columns, and the rate implies this one. */
         totals.at[RECOGNIZED_COLUMN].count = 0;
@@ -110,71 +110,74 @@ put_table(struct page *p, const struct office_names *names, const struct figures
     if (has_lookups) {
         headings[count++] = _("LOOKED UP");
     }
-    put_headings(p, headings, count);
+    put_headings(page, headings, count);
 
-    for (size_t i = 0; i < t->count; i++) {
-        put_row(p, names, &t->rows[i], by, &totals);
+    for (size_t i = 0; i < table->count; i++) {
+        put_row(page, names, &table->rows[i], by, &totals);
         if (has_lookups) {
-            const struct overview_lookups l = lookup_rate_of(q, &t->rows[i], by);
-            page_put(p, "\v%s", l.is_known ? rate_of_lookups(&l).text : _("unknown"));
+            const struct overview_lookups lookups = lookup_rate_of(query, &table->rows[i], by);
+            page_put(page, "\v%s",
+                     lookups.is_known ? rate_of_lookups(&lookups).text : _("unknown"));
         }
-        page_put(p, "\n");
+        page_put(page, "\n");
     }
 }
 
 void
-short_figures_print(struct cli *cli, const struct figures_query *q, unsigned by,
-                    const struct figures_table *t, bool has_gaps)
+short_figures_print(struct cli *cli, const struct figures_query *query, unsigned by,
+                    const struct figures_table *table, bool has_gaps)
 {
     static const struct office_view no_uploads;
-    const struct figures_row *total = &t->total;
-    struct page p = {0};
-    page_put(&p, "%s%s%s", office_month(q->month).text,
+    const struct figures_row *total = &table->total;
+    struct page page = {0};
+    page_put(&page, "%s%s%s", office_month(query->month).text,
              has_gaps ? _(" (INCOMPLETE, see below)") : "", _(": "));
     if (total->prompts == 0) {
-        page_put(&p, "%s\n",
+        page_put(&page, "%s\n",
                  _("no ordered test had a result to recognize. --month shows another month."));
     } else {
-        page_put(&p,
+        page_put(&page,
                  _("physicians recognized %s of %s eligible results from other hospitals\n"),
                  rate_among(total, total->prompts).text, office_number(total->prompts).text);
         (void)packs_tables(cli);
-        put_table(&p, &(struct office_names){&no_uploads, q->overview, packs_kept()}, q, t, by);
+        put_table(&page, &(struct office_names){&no_uploads, query->overview, packs_kept()},
+                  query, table, by);
     }
 
-    const struct overview_lookups lookups = lookup_rate_of(q, total, 0);
+    const struct overview_lookups lookups = lookup_rate_of(query, total, 0);
     const uint64_t patients = lookups.looked_up + lookups.not_looked_up;
     if (patients > 0) {
         page_put(
-            &p,
+            &page,
             _("The look-up rate is %s of %s patients, as counted by each hospital's node.\n"),
             rate_of_lookups(&lookups).text, office_number(patients).text);
     }
 
     if (total->reordered > 0) {
-        page_put(&p, _("Items that were accepted, then done again within three days: %s.\n"),
+        page_put(&page, _("Items that were accepted, then done again within three days: %s.\n"),
                  office_number(total->reordered).text);
     }
 
     const uint64_t excused = total->advised_by_network + total->grey;
     if (excused > 0) {
-        page_put(&p, _("The adjusted rate, without advised repeats and old results, is %s.\n"),
+        page_put(&page,
+                 _("The adjusted rate, without advised repeats and old results, is %s.\n"),
                  rate_among(total, total->prompts - excused).text);
     }
     if (total->count[FIGURES_VIOLATION] > 0) {
-        page_put(&p, "%s\n",
+        page_put(&page, "%s\n",
                  _("Improper repeats lack an accepted reason. To prove them: huren audit find "
                    "--evidence DIR"));
     }
     if (total->not_explained > 0) {
-        page_put(&p,
+        page_put(&page,
                  _("Repeats not explained to the patient: %s. To list them, add --list "
                    "unexplained.\n"),
                  office_number(total->not_explained).text);
     }
     if (total->not_signed > 0) {
-        page_put(&p, _("Repeats not yet signed: %s. To list them, add --list unsigned.\n"),
+        page_put(&page, _("Repeats not yet signed: %s. To list them, add --list unsigned.\n"),
                  office_number(total->not_signed).text);
     }
-    short_form_print(cli->out, &p);
+    short_form_print(cli->out, &page);
 }

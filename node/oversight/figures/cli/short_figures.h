@@ -5,10 +5,10 @@
 #include "node/core/commands/short_form.h"
 #include "node/oversight/figures/figures_io.h"
 
-/* Print the month's recognition rate, and the table `t` that figures_table made from `q` and
- * `by`.  With `has_gaps` the first line says that the figures are incomplete; the caller then
- * lists the gaps. */
-void short_figures_print(struct cli *cli, const struct figures_query *q, unsigned by,
-                         const struct figures_table *t, bool has_gaps);
+/* Print the month's recognition rate, and the table `table` that figures_table made from
+ * `query` and `by`.  With `has_gaps` the first line says that the figures are incomplete; the
+ * caller then lists the gaps. */
+void short_figures_print(struct cli *cli, const struct figures_query *query, unsigned by,
+                         const struct figures_table *table, bool has_gaps);
 
 #endif

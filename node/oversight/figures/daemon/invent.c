@@ -24,110 +24,111 @@ struct writer {
 };
 
 static void
-batch_clear(struct batch *b)
+batch_clear(struct batch *batch)
 {
-    while (b->count > 0) {
-        free((void *)(uintptr_t)b->entries[--b->count].bytes);
+    while (batch->count > 0) {
+        free((void *)(uintptr_t)batch->entries[--batch->count].bytes);
     }
 }
 
 static void
-batch_add(struct batch *b, struct view entry)
+batch_add(struct batch *batch, struct view entry)
 {
     uint8_t *bytes;
     size_t count;
     held_copy(entry, &bytes, &count);
-    b->entries[b->count++] = (struct view){bytes, count};
+    batch->entries[batch->count++] = (struct view){bytes, count};
 }
 
 static enum status
-append(struct writer *w, struct batch *b)
+append(struct writer *writer, struct batch *batch)
 {
-    const enum status st =
-        b->count == 0 ? STATUS_OK
-                      : store_log_append(w->txn, w->log, b->entries, b->count, NULL, NULL);
-    batch_clear(b);
+    const enum status st = batch->count == 0
+                               ? STATUS_OK
+                               : store_log_append(writer->txn, writer->log, batch->entries,
+                                                  batch->count, NULL, NULL);
+    batch_clear(batch);
     return st;
 }
 
 static enum status
 take(void *ctx, struct view entry, const uint8_t salt[STORE_SALT_BYTES], const Hr__Kept *texts)
 {
-    struct writer *w = ctx;
-    enum status st =
-        texts == NULL ? STATUS_OK
-                      : kept_put(w->txn, w->network->ledger_key, w->log, w->size, salt, texts);
-    w->size++;
+    struct writer *writer = ctx;
+    enum status st = texts == NULL ? STATUS_OK
+                                   : kept_put(writer->txn, writer->network->ledger_key,
+                                              writer->log, writer->size, salt, texts);
+    writer->size++;
     TRY(st);
-    batch_add(&w->batch, entry);
-    return w->batch.count == BATCH ? append(w, &w->batch) : st;
+    batch_add(&writer->batch, entry);
+    return writer->batch.count == BATCH ? append(writer, &writer->batch) : st;
 }
 
 /* Empty this node's exchange log, and save its entries in `old`.  Refuses if the log has more
  * than BATCH entries, or if a checkpoint of another member's publication log shows that the
  * node has been in contact with others. */
 static enum status
-empty_log(struct writer *w, struct batch *old)
+empty_log(struct writer *writer, struct batch *old)
 {
-    const struct own_log *own = &w->network->exch;
+    const struct own_log *own = &writer->network->exch;
     char at[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log log;
-    struct origin o;
+    struct origin origin;
     struct view entry;
     enum status st;
-    while ((st = logwalk_next(w->txn, w->network->name, ORIGIN_PUB, at, &log, &o)) ==
-           STATUS_OK) {
+    while ((st = logwalk_next(writer->txn, writer->network->name, ORIGIN_PUB, at, &log,
+                              &origin)) == STATUS_OK) {
         if ((log.flags & STORE_LOG_OWN) == 0 &&
-            store_note_get(w->txn, log.id, STORE_NOTE_HEAD, &entry) == STATUS_OK) {
+            store_note_get(writer->txn, log.id, STORE_NOTE_HEAD, &entry) == STATUS_OK) {
             return STATUS_REFUSED;
         }
     }
-    st = st == STATUS_NOT_FOUND ? store_log_get(w->txn, own->id, &log) : st;
+    st = st == STATUS_NOT_FOUND ? store_log_get(writer->txn, own->id, &log) : st;
     st = st == STATUS_OK && log.size > BATCH ? STATUS_REFUSED : st;
     for (uint64_t i = 0; st == STATUS_OK && i < log.size; i++) {
-        st = store_entry_get(w->txn, own->id, i, &entry);
+        st = store_entry_get(writer->txn, own->id, i, &entry);
         if (st == STATUS_OK) {
             batch_add(old, entry);
         }
     }
-    THEN(st, store_log_set(w->txn, own->id, 0, 0));
-    THEN(st, store_log_clear(w->txn, own->id));
-    THEN(st, store_log_find(w->txn, text_view(own->origin), &log));
-    w->log = log.id;
+    THEN(st, store_log_set(writer->txn, own->id, 0, 0));
+    THEN(st, store_log_clear(writer->txn, own->id));
+    THEN(st, store_log_find(writer->txn, text_view(own->origin), &log));
+    writer->log = log.id;
     TRY(st);
-    return store_log_set(w->txn, log.id, STORE_LOG_OWN, 0);
+    return store_log_set(writer->txn, log.id, STORE_LOG_OWN, 0);
 }
 
 static enum status
-write_history(struct engine *e, const struct history_plan *plan, struct history_node *node,
+write_history(struct engine *engine, const struct history_plan *plan, struct history_node *node,
               uint64_t *entries)
 {
-    struct writer w = {.network = &e->networks[0]};
+    struct writer writer = {.network = &engine->networks[0]};
     struct batch old = {0};
     const uint64_t bytes = (uint64_t)(plan->months + 1) * plan->visits *
                            (plan->panels ? BYTES_PER_PANEL : BYTES_PER_VISIT);
-    node->institution = e->institution;
-    node->key = w.network->ledger_key;
+    node->institution = engine->institution;
+    node->key = writer.network->ledger_key;
     node->take = take;
-    node->ctx = &w;
-    TRY(store_begin_write(e->store, STORE_EXCHANGE, bytes, &w.txn));
-    enum status st = empty_log(&w, &old);
+    node->ctx = &writer;
+    TRY(store_begin_write(engine->store, STORE_EXCHANGE, bytes, &writer.txn));
+    enum status st = empty_log(&writer, &old);
     THEN(st, history_invent(plan, node));
-    THEN(st, append(&w, &w.batch));
-    THEN(st, append(&w, &old));
-    batch_clear(&w.batch);
+    THEN(st, append(&writer, &writer.batch));
+    THEN(st, append(&writer, &old));
+    batch_clear(&writer.batch);
     batch_clear(&old);
     if (st != STATUS_OK) {
-        store_abort(w.txn);
+        store_abort(writer.txn);
         return st;
     }
-    *entries = w.size;
-    st = store_commit(w.txn);
+    *entries = writer.size;
+    st = store_commit(writer.txn);
     /* Forget the old checkpoint, so that the next start does not mistake the rewritten log for
      * a restored store. */
     if (st == STATUS_OK) {
-        w.network->exch.has_head = false;
-        engine_last_signed(e);
+        writer.network->exch.has_head = false;
+        engine_last_signed(engine);
     }
     return st;
 }
@@ -139,15 +140,15 @@ read_rules(const char *authority, struct charter **charter, struct policy_set **
     struct store *store;
     struct store_txn *txn;
     struct store_log log;
-    struct origin o;
+    struct origin origin;
     struct hash hash;
     enum status st = sources_home(authority, &store);
     st = st == STATUS_OK && store == NULL ? STATUS_NOT_FOUND : st;
     THEN(st, sources_rules(store, policy, &hash));
     if (st == STATUS_OK && (st = store_begin_read(store, &txn)) == STATUS_OK) {
         st = store_log_next(txn, text_view(""), &log);
-        THEN(st, origin_parse(log.origin, &o));
-        THEN(st, charter_store_load(txn, o.network, charter, reason));
+        THEN(st, origin_parse(log.origin, &origin));
+        THEN(st, charter_store_load(txn, origin.network, charter, reason));
         store_abort(txn);
     }
     store_close(store);
@@ -160,14 +161,15 @@ invent_history(const char *home, const char *authority, const struct history_pla
 {
     struct charter *charter = NULL;
     struct policy_set *policy = NULL;
-    struct engine *e = NULL;
+    struct engine *engine = NULL;
     error[0] = '\0';
     enum status st = read_rules(authority, &charter, &policy);
-    THEN(st, engine_open(home, false, NULL, &e, error, FILE_ERROR_CHARS));
+    THEN(st, engine_open(home, false, NULL, &engine, error, FILE_ERROR_CHARS));
     if (st == STATUS_OK) {
         struct history_node node = {.charter = charter, .policy = policy};
-        st = e->network_count == 1 ? write_history(e, plan, &node, entries) : STATUS_REFUSED;
-        engine_close(e);
+        st = engine->network_count == 1 ? write_history(engine, plan, &node, entries)
+                                        : STATUS_REFUSED;
+        engine_close(engine);
     }
     if (st != STATUS_OK && error[0] == '\0') {
         snprintf(error, FILE_ERROR_CHARS, "%s",

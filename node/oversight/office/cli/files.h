@@ -9,7 +9,7 @@
 /* Read the data of one of an office's files; `file` is an enum office_list or an enum
  * office_file. *out is a new reference, or NULL if the file does not exist.  Returns an exit
  * code. */
-MUST_USE int office_file_read(struct cli *cli, const struct office_query *q, int32_t month,
+MUST_USE int office_file_read(struct cli *cli, const struct office_query *query, int32_t month,
                               unsigned file, json_t **out);
 
 #endif

@@ -8,55 +8,57 @@
 
 struct joining {
     struct store_txn *txn; /* NULL if the store could not be opened */
-    const struct office_query *q;
+    const struct office_query *query;
     const struct office_names *names;
-    struct office_view *v;
+    struct office_view *view;
     json_t *places; /* maps an order's key to its position among all orders */
 };
 
 /* Return the key of a decision's order, as a JSON string.  The decisions of one order share
  * their log, their time, and the keyed hash of the visit. */
 static json_t *
-key_of(const char *log, const Hr__Decided *d)
+key_of(const char *log, const Hr__Decided *decided)
 {
     uint8_t visit[BASE64_CHARS(HASH_BYTES) + 1] = {0};
-    if (d->visit.len <= HASH_BYTES) {
-        (void)base64_encode((struct view){d->visit.data, d->visit.len}, visit);
+    if (decided->visit.len <= HASH_BYTES) {
+        (void)base64_encode((struct view){decided->visit.data, decided->visit.len}, visit);
     }
-    return json_sprintf("%s %llu %s", log, (unsigned long long)d->at_ms, (const char *)visit);
+    return json_sprintf("%s %llu %s", log, (unsigned long long)decided->at_ms,
+                        (const char *)visit);
 }
 
 /* Read the log entry that `place` names by "log" and "entry", and add what it states, such as
  * the item and department, to `finding`. */
 static void
-read_entry(const struct joining *j, const json_t *place, json_t *finding)
+read_entry(const struct joining *joining, const json_t *place, json_t *finding)
 {
     struct store_log log;
     struct view entry;
     struct pb_box box;
-    struct office_row r;
-    if (j->txn == NULL || json_object_get(place, "entry") == NULL ||
-        store_log_find(j->txn, text_view(json_text(place, "log")), &log) != STATUS_OK ||
-        store_entry_get(j->txn, log.id, (uint64_t)json_number(place, "entry"), &entry) !=
+    struct office_row row;
+    if (joining->txn == NULL || json_object_get(place, "entry") == NULL ||
+        store_log_find(joining->txn, text_view(json_text(place, "log")), &log) != STATUS_OK ||
+        store_entry_get(joining->txn, log.id, (uint64_t)json_number(place, "entry"), &entry) !=
             STATUS_OK) {
         return;
     }
-    const Hr__ExchEntry *e = exch_open(&box, entry) == STATUS_OK ? box.message : NULL;
+    const Hr__ExchEntry *exchange = exch_open(&box, entry) == STATUS_OK ? box.message : NULL;
     const char *department = "";
-    if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
-        office_name(j->names, OFFICE_ITEM, offer_ordered(e->decided), "", &r);
-        json_set_text(finding, "item", r.name);
-        json_object_set_new(finding, "order", key_of(json_text(place, "log"), e->decided));
-        department = e->decided->department;
-    } else if (e != NULL && e->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME) {
-        department = e->outcome->department;
-        if (e->outcome->n_codes == 0 && json_says(finding, "finding", "reason")) {
+    if (exchange != NULL && exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
+        office_name(joining->names, OFFICE_ITEM, offer_ordered(exchange->decided), "", &row);
+        json_set_text(finding, "item", row.name);
+        json_object_set_new(finding, "order",
+                            key_of(json_text(place, "log"), exchange->decided));
+        department = exchange->decided->department;
+    } else if (exchange != NULL && exchange->what_case == HR__EXCH_ENTRY__WHAT_OUTCOME) {
+        department = exchange->outcome->department;
+        if (exchange->outcome->n_codes == 0 && json_says(finding, "finding", "reason")) {
             json_set_text(finding, "what", N_("no reason was given for the repeat"));
         }
     }
     if (department[0] != '\0') {
-        office_name(j->names, OFFICE_DEPARTMENT, department, "", &r);
-        json_set_text(finding, "department", r.name);
+        office_name(joining->names, OFFICE_DEPARTMENT, department, "", &row);
+        json_set_text(finding, "department", row.name);
     }
     pb_close(&box);
 }
@@ -64,37 +66,38 @@ read_entry(const struct joining *j, const json_t *place, json_t *finding)
 static enum status
 take_finding(void *ctx, json_t *finding)
 {
-    const struct joining *j = ctx;
-    read_entry(j, json_object_get(finding, "other"), finding);
-    read_entry(j, finding, finding);
+    const struct joining *joining = ctx;
+    read_entry(joining, json_object_get(finding, "other"), finding);
+    read_entry(joining, finding, finding);
     const char *key = json_text(finding, json_has_text(finding, "order") ? "order" : "id");
-    if (json_object_get(j->places, key) == NULL) {
-        json_set_number(j->places, key, (json_int_t)j->v->order_count++);
+    if (json_object_get(joining->places, key) == NULL) {
+        json_set_number(joining->places, key, (json_int_t)joining->view->order_count++);
     }
-    const size_t place = (size_t)json_number(j->places, key);
-    if (place < j->q->from || place - j->q->from >= j->q->room) {
+    const size_t place = (size_t)json_number(joining->places, key);
+    if (place < joining->query->from || place - joining->query->from >= joining->query->room) {
         return STATUS_OK;
     }
-    if (place - j->q->from == json_array_size(j->v->orders)) {
-        json_array_append_new(j->v->orders, json_array());
+    if (place - joining->query->from == json_array_size(joining->view->orders)) {
+        json_array_append_new(joining->view->orders, json_array());
     }
-    json_array_append(json_array_get(j->v->orders, place - j->q->from), finding);
+    json_array_append(json_array_get(joining->view->orders, place - joining->query->from),
+                      finding);
     return STATUS_OK;
 }
 
 void
-orders_load(struct cli *cli, struct ledger *l, const struct office_query *q,
-            const struct office_names *names, struct office_view *v)
+orders_load(struct cli *cli, struct ledger *ledger, const struct office_query *query,
+            const struct office_names *names, struct office_view *view)
 {
-    struct beside b;
+    struct beside beside;
     json_auto_t *places = json_object();
-    const enum status st = beside_open(cli, &b);
+    const enum status st = beside_open(cli, &beside);
     if (st != STATUS_OK) {
-        snprintf(v->trouble, sizeof v->trouble,
+        snprintf(view->trouble, sizeof view->trouble,
                  _("The logs could not be read for this page: %s"), _(status_text(st)));
     }
-    struct joining j = {st == STATUS_OK ? b.txn : NULL, q, names, v, places};
-    v->orders = json_array();
-    ledger_cases(l, v->group, take_finding, &j);
-    beside_close(&b);
+    struct joining joining = {st == STATUS_OK ? beside.txn : NULL, query, names, view, places};
+    view->orders = json_array();
+    ledger_cases(ledger, view->group, take_finding, &joining);
+    beside_close(&beside);
 }

@@ -6,10 +6,10 @@
 #include "node/oversight/audit/ledger_io.h"
 #include "node/oversight/office/names_io.h"
 
-/* Set v->order_count, and fill v->orders with the page that the query names.  An order is an
- * array of findings of v->group, which get `item` and `department` if the log states them.  A
- * finding that names no decision is an order of its own. */
-void orders_load(struct cli *cli, struct ledger *l, const struct office_query *q,
-                 const struct office_names *names, struct office_view *v);
+/* Set view->order_count, and fill view->orders with the page that the query names.  An order is
+ * an array of findings of view->group, which get `item` and `department` if the log states
+ * them.  A finding that names no decision is an order of its own. */
+void orders_load(struct cli *cli, struct ledger *ledger, const struct office_query *query,
+                 const struct office_names *names, struct office_view *view);
 
 #endif

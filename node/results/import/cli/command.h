@@ -25,12 +25,12 @@ int import_upload_from(struct cli *cli, const char *sender, struct view file, bo
 int import_patients_from(struct cli *cli, const char *sender, struct view file, bool polled,
                          outcome_told *told, void *user);
 /* Give the reports of an uploaded file to `reader`, and store nothing. */
-MUST_USE bool import_read_upload(struct cli *cli, const struct import_options *o,
+MUST_USE bool import_read_upload(struct cli *cli, const struct import_options *options,
                                  const char *name, struct view file,
                                  const struct import_handler *reader);
 /* Return the name of the source whose profile describes a hosted clinic's files, or NULL if the
  * clinic has no source or several. */
-const char *import_clinic_source(const struct import_options *o);
+const char *import_clinic_source(const struct import_options *options);
 /* Publish the quarantined records that the profile of `source` now covers, including its
  * `sample` file, which may be NULL.  Without a source, apply the code map to all records and
  * published reports.  Print nothing about records that stay in the quarantine. */

@@ -11,42 +11,45 @@
 #include "node/results/source/table_sample.h"
 #include "proto/page.h"
 
-/* May the advised command include the suggestion for column `c`?  Users may paste it unread, so
- * it must not choose between similar columns, or take another person's ID number for the
- * patient's. */
+/* May the advised command include the suggestion for column `column`?  Users may paste it
+ * unread, so it must not choose between similar columns, or take another person's ID number for
+ * the patient's. */
 static bool
-is_advisable(const struct profile *p, const struct profile_column *c)
+is_advisable(const struct profile *profile, const struct profile_column *column)
 {
     const uint64_t others = IDEA(STAFF) | IDEA(REVIEW) | IDEA(REQUEST) | IDEA(OTHER);
     size_t alike = 0;
-    for (size_t i = 0; i < p->column_count; i++) {
-        alike += p->columns[i].field == FIELD_OPEN && p->columns[i].suggestion == c->suggestion;
+    for (size_t i = 0; i < profile->column_count; i++) {
+        alike += profile->columns[i].field == FIELD_OPEN &&
+                 profile->columns[i].suggestion == column->suggestion;
     }
-    return c->field == FIELD_OPEN && c->suggestion != FIELD_OPEN && alike == 1 &&
-           (c->doubt != DOUBT_CARD || (heading_ideas(text_view(c->heading)) & others) == 0);
+    return column->field == FIELD_OPEN && column->suggestion != FIELD_OPEN && alike == 1 &&
+           (column->doubt != DOUBT_CARD ||
+            (heading_ideas(text_view(column->heading)) & others) == 0);
 }
 
 static void
-print_command(struct cli *cli, const struct import_options *o, const char *path,
-              const struct profile *p)
+print_command(struct cli *cli, const struct import_options *options, const char *path,
+              const struct profile *profile)
 {
     json_auto_t *headings = json_array();
-    for (size_t i = 0; i < p->column_count; i++) {
-        json_array_append_new(headings, json_string_nocheck(p->columns[i].heading));
+    for (size_t i = 0; i < profile->column_count; i++) {
+        json_array_append_new(headings, json_string_nocheck(profile->columns[i].heading));
     }
-    const struct profile *known = advice_fitting_source(o, p->kind, headings);
+    const struct profile *known = advice_fitting_source(options, profile->kind, headings);
     char unused[32] = "lab";
-    for (int n = 2; profiles_find(o->profiles, text_view(unused)) != NULL; n++) {
+    for (int n = 2; profiles_find(options->profiles, text_view(unused)) != NULL; n++) {
         snprintf(unused, sizeof unused, "lab%d", n);
     }
-    const char *name = o->sender != NULL ? o->sender : unused;
+    const char *name = options->sender != NULL ? options->sender : unused;
     struct page command = {0};
     page_put(&command, "huren source add %s %s",
              shell_word(known != NULL ? known->name : name).text, shell_word(path).text);
-    for (const struct profile_column *c = p->columns; c < p->columns + p->column_count; c++) {
-        if (known == NULL && is_advisable(p, c)) {
-            page_put(&command, " --column %s=%s", shell_word(c->heading).text,
-                     field_name(c->suggestion));
+    for (const struct profile_column *column = profile->columns;
+         column < profile->columns + profile->column_count; column++) {
+        if (known == NULL && is_advisable(profile, column)) {
+            page_put(&command, " --column %s=%s", shell_word(column->heading).text,
+                     field_name(column->suggestion));
         }
     }
     if (cli->member[0] != '\0') {
@@ -62,43 +65,47 @@ print_command(struct cli *cli, const struct import_options *o, const char *path,
 /* Return the profile that `source add` would propose, or NULL if the text cannot be read or has
  * no rows. */
 static struct profile *
-propose(const struct import_options *o, const char *path, struct view text)
+propose(const struct import_options *options, const char *path, struct view text)
 {
     char error[SHEET_PLACE_CHARS];
     struct rows rows = {0};
-    struct profile *p = profile_new("", document_is(text) ? PROFILE_DOCUMENT : PROFILE_TABLE);
-    enum status st = p->kind == PROFILE_DOCUMENT ? document_read(text, NULL, &rows, error)
-                                                 : sample_add_table(&rows, path, text, error);
-    THEN(st, proposal_make(p, codemap_names(o->map), &rows));
-    THEN(st, doubts_raise(p, codemap_names(o->map), &rows, NULL));
+    struct profile *profile =
+        profile_new("", document_is(text) ? PROFILE_DOCUMENT : PROFILE_TABLE);
+    enum status st = profile->kind == PROFILE_DOCUMENT
+                         ? document_read(text, NULL, &rows, error)
+                         : sample_add_table(&rows, path, text, error);
+    THEN(st, proposal_make(profile, codemap_names(options->map), &rows));
+    THEN(st, doubts_raise(profile, codemap_names(options->map), &rows, NULL));
     if (st != STATUS_OK || rows.count == 0) {
-        profile_free(p);
-        p = NULL;
+        profile_free(profile);
+        profile = NULL;
     }
     rows_free(&rows);
-    return p;
+    return profile;
 }
 
 bool
-first_table_has_unread_card(const struct import_options *o, const char *path, struct view text)
+first_table_has_unread_card(const struct import_options *options, const char *path,
+                            struct view text)
 {
-    struct profile *p = propose(o, path, text);
+    struct profile *profile = propose(options, path, text);
     bool found = false;
-    for (size_t i = 0; p != NULL && !found && i < p->column_count; i++) {
-        found = p->columns[i].doubt == DOUBT_CARD && is_advisable(p, &p->columns[i]) &&
-                !profile_has_field(p, COLUMN_RESIDENT_CARD);
+    for (size_t i = 0; profile != NULL && !found && i < profile->column_count; i++) {
+        found = profile->columns[i].doubt == DOUBT_CARD &&
+                is_advisable(profile, &profile->columns[i]) &&
+                !profile_has_field(profile, COLUMN_RESIDENT_CARD);
     }
-    profile_free(p);
+    profile_free(profile);
     return found;
 }
 
 void
-first_table_advise(struct cli *cli, const struct import_options *o, const char *path,
+first_table_advise(struct cli *cli, const struct import_options *options, const char *path,
                    struct view text)
 {
-    struct profile *p = propose(o, path, text);
-    if (p != NULL) {
-        print_command(cli, o, path, p);
+    struct profile *profile = propose(options, path, text);
+    if (profile != NULL) {
+        print_command(cli, options, path, profile);
     }
-    profile_free(p);
+    profile_free(profile);
 }

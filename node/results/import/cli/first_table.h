@@ -7,13 +7,13 @@
 
 /* Does the table lack a column of resident ID numbers, while one with an unrecognized heading
  * seems to hold them? */
-bool first_table_has_unread_card(const struct import_options *o, const char *path,
+bool first_table_has_unread_card(const struct import_options *options, const char *path,
                                  struct view text);
 
 /* Print the `huren source add` command that would publish `text`, a table or vendor's document
  * from the file `path`.  The command names an existing source with the same columns, or else a
  * new one with suggested column assignments. */
-void first_table_advise(struct cli *cli, const struct import_options *o, const char *path,
+void first_table_advise(struct cli *cli, const struct import_options *options, const char *path,
                         struct view text);
 
 #endif

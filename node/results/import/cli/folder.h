@@ -37,9 +37,9 @@ struct folder_reading {
 bool folder_is_one(const char *path);
 
 /* Import the files of a folder in name order, and store them in batches.  Subfolders and dot
- * files are skipped.  If `r->done` is set, each stored file is then moved there, without
+ * files are skipped.  If `reading->done` is set, each stored file is then moved there, without
  * overwriting a file of the same name.  On failure, return false with the reason in `error`,
  * which is "" if storing failed. */
-bool folder_import(struct folder_reading *r, char error[FILE_ERROR_CHARS]);
+bool folder_import(struct folder_reading *reading, char error[FILE_ERROR_CHARS]);
 
 #endif

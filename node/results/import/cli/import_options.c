@@ -26,14 +26,14 @@ enum { MAPS_MAX = 16 };
 /* Load what the hospital declares about its imaging.  A home is not required: a dry run
  * works without one. */
 static bool
-load_declaration(struct cli *cli, struct config **config, struct import_options *o)
+load_declaration(struct cli *cli, struct config **config, struct import_options *options)
 {
     char error[CONFIG_ERROR_CHARS] = "";
     enum status st = config_read(cli->home, config, error, sizeof error);
     if (st == STATUS_OK) {
-        o->hospital = (*config)->name;
-        o->imaging = (*config)->imaging;
-        o->imaging_count = (*config)->imaging_count;
+        options->hospital = (*config)->name;
+        options->imaging = (*config)->imaging;
+        options->imaging_count = (*config)->imaging_count;
     } else if (st != STATUS_NOT_FOUND) {
         (void)cli_error(cli, CLI_TROUBLE, "%s", error);
     }
@@ -97,72 +97,73 @@ load_profiles(struct cli *cli, const char *gets_patients, struct profiles *all)
 
 /* Load the code map and config.yaml, and import. */
 static int
-load_and_run(struct import *im, struct import_options *o, const struct choices *c, int argc,
-             char **argv)
+load_and_run(struct import *im, struct import_options *options, const struct choices *choices,
+             int argc, char **argv)
 {
     struct cli *cli = im->cli;
-    o->now_s = (int64_t)time(NULL);
+    options->now_s = (int64_t)time(NULL);
     /* Tomorrow is allowed: the date may already have changed in another time zone. */
-    o->today = (int32_t)(o->now_s / 86400) + 1;
-    struct codemap *m = codemap_load(cli, c->maps.at, c->maps.count);
-    if (m == NULL) {
+    options->today = (int32_t)(options->now_s / 86400) + 1;
+    struct codemap *codemap = codemap_load(cli, choices->maps.at, choices->maps.count);
+    if (codemap == NULL) {
         return CLI_TROUBLE;
     }
-    o->map = m;
+    options->map = codemap;
     struct config *config = NULL;
-    if (!load_declaration(cli, &config, o)) {
-        codemap_free(m);
+    if (!load_declaration(cli, &config, options)) {
+        codemap_free(codemap);
         return CLI_TROUBLE;
     }
-    o->match_names = config != NULL && config->map_exact && !c->unmapped && c->maps.count == 0;
-    if (!c->dry && !import_backlog_is_accepted(im, o, argc, argv)) {
-        codemap_free(m);
+    options->match_names =
+        config != NULL && config->map_exact && !choices->unmapped && choices->maps.count == 0;
+    if (!choices->dry && !import_backlog_is_accepted(im, options, argc, argv)) {
+        codemap_free(codemap);
         config_free(config);
         return CLI_NO;
     }
-    if (!c->dry) {
-        im->importer = importer_open(cli, c->network);
+    if (!choices->dry) {
+        im->importer = importer_open(cli, choices->network);
         im->importer->hold = im->hold;
-        im->importer->zone = c->zone;
+        im->importer->zone = choices->zone;
     }
     /* A dry run without config.yaml does not open the store to ask for the members. */
-    if (c->dry && config != NULL) {
-        codemap_set_members(m, own_members_ask(cli));
+    if (choices->dry && config != NULL) {
+        codemap_set_members(codemap, own_members_ask(cli));
     }
-    im->collects = c->unmapped ? unmapped_new() : NULL;
+    im->collects = choices->unmapped ? unmapped_new() : NULL;
     json_auto_t *sensitive = NULL;
     const bool is_ready =
-        im->importer == NULL || importer_update_sensitive(im->importer, m, &sensitive);
+        im->importer == NULL || importer_update_sensitive(im->importer, codemap, &sensitive);
     int exit_code = CLI_TROUBLE;
     if (is_ready) {
-        exit_code =
-            (c->is_short ? short_import_execute : import_execute)(im, o, c->retry, argc, argv);
+        exit_code = (choices->is_short ? short_import_execute : import_execute)(
+            im, options, choices->retry, argc, argv);
     }
     unmapped_free(im->collects);
     importer_close(im->importer);
     config_free(config);
-    codemap_free(m);
+    codemap_free(codemap);
     return exit_code;
 }
 
 /* Load the profiles and the home's own code map, and import. */
 static int
-run_with_profiles(struct import *im, struct import_options o, const struct choices *c, int argc,
-                  char **argv)
+run_with_profiles(struct import *im, struct import_options options,
+                  const struct choices *choices, int argc, char **argv)
 {
     struct cli *cli = im->cli;
     struct profiles profiles = {0};
-    o.profiles = &profiles;
-    const bool gets_patients = im->patients && !c->dry && o.sender != NULL;
+    options.profiles = &profiles;
+    const bool gets_patients = im->patients && !choices->dry && options.sender != NULL;
     int code = CLI_TROUBLE;
-    struct codemap *home_map = c->maps.count > 0 ? codemap_load(cli, NULL, 0) : NULL;
-    o.home_map = home_map;
-    if ((c->maps.count == 0 || home_map != NULL) &&
-        load_profiles(cli, gets_patients ? o.sender : NULL, &profiles)) {
-        code = load_and_run(im, &o, c, argc, argv);
+    struct codemap *home_map = choices->maps.count > 0 ? codemap_load(cli, NULL, 0) : NULL;
+    options.home_map = home_map;
+    if ((choices->maps.count == 0 || home_map != NULL) &&
+        load_profiles(cli, gets_patients ? options.sender : NULL, &profiles)) {
+        code = load_and_run(im, &options, choices, argc, argv);
     }
-    if (gets_patients && import_profile_of(&o) != NULL &&
-        !import_retry_source(cli, o.sender, NULL)) {
+    if (gets_patients && import_profile_of(&options) != NULL &&
+        !import_retry_source(cli, options.sender, NULL)) {
         code = CLI_TROUBLE;
     }
     codemap_free(home_map);
@@ -175,63 +176,67 @@ import_command(struct cli *cli, int argc, char **argv, bool surveys, struct fold
                const char **preface)
 {
     struct short_options form;
-    struct choices c;
-    struct import_options o = {.institution = cli->member,
-                               .offset_min = importer_zone(cli->home)};
+    struct choices choices;
+    struct import_options import_options = {.institution = cli->member,
+                                            .offset_min = importer_zone(cli->home)};
     struct import im = {.cli = cli, .watch = watch};
-    const struct cli_option options[] = {{"--dry-run", .flag = &c.dry},
-                                         {"--map", .values = &c.maps, .most = MAPS_MAX},
-                                         {"--sender", .value = &o.sender},
-                                         {"--zone", .value = &c.zone},
+    const struct cli_option options[] = {{"--dry-run", .flag = &choices.dry},
+                                         {"--map", .values = &choices.maps, .most = MAPS_MAX},
+                                         {"--sender", .value = &import_options.sender},
+                                         {"--zone", .value = &choices.zone},
                                          {"--due", .flag = &im.due},
                                          {"--patients", .flag = &im.patients},
-                                         {"--retry", .flag = &c.retry},
-                                         {"--network", .value = &c.network},
+                                         {"--retry", .flag = &choices.retry},
+                                         {"--network", .value = &choices.network},
                                          {"--hold", .flag = &im.hold},
                                          {"--atomic", .flag = &im.atomic},
-                                         {"--unmapped", .flag = &c.unmapped},
+                                         {"--unmapped", .flag = &choices.unmapped},
                                          {"--xlsx", .value = &im.xlsx},
                                          {"--done", .value = &im.done},
                                          {"--withdraw", .flag = &im.withdraws},
                                          SHORT_OPTIONS(form),
                                          {0}};
     if (!cli_options(cli, options, &argc, argv) ||
-        !fit_together(cli, c.retry, c.dry, c.unmapped, im.xlsx, im.done) ||
+        !fit_together(cli, choices.retry, choices.dry, choices.unmapped, im.xlsx, im.done) ||
         !own_members_check(cli)) {
         return CLI_TROUBLE;
     }
-    if (im.withdraws && !c.retry) {
+    if (im.withdraws && !choices.retry) {
         return cli_error(cli, CLI_TROUBLE, "--withdraw requires --retry");
     }
-    c.retry = c.retry || im.due;
+    choices.retry = choices.retry || im.due;
     if (surveys) {
         argc = keep_rereadable(argc, argv);
-        if (c.retry || c.dry || c.unmapped || im.patients || c.maps.count > 0 || argc < 2) {
+        if (choices.retry || choices.dry || choices.unmapped || im.patients ||
+            choices.maps.count > 0 || argc < 2) {
             return CLI_YES;
         }
         im = (struct import){.cli = cli, .watch = watch};
-        c.unmapped = true;
+        choices.unmapped = true;
     }
-    if (c.unmapped) { /* Without file arguments, list the codes of the quarantined records. */
-        c.retry = argc < 2;
-        c.dry = !c.retry;
+    if (choices.unmapped) { /* Without file arguments, list the codes of the quarantined
+                               records. */
+        choices.retry = argc < 2;
+        choices.dry = !choices.retry;
     }
-    if (c.retry ? argc > 1 || c.dry : argc < 2) {
+    if (choices.retry ? argc > 1 || choices.dry : argc < 2) {
         return cli_error(cli, CLI_TROUBLE,
-                         c.retry ? N_("--retry takes neither files nor --dry-run")
-                                 : N_("name at least one file, or - for standard input"));
+                         choices.retry ? N_("--retry takes neither files nor --dry-run")
+                                       : N_("name at least one file, or - for standard input"));
     }
-    if (im.atomic && (c.dry || argc != 2 || folder_is_one(argv[1]))) {
+    if (im.atomic && (choices.dry || argc != 2 || folder_is_one(argv[1]))) {
         return cli_error(cli, CLI_TROUBLE, "--atomic needs exactly one file to store");
     }
-    if (c.zone != NULL && !civil_parse_offset(text_view(c.zone), &o.offset_min)) {
+    if (choices.zone != NULL &&
+        !civil_parse_offset(text_view(choices.zone), &import_options.offset_min)) {
         return cli_error(cli, CLI_TROUBLE, "--zone %s is not a UTC offset; write it as +08:00",
-                         c.zone);
+                         choices.zone);
     }
-    c.is_short = watch == NULL && !c.dry && !c.unmapped && short_form_is_wanted(cli, form);
-    if (!c.is_short) {
+    choices.is_short =
+        watch == NULL && !choices.dry && !choices.unmapped && short_form_is_wanted(cli, form);
+    if (!choices.is_short) {
         fputs(*preface, cli->out);
         *preface = "";
     }
-    return run_with_profiles(&im, o, &c, argc, argv);
+    return run_with_profiles(&im, import_options, &choices, argc, argv);
 }

@@ -49,20 +49,20 @@ struct import {
     uint32_t open; /* counts imaging reports that lack facts needed by the rules */
 };
 
-const struct profile *import_profile_of(const struct import_options *o);
+const struct profile *import_profile_of(const struct import_options *options);
 
 /* Can the file or folder be read twice, unlike a pipe? */
 bool import_can_reread(const char *path);
 /* Before a first import at a terminal, read the files once, and ask about results that would
  * get no recognition mark. */
-bool import_backlog_is_accepted(const struct import *im, const struct import_options *o,
+bool import_backlog_is_accepted(const struct import *im, const struct import_options *options,
                                 int argc, char **argv);
 /* Import the files or the records in quarantine, and print the counts. */
-int import_execute(struct import *im, const struct import_options *o, bool retry, int argc,
-                   char **argv);
+int import_execute(struct import *im, const struct import_options *options, bool retry,
+                   int argc, char **argv);
 /* Import the content of one file, and return the exit code. */
-int import_from_memory(struct import *im, const struct import_options *o, const char *name,
-                       struct view file);
+int import_from_memory(struct import *im, const struct import_options *options,
+                       const char *name, struct view file);
 /* Print the counts, and return the exit code.  `ok`: all input was read and stored. */
 int import_conclude(const struct import *im, bool ok);
 

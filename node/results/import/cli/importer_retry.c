@@ -69,10 +69,10 @@ enter_network(struct importer *im, const json_t *kept)
     return ok;
 }
 
-/* Import record `i` of the current page of the quarantine again, with the options of its first
- * import.  Return true if it can leave the quarantine. */
+/* Import record `index` of the current page of the quarantine again, with the options of its
+ * first import.  Return true if it can leave the quarantine. */
 static bool
-retry_one(struct importer *im, const json_t *kept, const char *file, size_t i,
+retry_one(struct importer *im, const json_t *kept, const char *file, size_t index,
           importer_retry_fn each, void *user)
 {
     const char *sender = im->sender, *zone = im->zone;
@@ -82,11 +82,11 @@ retry_one(struct importer *im, const json_t *kept, const char *file, size_t i,
     im->hold = hold || json_flag(kept, "hold");
     const size_t reports = im->count;
     im->waited = kept;
-    im->waited_bytes = im->blobs[i];
+    im->waited_bytes = im->blobs[index];
     im->member = json_text(kept, "member");
-    bool done = enter_network(im, kept) && each(user, file, im->blobs[i]);
+    bool done = enter_network(im, kept) && each(user, file, im->blobs[index]);
     if (done || im->count != reports) {
-        tally_forget(&im->tally, im->sender, im->blobs[i]);
+        tally_forget(&im->tally, im->sender, im->blobs[index]);
     }
     im->waited = NULL;
     im->member = im->cli->member;

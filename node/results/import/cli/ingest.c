@@ -28,14 +28,14 @@ static struct file_seen map_seen, confirmations_seen, config_seen, profiles_seen
 static bool broken; /* the last attempt to load failed */
 
 static void
-release(struct ingest_tables *t)
+release(struct ingest_tables *tables)
 {
-    if (t != NULL && --t->references == 0) {
-        codemap_free(t->map);
-        config_free(t->config);
-        profiles_free(&t->profiles);
-        json_decref(t->sensitive);
-        free(t);
+    if (tables != NULL && --tables->references == 0) {
+        codemap_free(tables->map);
+        config_free(tables->config);
+        profiles_free(&tables->profiles);
+        json_decref(tables->sensitive);
+        free(tables);
     }
 }
 
@@ -73,17 +73,17 @@ static void
 reload(struct cli *cli)
 {
     char error[CONFIG_ERROR_CHARS + FILE_ERROR_CHARS];
-    struct ingest_tables *t = xcalloc(1, sizeof *t);
-    t->references = 1;
-    if (config_read(cli->home, &t->config, error, sizeof error) != STATUS_OK ||
-        profiles_read(cli->home, &t->profiles, error) != STATUS_OK) {
+    struct ingest_tables *tables = xcalloc(1, sizeof *tables);
+    tables->references = 1;
+    if (config_read(cli->home, &tables->config, error, sizeof error) != STATUS_OK ||
+        profiles_read(cli->home, &tables->profiles, error) != STATUS_OK) {
         (void)cli_error(cli, CLI_TROUBLE, "%s", error);
     } else {
-        t->map = codemap_load(cli, NULL, 0);
+        tables->map = codemap_load(cli, NULL, 0);
     }
-    broken = t->map == NULL;
-    release(broken ? t : current);
-    current = broken ? current : t;
+    broken = tables->map == NULL;
+    release(broken ? tables : current);
+    current = broken ? current : tables;
 }
 
 bool
@@ -96,17 +96,17 @@ ingest_load(struct cli *cli)
 }
 
 static struct import_options
-options_of(const struct ingest_tables *t, int64_t now_s)
+options_of(const struct ingest_tables *tables, int64_t now_s)
 {
     /* Tomorrow is allowed: the date may already have changed in another time zone. */
-    return (struct import_options){.map = t->map,
-                                   .profiles = &t->profiles,
-                                   .hospital = t->config->name,
-                                   .offset_min = t->config->zone_min,
+    return (struct import_options){.map = tables->map,
+                                   .profiles = &tables->profiles,
+                                   .hospital = tables->config->name,
+                                   .offset_min = tables->config->zone_min,
                                    .today = (int32_t)(now_s / DAY_S) + 1,
                                    .now_s = now_s,
-                                   .imaging = t->config->imaging,
-                                   .imaging_count = t->config->imaging_count};
+                                   .imaging = tables->config->imaging,
+                                   .imaging_count = tables->config->imaging_count};
 }
 
 bool
@@ -120,18 +120,18 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
     if ((mode == INGEST_REQUEST && !ingest_load(cli)) || current == NULL) {
         return false;
     }
-    struct ingest_tables *t = in->tables = current;
-    t->references++;
-    in->options = options_of(t, (int64_t)now_s);
+    struct ingest_tables *tables = in->tables = current;
+    tables->references++;
+    in->options = options_of(tables, (int64_t)now_s);
     in->options.institution = cli->member;
-    in->options.match_names = t->config->map_exact;
+    in->options.match_names = tables->config->map_exact;
     struct importer *im = importer_open(cli, NULL);
-    if ((mode == INGEST_REQUEST || t->asked_s != now_s) &&
-        !importer_update_sensitive(im, t->map, &t->sensitive)) {
+    if ((mode == INGEST_REQUEST || tables->asked_s != now_s) &&
+        !importer_update_sensitive(im, tables->map, &tables->sensitive)) {
         importer_close(im);
         return false;
     }
-    t->asked_s = now_s;
+    tables->asked_s = now_s;
     in->importer = im;
     return true;
 }

@@ -26,9 +26,9 @@ last_message(const uint8_t *bytes, size_t count)
 /* Could the file be CSV?  Workbooks, documents and UTF-16 text are excluded, because they
  * cannot be read in parts. */
 static bool
-may_be_table(struct view v)
+may_be_table(struct view content)
 {
-    const struct view start = {v.bytes, v.count < 4096 ? v.count : 4096};
+    const struct view start = {content.bytes, content.count < 4096 ? content.count : 4096};
     const struct view text = text_trim(start);
     return text.count > 0 && memchr(start.bytes, 0, start.count) == NULL &&
            strchr("<{[", text.bytes[0]) == NULL && !text_begins(text, "PK\x03\x04");

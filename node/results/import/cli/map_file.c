@@ -21,7 +21,7 @@ map_reaches_published(const char *system)
  * doubt, return false.  `is_unmapped` means that the caller has checked that the row's results
  * get no item from a name or a second code. */
 static bool
-keeps_meanings(const struct codemap *m, const char *const *row, bool is_unmapped)
+keeps_meanings(const struct codemap *codemap, const char *const *row, bool is_unmapped)
 {
     const struct codemap_sender sender = {.names = {text_view(row[0])}};
     const struct codemap_key key = {text_view(row[1]), text_view(row[2]), text_view(row[4]),
@@ -29,12 +29,12 @@ keeps_meanings(const struct codemap *m, const char *const *row, bool is_unmapped
     if (codemap_is_field(key.system)) {
         return !map_reaches_published(row[1]);
     }
-    const struct catalog_item *before = codemap_find(m, &sender, &key);
+    const struct catalog_item *before = codemap_find(codemap, &sender, &key);
     if (before != NULL) {
         return is_unmapped && (strcmp(before->code, row[3]) == 0 ||
                                !specimen_fits(key.specimens, before->specimens));
     }
-    return is_unmapped && !codemap_is_none(m, &sender, &key);
+    return is_unmapped && !codemap_is_none(codemap, &sender, &key);
 }
 
 /* Add `rows` rows to HOME/codemap.csv, provided that the result is a valid code map. */
@@ -45,24 +45,24 @@ add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_
     uint8_t *old = NULL;
     size_t count = 0, old_count = 0;
     struct codemap_error error = {0};
-    struct codemap *m = codemap_load(cli, NULL, 0);
-    if (m == NULL) {
+    struct codemap *codemap = codemap_load(cli, NULL, 0);
+    if (codemap == NULL) {
         return CLI_TROUBLE;
     }
     bool keeps_edition = true;
     for (size_t i = 0; keeps_edition && i < rows; i++) {
-        keeps_edition = keeps_meanings(m, cells + i * CODEMAP_CELLS, is_unmapped);
+        keeps_edition = keeps_meanings(codemap, cells + i * CODEMAP_CELLS, is_unmapped);
     }
-    int code = CLI_YES, n = snprintf(path, sizeof path, "%s/codemap.csv", cli->home);
-    enum status st = n < 0 || (size_t)n >= sizeof path
+    int code = CLI_YES, length = snprintf(path, sizeof path, "%s/codemap.csv", cli->home);
+    enum status st = length < 0 || (size_t)length >= sizeof path
                          ? STATUS_TOO_BIG
                          : file_read(path, IMPORT_FILE_BYTES_MAX, &old, &old_count, why);
     if (st == STATUS_OK || st == STATUS_NOT_FOUND) {
         st = codemap_with_rows((struct view){old, old_count}, cells, rows, &text, &count,
                                &error);
         const struct view csv = {(const uint8_t *)text, count};
-        codemap_drop_rows(m);
-        THEN(st, codemap_add(m, csv, &error));
+        codemap_drop_rows(codemap);
+        THEN(st, codemap_add(codemap, csv, &error));
         if (st != STATUS_OK) {
             code = cli_error(cli, CLI_TROUBLE, "%s",
                              error.reason[0] != '\0' ? error.reason : status_text(st));
@@ -77,7 +77,7 @@ add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_
     }
     free(text);
     free(old);
-    codemap_free(m);
+    codemap_free(codemap);
     return code;
 }
 

@@ -7,14 +7,14 @@
 #include "proto/civil.h"
 #include "proto/limits.h"
 
-/* Return the hospital's internal numbers of patient `p`, except those that `but` (which may be
- * NULL) has too. */
+/* Return the hospital's internal numbers of patient `patient`, except those that `but` (which
+ * may be NULL) has too. */
 static json_t *
-own_numbers(const Hr__Patient *p, const bool *usable, const Hr__Patient *but)
+own_numbers(const Hr__Patient *patient, const bool *usable, const Hr__Patient *but)
 {
     json_t *list = json_array();
-    for (size_t i = 0; i < p->n_identifiers; i++) {
-        const Hr__Identifier *id = p->identifiers[i];
+    for (size_t i = 0; i < patient->n_identifiers; i++) {
+        const Hr__Identifier *id = patient->identifiers[i];
         bool out = usable[i] || !import_is_own_number(id);
         for (size_t k = 0; !out && but != NULL && k < but->n_identifiers; k++) {
             out = strcmp(but->identifiers[k]->value, id->value) == 0;
@@ -76,78 +76,80 @@ add_arrival(json_t *meta, const struct importer *im, bool is_undated)
 /* Add what the import assumed about issuer, specimen and time zone, for
  * publish/daemon/assumptions.h. */
 static void
-add_assumptions(json_t *meta, const struct imported *n)
+add_assumptions(json_t *meta, const struct imported *imported)
 {
-    const struct assumed *a = n->assumed;
+    const struct assumed *assumed = imported->assumed;
     const bool any =
-        a != NULL && (a->issuer[0] != '\0' || a->specimen[0] != '\0' || a->zone[0] != '\0');
-    if (n->maybe_hosts) {
+        assumed != NULL && (assumed->issuer[0] != '\0' || assumed->specimen[0] != '\0' ||
+                            assumed->zone[0] != '\0');
+    if (imported->maybe_hosts) {
         json_set_flag(meta, "maybe_hosts", true);
     }
     if (any) {
         json_object_set_new(meta, "assumed",
-                            json_pack("{s:s,s:s,s:s}", "member", a->issuer, "SPM-4",
-                                      a->specimen, "MSH-7", a->zone));
+                            json_pack("{s:s,s:s,s:s}", "member", assumed->issuer, "SPM-4",
+                                      assumed->specimen, "MSH-7", assumed->zone));
     }
 }
 
 json_t *
-meta_of_report(const struct importer *im, const struct imported *n, size_t attached)
+meta_of_report(const struct importer *im, const struct imported *imported, size_t attached)
 {
-    json_t *o = json_pack(
-        "{s:i,s:b,s:b,s:I,s:b,s:I,s:o}", "withdraw", (int)n->withdraw_reason, "whole", n->whole,
-        "unsays", n->unsays, "sent", (json_int_t)n->sent_s, "uncoded", n->uncoded, "again",
-        (json_int_t)n->again, "numbers",
-        own_numbers(n->report->patient, n->usable, n->old == NULL ? NULL : n->old->patient));
-    add_assumptions(o, n);
+    json_t *meta = json_pack(
+        "{s:i,s:b,s:b,s:I,s:b,s:I,s:o}", "withdraw", (int)imported->withdraw_reason, "whole",
+        imported->whole, "unsays", imported->unsays, "sent", (json_int_t)imported->sent_s,
+        "uncoded", imported->uncoded, "again", (json_int_t)imported->again, "numbers",
+        own_numbers(imported->report->patient, imported->usable,
+                    imported->old == NULL ? NULL : imported->old->patient));
+    add_assumptions(meta, imported);
     if (attached > 0) {
-        json_set_number(o, "attached", (json_int_t)attached);
+        json_set_number(meta, "attached", (json_int_t)attached);
     }
     if (im->waited != NULL) {
-        add_arrival(o, im, n->sent_s == 0);
+        add_arrival(meta, im, imported->sent_s == 0);
     }
-    if (n->lost_item && !n->uncoded) {
+    if (imported->lost_item && !imported->uncoded) {
         /* Omit the flag: the code map lacks no row, but "uncoded": false would hide the result
          * from look-ups. */
-        (void)json_object_del(o, "uncoded");
+        (void)json_object_del(meta, "uncoded");
     }
-    if (n->substitute_time) {
-        json_set_flag(o, "substitute_time", true);
+    if (imported->substitute_time) {
+        json_set_flag(meta, "substitute_time", true);
     }
-    if (n->age.known) {
-        json_set_number(o, "age", n->age.years);
+    if (imported->age.known) {
+        json_set_number(meta, "age", imported->age.years);
     }
-    if (n->reading != NULL) {
-        json_set_text(o, "reading", n->reading);
+    if (imported->reading != NULL) {
+        json_set_text(meta, "reading", imported->reading);
     }
-    if (n->own_sender != NULL) {
-        json_set_text(o, "own_sender", n->own_sender);
+    if (imported->own_sender != NULL) {
+        json_set_text(meta, "own_sender", imported->own_sender);
     }
-    if (n->action == IMPORT_PATIENT) {
-        (void)json_object_set_new(o, "patient", json_true());
+    if (imported->action == IMPORT_PATIENT) {
+        (void)json_object_set_new(meta, "patient", json_true());
     }
-    if (n->old != NULL) {
-        json_object_set_new(o, "merge", old_patient(n->old));
+    if (imported->old != NULL) {
+        json_object_set_new(meta, "merge", old_patient(imported->old));
     }
-    return o;
+    return meta;
 }
 
 json_t *
-meta_of_pending(const struct importer *im, const struct imported *n, bool is_unclear)
+meta_of_pending(const struct importer *im, const struct imported *imported, bool is_unclear)
 {
     json_t *meta =
         json_pack("{s:i,s:b,s:I,s:o}", "pending", is_unclear ? PENDING_MEANING : PENDING_VALUES,
-                  "retried", im->retried != NULL, "sent", (json_int_t)n->sent_s, "numbers",
-                  own_numbers(n->report->patient, n->usable, NULL));
-    /* On a retry, use the quarantined bytes.  `n->raw` may differ from them, as when a document
-     * was converted. */
-    const struct view kept = im->waited != NULL ? im->waited_bytes : n->raw;
-    if (n->may_stand_in && kept.count > 0 && kept.count <= HL7_MESSAGE_BYTES_MAX) {
+                  "retried", im->retried != NULL, "sent", (json_int_t)imported->sent_s,
+                  "numbers", own_numbers(imported->report->patient, imported->usable, NULL));
+    /* On a retry, use the quarantined bytes.  `imported->raw` may differ from them, as when a
+     * document was converted. */
+    const struct view kept = im->waited != NULL ? im->waited_bytes : imported->raw;
+    if (imported->may_stand_in && kept.count > 0 && kept.count <= HL7_MESSAGE_BYTES_MAX) {
         char owner[STAND_IN_OWNER_CHARS];
         json_set_text(meta, "owner", stand_in_owner(kept, owner));
         json_set_number(meta, "arrived",
                         im->waited != NULL ? importer_arrived_s(im->waited) : time(NULL));
     }
-    add_assumptions(meta, n);
+    add_assumptions(meta, imported);
     return meta;
 }

@@ -27,40 +27,41 @@ rest_new(void)
 }
 
 void
-rest_free(struct rest *r)
+rest_free(struct rest *rest)
 {
-    for (size_t i = 0; r != NULL && i < r->count; i++) {
-        free(r->parts[i].bytes);
+    for (size_t i = 0; rest != NULL && i < rest->count; i++) {
+        free(rest->parts[i].bytes);
     }
-    free(r);
+    free(rest);
 }
 
 void
-rest_add(struct rest *r, const char *hash, const struct problem *part)
+rest_add(struct rest *rest, const char *hash, const struct problem *part)
 {
-    if (r == NULL || hash == NULL || r->count == PARTS_MAX) {
+    if (rest == NULL || hash == NULL || rest->count == PARTS_MAX) {
         return; /* The part stays in the quarantine. */
     }
-    struct part *p = &r->parts[r->count];
-    p->bytes = xmemdup(part->raw.bytes, part->raw.count);
-    p->text = (struct view){p->bytes, part->raw.count};
-    p->names = parts_names(p->text);
-    (void)text_show(text_view(hash), p->hash, sizeof p->hash);
-    (void)text_show(text_view(part->file), p->file, sizeof p->file);
-    (void)text_show(text_view(part->clinic == NULL ? "" : part->clinic), p->clinic,
-                    sizeof p->clinic);
-    r->count++;
+    struct part *added = &rest->parts[rest->count];
+    added->bytes = xmemdup(part->raw.bytes, part->raw.count);
+    added->text = (struct view){added->bytes, part->raw.count};
+    added->names = parts_names(added->text);
+    (void)text_show(text_view(hash), added->hash, sizeof added->hash);
+    (void)text_show(text_view(part->file), added->file, sizeof added->file);
+    (void)text_show(text_view(part->clinic == NULL ? "" : part->clinic), added->clinic,
+                    sizeof added->clinic);
+    rest->count++;
 }
 
-/* Return the unused part that continues `p` and has the same file name and clinic, or NULL. */
+/* Return the unused part that continues `part` and has the same file name and clinic, or NULL.
+ */
 static struct part *
-next_of(struct rest *r, const struct part *p)
+next_of(struct rest *rest, const struct part *part)
 {
-    for (size_t i = 0; i < r->count; i++) {
-        struct part *one = &r->parts[i];
-        if (!one->taken && one != p && strcmp(one->file, p->file) == 0 &&
-            strcmp(one->clinic, p->clinic) == 0 &&
-            view_equal(one->names.before, p->names.behind)) {
+    for (size_t i = 0; i < rest->count; i++) {
+        struct part *one = &rest->parts[i];
+        if (!one->taken && one != part && strcmp(one->file, part->file) == 0 &&
+            strcmp(one->clinic, part->clinic) == 0 &&
+            view_equal(one->names.before, part->names.behind)) {
             return one;
         }
     }
@@ -69,41 +70,41 @@ next_of(struct rest *r, const struct part *p)
 
 /* Join `first` and its continuations into *text, which is empty if a part is missing. */
 static void
-join(struct rest *r, struct part *first, json_t *hashes, struct view *text, uint8_t **bytes)
+join(struct rest *rest, struct part *first, json_t *hashes, struct view *text, uint8_t **bytes)
 {
-    struct part *p = first;
+    struct part *part = first;
     *bytes = xmemdup(first->text.bytes, first->text.count);
     *text = (struct view){*bytes, first->text.count};
     for (;;) {
-        (void)json_array_append_new(hashes, json_string(p->hash));
-        p->taken = true;
-        if (p->names.behind.count == 0) {
+        (void)json_array_append_new(hashes, json_string(part->hash));
+        part->taken = true;
+        if (part->names.behind.count == 0) {
             return;
         }
-        if ((p = next_of(r, p)) == NULL) {
+        if ((part = next_of(rest, part)) == NULL) {
             text->count = 0;
             return;
         }
-        uint8_t *both = xmalloc(text->count + p->text.count + 1);
-        text->count = parts_join(*text, p->text, both);
+        uint8_t *both = xmalloc(text->count + part->text.count + 1);
+        text->count = parts_join(*text, part->text, both);
         free(*bytes);
         text->bytes = *bytes = both;
     }
 }
 
 bool
-rest_join(struct rest *r, struct importer *im, importer_retry_fn each, void *user)
+rest_join(struct rest *rest, struct importer *im, importer_retry_fn each, void *user)
 {
     bool ok = true;
-    for (size_t i = 0; ok && i < r->count; i++) {
-        struct part *first = &r->parts[i];
+    for (size_t i = 0; ok && i < rest->count; i++) {
+        struct part *first = &rest->parts[i];
         if (first->taken || first->names.needs || first->names.before.count > 0) {
             continue;
         }
         json_t *hashes = json_array();
         struct view text = {NULL, 0};
         uint8_t *bytes = NULL;
-        join(r, first, hashes, &text, &bytes);
+        join(rest, first, hashes, &text, &bytes);
         const char *member = im->member;
         im->member = first->clinic;
         if (text.count > 0 && each(user, first->file, text)) {

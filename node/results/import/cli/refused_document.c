@@ -8,25 +8,25 @@ struct refused {
 };
 
 static enum status
-on_report(void *user, const struct imported *n)
+on_report(void *user, const struct imported *imported)
 {
-    const struct refused *r = user;
-    struct imported waiting = *n;
-    waiting.raw = r->document;
-    return importer_pending(r->importer, &waiting, false);
+    const struct refused *refused = user;
+    struct imported waiting = *imported;
+    waiting.raw = refused->document;
+    return importer_pending(refused->importer, &waiting, false);
 }
 
 static enum status
-on_problem(void *user, const struct problem *p)
+on_problem(void *user, const struct problem *problem)
 {
-    return p->legible == NULL ? STATUS_OK : on_report(user, p->legible);
+    return problem->legible == NULL ? STATUS_OK : on_report(user, problem->legible);
 }
 
 enum status
-refused_document_announce(struct importer *im, const struct import_options *o,
+refused_document_announce(struct importer *im, const struct import_options *import_options,
                           struct view document)
 {
-    struct refused r = {im, document};
+    struct refused refused = {im, document};
     struct import_counts counts;
     uint8_t *text = NULL;
     size_t bytes = 0;
@@ -34,10 +34,10 @@ refused_document_announce(struct importer *im, const struct import_options *o,
     if (st != STATUS_OK) {
         return st == STATUS_NO_MEMORY || st == STATUS_IO ? st : STATUS_OK;
     }
-    struct import_options options = *o;
+    struct import_options options = *import_options;
     options.is_refused = true;
     st = import_bytes(&options, "", (struct view){text, bytes},
-                      &(struct import_handler){&r, on_report, on_problem, NULL}, &counts);
+                      &(struct import_handler){&refused, on_report, on_problem, NULL}, &counts);
     free(text);
     return st;
 }

@@ -6,7 +6,7 @@
 
 /* Call importer_pending for each refused report that is legible. */
 MUST_USE enum status refused_document_announce(struct importer *im,
-                                               const struct import_options *o,
+                                               const struct import_options *import_options,
                                                struct view document);
 
 #endif

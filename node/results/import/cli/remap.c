@@ -29,80 +29,81 @@ struct walk {
 };
 
 static bool
-is_withdrawal(const struct walk *w)
+is_withdrawal(const struct walk *walk)
 {
-    return w->was.loses_item || json_flag(w->facts, "no_patient");
+    return walk->was.loses_item || json_flag(walk->facts, "no_patient");
 }
 
 static bool
-is_changed(const struct walk *w)
+is_changed(const struct walk *walk)
 {
-    return w->was.is_changed || json_flag(w->facts, "other_patient");
+    return walk->was.is_changed || json_flag(walk->facts, "other_patient");
 }
 
 static enum status
 replace_part(void *user, const struct imported *part)
 {
-    const struct walk *w = user;
-    const bool is_explained_now = w->was.is_unexplained && !part->uncoded;
-    const bool must_wait = w->withholds && is_withdrawal(w);
-    if (w->purpose != TO_REPLACE || must_wait || !(is_changed(w) || is_explained_now)) {
+    const struct walk *walk = user;
+    const bool is_explained_now = walk->was.is_unexplained && !part->uncoded;
+    const bool must_wait = walk->withholds && is_withdrawal(walk);
+    if (walk->purpose != TO_REPLACE || must_wait || !(is_changed(walk) || is_explained_now)) {
         return STATUS_OK;
     }
-    struct imported n = *part;
-    n.again = (uint64_t)json_number(w->facts, "leaf") + 1;
-    n.sent_s = json_number(w->facts, "sent");
-    return importer_report(w->remap->importer, &n);
+    struct imported imported = *part;
+    imported.again = (uint64_t)json_number(walk->facts, "leaf") + 1;
+    imported.sent_s = json_number(walk->facts, "sent");
+    return importer_report(walk->remap->importer, &imported);
 }
 
 static void
-collect_code(void *user, const struct import_unmapped *u)
+collect_code(void *user, const struct import_unmapped *unmapped)
 {
-    const struct walk *w = user;
-    unmapped_add(w->remap->collects, u);
+    const struct walk *walk = user;
+    unmapped_add(walk->remap->collects, unmapped);
 }
 
 static void
-list_for_resending(struct walk *w, const char *day, const char *number, const char *why)
+list_for_resending(struct walk *walk, const char *day, const char *number, const char *why)
 {
     char shown[200];
-    w->left++;
-    if (w->purpose == TO_REPLACE) {
+    walk->left++;
+    if (walk->purpose == TO_REPLACE) {
         text_show(text_view(number), shown, sizeof shown);
-        (void)cli_error(w->remap->importer->cli, CLI_NO,
+        (void)cli_error(walk->remap->importer->cli, CLI_NO,
                         "%.10s report %s is unchanged, because %s", day, shown, why);
     }
 }
 
 static enum status
-visit_report(struct walk *w, const json_t *facts, struct view packed)
+visit_report(struct walk *walk, const json_t *facts, struct view packed)
 {
-    struct remap *r = w->remap;
-    const struct import_handler handler = {w, replace_part, NULL,
-                                           r->collects == NULL ? NULL : collect_code};
+    struct remap *remap = walk->remap;
+    const struct import_handler handler = {walk, replace_part, NULL,
+                                           remap->collects == NULL ? NULL : collect_code};
     struct import_counts counts = {0};
     struct pb_box box;
     enum status st = pb_open(&box, &hr__report__descriptor, packed, REPORT_BYTES_MAX);
-    w->facts = facts;
-    w->was = (struct published){.report = box.message,
-                                .reading = json_object_get(facts, "reading"),
-                                .is_unexplained = json_flag(facts, "uncoded"),
-                                .newest = w->newest,
-                                .surveys = w->purpose == TO_SURVEY};
-    THEN(st, import_again(r->options, &w->was, &handler, &counts));
-    if (st == STATUS_OK && json_number(facts, "leaf") < w->size) {
-        w->counts.published++;
-        w->unmapped += counts.unmapped > 0;
-        w->refusing += w->was.contradicts;
-        w->counts.withdraws += is_withdrawal(w);
-        w->counts.corrects += is_changed(w) && !is_withdrawal(w);
-        w->aside_gained |= counts.unmapped > 0 && !w->was.is_unexplained && !w->was.is_changed;
-        if (w->purpose == TO_REPLACE && (counts.unmapped > 0 || w->was.is_unexplained)) {
-            r->results += counts.results;
-            r->unmapped += counts.unmapped;
+    walk->facts = facts;
+    walk->was = (struct published){.report = box.message,
+                                   .reading = json_object_get(facts, "reading"),
+                                   .is_unexplained = json_flag(facts, "uncoded"),
+                                   .newest = walk->newest,
+                                   .surveys = walk->purpose == TO_SURVEY};
+    THEN(st, import_again(remap->options, &walk->was, &handler, &counts));
+    if (st == STATUS_OK && json_number(facts, "leaf") < walk->size) {
+        walk->counts.published++;
+        walk->unmapped += counts.unmapped > 0;
+        walk->refusing += walk->was.contradicts;
+        walk->counts.withdraws += is_withdrawal(walk);
+        walk->counts.corrects += is_changed(walk) && !is_withdrawal(walk);
+        walk->aside_gained |=
+            counts.unmapped > 0 && !walk->was.is_unexplained && !walk->was.is_changed;
+        if (walk->purpose == TO_REPLACE && (counts.unmapped > 0 || walk->was.is_unexplained)) {
+            remap->results += counts.results;
+            remap->unmapped += counts.unmapped;
         }
-        if (w->was.is_uncertain) {
-            list_for_resending(w, w->was.report->examined_at, w->was.report->report_id,
+        if (walk->was.is_uncertain) {
+            list_for_resending(walk, walk->was.report->examined_at, walk->was.report->report_id,
                                _("the changed row may mean another test or sender"));
         }
     }
@@ -127,15 +128,15 @@ remap_read_page(struct importer *im, const char *which, json_int_t from, json_t 
 /* Visit the published reports that `which` selects.  Entries that the walk itself appends are
  * visited too, since a report may need two steps. */
 static enum status
-walk_reports(struct walk *w, const char *which, enum purpose purpose)
+walk_reports(struct walk *walk, const char *which, enum purpose purpose)
 {
-    struct importer *im = w->remap->importer;
-    w->purpose = purpose;
-    w->counts = (struct repair_counts){0};
-    w->left = w->refusing = 0;
+    struct importer *im = walk->remap->importer;
+    walk->purpose = purpose;
+    walk->counts = (struct repair_counts){0};
+    walk->left = walk->refusing = 0;
     progress_step(purpose == TO_REPLACE ? _("correcting published reports")
                                         : _("comparing published reports"),
-                  (uint64_t)w->size);
+                  (uint64_t)walk->size);
     for (json_int_t from = 0;;) {
         json_auto_t *page = NULL;
         TRY(remap_read_page(im, which, from, &page));
@@ -144,17 +145,17 @@ walk_reports(struct walk *w, const char *which, enum purpose purpose)
             return STATUS_OK;
         }
         JSON_EACH (facts, json_object_get(page, "reports")) {
-            TRY(visit_report(w, facts, im->blobs[facts_at]));
+            TRY(visit_report(walk, facts, im->blobs[facts_at]));
         }
-        JSON_EACH (closed, w->lists_closed ? json_object_get(page, "closed") : NULL) {
+        JSON_EACH (closed, walk->lists_closed ? json_object_get(page, "closed") : NULL) {
             list_for_resending(
-                w, json_text(closed, "day"),
+                walk, json_text(closed, "day"),
                 json_has_text(closed, "day") ? json_text(closed, "report_id") : "?",
                 _("an earlier release stored it without the means to reopen it"));
         }
         const bool has_sent = im->count > 0;
         TRY(importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE);
-        progress_done(next <= w->size ? (uint64_t)(next - from) : 0);
+        progress_done(next <= walk->size ? (uint64_t)(next - from) : 0);
         if (!has_sent && next >= json_number(page, "size")) {
             return STATUS_OK;
         }
@@ -165,20 +166,20 @@ walk_reports(struct walk *w, const char *which, enum purpose purpose)
 /* List the unmapped codes of the newest reports.  Pages can only be read forwards, so step back
  * through the log in ranges of doubling size. */
 static enum status
-list_newest(struct walk *w, const char *which)
+list_newest(struct walk *walk, const char *which)
 {
     enum { REPORTS = 1000 };
-    struct importer *im = w->remap->importer;
-    w->purpose = TO_COUNT;
-    w->unmapped = 0;
-    for (json_int_t end = w->size, span = REPORTS; end > 0; end -= span, span *= 2) {
+    struct importer *im = walk->remap->importer;
+    walk->purpose = TO_COUNT;
+    walk->unmapped = 0;
+    for (json_int_t end = walk->size, span = REPORTS; end > 0; end -= span, span *= 2) {
         for (json_int_t from = end > span ? end - span : 0;
-             from < end && w->unmapped < REPORTS;) {
+             from < end && walk->unmapped < REPORTS;) {
             json_auto_t *page = NULL;
             TRY(remap_read_page(im, which, from, &page));
             JSON_EACH (facts, json_object_get(page, "reports")) {
                 if (json_number(facts, "leaf") < end) {
-                    TRY(visit_report(w, facts, im->blobs[facts_at]));
+                    TRY(visit_report(walk, facts, im->blobs[facts_at]));
                 }
             }
             from = json_number(page, "next") > from ? json_number(page, "next") : end;
@@ -190,105 +191,106 @@ list_newest(struct walk *w, const char *which)
 /* Count and print how many reports the change corrects and withdraws.  Set *is_needed if there
  * are any, or if some may have to be sent again. */
 static enum status
-preview(struct walk *w, bool *is_needed)
+preview(struct walk *walk, bool *is_needed)
 {
-    struct cli *cli = w->remap->importer->cli;
-    const struct repair_counts *c = &w->counts;
+    struct cli *cli = walk->remap->importer->cli;
+    const struct repair_counts *counts = &walk->counts;
     progress_begin();
-    enum status st = walk_reports(w, "all", TO_SURVEY);
-    if (c->corrects + c->withdraws + w->refusing > 0) {
-        THEN(st, walk_reports(w, "all", TO_COUNT));
+    enum status st = walk_reports(walk, "all", TO_SURVEY);
+    if (counts->corrects + counts->withdraws + walk->refusing > 0) {
+        THEN(st, walk_reports(walk, "all", TO_COUNT));
     }
     progress_end();
     TRY(st);
-    if (c->corrects + c->withdraws > 0 && !cli->json) {
-        cli_print(cli, "This corrects %zu published reports and withdraws %zu.\n", c->corrects,
-                  c->withdraws);
+    if (counts->corrects + counts->withdraws > 0 && !cli->json) {
+        cli_print(cli, "This corrects %zu published reports and withdraws %zu.\n",
+                  counts->corrects, counts->withdraws);
     }
-    if (w->refusing > 0 && !cli->json) {
+    if (walk->refusing > 0 && !cli->json) {
         cli_print(cli,
                   "Published reports that contradict the new item keep their old one (%zu in "
                   "all), and new reports like them get none. Undo the change, or map the code "
                   "to - if the old item is wrong.\n",
-                  w->refusing);
+                  walk->refusing);
     }
-    if (w->left > 0 && !cli->json) {
+    if (walk->left > 0 && !cli->json) {
         cli_print(cli,
                   "huren import --retry lists %zu reports that it cannot repair. Send them "
                   "again if the change concerns them.\n",
-                  w->left);
+                  walk->left);
     }
-    w->withholds =
-        w->remap->mode != REPAIR_CONFIRMED && sighting_are_many(c->withdraws, c->published);
-    if (w->withholds) {
-        w->remap->is_withheld = true;
+    walk->withholds = walk->remap->mode != REPAIR_CONFIRMED &&
+                      sighting_are_many(counts->withdraws, counts->published);
+    if (walk->withholds) {
+        walk->remap->is_withheld = true;
         (void)cli_error(cli, CLI_NO,
                         "withdrawing %zu reports needs a confirmation; undo the change, or run "
                         "huren import --retry --withdraw",
-                        c->withdraws);
+                        counts->withdraws);
     }
-    *is_needed = c->corrects + c->withdraws + w->left > 0;
+    *is_needed = counts->corrects + counts->withdraws + walk->left > 0;
     return STATUS_OK;
 }
 
 static enum status
-replace_reports(struct walk *w, bool are_all)
+replace_reports(struct walk *walk, bool are_all)
 {
     /* Visit the "aside" reports first, because "unexplained" ones may move into that set. */
     if (!are_all) {
-        TRY(walk_reports(w, "aside", TO_REPLACE));
-        return walk_reports(w, "unexplained", TO_REPLACE);
+        TRY(walk_reports(walk, "aside", TO_REPLACE));
+        return walk_reports(walk, "unexplained", TO_REPLACE);
     }
     /* Show progress, unless the terminal already gets a line for each report. */
-    if (w->remap->importer->is_short || isatty(STDOUT_FILENO) != 1) {
+    if (walk->remap->importer->is_short || isatty(STDOUT_FILENO) != 1) {
         progress_begin();
     }
-    const enum status st = walk_reports(w, "all", TO_REPLACE);
+    const enum status st = walk_reports(walk, "all", TO_REPLACE);
     progress_end();
     return st;
 }
 
 static enum status
-remap_network(struct remap *r)
+remap_network(struct remap *remap)
 {
     json_auto_t *state = NULL;
     json_auto_t *newest = json_object();
     json_auto_t *done = json_object();
-    TRY(remap_read_page(r->importer, "none", 0, &state));
-    struct walk w = {.remap = r,
-                     .size = json_number(state, "size"),
-                     .lists_closed = json_flag(state, "changed") || json_flag(state, "resend")};
-    if (r->only_newest) {
-        TRY(list_newest(&w, "unchecked"));
-        return list_newest(&w, "unexplained");
+    TRY(remap_read_page(remap->importer, "none", 0, &state));
+    struct walk walk = {.remap = remap,
+                        .size = json_number(state, "size"),
+                        .lists_closed =
+                            json_flag(state, "changed") || json_flag(state, "resend")};
+    if (remap->only_newest) {
+        TRY(list_newest(&walk, "unchecked"));
+        return list_newest(&walk, "unexplained");
     }
-    if (r->collects != NULL) {
-        TRY(walk_reports(&w, "unchecked", TO_COUNT));
-        return walk_reports(&w, "unexplained", TO_COUNT);
+    if (remap->collects != NULL) {
+        TRY(walk_reports(&walk, "unchecked", TO_COUNT));
+        return walk_reports(&walk, "unexplained", TO_COUNT);
     }
-    const bool is_due = w.lists_closed || json_flag(state, "assumed"),
-               has_other_map = r->options->home_map != NULL;
+    const bool is_due = walk.lists_closed || json_flag(state, "assumed"),
+               has_other_map = remap->options->home_map != NULL;
     bool is_needed = false;
     if (is_due || has_other_map) {
-        w.newest = newest;
-        TRY(preview(&w, &is_needed));
+        walk.newest = newest;
+        TRY(preview(&walk, &is_needed));
     }
-    if (r->mode != REPAIR_PREVIEW) {
-        TRY(replace_reports(&w, is_needed));
-        json_set_flag(done, "settled", !w.aside_gained);
-        is_needed = w.withholds;
+    if (remap->mode != REPAIR_PREVIEW) {
+        TRY(replace_reports(&walk, is_needed));
+        json_set_flag(done, "settled", !walk.aside_gained);
+        is_needed = walk.withholds;
     }
     if (is_due && !is_needed && !has_other_map) {
         json_set_number(done, "edition", json_number(state, "edition"));
         const bool only_repeats_list =
-            w.left > 0 && json_flag(state, "resend") && !json_flag(state, "changed");
+            walk.left > 0 && json_flag(state, "resend") && !json_flag(state, "changed");
         if (!only_repeats_list) {
-            json_set_flag(done, "resend", w.left > 0);
+            json_set_flag(done, "resend", walk.left > 0);
         }
     }
     const bool is_noted =
         json_object_size(done) == 0 ||
-        importer_call(r->importer, "uncoded-checked", done, NULL, 0) == CLI_YES;
+        importer_call(remap->importer, "uncoded-checked", done, NULL, 0) == CLI_YES;
     return is_noted ? STATUS_OK : STATUS_UNAVAILABLE;
 }
 
@@ -307,16 +309,16 @@ is_in_network(const json_t *members, const char *clinic, const char *network)
 }
 
 bool
-remap_published(struct remap *r)
+remap_published(struct remap *remap)
 {
-    struct importer *im = r->importer;
+    struct importer *im = remap->importer;
     char error[CONFIG_ERROR_CHARS] = "";
     struct config *config = NULL;
     struct view blobs[RETRY_AT_ONCE];
     enum status st = importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE;
     im->blobs = blobs;
     const char *named = im->all_networks ? NULL : im->network;
-    const bool corrects = r->collects == NULL && !r->only_newest;
+    const bool corrects = remap->collects == NULL && !remap->only_newest;
     json_auto_t *members = NULL, *args = json_object();
     if (im->cli->member[0] != '\0' &&
         importer_call(im, "own-members", args, NULL, 0) == CLI_YES) {
@@ -327,14 +329,14 @@ remap_published(struct remap *r)
     im->alone = true;
     THEN(st, named == NULL || corrects
                  ? config_load(im->cli->home, &config, error, sizeof error)
-                 : remap_network(r));
+                 : remap_network(remap));
     for (size_t i = 0; config != NULL && i < config->network_count; i++) {
         if (is_clinic && !is_in_network(members, im->cli->member, config->networks[i].name)) {
             continue;
         }
         im->network = config->networks[i].name;
         /* A failure in one network does not stop the others. */
-        const enum status of_network = remap_network(r);
+        const enum status of_network = remap_network(remap);
         THEN(st, of_network);
         im->network = named;
     }

@@ -24,9 +24,9 @@ struct remap {
     bool is_withheld;
 };
 
-/* Print how the published reports would change, and change them as far as `r->mode` allows.
+/* Print how the published reports would change, and change them as far as `remap->mode` allows.
  * Return false after printing an error. */
-MUST_USE bool remap_published(struct remap *r);
+MUST_USE bool remap_published(struct remap *remap);
 
 /* Fetch a page of published reports with the RPC "uncoded" (publish/daemon/uncoded.c).  The
  * caller owns *page.  The reports are left in `im->blobs`. */

@@ -35,46 +35,50 @@ struct search {
 };
 
 static void
-search_names(struct search *s, struct source_names names)
+search_names(struct search *search, struct source_names names)
 {
-    const struct import_options *o = s->options;
-    for (size_t i = 0; i < names.count && profiles_find(o->profiles, names.at[i]) == NULL;
+    const struct import_options *options = search->options;
+    for (size_t i = 0; i < names.count && profiles_find(options->profiles, names.at[i]) == NULL;
          i++) {
         const char *name;
         json_t *removed_s;
-        json_object_foreach(s->removals, name, removed_s)
+        json_object_foreach(search->removals, name, removed_s)
         {
-            if (text_is(names.at[i], name) && o->arrived_s <= json_integer_value(removed_s)) {
-                s->found = name;
+            if (text_is(names.at[i], name) &&
+                options->arrived_s <= json_integer_value(removed_s)) {
+                search->found = name;
             }
         }
     }
 }
 
 static enum status
-on_report(void *user, const struct imported *n)
+on_report(void *user, const struct imported *imported)
 {
-    struct search *s = user;
-    const char *sender = s->options->sender;
+    struct search *search = user;
+    const char *sender = search->options->sender;
     json_auto_t *reading =
-        n->reading == NULL ? NULL : json_loadb(n->reading, strlen(n->reading), 0, NULL);
-    search_names(s, (struct source_names){{text_view(sender == NULL ? "" : sender),
-                                           text_view(n->report->sending_application),
-                                           text_view(json_text(reading, "facility"))},
-                                          3});
+        imported->reading == NULL
+            ? NULL
+            : json_loadb(imported->reading, strlen(imported->reading), 0, NULL);
+    search_names(search,
+                 (struct source_names){{text_view(sender == NULL ? "" : sender),
+                                        text_view(imported->report->sending_application),
+                                        text_view(json_text(reading, "facility"))},
+                                       3});
     return STATUS_OK;
 }
 
 static enum status
-on_problem(void *user, const struct problem *p)
+on_problem(void *user, const struct problem *problem)
 {
-    return p->legible == NULL ? STATUS_OK : on_report(user, p->legible);
+    return problem->legible == NULL ? STATUS_OK : on_report(user, problem->legible);
 }
 
 /* A table may name its source in a column, and a document by its format or its institution.  A
  * record that cannot be read here publishes nothing in the retry either. */
 static void
-search_content(struct search *s, const char *home, struct view raw)
+search_content(struct search *search, const char *home, struct view raw)
 {
     char said[DOCUMENTS_SAID_CHARS];
     struct import_counts counts;
@@ -83,25 +87,26 @@ search_content(struct search *s, const char *home, struct view raw)
     if (documents_are(raw) && documents_read(raw, &text, &count, &refused, said) == STATUS_OK) {
         raw = (struct view){text, count};
     }
-    (void)!reader_import(home, s->options, "", raw,
-                         &(struct import_handler){s, on_report, on_problem, NULL}, &counts);
+    (void)!reader_import(home, search->options, "", raw,
+                         &(struct import_handler){search, on_report, on_problem, NULL},
+                         &counts);
     free(text);
 }
 
 bool
-removed_source_holds(const char *home, json_t *removals, const struct import_options *o,
+removed_source_holds(const char *home, json_t *removals, const struct import_options *options,
                      struct view raw, char reason[REMOVED_REASON_CHARS])
 {
-    struct search s = {removals, o, NULL};
-    search_names(&s, tally_names(o->sender, raw));
-    if (s.found == NULL && json_object_size(removals) > 0) {
-        search_content(&s, home, raw);
+    struct search search = {removals, options, NULL};
+    search_names(&search, tally_names(options->sender, raw));
+    if (search.found == NULL && json_object_size(removals) > 0) {
+        search_content(&search, home, raw);
     }
-    if (s.found != NULL) {
+    if (search.found != NULL) {
         snprintf(reason, REMOVED_REASON_CHARS,
                  _("its source %s was removed. Add the source again, or drop the "
                    "record with huren quarantine drop"),
-                 s.found);
+                 search.found);
     }
-    return s.found != NULL;
+    return search.found != NULL;
 }

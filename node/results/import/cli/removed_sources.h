@@ -15,8 +15,9 @@ enum { REMOVED_REASON_CHARS = 500 };
  * after printing an error. */
 json_t *removed_sources_read(struct cli *cli, struct caller *caller);
 
-/* Was the record's source removed after o->arrived_s?  Then `reason` says what to do. */
-bool removed_source_holds(const char *home, json_t *removals, const struct import_options *o,
-                          struct view raw, char reason[REMOVED_REASON_CHARS]);
+/* Was the record's source removed after options->arrived_s?  Then `reason` says what to do. */
+bool removed_source_holds(const char *home, json_t *removals,
+                          const struct import_options *options, struct view raw,
+                          char reason[REMOVED_REASON_CHARS]);
 
 #endif

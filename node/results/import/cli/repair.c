@@ -101,8 +101,9 @@ reads_otherwise(const struct profile *saved, const struct profile *next)
         differs = differs || (was_read && now != NULL && now->field != old->field);
     }
     for (size_t field = 0; field < FIELD_TEST; field++) {
-        const char *a = saved->constants[field], *b = next->constants[field];
-        differs = differs || (a == NULL || b == NULL ? a != b : strcmp(a, b) != 0);
+        const char *one = saved->constants[field], *other = next->constants[field];
+        differs =
+            differs || (one == NULL || other == NULL ? one != other : strcmp(one, other) != 0);
     }
     return differs;
 }
@@ -133,48 +134,48 @@ repair_remember(struct importer *im, const struct profile *saved, struct profile
 
 /* ---- comparing two readings ---- */
 
-#define HASH_TEXTS(h, ...) hash_texts(h, (const char *const[]){__VA_ARGS__, NULL})
+#define HASH_TEXTS(hash, ...) hash_texts(hash, (const char *const[]){__VA_ARGS__, NULL})
 static void
-hash_texts(struct hash *h, const char *const *texts)
+hash_texts(struct hash *hash, const char *const *texts)
 {
     for (; *texts != NULL; texts++) {
-        sha256_2((struct view){h->bytes, sizeof h->bytes}, text_view(*texts), h);
+        sha256_2((struct view){hash->bytes, sizeof hash->bytes}, text_view(*texts), hash);
     }
 }
 
 static bool
-is_publishable(const struct imported *n)
+is_publishable(const struct imported *imported)
 {
-    return n->action == IMPORT_PUBLISH || (n->unnamed && !n->unsays);
+    return imported->action == IMPORT_PUBLISH || (imported->unnamed && !imported->unsays);
 }
 
 /* Fill *out with hashes of the report for comparison.  `meaning` covers only what a physician
  * acts on, so a changed department, for example, causes no repair. */
 static enum status
-describe(struct report_arena *arena, const struct imported *n, struct reading *out)
+describe(struct report_arena *arena, const struct imported *imported, struct reading *out)
 {
     static const uint8_t any_key[KEY_BYTES];
-    const Hr__Report *r = n->report;
-    uint8_t *shape = report_alloc(arena, 16 * (r->n_items + 1));
+    const Hr__Report *report = imported->report;
+    uint8_t *shape = report_alloc(arena, 16 * (report->n_items + 1));
     if (shape == NULL) {
         return STATUS_NO_MEMORY;
     }
     *out = (struct reading){
-        .sighting = sighting_of(n), .sensitive = r->held, .verdict = VERDICT_KEEP};
-    out->sighting.shape = (struct view){shape, sighting_shape(r, shape)};
-    identity_content(any_key, r, out->content);
+        .sighting = sighting_of(imported), .sensitive = report->held, .verdict = VERDICT_KEEP};
+    out->sighting.shape = (struct view){shape, sighting_shape(report, shape)};
+    identity_content(any_key, report, out->content);
     HASH_TEXTS(&out->patient, out->sighting.id);
-    HASH_TEXTS(&out->order, out->sighting.id, r->institution, r->sending_application,
-               r->report_id, r->examined_at);
+    HASH_TEXTS(&out->order, out->sighting.id, report->institution, report->sending_application,
+               report->report_id, report->examined_at);
     out->meaning = out->order;
-    out->routine_notes = r->routine_remarks;
-    HASH_TEXTS(&out->meaning, r->patient->name, r->patient->sex, r->findings, r->impression,
-               r->side, r->body_site, r->held ? "held" : "");
-    for (size_t i = 0; i < r->n_items; i++) {
-        const Hr__Item *item = r->items[i];
+    out->routine_notes = report->routine_remarks;
+    HASH_TEXTS(&out->meaning, report->patient->name, report->patient->sex, report->findings,
+               report->impression, report->side, report->body_site, report->held ? "held" : "");
+    for (size_t i = 0; i < report->n_items; i++) {
+        const Hr__Item *item = report->items[i];
         out->routine_notes += item->routine_remarks;
         out->routine_wordings += item->routine_wording;
-        const char *specimen = identity_specimen(&(struct result){r, item});
+        const char *specimen = identity_specimen(&(struct result){report, item});
         HASH_TEXTS(&out->meaning, item->code, item->local_code, item->name, item->value,
                    item->unit, item->reference, item->status, item->note, item->specimen_state,
                    item->n_flags > 0 ? item->flags[0] : "", item->critical ? "critical" : "",
@@ -184,45 +185,47 @@ describe(struct report_arena *arena, const struct imported *n, struct reading *o
 }
 
 static enum status
-collect(void *user, const struct imported *n)
+collect(void *user, const struct imported *imported)
 {
-    struct repair *r = user;
-    if (!is_publishable(n)) {
+    struct repair *repair = user;
+    if (!is_publishable(imported)) {
         return STATUS_OK;
     }
-    uint8_t *bytes =
-        report_alloc(r->arena, n->raw.count + hr__report__get_packed_size(n->report));
+    uint8_t *bytes = report_alloc(
+        repair->arena, imported->raw.count + hr__report__get_packed_size(imported->report));
     if (bytes == NULL) {
         return STATUS_NO_MEMORY;
     }
-    list_grow(&r->at, &r->room, r->count + 1, sizeof *r->at);
-    struct reading *old = &r->at[r->count++];
-    TRY(describe(r->arena, n, old));
-    old->file = report_text(r->arena, text_view(n->file));
-    old->raw = (struct view){memcpy(bytes, n->raw.bytes, n->raw.count), n->raw.count};
+    list_grow(&repair->at, &repair->room, repair->count + 1, sizeof *repair->at);
+    struct reading *old = &repair->at[repair->count++];
+    TRY(describe(repair->arena, imported, old));
+    old->file = report_text(repair->arena, text_view(imported->file));
+    old->raw = (struct view){memcpy(bytes, imported->raw.bytes, imported->raw.count),
+                             imported->raw.count};
     old->packed =
-        (struct view){bytes + n->raw.count, hr__report__pack(n->report, bytes + n->raw.count)};
-    old->since = r->since;
-    old->until = r->until;
+        (struct view){bytes + imported->raw.count,
+                      hr__report__pack(imported->report, bytes + imported->raw.count)};
+    old->since = repair->since;
+    old->until = repair->until;
     return STATUS_OK;
 }
 
 /* Is `now` another order of the same message than the one being repaired?  A message may hold
  * several orders, and no profile changes their identity. */
 static bool
-is_other_order(const struct repair *r, const struct reading *now)
+is_other_order(const struct repair *repair, const struct reading *now)
 {
-    return r->profile.at[0]->kind == PROFILE_MESSAGES &&
-           memcmp(&now->order, &r->current->order, sizeof now->order) != 0;
+    return repair->profile.at[0]->kind == PROFILE_MESSAGES &&
+           memcmp(&now->order, &repair->current->order, sizeof now->order) != 0;
 }
 
 static enum status
-compare(void *user, const struct imported *n)
+compare(void *user, const struct imported *imported)
 {
-    struct repair *r = user;
-    struct reading now, *old = r->current;
-    TRY(describe(r->arena, n, &now));
-    if (is_other_order(r, &now)) {
+    struct repair *repair = user;
+    struct reading now, *old = repair->current;
+    TRY(describe(repair->arena, imported, &now));
+    if (is_other_order(repair, &now)) {
         return STATUS_OK;
     }
     const bool fits = !sighting_drops_results(&old->sighting, &now.sighting) &&
@@ -233,11 +236,11 @@ compare(void *user, const struct imported *n)
     const bool is_repaired =
         old->is_foreign && memcmp(now.content, old->content, sizeof now.content) == 0;
     const bool lost_patient =
-        n->unnamed && memcmp(&now.patient, &old->patient, sizeof now.patient) != 0;
+        imported->unnamed && memcmp(&now.patient, &old->patient, sizeof now.patient) != 0;
     enum verdict verdict = fits ? VERDICT_CORRECT : VERDICT_REPLACE;
-    if (n->waits || is_repaired || (is_same && is_publishable(n))) {
+    if (imported->waits || is_repaired || (is_same && is_publishable(imported))) {
         verdict = VERDICT_KEEP;
-    } else if (!is_publishable(n) || lost_patient) {
+    } else if (!is_publishable(imported) || lost_patient) {
         verdict = VERDICT_WITHDRAW;
     }
     old->verdict = verdict > old->verdict ? verdict : old->verdict;
@@ -247,48 +250,50 @@ compare(void *user, const struct imported *n)
 /* Note rounded numbers, and keep a report published if its rows merely wait for the operator's
  * answer. */
 static enum status
-note_problem(void *user, const struct problem *p)
+note_problem(void *user, const struct problem *problem)
 {
-    struct repair *r = user;
-    r->has_rounded = r->has_rounded || strcmp(p->reason, spreadsheet_rounded()) == 0;
-    if (r->current != NULL && p->kind == PROBLEM_REFUSED && p->waits_for == IMPORT_WAIT_ROW) {
-        r->current->verdict = VERDICT_KEEP;
+    struct repair *repair = user;
+    repair->has_rounded =
+        repair->has_rounded || strcmp(problem->reason, spreadsheet_rounded()) == 0;
+    if (repair->current != NULL && problem->kind == PROBLEM_REFUSED &&
+        problem->waits_for == IMPORT_WAIT_ROW) {
+        repair->current->verdict = VERDICT_KEEP;
     }
     return STATUS_OK;
 }
 
 static enum status
-read_rows(struct repair *r, const char *file, struct view rows,
-          enum status (*each)(void *user, const struct imported *n))
+read_rows(struct repair *repair, const char *file, struct view rows,
+          enum status (*each)(void *user, const struct imported *imported))
 {
     struct import_counts counts;
-    return import_bytes(&r->options, file, rows,
-                        &(struct import_handler){r, each, note_problem, NULL}, &counts);
+    return import_bytes(&repair->options, file, rows,
+                        &(struct import_handler){repair, each, note_problem, NULL}, &counts);
 }
 
 static enum status
-skip(void *user, const struct imported *n)
+skip(void *user, const struct imported *imported)
 {
     (void)user;
-    (void)n;
+    (void)imported;
     return STATUS_OK;
 }
 
 /* Give a verdict to each old reading that is published.  Two earlier profiles may lead to the
  * same log entry, which is changed only once. */
 static enum status
-judge(struct repair *r, struct repair_counts *counts)
+judge(struct repair *repair, struct repair_counts *counts)
 {
     json_auto_t *leaves = json_object();
-    for (size_t from = 0; from < r->count; from += CALL_REPORTS) {
+    for (size_t from = 0; from < repair->count; from += CALL_REPORTS) {
         struct view reports[CALL_REPORTS];
         size_t count = 0;
-        for (; count < CALL_REPORTS && from + count < r->count; count++) {
-            reports[count] = r->at[from + count].packed;
+        for (; count < CALL_REPORTS && from + count < repair->count; count++) {
+            reports[count] = repair->at[from + count].packed;
         }
-        TRY(call(r->importer, reports, count));
-        const json_t *answer = json_array_get(r->importer->answers, 0);
-        json_object_update(r->sizes, json_object_get(answer, "sizes"));
+        TRY(call(repair->importer, reports, count));
+        const json_t *answer = json_array_get(repair->importer->answers, 0);
+        json_object_update(repair->sizes, json_object_get(answer, "sizes"));
         JSON_EACH (found, json_object_get(answer, "found")) {
             char leaf[24 + NETWORK_CHARS_MAX];
             snprintf(leaf, sizeof leaf, "%s/%lld", json_text(found, "network"),
@@ -296,13 +301,13 @@ judge(struct repair *r, struct repair_counts *counts)
             if (json_object_get(found, "leaf") == NULL || json_flag(leaves, leaf)) {
                 continue;
             }
-            struct reading *old = r->current = &r->at[from + found_at];
+            struct reading *old = repair->current = &repair->at[from + found_at];
             old->held = json_flag(found, "held") && !old->sensitive;
             const int64_t at = json_number(found, "leaf");
             old->is_foreign =
                 !json_has_text(found, "network") && (at < old->since || at >= old->until);
             old->verdict = VERDICT_WITHDRAW;
-            TRY(read_rows(r, old->file, old->raw, compare));
+            TRY(read_rows(repair, old->file, old->raw, compare));
             (void)json_set_flag(leaves, leaf, old->verdict != VERDICT_KEEP);
             counts->withdraws += old->verdict == VERDICT_WITHDRAW;
             counts->corrects +=
@@ -317,22 +322,23 @@ judge(struct repair *r, struct repair_counts *counts)
 /* ---- applying the repair ---- */
 
 static enum status
-publish(void *user, const struct imported *n)
+publish(void *user, const struct imported *imported)
 {
-    struct repair *r = user;
+    struct repair *repair = user;
     struct reading now;
-    TRY(describe(r->arena, n, &now));
-    n->report->held = n->report->held || r->current->held;
-    return is_publishable(n) && !is_other_order(r, &now) ? importer_report(r->importer, n)
-                                                         : STATUS_OK;
+    TRY(describe(repair->arena, imported, &now));
+    imported->report->held = imported->report->held || repair->current->held;
+    return is_publishable(imported) && !is_other_order(repair, &now)
+               ? importer_report(repair->importer, imported)
+               : STATUS_OK;
 }
 
 static enum status
-publish_from(struct repair *r, struct reading *readings, size_t count, enum verdict first)
+publish_from(struct repair *repair, struct reading *readings, size_t count, enum verdict first)
 {
-    for (r->current = readings; r->current < readings + count; r->current++) {
-        if (r->current->verdict >= first && r->current->verdict != VERDICT_KEEP) {
-            TRY(read_rows(r, r->current->file, r->current->raw, publish));
+    for (repair->current = readings; repair->current < readings + count; repair->current++) {
+        if (repair->current->verdict >= first && repair->current->verdict != VERDICT_KEEP) {
+            TRY(read_rows(repair, repair->current->file, repair->current->raw, publish));
         }
     }
     return STATUS_OK;
@@ -341,39 +347,40 @@ publish_from(struct repair *r, struct reading *readings, size_t count, enum verd
 /* Try a correction first, because it tells the users of a value what the value is now.  Then
  * withdraw whatever is still current of the old reading, and publish the new one. */
 static enum status
-replace(struct repair *r, struct reading *readings, size_t count, enum verdict first)
+replace(struct repair *repair, struct reading *readings, size_t count, enum verdict first)
 {
-    json_auto_t *meta = json_pack("{s:b,s:O}", "misread", true, "sizes", r->sizes);
-    TRY(publish_from(r, readings, count, VERDICT_CORRECT));
+    json_auto_t *meta = json_pack("{s:b,s:O}", "misread", true, "sizes", repair->sizes);
+    TRY(publish_from(repair, readings, count, VERDICT_CORRECT));
     for (size_t i = 0; i < count; i++) {
         if (readings[i].verdict >= first && readings[i].verdict != VERDICT_KEEP) {
-            TRY(importer_add_silent(r->importer, readings[i].packed, meta));
+            TRY(importer_add_silent(repair->importer, readings[i].packed, meta));
         }
     }
-    TRY(publish_from(r, readings, count, first));
-    return importer_flush(r->importer) ? STATUS_OK : STATUS_UNAVAILABLE;
+    TRY(publish_from(repair, readings, count, first));
+    return importer_flush(repair->importer) ? STATUS_OK : STATUS_UNAVAILABLE;
 }
 
 /* Apply the verdicts in batches.  The rows are marked as polled, because the right reading may
  * equal a version that was superseded before. */
 static enum status
-carry_out(struct repair *r, const struct repair_counts *counts, bool withdraws)
+carry_out(struct repair *repair, const struct repair_counts *counts, bool withdraws)
 {
-    struct importer *im = r->importer;
+    struct importer *im = repair->importer;
     const struct importer before = *im;
     enum status st = STATUS_OK;
     im->polled = im->repairs = true;
     im->told = outcome_ignore;
-    for (size_t from = 0, end = 0; from < r->count; from = end) {
+    for (size_t from = 0, end = 0; from < repair->count; from = end) {
         size_t changed = 0, bytes = 0;
-        for (; end < r->count && changed < TRANSACTION_REPORTS && bytes < TRANSACTION_BYTES;
+        for (;
+             end < repair->count && changed < TRANSACTION_REPORTS && bytes < TRANSACTION_BYTES;
              end++) {
-            if (r->at[end].verdict != VERDICT_KEEP) {
+            if (repair->at[end].verdict != VERDICT_KEEP) {
                 changed++;
-                bytes += r->at[end].packed.count + r->at[end].raw.count;
+                bytes += repair->at[end].packed.count + repair->at[end].raw.count;
             }
         }
-        THEN(st, replace(r, r->at + from, end - from,
+        THEN(st, replace(repair, repair->at + from, end - from,
                          withdraws ? VERDICT_WITHDRAW : VERDICT_REPLACE));
     }
     im->repairs = false;
@@ -388,53 +395,53 @@ carry_out(struct repair *r, const struct repair_counts *counts, bool withdraws)
 }
 
 bool
-repair_texts(struct importer *im, const struct import_options *options, const struct profile *p,
-             const struct repair_text *texts, size_t count, enum repair_mode mode,
-             struct repair_counts *out)
+repair_texts(struct importer *im, const struct import_options *options,
+             const struct profile *profile, const struct repair_text *texts, size_t count,
+             enum repair_mode mode, struct repair_counts *out)
 {
     *out = (struct repair_counts){0};
-    if (!is_recent(json_array_get(p->earlier, 0), options->now_s)) {
+    if (!is_recent(json_array_get(profile->earlier, 0), options->now_s)) {
         return true;
     }
     json_auto_t *sizes = json_object();
-    struct repair r = {.sizes = sizes,
-                       .importer = im,
-                       .options = *options,
-                       .arena = report_arena_new(ARENA_BYTES)};
-    r.options.profiles = &r.profile;
-    r.options.sender = p->name;
+    struct repair repair = {.sizes = sizes,
+                            .importer = im,
+                            .options = *options,
+                            .arena = report_arena_new(ARENA_BYTES)};
+    repair.options.profiles = &repair.profile;
+    repair.options.sender = profile->name;
     enum status st = importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE;
-    JSON_EACH (earlier, p->earlier) {
-        r.since = json_number(json_array_get(p->earlier, earlier_at + 1), "until");
-        r.until = json_number(earlier, "until");
-        THEN(st, profile_decode(json_object_get(earlier, "profile"), &r.profile.at[0]));
+    JSON_EACH (earlier, profile->earlier) {
+        repair.since = json_number(json_array_get(profile->earlier, earlier_at + 1), "until");
+        repair.until = json_number(earlier, "until");
+        THEN(st, profile_decode(json_object_get(earlier, "profile"), &repair.profile.at[0]));
         if (st == STATUS_OK) {
-            r.profile.count = 1;
-            r.profile.at[0]->own_numbers = p->own_numbers;
+            repair.profile.count = 1;
+            repair.profile.at[0]->own_numbers = profile->own_numbers;
         }
         for (size_t i = 0; i < count; i++) {
-            THEN(st, read_rows(&r, texts[i].file, texts[i].text, collect));
+            THEN(st, read_rows(&repair, texts[i].file, texts[i].text, collect));
         }
-        profiles_free(&r.profile);
+        profiles_free(&repair.profile);
     }
-    r.profile = (struct profiles){{profile_copy(p)}, 1};
-    THEN(st, r.profile.at[0] == NULL ? STATUS_NO_MEMORY : STATUS_OK);
+    repair.profile = (struct profiles){{profile_copy(profile)}, 1};
+    THEN(st, repair.profile.at[0] == NULL ? STATUS_NO_MEMORY : STATUS_OK);
     if (st == STATUS_OK) {
-        profile_close_columns(r.profile.at[0]);
+        profile_close_columns(repair.profile.at[0]);
         /* Taken alone, an ID number that ends in 000 looks rounded by a spreadsheet.  So judge
          * rounding from the whole tables. */
-        r.has_rounded = false;
-        for (size_t i = 0; p->kind == PROFILE_TABLE && i < count; i++) {
-            THEN(st, read_rows(&r, texts[i].file, texts[i].text, skip));
+        repair.has_rounded = false;
+        for (size_t i = 0; profile->kind == PROFILE_TABLE && i < count; i++) {
+            THEN(st, read_rows(&repair, texts[i].file, texts[i].text, skip));
         }
-        r.options.unrounded = !r.has_rounded;
-        THEN(st, judge(&r, out));
+        repair.options.unrounded = !repair.has_rounded;
+        THEN(st, judge(&repair, out));
     }
     if (mode != REPAIR_PREVIEW) {
-        THEN(st, carry_out(&r, out, mode == REPAIR_CONFIRMED || !out->are_many));
+        THEN(st, carry_out(&repair, out, mode == REPAIR_CONFIRMED || !out->are_many));
     }
-    profiles_free(&r.profile);
-    report_arena_free(r.arena);
-    free(r.at);
+    profiles_free(&repair.profile);
+    report_arena_free(repair.arena);
+    free(repair.at);
     return succeeded(im, st);
 }

@@ -33,10 +33,10 @@ struct repair_text {
     const char *file;
     struct view text;
 };
-/* Replace the reports in `texts` that earlier versions of profile `p` misread, up to 1,000 in
- * one transaction. */
+/* Replace the reports in `texts` that earlier versions of profile `profile` misread, up to
+ * 1,000 in one transaction. */
 MUST_USE bool repair_texts(struct importer *im, const struct import_options *options,
-                           const struct profile *p, const struct repair_text *texts,
+                           const struct profile *profile, const struct repair_text *texts,
                            size_t count, enum repair_mode mode, struct repair_counts *out);
 
 #endif

@@ -21,11 +21,11 @@ struct review_cache {
 /* Load the cached review list, which has the rows of all members, and update it from about
  * `reports_max` unread reports.  Return false after printing an error.  Call review_close in
  * either case. */
-MUST_USE bool review_open(struct review_cache *c, struct cli *cli, size_t reports_max);
-void review_close(struct review_cache *c);
+MUST_USE bool review_open(struct review_cache *cache, struct cli *cli, size_t reports_max);
+void review_close(struct review_cache *cache);
 
 /* May the member for which the command runs see and change this row? */
-bool review_is_own(const struct review_cache *c, const struct review_line *row);
+bool review_is_own(const struct review_cache *cache, const struct review_line *row);
 
 /* Read all new reports, as the daemon's worker does.  Returns the exit code. */
 int review_update(struct cli *cli);

@@ -29,14 +29,14 @@ struct plan {
 
 /* An item is written as its name, its code, or both. */
 static const struct catalog_item *
-item_named(const struct codemap *m, struct view text)
+item_named(const struct codemap *codemap, struct view text)
 {
     struct view name = {text.bytes, span_through_last(text, ' ')};
     const struct catalog_item *item =
-        catalog_by_code(codemap_catalog(m), view_from(text, name.count));
+        catalog_by_code(codemap_catalog(codemap), view_from(text, name.count));
     name = text_trim(name);
     if (item == NULL) {
-        return suggest_named(codemap_names(m), text, 0);
+        return suggest_named(codemap_names(codemap), text, 0);
     }
     return name.count == 0 || text_is(name, item->name) || text_is(name, item->name_en) ? item
                                                                                         : NULL;
@@ -45,20 +45,21 @@ item_named(const struct codemap *m, struct view text)
 /* Parse a list of items in the format of review_label.  Return their codes, or NULL if a part
  * names no item. */
 static const char *
-read_items(struct review_cache *c, struct view rest)
+read_items(struct review_cache *cache, struct view rest)
 {
-    char *codes = report_text(c->list.arena, text_view(""));
+    char *codes = report_text(cache->list.arena, text_view(""));
     while (rest.count > 0) {
-        const size_t n = span_before_any(rest, ";|；");
-        const struct view typed = text_trim((struct view){rest.bytes, n});
+        const size_t length = span_before_any(rest, ";|；");
+        const struct view typed = text_trim((struct view){rest.bytes, length});
         const struct view part = text_is_any(typed, "无|none|－|—") ? text_view("-") : typed;
-        const struct catalog_item *item = item_named(c->catalog, part);
+        const struct catalog_item *item = item_named(cache->catalog, part);
         if (item == NULL && part.count > 0 && !text_is_any(part, "-|?")) {
             return NULL;
         }
-        char *code = report_text(c->list.arena, item == NULL ? part : text_view(item->code));
-        codes = part.count == 0 ? codes : report_join(c->list.arena, codes, " ", code);
-        rest = view_from(rest, n + text_begins_any(view_from(rest, n), ";|；"));
+        char *code =
+            report_text(cache->list.arena, item == NULL ? part : text_view(item->code));
+        codes = part.count == 0 ? codes : report_join(cache->list.arena, codes, " ", code);
+        rest = view_from(rest, length + text_begins_any(view_from(rest, length), ";|；"));
     }
     return codes;
 }
@@ -66,12 +67,12 @@ read_items(struct review_cache *c, struct view rest)
 /* Plan a code map row that gives `row` these items.  Return NULL, or the reason why that is
  * impossible. */
 static const char *
-plan_change(struct plan *p, struct review_line *row, const char *items)
+plan_change(struct plan *plan, struct review_line *row, const char *items)
 {
     const bool is_order = review_says(row, REVIEW_KIND, "order"),
                has_several = strchr(items, ' ') != NULL;
     const struct catalog_item *first =
-        catalog_by_code(codemap_catalog(p->cache.catalog),
+        catalog_by_code(codemap_catalog(plan->cache.catalog),
                         (struct view){(const uint8_t *)items, strcspn(items, " ")});
     if (strchr(items, '?') != NULL ||
         (has_several && text_has_any(text_view(items), "- | -"))) {
@@ -84,28 +85,28 @@ plan_change(struct plan *p, struct review_line *row, const char *items)
         (has_several && !is_order && !is_imaging)) {
         return _("a test takes one laboratory item, and an examination takes imaging items");
     }
-    char *meaning = report_text(p->cache.list.arena, text_view(items));
+    char *meaning = report_text(plan->cache.list.arena, text_view(items));
     for (char *at = meaning; is_order && (at = strchr(at, ' ')) != NULL;) {
         *at = ',';
     }
-    p->changed[p->changes] = row;
-    const char **cells = p->cells + CODEMAP_CELLS * p->changes++;
+    plan->changed[plan->changes] = row;
+    const char **cells = plan->cells + CODEMAP_CELLS * plan->changes++;
     memcpy(cells, row->cell + REVIEW_RULE, CODEMAP_CELLS * sizeof *cells);
     cells[3] = meaning;
-    json_set_flag(p->changed_codes, cells[2], true);
+    json_set_flag(plan->changed_codes, cells[2], true);
     return NULL;
 }
 
 /* Return why a decision cannot take effect, or NULL. */
 static const char *
-plan_decision(struct plan *p, const json_t *decision)
+plan_decision(struct plan *plan, const json_t *decision)
 {
     enum { UP_TO_ITEMS = 1 + REVIEW_ID_DIGITS + REVIEW_HASH_DIGITS };
     char id[REVIEW_ID_DIGITS + 1], now[REVIEW_KEY_CHARS], typed[REVIEW_KEY_CHARS];
     const char *key = json_text(decision, "key");
     snprintf(id, sizeof id, "%s", key[0] == '\0' ? "" : key + 1);
-    struct review_line *row = review_find(&p->cache.list, id);
-    if (row == NULL || !review_is_own(&p->cache, row)) {
+    struct review_line *row = review_find(&plan->cache.list, id);
+    if (row == NULL || !review_is_own(&plan->cache, row)) {
         return _("the list has no such row");
     }
     const bool is_torn = json_has_text(decision, "name") &&
@@ -115,7 +116,7 @@ plan_decision(struct plan *p, const json_t *decision)
     if (is_torn) {
         return _("its key belongs to another row; sort whole rows only");
     }
-    const char *items = read_items(&p->cache, text_view(json_text(decision, "items")));
+    const char *items = read_items(&plan->cache, text_view(json_text(decision, "items")));
     if (items == NULL) {
         return _("the catalog has no item of this name");
     }
@@ -141,11 +142,11 @@ plan_decision(struct plan *p, const json_t *decision)
         (row->cell[REVIEW_NAME][0] == '\0' || strchr(row->cell[REVIEW_ITEMS], '?') != NULL)) {
         return _("a row without a name or an item cannot be confirmed");
     }
-    const char *refusal = is_changed ? plan_change(p, row, items) : NULL;
+    const char *refusal = is_changed ? plan_change(plan, row, items) : NULL;
     if (refusal == NULL) {
         row->wanted = is_changed ? items : row->cell[REVIEW_ITEMS];
-        p->confirms_refused |= row->cell[REVIEW_REFUSED][0] != '\0';
-        p->decided++;
+        plan->confirms_refused |= row->cell[REVIEW_REFUSED][0] != '\0';
+        plan->decided++;
     }
     return refusal;
 }
@@ -153,11 +154,11 @@ plan_decision(struct plan *p, const json_t *decision)
 /* Print how the new code map changes a row's items.  Cancel its confirmation unless it gets the
  * wanted items. */
 static void
-tell_change(struct plan *p, const struct import_options *o, struct review_line *row)
+tell_change(struct plan *plan, const struct import_options *options, struct review_line *row)
 {
     struct review_line after = *row;
     after.cell[REVIEW_ITEMS] = row->wanted != NULL ? row->wanted : row->cell[REVIEW_ITEMS];
-    review_explain_row(&p->cache.list, o, &after);
+    review_explain_row(&plan->cache.list, options, &after);
     const bool is_wanted =
         row->wanted != NULL && review_says(&after, REVIEW_ITEMS, row->wanted);
     if (review_says(row, REVIEW_ITEMS, after.cell[REVIEW_ITEMS]) &&
@@ -173,10 +174,10 @@ tell_change(struct plan *p, const struct import_options *o, struct review_line *
         remark = _(
             "Its name, specimen or another row gives it these items, so it stays unconfirmed.");
     }
-    char *from = review_label(&p->cache, row->cell[REVIEW_ITEMS]),
-         *to = review_label(&p->cache, after.cell[REVIEW_ITEMS]);
-    fprintf(p->told.out, "%s %s: %s → %s  %s\n", row->cell[REVIEW_CODE], row->cell[REVIEW_NAME],
-            from, to, remark);
+    char *from = review_label(&plan->cache, row->cell[REVIEW_ITEMS]),
+         *to = review_label(&plan->cache, after.cell[REVIEW_ITEMS]);
+    fprintf(plan->told.out, "%s %s: %s → %s  %s\n", row->cell[REVIEW_CODE],
+            row->cell[REVIEW_NAME], from, to, remark);
     row->wanted = remark[0] == '\0' ? row->wanted : NULL;
     free(from);
     free(to);
@@ -186,37 +187,37 @@ tell_change(struct plan *p, const struct import_options *o, struct review_line *
  * whether any was dropped.  The repair would let such results keep the old item if their name
  * supports it. */
 static bool
-refuse_contradicted(struct plan *p, const struct import_options *o)
+refuse_contradicted(struct plan *plan, const struct import_options *options)
 {
-    const size_t tried = p->changes;
-    p->changes = 0;
+    const size_t tried = plan->changes;
+    plan->changes = 0;
     for (size_t i = 0; i < tried; i++) {
-        struct review_line *row = p->changed[i], after = *row;
-        review_explain_row(&p->cache.list, o, &after);
+        struct review_line *row = plan->changed[i], after = *row;
+        review_explain_row(&plan->cache.list, options, &after);
         if (after.cell[REVIEW_REFUSED][0] == '\0') {
-            memmove(p->cells + CODEMAP_CELLS * p->changes, p->cells + CODEMAP_CELLS * i,
-                    CODEMAP_CELLS * sizeof *p->cells);
-            p->changed[p->changes++] = row;
+            memmove(plan->cells + CODEMAP_CELLS * plan->changes,
+                    plan->cells + CODEMAP_CELLS * i, CODEMAP_CELLS * sizeof *plan->cells);
+            plan->changed[plan->changes++] = row;
             continue;
         }
-        cli_print(&p->told,
+        cli_print(&plan->told,
                   "%s %s is left as it is: %s. If the present item is wrong, enter - to take "
                   "it away.\n",
                   row->cell[REVIEW_CODE], row->cell[REVIEW_NAME],
                   _(after.cell[REVIEW_REFUSED]));
         row->wanted = NULL;
-        p->refusals++;
+        plan->refusals++;
     }
-    return p->changes < tried;
+    return plan->changes < tried;
 }
 
 /* Try the planned rows in a copy of the code map and print their effects, since one may affect
  * several review rows.  If some changes are dropped, the caller must call this again for the
  * rest. */
 static bool
-tell_changes(struct plan *p)
+tell_changes(struct plan *plan)
 {
-    struct cli host = *p->cache.cli;
+    struct cli host = *plan->cache.cli;
     struct ingest in;
     struct codemap_error error = {0};
     char *csv = NULL;
@@ -225,7 +226,8 @@ tell_changes(struct plan *p)
     struct codemap *map =
         ingest_begin(&in, &host, INGEST_REQUEST) ? codemap_load(&host, NULL, 0) : NULL;
     enum status st = map == NULL ? STATUS_UNAVAILABLE : STATUS_OK;
-    THEN(st, codemap_with_rows(text_view(""), p->cells, p->changes, &csv, &count, &error));
+    THEN(st,
+         codemap_with_rows(text_view(""), plan->cells, plan->changes, &csv, &count, &error));
     THEN(st, codemap_add(map, (struct view){(const uint8_t *)csv, count}, &error));
     if (st == STATUS_OK) {
         codemap_set_members(map, json_deep_copy(codemap_members(in.options.map)));
@@ -234,56 +236,56 @@ tell_changes(struct plan *p)
         (void)cli_error(&host, CLI_TROUBLE, "%s",
                         error.reason[0] != '\0' ? error.reason : status_text(st));
     }
-    const bool is_final = st == STATUS_OK && !refuse_contradicted(p, &in.options);
-    for (size_t i = 0; is_final && i < p->cache.list.count; i++) {
-        struct review_line *row = p->cache.list.rows[i];
-        if (review_is_own(&p->cache, row) &&
-            json_flag(p->changed_codes, row->cell[REVIEW_RULE + 2])) {
-            tell_change(p, &in.options, row);
+    const bool is_final = st == STATUS_OK && !refuse_contradicted(plan, &in.options);
+    for (size_t i = 0; is_final && i < plan->cache.list.count; i++) {
+        struct review_line *row = plan->cache.list.rows[i];
+        if (review_is_own(&plan->cache, row) &&
+            json_flag(plan->changed_codes, row->cell[REVIEW_RULE + 2])) {
+            tell_change(plan, &in.options, row);
         }
     }
     free(csv);
     codemap_free(map);
     ingest_end(&in);
-    p->cache.cli->said = host.said;
+    plan->cache.cli->said = host.said;
     return st == STATUS_OK;
 }
 
 static bool
-make_plan(struct plan *p, json_t *decisions)
+make_plan(struct plan *plan, json_t *decisions)
 {
     json_auto_t *all = json_copy(decisions);
     json_array_clear(decisions);
     JSON_EACH (decision, all) {
         const char *refusal = json_has_text(decision, "fault") ? json_text(decision, "fault")
-                                                               : plan_decision(p, decision);
+                                                               : plan_decision(plan, decision);
         if (refusal != NULL) {
             char title[300];
             text_show(text_trim(text_view(json_text(decision, "title"))), title, sizeof title);
-            cli_print(&p->told, "%s is left as it is: %s\n", title, refusal);
-            p->refusals++;
-        } else if (p->decided > json_array_size(decisions)) {
+            cli_print(&plan->told, "%s is left as it is: %s\n", title, refusal);
+            plan->refusals++;
+        } else if (plan->decided > json_array_size(decisions)) {
             json_array_append(decisions, json_array_get(all, decision_at));
         }
     }
-    for (size_t tried = 0; p->changes > 0 && p->changes != tried;) {
-        tried = p->changes;
-        if (!tell_changes(p)) {
+    for (size_t tried = 0; plan->changes > 0 && plan->changes != tried;) {
+        tried = plan->changes;
+        if (!tell_changes(plan)) {
             return false;
         }
     }
-    for (size_t i = 0; i < p->cache.list.count; i++) {
-        p->confirmations += p->cache.list.rows[i]->wanted != NULL;
+    for (size_t i = 0; i < plan->cache.list.count; i++) {
+        plan->confirmations += plan->cache.list.rows[i]->wanted != NULL;
     }
-    cli_print(&p->told, "Rows to change: %zu. Rows to confirm: %zu.\n", p->changes,
-              p->confirmations);
+    cli_print(&plan->told, "Rows to change: %zu. Rows to confirm: %zu.\n", plan->changes,
+              plan->confirmations);
     return true;
 }
 
 static int
-write_confirmations(struct plan *p, const char *person)
+write_confirmations(struct plan *plan, const char *person)
 {
-    struct cli *cli = p->cache.cli;
+    struct cli *cli = plan->cache.cli;
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS], at[24];
     uint8_t *old = NULL;
     size_t count = 0;
@@ -295,12 +297,12 @@ write_confirmations(struct plan *p, const char *person)
     json_auto_t *by = actor_name(cli, person);
     struct page all = {.bytes = (char *)old, .size = count, .capacity = count};
     snprintf(at, sizeof at, "%lld", (long long)time(NULL));
-    for (size_t i = 0; i < p->cache.list.count; i++) {
-        struct review_line *row = p->cache.list.rows[i];
+    for (size_t i = 0; i < plan->cache.list.count; i++) {
+        struct review_line *row = plan->cache.list.rows[i];
         if (row->wanted != NULL) {
             row->cell[REVIEW_SEEN] = row->wanted;
-            review_set(&p->cache.list, row, REVIEW_BY, json_string_value(by));
-            review_set(&p->cache.list, row, REVIEW_AT, at);
+            review_set(&plan->cache.list, row, REVIEW_BY, json_string_value(by));
+            review_set(&plan->cache.list, row, REVIEW_AT, at);
             review_put_confirmation(row, &all);
         }
     }
@@ -319,44 +321,45 @@ review_decide(struct cli *cli, json_t *decisions, const char *person, enum revie
     if (lock < 0) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    struct plan p = {
-        .cells = xcalloc(CODEMAP_CELLS * json_array_size(decisions) + 1, sizeof *p.cells),
+    struct plan plan = {
+        .cells = xcalloc(CODEMAP_CELLS * json_array_size(decisions) + 1, sizeof *plan.cells),
         .changed = xcalloc(json_array_size(decisions) + 1, sizeof(struct review_line *)),
         .changed_codes = json_object(),
         .told = *cli};
-    p.told.out = cli->json ? cli->err : cli->out;
+    plan.told.out = cli->json ? cli->err : cli->out;
     int code =
-        review_open(&p.cache, cli, 0) && make_plan(&p, decisions) ? CLI_YES : CLI_TROUBLE;
-    const bool has_effect = code == CLI_YES && p.changes + p.confirmations > 0;
+        review_open(&plan.cache, cli, 0) && make_plan(&plan, decisions) ? CLI_YES : CLI_TROUBLE;
+    const bool has_effect = code == CLI_YES && plan.changes + plan.confirmations > 0;
     const bool applies =
-        has_effect && (mode == REVIEW_APPLY || (mode == REVIEW_CONFIRM && p.changes == 0));
+        has_effect && (mode == REVIEW_APPLY || (mode == REVIEW_CONFIRM && plan.changes == 0));
     *is_pending = has_effect && !applies;
-    if (*is_pending && p.changes > 0) {
-        cli_print(&p.told,
+    if (*is_pending && plan.changes > 0) {
+        cli_print(&plan.told,
                   "The published reports of the changed tests and examinations will be "
                   "corrected, and each hospital that has used one gets a notice.\n");
     }
-    if (applies && p.changes > 0) {
-        code = map_add_checked(cli, p.cells, p.changes, false);
+    if (applies && plan.changes > 0) {
+        code = map_add_checked(cli, plan.cells, plan.changes, false);
     }
-    const bool repairs = applies && (p.changes > 0 || p.confirms_refused) && code == CLI_YES;
-    if (applies && p.confirmations > 0 && code == CLI_YES) {
-        code = write_confirmations(&p, person);
+    const bool repairs =
+        applies && (plan.changes > 0 || plan.confirms_refused) && code == CLI_YES;
+    if (applies && plan.confirmations > 0 && code == CLI_YES) {
+        code = write_confirmations(&plan, person);
     }
     (void)close(lock);
-    review_close(&p.cache);
-    json_decref(p.changed_codes);
-    free(p.cells);
-    free(p.changed);
+    review_close(&plan.cache);
+    json_decref(plan.changed_codes);
+    free(plan.cells);
+    free(plan.changed);
     if (applies && code == CLI_YES) {
-        cli_print(&p.told, "These decisions are saved.\n");
+        cli_print(&plan.told, "These decisions are saved.\n");
     }
     if (cli->json && code == CLI_YES) {
-        cli_answer_new(cli, json_pack("{s:i,s:i,s:i,s:b}", "changes", (int)p.changes,
-                                      "confirmations", (int)p.confirmations, "refused",
-                                      (int)p.refusals, "saved", applies));
+        cli_answer_new(cli, json_pack("{s:i,s:i,s:i,s:b}", "changes", (int)plan.changes,
+                                      "confirmations", (int)plan.confirmations, "refused",
+                                      (int)plan.refusals, "saved", applies));
     }
     const int repaired = repairs ? import_apply_map(cli) : CLI_YES;
     code = repaired > code ? repaired : code;
-    return code == CLI_YES && p.refusals > 0 ? CLI_NO : code;
+    return code == CLI_YES && plan.refusals > 0 ? CLI_NO : code;
 }

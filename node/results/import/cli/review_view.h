@@ -16,6 +16,6 @@ void review_key(const struct review_line *row, const char *items, char key[REVIE
 
 /* Write the name and code of each item, as "钾 LAB.K; 钠 LAB.NA".  The caller frees the text.
  */
-NEW_MEMORY char *review_label(const struct review_cache *c, const char *items);
+NEW_MEMORY char *review_label(const struct review_cache *cache, const char *items);
 
 #endif

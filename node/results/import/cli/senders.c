@@ -8,29 +8,29 @@ enum { LINE_CHARS = 300 };
 /* Return the slot of this address.  For a new address, return the slot that has been silent
  * longest. */
 static struct sender *
-find(struct senders *s, const char *from)
+find(struct senders *senders, const char *from)
 {
-    struct sender *out = &s->all[0];
+    struct sender *out = &senders->all[0];
     for (size_t i = 0; i < SENDERS_MAX; i++) {
-        if (strcmp(s->all[i].from, from) == 0) {
-            return &s->all[i];
+        if (strcmp(senders->all[i].from, from) == 0) {
+            return &senders->all[i];
         }
-        out = s->all[i].last_s < out->last_s ? &s->all[i] : out;
+        out = senders->all[i].last_s < out->last_s ? &senders->all[i] : out;
     }
     return out;
 }
 
 void
-senders_note(struct senders *s, const char *from, const char *where, int64_t now_s)
+senders_note(struct senders *senders, const char *from, const char *where, int64_t now_s)
 {
     char line[LINE_CHARS];
-    struct sender *one = find(s, from);
+    struct sender *one = find(senders, from);
     const bool is_new = strcmp(one->from, from) != 0;
     if (is_new) {
         *one = (struct sender){.hour_s = now_s};
         snprintf(one->from, sizeof one->from, "%s", from);
         snprintf(line, sizeof line, _("%s sends results"), from);
-        s->say(LOG_LEVEL_INFO, line);
+        senders->say(LOG_LEVEL_INFO, line);
     }
     one->last_s = now_s;
     one->taken += where == NULL;
@@ -42,16 +42,16 @@ senders_note(struct senders *s, const char *from, const char *where, int64_t now
                      : _("%s: a message was refused for its %s; huren quarantine "
                          "list says why"),
                  from, where);
-        s->say(LOG_LEVEL_WARNING, line);
+        senders->say(LOG_LEVEL_WARNING, line);
     }
 }
 
 void
-senders_turn(struct senders *s, int64_t now_s)
+senders_turn(struct senders *senders, int64_t now_s)
 {
     char line[LINE_CHARS];
     for (size_t i = 0; i < SENDERS_MAX; i++) {
-        struct sender *one = &s->all[i];
+        struct sender *one = &senders->all[i];
         if (one->from[0] == '\0' || now_s - one->hour_s < SENDERS_HOUR_S) {
             continue;
         }
@@ -66,6 +66,6 @@ senders_turn(struct senders *s, int64_t now_s)
             /* Free the slot, so that the sender's next message is logged as a first one. */
             *one = (struct sender){.from = ""};
         }
-        s->say(LOG_LEVEL_INFO, line);
+        senders->say(LOG_LEVEL_INFO, line);
     }
 }

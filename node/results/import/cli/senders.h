@@ -22,10 +22,10 @@ struct senders {
 
 /* Count a message from the address `from`.  `where` is NULL if it was accepted.  Otherwise it
  * names the refused field, such as "OBX-5", or is "" if that is unknown. */
-void senders_note(struct senders *s, const char *from, const char *where, int64_t now_s);
+void senders_note(struct senders *senders, const char *from, const char *where, int64_t now_s);
 
 /* Log the counts of each sender whose hour has ended, or that it sent nothing.  Call this
  * often. */
-void senders_turn(struct senders *s, int64_t now_s);
+void senders_turn(struct senders *senders, int64_t now_s);
 
 #endif

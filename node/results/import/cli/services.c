@@ -9,24 +9,24 @@
 #include "node/results/import/profile.h"
 
 bool
-import_read_upload(struct cli *cli, const struct import_options *o, const char *name,
+import_read_upload(struct cli *cli, const struct import_options *options, const char *name,
                    struct view file, const struct import_handler *reader)
 {
     struct import im = {.cli = cli, .reader = reader};
-    return import_from_memory(&im, o, name, file) == CLI_YES;
+    return import_from_memory(&im, options, name, file) == CLI_YES;
 }
 
 const char *
-import_clinic_source(const struct import_options *o)
+import_clinic_source(const struct import_options *options)
 {
     const char *name = NULL;
     size_t count = 0;
-    for (size_t i = 0; i < o->profiles->count; i++) {
-        const struct profile *p = o->profiles->at[i];
-        const char *owner = p->constants[FIELD_INSTITUTION];
-        if (p->kind != PROFILE_DATABASE && owner != NULL &&
-            strcmp(owner, o->institution) == 0) {
-            name = p->name;
+    for (size_t i = 0; i < options->profiles->count; i++) {
+        const struct profile *profile = options->profiles->at[i];
+        const char *owner = profile->constants[FIELD_INSTITUTION];
+        if (profile->kind != PROFILE_DATABASE && owner != NULL &&
+            strcmp(owner, options->institution) == 0) {
+            name = profile->name;
             count++;
         }
     }

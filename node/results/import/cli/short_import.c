@@ -3,12 +3,14 @@
 #include "node/results/import/cli/importer_state.h"
 
 static const char *
-verdict_of(const struct importer_counts *c, int exit_code, bool has_warnings)
+verdict_of(const struct importer_counts *counts, int exit_code, bool has_warnings)
 {
-    const bool has_changed =
-        c->published + c->corrected + c->withdrawn + c->refilled + c->merged + c->noted > 0;
+    const bool has_changed = counts->published + counts->corrected + counts->withdrawn +
+                                 counts->refilled + counts->merged + counts->noted >
+                             0;
     const bool is_done =
-        exit_code == CLI_YES && c->queued + c->waiting + c->barred + c->quarantined == 0;
+        exit_code == CLI_YES &&
+        counts->queued + counts->waiting + counts->barred + counts->quarantined == 0;
     if (is_done && has_warnings) {
         return has_changed ? _("imported; please read the notes below")
                            : _("there was nothing new to publish; please read the notes below");
@@ -22,16 +24,16 @@ verdict_of(const struct importer_counts *c, int exit_code, bool has_warnings)
 }
 
 static void
-put_count(struct page *p, unsigned count, const char *what)
+put_count(struct page *page, unsigned count, const char *what)
 {
     if (count > 0) {
-        page_put(p, "%7u %s\n", count, what);
+        page_put(page, "%7u %s\n", count, what);
     }
 }
 
 int
-short_import_execute(struct import *im, const struct import_options *o, bool retry, int argc,
-                     char **argv)
+short_import_execute(struct import *im, const struct import_options *options, bool retry,
+                     int argc, char **argv)
 {
     assert(im->importer != NULL);
     struct cli *cli = im->cli;
@@ -41,25 +43,25 @@ short_import_execute(struct import *im, const struct import_options *o, bool ret
     cli->out = short_form_stream(&lines);
     cli->err = short_form_stream(&errors);
     im->importer->is_short = true;
-    const int exit_code = import_execute(im, o, retry, argc, argv);
+    const int exit_code = import_execute(im, options, retry, argc, argv);
     (void)fclose(cli->out);
     (void)fclose(cli->err);
     cli->out = out;
     cli->err = err;
 
-    const struct importer_counts *c = &im->importer->counts;
+    const struct importer_counts *counts = &im->importer->counts;
     page_put_foreign(&verdict, argc == 2 ? argv[1] : "huren import");
-    page_put(&verdict, "%s%s\n", _(": "), verdict_of(c, exit_code, errors.size > 0));
-    put_count(&verdict, c->published, _("published"));
-    put_count(&verdict, c->corrected, _("corrected"));
-    put_count(&verdict, c->withdrawn, _("withdrawn"));
-    put_count(&verdict, c->repeats, _("unchanged, nothing to do"));
-    put_count(&verdict, c->kept_out + c->barred, _("not published"));
-    put_count(&verdict, c->quarantined, _("waiting in quarantine: huren quarantine list"));
-    if (c->corrected + c->withdrawn > 0) {
+    page_put(&verdict, "%s%s\n", _(": "), verdict_of(counts, exit_code, errors.size > 0));
+    put_count(&verdict, counts->published, _("published"));
+    put_count(&verdict, counts->corrected, _("corrected"));
+    put_count(&verdict, counts->withdrawn, _("withdrawn"));
+    put_count(&verdict, counts->repeats, _("unchanged, nothing to do"));
+    put_count(&verdict, counts->kept_out + counts->barred, _("not published"));
+    put_count(&verdict, counts->quarantined, _("waiting in quarantine: huren quarantine list"));
+    if (counts->corrected + counts->withdrawn > 0) {
         page_put(&verdict, "%s\n",
                  _("See whether anybody must be told by telephone: huren todo"));
-    } else if (c->published > 0 && exit_code == CLI_YES) {
+    } else if (counts->published > 0 && exit_code == CLI_YES) {
         page_put(&verdict, "%s\n",
                  _("See what a physician gets: huren lookup --patient ID_NUMBER --all"));
     }

@@ -8,7 +8,7 @@
 #include "node/results/import/cli/import_state.h"
 
 /* Run import_execute, which must have an importer, and print its short form. */
-int short_import_execute(struct import *im, const struct import_options *o, bool retry,
+int short_import_execute(struct import *im, const struct import_options *options, bool retry,
                          int argc, char **argv);
 
 #endif

@@ -19,129 +19,130 @@ struct tally_line {
 /* Return the profile of `sender` if its reports are tallied, or NULL.  The HTTP process uses
  * the static cache only under its lock. */
 static const struct profile *
-counted_source(struct tally *t, struct view sender)
+counted_source(struct tally *tally, struct view sender)
 {
     static struct profiles all;
     static struct file_seen seen;
-    if (!t->has_looked) {
+    if (!tally->has_looked) {
         char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
-        t->has_looked = true;
-        snprintf(path, sizeof path, "%s/" PROFILES_FILE, t->home);
+        tally->has_looked = true;
+        snprintf(path, sizeof path, "%s/" PROFILES_FILE, tally->home);
         if (file_changed(path, &seen)) {
             profiles_free(&all);
             /* Ignore errors: the import itself reports a broken profiles file. */
-            (void)!profiles_read(t->home, &all, error);
+            (void)!profiles_read(tally->home, &all, error);
         }
     }
-    const struct profile *p = profiles_find(&all, sender);
-    if (p == NULL || p->kind == PROFILE_DATABASE) {
+    const struct profile *profile = profiles_find(&all, sender);
+    if (profile == NULL || profile->kind == PROFILE_DATABASE) {
         return NULL;
     }
-    return t->member[0] == '\0' || profile_has_field(p, FIELD_INSTITUTION) ? p : NULL;
+    return tally->member[0] == '\0' || profile_has_field(profile, FIELD_INSTITUTION) ? profile
+                                                                                     : NULL;
 }
 
 struct source_names
 tally_names(const char *sender, struct view raw)
 {
     struct source_names names = {0};
-    struct hl7_delimiters d;
+    struct hl7_delimiters delimiters;
     struct hl7_cursor cursor;
     struct hl7_segment header;
     const char *why;
     if (sender != NULL) {
         names.at[names.count++] = text_view(sender);
     }
-    if (!text_begins(raw, "MSH") || hl7_read_delimiters(raw, &d, &why) != STATUS_OK) {
+    if (!text_begins(raw, "MSH") || hl7_read_delimiters(raw, &delimiters, &why) != STATUS_OK) {
         return names;
     }
-    hl7_begin(&cursor, raw, &d);
+    hl7_begin(&cursor, raw, &delimiters);
     if (hl7_next_segment(&cursor, &header)) {
-        names.at[names.count++] = hl7_value(&d, &header, 3, 1);
-        names.at[names.count++] = hl7_value(&d, &header, 4, 1);
+        names.at[names.count++] = hl7_value(&delimiters, &header, 3, 1);
+        names.at[names.count++] = hl7_value(&delimiters, &header, 4, 1);
     }
     return names;
 }
 
 static const struct profile *
-source_of(struct tally *t, const char *sender, struct view raw)
+source_of(struct tally *tally, const char *sender, struct view raw)
 {
     const struct source_names names = tally_names(sender, raw);
-    const struct profile *p = NULL;
-    for (size_t i = 0; p == NULL && i < names.count; i++) {
-        p = counted_source(t, names.at[i]);
+    const struct profile *profile = NULL;
+    for (size_t i = 0; profile == NULL && i < names.count; i++) {
+        profile = counted_source(tally, names.at[i]);
     }
-    return p;
+    return profile;
 }
 
 static size_t
-add_line(struct tally *t, const struct profile *source, struct sighting s)
+add_line(struct tally *tally, const struct profile *source, struct sighting sighting)
 {
-    list_grow(&t->lines, &t->room, t->count + 1, sizeof *t->lines);
-    struct tally_line *line = &t->lines[t->count];
+    list_grow(&tally->lines, &tally->room, tally->count + 1, sizeof *tally->lines);
+    struct tally_line *line = &tally->lines[tally->count];
     snprintf(line->source, sizeof line->source, "%s", source->name);
     line->remarked = NULL;
-    line->sighting = sighting_encode(&s, true, &line->bytes);
-    return ++t->count;
+    line->sighting = sighting_encode(&sighting, true, &line->bytes);
+    return ++tally->count;
 }
 
 size_t
-tally_report(struct tally *t, const char *sender, const struct imported *n)
+tally_report(struct tally *tally, const char *sender, const struct imported *imported)
 {
-    const struct profile *source =
-        source_of(t, sender != NULL ? sender : n->report->sending_application, n->raw);
-    if (source == NULL || n->again != 0 || n->action == IMPORT_MERGE ||
-        n->action == IMPORT_PATIENT) {
+    const struct profile *source = source_of(
+        tally, sender != NULL ? sender : imported->report->sending_application, imported->raw);
+    if (source == NULL || imported->again != 0 || imported->action == IMPORT_MERGE ||
+        imported->action == IMPORT_PATIENT) {
         return 0;
     }
-    struct sighting s = sighting_of(n);
-    const size_t number = add_line(t, source, s);
-    t->lines[number - 1].remarked = json_incref(n->remarked);
-    return s.counted.fate == FATE_IN_TRANSIT ? number : 0;
+    struct sighting sighting = sighting_of(imported);
+    const size_t number = add_line(tally, source, sighting);
+    tally->lines[number - 1].remarked = json_incref(imported->remarked);
+    return sighting.counted.fate == FATE_IN_TRANSIT ? number : 0;
 }
 
 void
-tally_outcome(struct tally *t, size_t number, enum report_fate fate)
+tally_outcome(struct tally *tally, size_t number, enum report_fate fate)
 {
     if (number > 0) {
-        assert(number <= t->count);
-        t->lines[number - 1].sighting[0] = (uint8_t)fate;
+        assert(number <= tally->count);
+        tally->lines[number - 1].sighting[0] = (uint8_t)fate;
     }
 }
 
 void
-tally_problem(struct tally *t, const char *sender, const struct problem *p)
+tally_problem(struct tally *tally, const char *sender, const struct problem *problem)
 {
     const struct profile *source =
-        p->kind == PROBLEM_REFUSED ? source_of(t, sender, p->raw) : NULL;
+        problem->kind == PROBLEM_REFUSED ? source_of(tally, sender, problem->raw) : NULL;
     if (source != NULL) {
         uint8_t hash[crypto_generichash_BYTES_MIN];
         char number[2 * sizeof hash + 1];
-        crypto_generichash(hash, sizeof hash, p->raw.bytes, p->raw.count, NULL, 0);
+        crypto_generichash(hash, sizeof hash, problem->raw.bytes, problem->raw.count, NULL, 0);
         sodium_bin2hex(number, sizeof number, hash, sizeof hash);
-        (void)add_line(t, source, sighting_of_problem(p, number));
+        (void)add_line(tally, source, sighting_of_problem(problem, number));
     }
 }
 
 void
-tally_forget(struct tally *t, const char *sender, struct view raw)
+tally_forget(struct tally *tally, const char *sender, struct view raw)
 {
     /* Report the record as a part of a multi-part message, because such parts are not
      * counted. */
-    tally_problem(t, sender,
+    tally_problem(tally, sender,
                   &(struct problem){.reason = "", .raw = raw, .waits_for = IMPORT_WAIT_REST});
 }
 
 void
-tally_send(struct tally *t, struct caller *caller, const char *network)
+tally_send(struct tally *tally, struct caller *caller, const char *network)
 {
     struct view blobs[CALL_LINES];
-    for (size_t i = 0, used = 0; caller != NULL && i < t->count; i++) {
-        const struct tally_line *line = &t->lines[i];
+    for (size_t i = 0, used = 0; caller != NULL && i < tally->count; i++) {
+        const struct tally_line *line = &tally->lines[i];
         blobs[used++] = (struct view){line->sighting, line->bytes};
         if (i == 0 || line->remarked != line[-1].remarked) {
-            profiles_ask_columns(t->home, line->source, line->remarked);
+            profiles_ask_columns(tally->home, line->source, line->remarked);
         }
-        if (used == CALL_LINES || i + 1 == t->count ||
+        if (used == CALL_LINES || i + 1 == tally->count ||
             strcmp(line->source, line[1].source) != 0) {
             json_auto_t *args =
                 json_pack("{s:s,s:s*}", "source", line->source, "network", network);
@@ -154,10 +155,10 @@ tally_send(struct tally *t, struct caller *caller, const char *network)
             used = 0;
         }
     }
-    for (size_t i = 0; i < t->count; i++) {
-        free(t->lines[i].sighting);
-        json_decref(t->lines[i].remarked);
+    for (size_t i = 0; i < tally->count; i++) {
+        free(tally->lines[i].sighting);
+        json_decref(tally->lines[i].remarked);
     }
-    free(t->lines);
-    *t = (struct tally){.home = t->home, .member = t->member};
+    free(tally->lines);
+    *tally = (struct tally){.home = tally->home, .member = tally->member};
 }

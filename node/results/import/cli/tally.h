@@ -25,15 +25,15 @@ struct source_names tally_names(const char *sender, struct view raw);
 
 /* Count a report.  Return a handle for tally_outcome, which is valid until tally_send, or 0 if
  * no outcome is needed. */
-size_t tally_report(struct tally *t, const char *sender, const struct imported *n);
-void tally_outcome(struct tally *t, size_t number, enum report_fate fate);
+size_t tally_report(struct tally *tally, const char *sender, const struct imported *imported);
+void tally_outcome(struct tally *tally, size_t number, enum report_fate fate);
 
 /* tally_problem counts a refused record. tally_forget undoes that once the record yields
  * reports.  If `sender` is NULL or has no profile, the message's header names the source. */
-void tally_problem(struct tally *t, const char *sender, const struct problem *p);
-void tally_forget(struct tally *t, const char *sender, struct view raw);
+void tally_problem(struct tally *tally, const char *sender, const struct problem *problem);
+void tally_forget(struct tally *tally, const char *sender, struct view raw);
 
 /* Send the counts, unless `caller` is NULL, and empty the tally. */
-void tally_send(struct tally *t, struct caller *caller, const char *network);
+void tally_send(struct tally *tally, struct caller *caller, const char *network);
 
 #endif

@@ -162,23 +162,24 @@ order_of(const struct ordered_book *book, const char *const cells[COLUMNS], json
 
 /* Fill `cells`, and return what is wrong with them, or NULL. */
 static const char *
-read_cells(const struct sheet *s, const struct columns *c, size_t row,
+read_cells(const struct sheet *sheet, const struct columns *columns, size_t row,
            const char *cells[COLUMNS])
 {
     for (size_t k = 0; k < COLUMNS; k++) {
-        cells[k] = columns_cell(s, c, row, k);
+        cells[k] = columns_cell(sheet, columns, row, k);
         if (strlen(cells[k]) > CELL_BYTES_MAX) {
             return _("a cell is longer than 3,000 bytes");
         }
     }
-    if (c->at[NAME] == SIZE_MAX) {
+    if (columns->at[NAME] == SIZE_MAX) {
         cells[NAME] = cells[ITEM_NAME];
     }
-    const bool items_are_members = c->at[NAME] != SIZE_MAX && c->at[ITEM_NAME] != SIZE_MAX;
-    if (items_are_members && c->at[MEMBERS] == SIZE_MAX) {
+    const bool items_are_members =
+        columns->at[NAME] != SIZE_MAX && columns->at[ITEM_NAME] != SIZE_MAX;
+    if (items_are_members && columns->at[MEMBERS] == SIZE_MAX) {
         cells[MEMBERS] = cells[ITEM_NAME];
     }
-    if (!items_are_members && c->at[CODE] == SIZE_MAX) {
+    if (!items_are_members && columns->at[CODE] == SIZE_MAX) {
         cells[CODE] = cells[ITEM_CODE];
     }
     const struct view code = text_view(cells[CODE]);
@@ -186,31 +187,31 @@ read_cells(const struct sheet *s, const struct columns *c, size_t row,
 }
 
 static bool
-read_rows(const struct ordered_book *book, const struct sheet *s, const char *file,
+read_rows(const struct ordered_book *book, const struct sheet *sheet, const char *file,
           json_t *orders, char error[DICTIONARY_ERROR_CHARS])
 {
-    struct columns c;
+    struct columns columns;
     char missing[COLUMNS_SAID_CHARS];
-    if (!columns_find(s, &wanted, &c, missing)) {
+    if (!columns_find(sheet, &wanted, &columns, missing)) {
         snprintf(error, DICTIONARY_ERROR_CHARS,
                  _("%.200s has no column of order names; head it 医嘱名称 or name"), file);
         return false;
     }
-    if (columns_beside(s, &c, error, DICTIONARY_ERROR_CHARS)) {
+    if (columns_beside(sheet, &columns, error, DICTIONARY_ERROR_CHARS)) {
         return false;
     }
     json_auto_t *by_key = json_object();
     json_t *order = NULL;
-    for (size_t row = c.begin; row < s->row_count; row++) {
-        const char *cells[COLUMNS], *fault = read_cells(s, &c, row, cells);
+    for (size_t row = columns.begin; row < sheet->row_count; row++) {
+        const char *cells[COLUMNS], *fault = read_cells(sheet, &columns, row, cells);
         const bool continues =
             fault == NULL && cells[NAME][0] == '\0' && cells[MEMBERS][0] != '\0';
-        if (!continues && columns_next(s, &c, row) != row) {
+        if (!continues && columns_next(sheet, &columns, row) != row) {
             continue;
         }
         if (fault != NULL) {
-            snprintf(error, DICTIONARY_ERROR_CHARS, "%.200s:%u: %s", file, s->rows[row].line,
-                     fault);
+            snprintf(error, DICTIONARY_ERROR_CHARS, "%.200s:%u: %s", file,
+                     sheet->rows[row].line, fault);
             return false;
         }
         if (!continues) {
@@ -228,22 +229,22 @@ json_t *
 dictionary_read(const struct ordered_book *book, struct view table, const char *file,
                 char error[DICTIONARY_ERROR_CHARS])
 {
-    struct sheet s;
+    struct sheet sheet;
     json_auto_t *orders = json_array();
-    bool good = sheet_read(table, file, &s, error, DICTIONARY_ERROR_CHARS) == STATUS_OK;
-    if (good && s.row_count > DICTIONARY_ROWS_MAX) {
+    bool good = sheet_read(table, file, &sheet, error, DICTIONARY_ERROR_CHARS) == STATUS_OK;
+    if (good && sheet.row_count > DICTIONARY_ROWS_MAX) {
         snprintf(error, DICTIONARY_ERROR_CHARS,
                  _("%.200s has more than %d rows; leave out the drugs and supplies"), file,
                  DICTIONARY_ROWS_MAX);
         good = false;
     }
-    good = good && read_rows(book, &s, file, orders, error);
+    good = good && read_rows(book, &sheet, file, orders, error);
     if (good && json_array_size(orders) == 0) {
         snprintf(error, DICTIONARY_ERROR_CHARS, _("%.200s has no orders below its headings"),
                  file);
         good = false;
     }
-    sheet_free(&s);
+    sheet_free(&sheet);
     return good ? json_incref(orders) : NULL;
 }
 
@@ -252,15 +253,15 @@ dictionary_read(const struct ordered_book *book, struct view table, const char *
 static json_t *
 members_text(json_t *members)
 {
-    struct page p = {0};
+    struct page page = {0};
     const char *item;
     json_t *unused;
     json_object_foreach(members, item, unused)
     {
-        page_put(&p, "%s%s", p.size == 0 ? "" : "、", item);
+        page_put(&page, "%s%s", page.size == 0 ? "" : "、", item);
     }
-    json_t *text = json_stringn(p.bytes, p.size);
-    free(p.bytes);
+    json_t *text = json_stringn(page.bytes, page.size);
+    free(page.bytes);
     return text;
 }
 
@@ -387,12 +388,12 @@ add_question(const struct ordered_book *book, const json_t *order, const char *u
 static int
 compare_questions(const void *a, const void *b)
 {
-    const json_t *x = *(json_t *const *)a, *y = *(json_t *const *)b;
-    const char *by = json_number(x, "uses") != json_number(y, "uses") ? "uses" : "orders";
-    if (json_number(x, by) != json_number(y, by)) {
-        return json_number(x, by) > json_number(y, by) ? -1 : 1;
+    const json_t *one = *(json_t *const *)a, *other = *(json_t *const *)b;
+    const char *by = json_number(one, "uses") != json_number(other, "uses") ? "uses" : "orders";
+    if (json_number(one, by) != json_number(other, by)) {
+        return json_number(one, by) > json_number(other, by) ? -1 : 1;
     }
-    return json_number(x, "place") < json_number(y, "place") ? -1 : 1;
+    return json_number(one, "place") < json_number(other, "place") ? -1 : 1;
 }
 
 static json_t *

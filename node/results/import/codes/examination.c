@@ -14,9 +14,9 @@ overlap(uint16_t a, uint16_t b)
 }
 
 static uint64_t
-technique_of(const struct examination *e)
+technique_of(const struct examination *examination)
 {
-    return e->traits & examination_techniques();
+    return examination->traits & examination_techniques();
 }
 
 /* ---- modalities ---- */
@@ -46,137 +46,145 @@ suggests_x_rays(uint32_t modalities)
 static void
 settle_modality(struct parsed *all, size_t at, uint32_t of_source)
 {
-    struct examination *e = &all->at[at];
-    const bool is_x_ray = suggests_x_rays(e->modalities);
-    if ((e->modalities & of_source) == 0) {
-        e->modalities |= of_source;
-        e->doubtful = true;
+    struct examination *examination = &all->at[at];
+    const bool is_x_ray = suggests_x_rays(examination->modalities);
+    if ((examination->modalities & of_source) == 0) {
+        examination->modalities |= of_source;
+        examination->doubtful = true;
         return;
     }
-    e->modalities &= of_source;
-    if (e->doubtful || examination_is_one_modality(e->modalities)) {
+    examination->modalities &= of_source;
+    if (examination->doubtful || examination_is_one_modality(examination->modalities)) {
         return;
     }
     /* as in 头颅CT+颅骨, where the skull is scanned by CT too */
-    const bool is_bone_in_ct = e->modalities == (MODALITY_DR | MODALITY_CT) &&
+    const bool is_bone_in_ct = examination->modalities == (MODALITY_DR | MODALITY_CT) &&
                                neighbour_modality(all, at) == MODALITY_CT;
     if (is_x_ray && !is_bone_in_ct) {
-        e->modalities = MODALITY_DR;
-    } else if ((e->modalities & neighbour_modality(all, at)) != 0) {
-        e->modalities = neighbour_modality(all, at);
+        examination->modalities = MODALITY_DR;
+    } else if ((examination->modalities & neighbour_modality(all, at)) != 0) {
+        examination->modalities = neighbour_modality(all, at);
     }
 }
 
 /* ---- sets ---- */
 
-/* Merge `e` into `kept` and return true, if the two describe the same examination. */
+/* Merge `examination` into `kept` and return true, if the two describe the same examination. */
 static bool
-absorb(struct examination *kept, const struct examination *e)
+absorb(struct examination *kept, const struct examination *examination)
 {
     const uint64_t defining =
         examination_techniques() | (words_traits(ROLE_VARIANT) & ~(uint64_t)TRAIT_CONTRAST);
-    if (kept->modalities != e->modalities || kept->region != e->region ||
-        kept->doubtful != e->doubtful || ((kept->traits ^ e->traits) & defining) != 0) {
+    if (kept->modalities != examination->modalities || kept->region != examination->region ||
+        kept->doubtful != examination->doubtful ||
+        ((kept->traits ^ examination->traits) & defining) != 0) {
         return false;
     }
-    const uint64_t only_new = e->traits & ~kept->traits & ~(uint64_t)TRAIT_PLAIN;
-    const uint64_t only_kept = kept->traits & ~e->traits & ~(uint64_t)TRAIT_PLAIN;
-    if (kept->sides != e->sides && (only_new != 0 || (only_kept != 0 && e->sides != 0)) &&
+    const uint64_t only_new = examination->traits & ~kept->traits & ~(uint64_t)TRAIT_PLAIN;
+    const uint64_t only_kept = kept->traits & ~examination->traits & ~(uint64_t)TRAIT_PLAIN;
+    if (kept->sides != examination->sides &&
+        (only_new != 0 || (only_kept != 0 && examination->sides != 0)) &&
         (only_kept != 0 || kept->sides != 0)) {
         return false;
     }
-    kept->traits |= e->traits;
-    kept->sides |= e->sides;
+    kept->traits |= examination->traits;
+    kept->sides |= examination->sides;
     return true;
 }
 
 static void
-add(struct examinations *out, struct examination e)
+add(struct examinations *out, struct examination examination)
 {
     for (size_t i = 0; i < out->count; i++) {
-        if (absorb(&out->at[i], &e)) {
+        if (absorb(&out->at[i], &examination)) {
             return;
         }
     }
     if (out->count == EXAMINATIONS_READ_MAX) {
         out->count--;
-        e = (struct examination){.modalities = EXAMINATION_ANY_MODALITY, .doubtful = true};
+        examination =
+            (struct examination){.modalities = EXAMINATION_ANY_MODALITY, .doubtful = true};
     }
-    out->at[out->count++] = e;
+    out->at[out->count++] = examination;
 }
 
 /* Normalize the traits of an examination for its modality, and add it to `out`. */
 static void
-add_settled(struct examinations *out, struct examination e)
+add_settled(struct examinations *out, struct examination examination)
 {
     const uint64_t contrast = TRAIT_PLAIN | TRAIT_CONTRAST | TRAIT_OPACIFIED;
-    if ((e.modalities & (MODALITY_CT | MODALITY_MR)) == e.modalities && technique_of(&e) != 0) {
+    if ((examination.modalities & (MODALITY_CT | MODALITY_MR)) == examination.modalities &&
+        technique_of(&examination) != 0) {
         /* 冠脉CT (coronary CT) is an angiography, but the plain scan 冠脉CT平扫 is not. */
-        e.doubtful |= (e.traits & TRAITS_VASCULAR) != 0 && (e.traits & contrast) == TRAIT_PLAIN;
-        e.traits &= ~(uint64_t)TRAIT_OPACIFIED;
-        e.traits &= e.modalities == MODALITY_CT ? ~contrast : UINT64_MAX;
+        examination.doubtful |= (examination.traits & TRAITS_VASCULAR) != 0 &&
+                                (examination.traits & contrast) == TRAIT_PLAIN;
+        examination.traits &= ~(uint64_t)TRAIT_OPACIFIED;
+        examination.traits &= examination.modalities == MODALITY_CT ? ~contrast : UINT64_MAX;
     }
-    const bool is_lump =
-        e.modalities == MODALITY_US && (e.traits & (TRAIT_MASS | TRAIT_NODES)) != 0;
-    if (is_lump && e.region == REGION_NONE) {
-        e.region = REGION_SURFACE;
+    const bool is_lump = examination.modalities == MODALITY_US &&
+                         (examination.traits & (TRAIT_MASS | TRAIT_NODES)) != 0;
+    if (is_lump && examination.region == REGION_NONE) {
+        examination.region = REGION_SURFACE;
     }
-    if ((e.traits & TRAIT_VESSELS) != 0) {
-        e.traits ^= TRAIT_VESSELS | TRAIT_ARTERIES;
-        if (e.modalities == MODALITY_US) {
-            add(out, e);
-            e.traits ^= TRAIT_ARTERIES | TRAIT_VEINS;
+    if ((examination.traits & TRAIT_VESSELS) != 0) {
+        examination.traits ^= TRAIT_VESSELS | TRAIT_ARTERIES;
+        if (examination.modalities == MODALITY_US) {
+            add(out, examination);
+            examination.traits ^= TRAIT_ARTERIES | TRAIT_VEINS;
         }
     }
-    add(out, e);
+    add(out, examination);
 }
 
 /* Add a clause that has no region, such as a surcharge for contrast.  It can inherit a region
  * only if the name has exactly one in its modality. */
 static void
-add_orphan(struct examinations *out, struct examination e)
+add_orphan(struct examinations *out, struct examination examination)
 {
     const struct examination *only = NULL;
     bool has_several = false;
     for (size_t i = 0; i < out->count; i++) {
         const struct examination *other = &out->at[i];
-        if ((other->modalities & e.modalities) == 0 || other->region == REGION_NONE) {
+        if ((other->modalities & examination.modalities) == 0 || other->region == REGION_NONE) {
             continue;
         }
         has_several |=
             only != NULL && (only->region != other->region || only->sides != other->sides);
         only = only == NULL || technique_of(other) == 0 ? other : only;
     }
-    if (only != NULL && (e.traits & ~words_traits(ROLE_DETAIL)) == 0) {
+    if (only != NULL && (examination.traits & ~words_traits(ROLE_DETAIL)) == 0) {
         return;
     }
-    const bool may_be_elsewhere = (e.traits & words_traits(ROLE_TECHNIQUE)) != 0;
+    const bool may_be_elsewhere = (examination.traits & words_traits(ROLE_TECHNIQUE)) != 0;
     if (only != NULL && !has_several && (!may_be_elsewhere || only->region == REGION_HEAD)) {
-        const uint64_t own = e.traits;
-        e = *only;
-        e.traits = (own & examination_techniques()) != 0 ? own : own | only->traits;
+        const uint64_t own = examination.traits;
+        examination = *only;
+        examination.traits = (own & examination_techniques()) != 0 ? own : own | only->traits;
     }
-    add_settled(out, e);
+    add_settled(out, examination);
 }
 
-/* Apply to `e` the words that reach across the whole name: fetus, low dose and duration.  An
- * organ named beside a fetus is doubtful, because it may be the mother's. */
+/* Apply to `examination` the words that reach across the whole name: fetus, low dose and
+ * duration.  An organ named beside a fetus is doubtful, because it may be the mother's. */
 static void
-qualify(const struct parsed *all, uint32_t hours, struct examination *e)
+qualify(const struct parsed *all, uint32_t hours, struct examination *examination)
 {
     for (const struct examination *other = all->at; other < all->at + all->count; other++) {
-        if ((other->modalities & e->modalities) == 0) {
+        if ((other->modalities & examination->modalities) == 0) {
             continue;
         }
-        e->is_fetal |= region_is_within(other->region, REGION_FETUS);
-        if (e->region != REGION_NONE && overlap(other->region, e->region)) {
-            e->traits |= other->traits & TRAIT_LOW_DOSE;
+        examination->is_fetal |= region_is_within(other->region, REGION_FETUS);
+        if (examination->region != REGION_NONE && overlap(other->region, examination->region)) {
+            examination->traits |= other->traits & TRAIT_LOW_DOSE;
         }
     }
-    e->doubtful |= e->is_fetal && !overlap(e->region, REGION_FETUS);
-    const bool is_recording = e->modalities == MODALITY_ECG || e->modalities == MODALITY_EEG;
-    if (is_recording && hours >= 12 && (e->traits & words_traits(ROLE_VARIANT)) == 0) {
-        e->traits |= TRAIT_AMBULATORY;
+    examination->doubtful |=
+        examination->is_fetal && !overlap(examination->region, REGION_FETUS);
+    const bool is_recording =
+        examination->modalities == MODALITY_ECG || examination->modalities == MODALITY_EEG;
+    if (is_recording && hours >= 12 &&
+        (examination->traits & words_traits(ROLE_VARIANT)) == 0) {
+        examination->traits |= TRAIT_AMBULATORY;
     }
 }
 
@@ -262,9 +270,11 @@ take_sides(struct examinations *out, uint8_t sides)
         sides = out->at[i].region == out->at[0].region ? sides : 0;
     }
     for (size_t i = 0; sides != 0 && i < out->count; i++) {
-        struct examination *e = &out->at[i];
-        e->doubtful |= e->sides != 0 && (e->sides & sides) == 0;
-        e->sides = e->sides == 0 || e->doubtful ? e->sides | sides : e->sides;
+        struct examination *examination = &out->at[i];
+        examination->doubtful |= examination->sides != 0 && (examination->sides & sides) == 0;
+        examination->sides = examination->sides == 0 || examination->doubtful
+                                 ? examination->sides | sides
+                                 : examination->sides;
     }
 }
 
@@ -394,47 +404,51 @@ examinations_could_be(const struct examinations *done, const struct examinations
 }
 
 bool
-examination_belongs(const struct examination *e, const struct examinations *item)
+examination_belongs(const struct examination *examination, const struct examinations *item)
 {
     bool belongs = false;
     for (const struct examination *of = item->at; of < item->at + item->count; of++) {
         const bool is_other_side =
-            e->sides != 0 && of->sides != 0 && (e->sides & of->sides) == 0;
+            examination->sides != 0 && of->sides != 0 && (examination->sides & of->sides) == 0;
         const bool has_region =
-            e->region == of->region ||
-            (region_role(e->region) == ROLE_AREA && region_is_within(of->region, e->region)) ||
-            (region_is_open(of->region) && region_is_within(e->region, of->region));
-        belongs |= has_region && (e->modalities & of->modalities) != 0 && !is_other_side;
+            examination->region == of->region ||
+            (region_role(examination->region) == ROLE_AREA &&
+             region_is_within(of->region, examination->region)) ||
+            (region_is_open(of->region) && region_is_within(examination->region, of->region));
+        belongs |=
+            has_region && (examination->modalities & of->modalities) != 0 && !is_other_side;
     }
-    return belongs && !e->doubtful && e->region != REGION_NONE;
+    return belongs && !examination->doubtful && examination->region != REGION_NONE;
 }
 
 struct examination
 examinations_part(const struct examinations *all, const struct examinations *item)
 {
     struct examination part = {0};
-    for (const struct examination *e = all->at; e < all->at + all->count; e++) {
-        if (examination_belongs(e, item)) {
-            part.region = e->region;
-            part.sides |= e->sides;
-            part.traits |= e->traits & words_traits(ROLE_VIEW);
+    for (const struct examination *examination = all->at; examination < all->at + all->count;
+         examination++) {
+        if (examination_belongs(examination, item)) {
+            part.region = examination->region;
+            part.sides |= examination->sides;
+            part.traits |= examination->traits & words_traits(ROLE_VIEW);
         }
     }
     return part;
 }
 
 static bool
-is_plain_ultrasound(const struct examination *e, const char *organs)
+is_plain_ultrasound(const struct examination *examination, const char *organs)
 {
-    return e->modalities == MODALITY_US && !e->doubtful && e->region != REGION_NONE &&
-           (e->traits & ~words_traits(ROLE_DETAIL)) == 0 &&
-           text_is_any(region_name(e->region), organs);
+    return examination->modalities == MODALITY_US && !examination->doubtful &&
+           examination->region != REGION_NONE &&
+           (examination->traits & ~words_traits(ROLE_DETAIL)) == 0 &&
+           text_is_any(region_name(examination->region), organs);
 }
 
 bool
-examination_comes_along(const struct examination *e, const struct examination *beside)
+examination_comes_along(const struct examination *examination, const struct examination *beside)
 {
-    return is_plain_ultrasound(e, "脾|胰") && is_plain_ultrasound(beside, "肝|胆");
+    return is_plain_ultrasound(examination, "脾|胰") && is_plain_ultrasound(beside, "肝|胆");
 }
 
 bool
@@ -456,8 +470,10 @@ modality_prefix(const char *order)
                                                           [MODALITY_MR] = "MR.",
                                                           [MODALITY_US] = "US."};
     const struct examinations reading = examinations_named(order);
-    const struct examination *e = reading.at;
-    const bool is_bare = reading.count == 1 && !e->doubtful && e->region == REGION_NONE &&
-                         (e->traits & ~(uint64_t)(TRAIT_PLAIN | TRAIT_CONTRAST)) == 0;
-    return is_bare && e->modalities <= MODALITY_US ? prefixes[e->modalities] : NULL;
+    const struct examination *examination = reading.at;
+    const bool is_bare = reading.count == 1 && !examination->doubtful &&
+                         examination->region == REGION_NONE &&
+                         (examination->traits & ~(uint64_t)(TRAIT_PLAIN | TRAIT_CONTRAST)) == 0;
+    return is_bare && examination->modalities <= MODALITY_US ? prefixes[examination->modalities]
+                                                             : NULL;
 }

@@ -82,17 +82,19 @@ bool examinations_could_be(const struct examinations *done, const struct examina
 
 /* Return whether an examination was understood, and fits a part of the item in region, modality
  * and side. */
-bool examination_belongs(const struct examination *e, const struct examinations *item);
+bool examination_belongs(const struct examination *examination,
+                         const struct examinations *item);
 
 /* Return the sides and the views that a reading states for the regions of an item.  The result
  * has no region if the reading does not name them. */
 struct examination examinations_part(const struct examinations *all,
                                      const struct examinations *item);
 
-/* Return whether `e` is an ultrasound of the spleen or pancreas, which have no catalog items,
- * and `beside` one of the liver or gallbladder.  A report then satisfies the order only if it
- * shows `e` too. */
-bool examination_comes_along(const struct examination *e, const struct examination *beside);
+/* Return whether `examination` is an ultrasound of the spleen or pancreas, which have no
+ * catalog items, and `beside` one of the liver or gallbladder.  A report then satisfies the
+ * order only if it shows `examination` too. */
+bool examination_comes_along(const struct examination *examination,
+                             const struct examination *beside);
 
 /* Return whether a reading names any modality or region. */
 bool examinations_say_something(const struct examinations *reading);

@@ -14,10 +14,10 @@ struct item_reading {
 };
 
 static bool
-is_definite(const struct examination *e)
+is_definite(const struct examination *examination)
 {
-    return !e->doubtful && e->region != REGION_NONE &&
-           examination_is_one_modality(e->modalities);
+    return !examination->doubtful && examination->region != REGION_NONE &&
+           examination_is_one_modality(examination->modalities);
 }
 
 static void
@@ -73,25 +73,28 @@ stands_for(const struct examination *part, uint16_t region)
 /* Return how closely a part of an item describes an examination, or 0 if it does not.  The item
  * may leave out views and details, but it states nothing that the examination lacks. */
 static unsigned
-closeness(const struct examination *part, const struct examination *e)
+closeness(const struct examination *part, const struct examination *examination)
 {
-    if (!stands_for(part, e->region) || part->modalities != e->modalities || !is_definite(e)) {
+    if (!stands_for(part, examination->region) || part->modalities != examination->modalities ||
+        !is_definite(examination)) {
         return 0;
     }
     uint64_t defining = examination_techniques() | words_traits(ROLE_VARIANT);
-    if (e->modalities == MODALITY_MR && (e->traits & examination_techniques()) != 0) {
+    if (examination->modalities == MODALITY_MR &&
+        (examination->traits & examination_techniques()) != 0) {
         defining &= ~(uint64_t)TRAIT_CONTRAST;
     }
     const uint64_t stated = part->traits & ~(uint64_t)TRAIT_PLAIN;
-    const bool side_fits =
-        part->sides == e->sides || e->sides == SUBJECT_BOTH || part->sides == 0;
-    if (!side_fits || (stated & ~e->traits) != 0 || (e->traits & defining & ~stated) != 0) {
+    const bool side_fits = part->sides == examination->sides ||
+                           examination->sides == SUBJECT_BOTH || part->sides == 0;
+    if (!side_fits || (stated & ~examination->traits) != 0 ||
+        (examination->traits & defining & ~stated) != 0) {
         return 0;
     }
     if (region_is_open(part->region)) {
         return 1;
     }
-    unsigned score = 100U + (part->sides == e->sides) + (part->sides != 0);
+    unsigned score = 100U + (part->sides == examination->sides) + (part->sides != 0);
     for (uint64_t rest = stated; rest != 0; rest &= rest - 1) {
         score += 4;
     }
@@ -108,7 +111,7 @@ struct coverage {
  * item of all limbs covers only examination `at`, because another limb may have its own. */
 static unsigned
 cover(const struct item_reading *one, const struct examinations *reading, size_t at,
-      struct coverage *c)
+      struct coverage *coverage)
 {
     unsigned total = 0;
     bool is_new = false;
@@ -123,8 +126,8 @@ cover(const struct item_reading *one, const struct examinations *reading, size_t
                 const bool is_other =
                     part->sides == (side == 0 ? SUBJECT_RIGHT : SUBJECT_LEFT) &&
                     reading->at[i].sides == SUBJECT_BOTH;
-                is_new |= !is_other && (views & ~c->of[i][side]) != 0;
-                c->of[i][side] |= is_other ? 0 : views;
+                is_new |= !is_other && (views & ~coverage->of[i][side]) != 0;
+                coverage->of[i][side] |= is_other ? 0 : views;
             }
         }
         if (best == 0) {
@@ -137,22 +140,24 @@ cover(const struct item_reading *one, const struct examinations *reading, size_t
 
 /* A sequence such as DWI needs no item of its own if the scan of its region has one. */
 static bool
-is_sequence_of_scan(const struct examinations *reading, size_t at, const struct coverage *c)
+is_sequence_of_scan(const struct examinations *reading, size_t at,
+                    const struct coverage *coverage)
 {
-    const struct examination *e = &reading->at[at];
+    const struct examination *examination = &reading->at[at];
     bool has_scan = false;
     for (size_t i = 0; i < reading->count; i++) {
-        has_scan |= c->of[i][0] != 0 && reading->at[i].region == e->region &&
-                    reading->at[i].modalities == e->modalities &&
+        has_scan |= coverage->of[i][0] != 0 && reading->at[i].region == examination->region &&
+                    reading->at[i].modalities == examination->modalities &&
                     (reading->at[i].traits & examination_techniques()) == 0;
     }
-    return has_scan && !e->doubtful && (e->traits & words_traits(ROLE_SEQUENCE)) != 0;
+    return has_scan && !examination->doubtful &&
+           (examination->traits & words_traits(ROLE_SEQUENCE)) != 0;
 }
 
 /* Return the best item that covers more of this examination, or NULL. */
 static const struct item_reading *
 best_item(const struct examination_index *index, const struct examinations *reading, size_t at,
-          const struct coverage *c)
+          const struct coverage *coverage)
 {
     const struct item_reading *best = NULL;
     unsigned best_score = 0;
@@ -162,7 +167,7 @@ best_item(const struct examination_index *index, const struct examinations *read
             has_region |= stands_for(&one->parts[i], reading->at[at].region);
         }
         if (has_region) {
-            struct coverage trial = *c;
+            struct coverage trial = *coverage;
             const unsigned score = cover(one, reading, at, &trial);
             best = score > best_score ? one : best;
             best_score = score > best_score ? score : best_score;
@@ -172,17 +177,18 @@ best_item(const struct examination_index *index, const struct examinations *read
 }
 
 static bool
-is_wider(const struct item_reading *one, const struct examination *e)
+is_wider(const struct item_reading *one, const struct examination *examination)
 {
     const bool has_side = one->item->side_open || one->parts->sides != 0;
-    return one->item->site_open || (!has_side && e->sides != 0 && e->sides != SUBJECT_BOTH);
+    return one->item->site_open ||
+           (!has_side && examination->sides != 0 && examination->sides != SUBJECT_BOTH);
 }
 
 struct examination_items
 examination_items_find(struct examination_index *index, const struct catalog *catalog,
                        const struct examinations *reading)
 {
-    struct coverage c = {0};
+    struct coverage coverage = {0};
     struct examination_items found = {.count = 0};
     for (size_t i = 0; i < reading->count; i++) {
         if (!is_definite(&reading->at[i])) {
@@ -193,8 +199,8 @@ examination_items_find(struct examination_index *index, const struct catalog *ca
         }
         for (const struct item_reading *one;
              found.count < EXAMINATION_ITEMS_MAX &&
-             (one = best_item(index, reading, i, &c)) != NULL;) {
-            (void)cover(one, reading, i, &c);
+             (one = best_item(index, reading, i, &coverage)) != NULL;) {
+            (void)cover(one, reading, i, &coverage);
             found.are_wider |= is_wider(one, &reading->at[i]);
             if (!examination_items_have(&found, one->item)) {
                 found.at[found.count++] = one->item;
@@ -202,10 +208,12 @@ examination_items_find(struct examination_index *index, const struct catalog *ca
         }
     }
     for (size_t i = 0; i < reading->count; i++) {
-        if ((c.of[i][0] == 0 || c.of[i][1] == 0) && !is_sequence_of_scan(reading, i, &c)) {
+        if ((coverage.of[i][0] == 0 || coverage.of[i][1] == 0) &&
+            !is_sequence_of_scan(reading, i, &coverage)) {
             found.missing |= UINT32_C(1) << i;
         }
-        found.are_wider |= (reading->at[i].traits & words_traits(ROLE_VIEW) & ~c.of[i][0]) != 0;
+        found.are_wider |=
+            (reading->at[i].traits & words_traits(ROLE_VIEW) & ~coverage.of[i][0]) != 0;
     }
     return found;
 }

@@ -37,58 +37,59 @@ struct vocabulary {
 /* Return the meaning of the term `name`.  A new term is declared here, and gets the next free
  * bit or number for its role. */
 static const struct word_meaning *
-term_of(struct vocabulary *v, struct view name, enum word_role role)
+term_of(struct vocabulary *words, struct view name, enum word_role role)
 {
-    for (size_t i = 0; i < v->term_count; i++) {
-        if (view_equal(v->terms[i], name)) {
-            return &v->of_term[i];
+    for (size_t i = 0; i < words->term_count; i++) {
+        if (view_equal(words->terms[i], name)) {
+            return &words->of_term[i];
         }
     }
-    assert(v->term_count + 1 < TERMS_MAX && role >= ROLE_EXTRA && role != ROLE_UNCLEAR);
-    struct word_meaning *term = &v->of_term[v->term_count];
-    v->terms[v->term_count++] = name;
+    assert(words->term_count + 1 < TERMS_MAX && role >= ROLE_EXTRA && role != ROLE_UNCLEAR);
+    struct word_meaning *term = &words->of_term[words->term_count];
+    words->terms[words->term_count++] = name;
     if (role >= ROLE_REGION) {
-        const uint16_t region = (uint16_t)++v->declared[ROLE_REGION];
+        const uint16_t region = (uint16_t)++words->declared[ROLE_REGION];
         term->regions[0] = region;
-        v->region_roles[region] = role;
-        v->within[region][region] = true;
+        words->region_roles[region] = role;
+        words->within[region][region] = true;
     } else if (role == ROLE_EXTRA) {
-        assert(v->declared[role] < 64);
-        term->extras = UINT64_C(1) << v->declared[role]++;
+        assert(words->declared[role] < 64);
+        term->extras = UINT64_C(1) << words->declared[role]++;
     } else if (role == ROLE_SIDE) {
-        term->sides = (uint8_t)(1U << v->declared[role]++);
+        term->sides = (uint8_t)(1U << words->declared[role]++);
     } else if (role == ROLE_MODALITY) {
-        term->modalities = 1U << v->declared[role]++;
+        term->modalities = 1U << words->declared[role]++;
     } else {
-        assert(v->declared[ROLE_DETAIL] < 64);
-        term->traits = UINT64_C(1) << v->declared[ROLE_DETAIL]++;
-        v->traits[role] |= term->traits;
+        assert(words->declared[ROLE_DETAIL] < 64);
+        term->traits = UINT64_C(1) << words->declared[ROLE_DETAIL]++;
+        words->traits[role] |= term->traits;
     }
     return term;
 }
 
 static struct word_meaning *
-add_meaning(struct vocabulary *v, struct view role, struct view terms)
+add_meaning(struct vocabulary *words, struct view role, struct view terms)
 {
     struct view one;
-    assert(v->meaning_count < MEANINGS_MAX);
-    struct word_meaning *m = &v->meanings[v->meaning_count++];
-    while (!text_is(role, role_names[m->role])) {
-        m->role++;
-        assert(m->role < ROLE_COUNT);
+    assert(words->meaning_count < MEANINGS_MAX);
+    struct word_meaning *meaning = &words->meanings[words->meaning_count++];
+    while (!text_is(role, role_names[meaning->role])) {
+        meaning->role++;
+        assert(meaning->role < ROLE_COUNT);
     }
     for (size_t regions = 0; (one = clinical_cut(&terms, ' ')).count > 0;) {
-        const struct word_meaning *term = term_of(v, one, m->role);
-        m->modalities |= term->modalities;
-        m->traits |= term->traits;
-        m->extras |= term->extras;
-        m->sides |= term->sides;
-        m->regions[regions] = term->regions[0];
+        const struct word_meaning *term = term_of(words, one, meaning->role);
+        meaning->modalities |= term->modalities;
+        meaning->traits |= term->traits;
+        meaning->extras |= term->extras;
+        meaning->sides |= term->sides;
+        meaning->regions[regions] = term->regions[0];
         regions += term->regions[0] != REGION_NONE;
         assert(regions <= WORD_REGIONS_MAX);
     }
-    m->modalities = m->modalities == 0 ? EXAMINATION_ANY_MODALITY : m->modalities;
-    return m;
+    meaning->modalities =
+        meaning->modalities == 0 ? EXAMINATION_ANY_MODALITY : meaning->modalities;
+    return meaning;
 }
 
 /* Return a key for the first character of a text.  All digits have the key of "#". */
@@ -101,35 +102,36 @@ initial_of(struct view text)
 }
 
 static void
-take_row(struct vocabulary *v, struct view row)
+take_row(struct vocabulary *words, struct view row)
 {
     const struct view role = clinical_cut(&row, ',');
-    struct word_meaning *m = add_meaning(v, role, clinical_cut(&row, ','));
+    struct word_meaning *meaning = add_meaning(words, role, clinical_cut(&row, ','));
     struct view within = clinical_cut(&row, ','), one;
     const struct view beside = clinical_cut(&row, ',');
     if (beside.count > 0) {
-        m->beside = add_meaning(v, text_view("unclear"), beside);
+        meaning->beside = add_meaning(words, text_view("unclear"), beside);
     }
     while ((one = clinical_cut(&within, ' ')).count > 0) {
-        const uint16_t outer = term_of(v, one, ROLE_UNCLEAR)->regions[0];
+        const uint16_t outer = term_of(words, one, ROLE_UNCLEAR)->regions[0];
         for (size_t i = 0; i < TERMS_MAX; i++) {
-            v->within[m->regions[0]][i] |= v->within[outer][i];
+            words->within[meaning->regions[0]][i] |= words->within[outer][i];
         }
     }
-    if (v->region_words[m->regions[0]].count == 0) {
-        v->region_words[m->regions[0]] = row;
+    if (words->region_words[meaning->regions[0]].count == 0) {
+        words->region_words[meaning->regions[0]] = row;
     }
     while ((one = clinical_cut(&row, '|')).count > 0) {
-        assert(v->spelling_count < SPELLINGS_MAX);
-        v->spellings[v->spelling_count++] = (struct spelling){one, m, initial_of(one)};
+        assert(words->spelling_count < SPELLINGS_MAX);
+        words->spellings[words->spelling_count++] =
+            (struct spelling){one, meaning, initial_of(one)};
     }
 }
 
 static int
 by_initial(const void *a, const void *b)
 {
-    const struct spelling *x = a, *y = b;
-    return (int)x->initial - (int)y->initial;
+    const struct spelling *one = a, *other = b;
+    return (int)one->initial - (int)other->initial;
 }
 
 /* The table is read once.  If two threads do that at the same time, one copy is kept. */
@@ -137,22 +139,22 @@ static const struct vocabulary *
 vocabulary(void)
 {
     static _Atomic(struct vocabulary *) shared;
-    struct vocabulary *v = atomic_load(&shared), *earlier = NULL;
-    if (v != NULL) {
-        return v;
+    struct vocabulary *words = atomic_load(&shared), *earlier = NULL;
+    if (words != NULL) {
+        return words;
     }
-    v = xcalloc(1, sizeof *v);
+    words = xcalloc(1, sizeof *words);
     struct view rest = embedded_find("policy/catalog/examination-words.csv")->data, row;
     (void)text_next_line(&rest, &row);
     while (text_next_line(&rest, &row)) {
-        take_row(v, row);
+        take_row(words, row);
     }
-    qsort(v->spellings, v->spelling_count, sizeof *v->spellings, by_initial);
-    if (!atomic_compare_exchange_strong(&shared, &earlier, v)) {
-        free(v);
+    qsort(words->spellings, words->spelling_count, sizeof *words->spellings, by_initial);
+    if (!atomic_compare_exchange_strong(&shared, &earlier, words)) {
+        free(words);
         return earlier;
     }
-    return v;
+    return words;
 }
 
 uint64_t
@@ -195,16 +197,16 @@ normalise(struct view text, uint8_t *out)
     uint8_t narrow[TEXT_BYTES_MAX];
     size_t count = 0;
     for (text = (struct view){narrow, text_narrow(text, narrow)}; text.count > 0;) {
-        uint8_t c = text.bytes[0] == '|' ? ';' : text.bytes[0];
+        uint8_t byte = text.bytes[0] == '|' ? ';' : text.bytes[0];
         size_t taken = 0;
-        for (size_t i = 0; taken == 0 && c < 0xE4 && i < sizeof signs / sizeof *signs; i++) {
+        for (size_t i = 0; taken == 0 && byte < 0xE4 && i < sizeof signs / sizeof *signs; i++) {
             taken = text_begins_any(text, signs[i][1]);
-            c = taken > 0 ? (uint8_t)signs[i][0][0] : c;
+            byte = taken > 0 ? (uint8_t)signs[i][0][0] : byte;
         }
-        if (c == '[' && count > 0 && out[count - 1] == ']') {
+        if (byte == '[' && count > 0 && out[count - 1] == ']') {
             out[count++] = ';';
         }
-        out[count++] = c >= 'a' && c <= 'z' ? (uint8_t)(c - 'a' + 'A') : c;
+        out[count++] = byte >= 'a' && byte <= 'z' ? (uint8_t)(byte - 'a' + 'A') : byte;
         text = view_from(text, taken > 0 ? taken : 1);
     }
     return (struct view){out, count};
@@ -261,36 +263,38 @@ is_within_any(uint16_t region, const uint16_t *outer)
 /* A condition must allow every modality and region of a text, because a word could belong to
  * any of them. */
 static bool
-meets(const struct context *c, const struct word_meaning *condition)
+meets(const struct context *context, const struct word_meaning *condition)
 {
-    for (size_t i = 0; condition->regions[0] != REGION_NONE && i < c->region_count; i++) {
-        if (!is_within_any(c->regions[i], condition->regions)) {
+    for (size_t i = 0; condition->regions[0] != REGION_NONE && i < context->region_count; i++) {
+        if (!is_within_any(context->regions[i], condition->regions)) {
             return false;
         }
     }
-    const bool has_trait = condition->traits == 0 || (condition->traits & c->traits) != 0;
+    const bool has_trait = condition->traits == 0 || (condition->traits & context->traits) != 0;
     const bool has_modality =
-        c->modalities != 0 && (c->modalities & ~condition->modalities) == 0;
+        context->modalities != 0 && (context->modalities & ~condition->modalities) == 0;
     return has_trait && has_modality;
 }
 
 /* Return the longest known word of at most `bytes_max` bytes at the start of `text`.  On a tie,
  * the later table row wins.  Without a match, `meaning` is NULL. */
 static struct spelling
-longest_word(const struct context *c, struct view text, size_t bytes_max)
+longest_word(const struct context *context, struct view text, size_t bytes_max)
 {
-    const struct vocabulary *v = vocabulary();
+    const struct vocabulary *words = vocabulary();
     const uint32_t initial = initial_of(text);
     struct spelling best = {0};
     size_t at;
-    LIST_PLACE(at, v->spelling_count, v->spellings[at].initial < initial);
-    for (; at < v->spelling_count && v->spellings[at].initial == initial; at++) {
-        const struct word_meaning *m = v->spellings[at].meaning;
-        const size_t bytes = spelled_bytes(v->spellings[at].text, text);
-        const bool is_better = bytes > best.text.count ||
-                               (bytes > 0 && bytes == best.text.count && m > best.meaning);
-        if (is_better && bytes <= bytes_max && (m->beside == NULL || meets(c, m->beside))) {
-            best = (struct spelling){{text.bytes, bytes}, m, initial};
+    LIST_PLACE(at, words->spelling_count, words->spellings[at].initial < initial);
+    for (; at < words->spelling_count && words->spellings[at].initial == initial; at++) {
+        const struct word_meaning *meaning = words->spellings[at].meaning;
+        const size_t bytes = spelled_bytes(words->spellings[at].text, text);
+        const bool is_better =
+            bytes > best.text.count ||
+            (bytes > 0 && bytes == best.text.count && meaning > best.meaning);
+        if (is_better && bytes <= bytes_max &&
+            (meaning->beside == NULL || meets(context, meaning->beside))) {
+            best = (struct spelling){{text.bytes, bytes}, meaning, initial};
         }
     }
     return best;
@@ -298,17 +302,17 @@ longest_word(const struct context *c, struct view text, size_t bytes_max)
 
 /* Return where the word ends that follows the first `at` bytes of a text. */
 static size_t
-end_of_next(const struct context *c, struct view text, size_t at)
+end_of_next(const struct context *context, struct view text, size_t at)
 {
-    return at + longest_word(c, view_from(text, at), SIZE_MAX).text.count;
+    return at + longest_word(context, view_from(text, at), SIZE_MAX).text.count;
 }
 
 /* Cut the longest known word off `rest`, or else one character.  Prefer a shorter word if only
  * that is followed by another known word: 双乳超声 must not yield 乳超. */
 static const struct word_meaning *
-take_word(const struct context *c, struct view *rest)
+take_word(const struct context *context, struct view *rest)
 {
-    struct spelling word = longest_word(c, *rest, SIZE_MAX);
+    struct spelling word = longest_word(context, *rest, SIZE_MAX);
     const size_t end = word.text.count;
     if (word.meaning == NULL) {
         uint32_t point;
@@ -317,9 +321,9 @@ take_word(const struct context *c, struct view *rest)
         return &unknown;
     }
     if (word.meaning->role != ROLE_UNKNOWN && end < rest->count && rest->bytes[end] >= 0x80 &&
-        end_of_next(c, *rest, end) == end) {
-        const struct spelling shorter = longest_word(c, *rest, end - 1);
-        if (end_of_next(c, *rest, shorter.text.count) > end) {
+        end_of_next(context, *rest, end) == end) {
+        const struct spelling shorter = longest_word(context, *rest, end - 1);
+        if (end_of_next(context, *rest, shorter.text.count) > end) {
             word = shorter;
         }
     }
@@ -328,64 +332,66 @@ take_word(const struct context *c, struct view *rest)
 }
 
 static struct context
-context_of(struct view text, struct words *w)
+context_of(struct view text, struct words *words)
 {
     static const struct context none;
-    struct context c = {.modalities = EXAMINATION_ANY_MODALITY & ~w->excluded};
+    struct context context = {.modalities = EXAMINATION_ANY_MODALITY & ~words->excluded};
     while (text.count > 0) {
-        const struct word_meaning *m = take_word(&none, &text);
-        w->has_listed_unknown |= m->role == ROLE_UNKNOWN && m != &unknown;
-        c.traits |= m->traits;
-        if (m->role >= ROLE_MODALITY) {
-            c.modalities &= m->modalities;
+        const struct word_meaning *meaning = take_word(&none, &text);
+        words->has_listed_unknown |= meaning->role == ROLE_UNKNOWN && meaning != &unknown;
+        context.traits |= meaning->traits;
+        if (meaning->role >= ROLE_MODALITY) {
+            context.modalities &= meaning->modalities;
         }
-        for (const uint16_t *region = m->regions; *region != REGION_NONE; region++) {
-            if (c.region_count == EXAMINATIONS_READ_MAX) {
-                c.modalities = 0;
+        for (const uint16_t *region = meaning->regions; *region != REGION_NONE; region++) {
+            if (context.region_count == EXAMINATIONS_READ_MAX) {
+                context.modalities = 0;
             } else {
-                c.regions[c.region_count++] = *region;
+                context.regions[context.region_count++] = *region;
             }
         }
     }
-    if (c.region_count == 0) {
-        c.regions[c.region_count++] = REGION_NOWHERE;
+    if (context.region_count == 0) {
+        context.regions[context.region_count++] = REGION_NOWHERE;
     }
-    return c;
+    return context;
 }
 
 /* Return the length in bytes of an unknown word at the start of `text`, or 0.  Adjacent
  * one-character regions and conditional words count as part of it, because 胸壁 (chest wall) is
  * not 胸 (chest). */
 static size_t
-unknown_bytes(const struct context *c, struct view text)
+unknown_bytes(const struct context *context, struct view text)
 {
     enum { CHARACTER_BYTES = 3 };
     bool is_unknown = false;
     size_t bytes = 0;
     for (struct view rest = text; rest.count > 0; bytes = text.count - rest.count) {
-        const struct word_meaning *m = take_word(c, &rest);
+        const struct word_meaning *meaning = take_word(context, &rest);
         const bool is_short = text.count - rest.count - bytes == CHARACTER_BYTES;
-        const bool is_weak = is_short && (m->role >= ROLE_REGION || m->beside != NULL);
-        if (m->role != ROLE_UNKNOWN && !is_weak) {
+        const bool is_weak =
+            is_short && (meaning->role >= ROLE_REGION || meaning->beside != NULL);
+        if (meaning->role != ROLE_UNKNOWN && !is_weak) {
             break;
         }
-        is_unknown = is_unknown || m->role == ROLE_UNKNOWN;
+        is_unknown = is_unknown || meaning->role == ROLE_UNKNOWN;
     }
     return is_unknown ? bytes : 0;
 }
 
 /* A bracket counts only if it has a partner, because systems cut long names short. */
 static void
-find_depths(struct words *w)
+find_depths(struct words *words)
 {
     size_t opened[WORDS_MAX], count = 0;
-    memset(w->depth, 0, sizeof w->depth);
-    for (size_t i = 0; i < w->count; i++) {
-        if (w->at[i]->role == ROLE_OPEN) {
+    memset(words->depth, 0, sizeof words->depth);
+    for (size_t i = 0; i < words->count; i++) {
+        if (words->at[i]->role == ROLE_OPEN) {
             opened[count++] = i;
-        } else if (w->at[i]->role == ROLE_CLOSE && count > 0) {
+        } else if (words->at[i]->role == ROLE_CLOSE && count > 0) {
             for (size_t k = opened[--count]; k <= i; k++) {
-                w->depth[k] = (uint8_t)(w->depth[k] + (w->depth[k] + 1 < WORD_DEPTHS));
+                words->depth[k] =
+                    (uint8_t)(words->depth[k] + (words->depth[k] + 1 < WORD_DEPTHS));
             }
         }
     }
@@ -396,7 +402,7 @@ find_depths(struct words *w)
  * success, *before is the number of preceding words in the explained phrase, and *rest begins
  * after the phrase. */
 static const char *
-explain_around(const struct context *c, const struct examination_source *from,
+explain_around(const struct context *context, const struct examination_source *from,
                const uint8_t *const *starts, size_t *before, struct view *rest)
 {
     enum { AROUND_MAX = 3 };
@@ -413,7 +419,7 @@ explain_around(const struct context *c, const struct examination_source *from,
                 return meaning;
             }
             if (after.count > 0) {
-                (void)take_word(c, &after);
+                (void)take_word(context, &after);
             }
         }
     }
@@ -422,11 +428,11 @@ explain_around(const struct context *c, const struct examination_source *from,
 
 /* Cut a known word off `rest`, and note the extent that it states. */
 static const struct word_meaning *
-take_known(const struct context *c, struct view *rest, struct vertebrae *spine,
+take_known(const struct context *context, struct view *rest, struct vertebrae *spine,
            struct extent *extent)
 {
     struct view word = *rest;
-    const struct word_meaning *meaning = take_word(c, rest);
+    const struct word_meaning *meaning = take_word(context, rest);
     word.count -= rest->count;
     extent->extras |= meaning->extras;
     extent->vertebrae |=
@@ -442,33 +448,33 @@ take_known(const struct context *c, struct view *rest, struct vertebrae *spine,
 }
 
 void
-words_append(struct words *w, const char *text, const struct examination_source *from,
+words_append(struct words *words, const char *text, const struct examination_source *from,
              struct examinations *reading)
 {
     static const struct word_meaning declined = {.role = ROLE_UNKNOWN, .is_declined = true};
     uint8_t normal[2 * TEXT_BYTES_MAX];
     const bool fits = strlen(text) <= TEXT_BYTES_MAX;
     struct view rest = normalise(text_view(fits ? text : "?"), normal);
-    const struct context c = context_of(rest, w);
+    const struct context context = context_of(rest, words);
     const uint8_t *starts[WORDS_MAX];
     struct vertebrae spine = {0};
     size_t known = 0; /* words since the last unknown one */
-    while (rest.count > 0 && w->count < WORDS_MAX) {
-        const struct view word = {rest.bytes, unknown_bytes(&c, rest)};
+    while (rest.count > 0 && words->count < WORDS_MAX) {
+        const struct view word = {rest.bytes, unknown_bytes(&context, rest)};
         starts[known] = rest.bytes;
         if (word.count == 0) {
             known++;
-            w->at[w->count++] = take_known(&c, &rest, &spine, &reading->extent);
+            words->at[words->count++] = take_known(&context, &rest, &spine, &reading->extent);
             continue;
         }
         rest = view_from(rest, word.count);
-        const char *meaning = explain_around(&c, from, starts, &known, &rest);
-        w->count -= meaning == NULL ? 0 : known;
+        const char *meaning = explain_around(&context, from, starts, &known, &rest);
+        words->count -= meaning == NULL ? 0 : known;
         known = 0;
         if (meaning != NULL && strcmp(meaning, "-") != 0) {
-            words_append(w, meaning, &(struct examination_source){0}, reading);
+            words_append(words, meaning, &(struct examination_source){0}, reading);
         } else {
-            w->at[w->count++] = meaning == NULL ? &unknown : &declined;
+            words->at[words->count++] = meaning == NULL ? &unknown : &declined;
         }
         reading->is_explained = reading->is_explained || meaning != NULL;
         if (meaning == NULL && reading->unknown[0] == '\0') {
@@ -476,8 +482,8 @@ words_append(struct words *w, const char *text, const struct examination_source 
         }
     }
     if (rest.count > 0) {
-        w->at[WORDS_MAX - 2] = take_word(&c, &(struct view){(const uint8_t *)";", 1});
-        w->at[WORDS_MAX - 1] = &unknown;
+        words->at[WORDS_MAX - 2] = take_word(&context, &(struct view){(const uint8_t *)";", 1});
+        words->at[WORDS_MAX - 1] = &unknown;
     }
-    find_depths(w);
+    find_depths(words);
 }

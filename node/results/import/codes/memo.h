@@ -33,6 +33,6 @@ void memo_put_struct(json_t *memo, const struct memo_key *key, const void *readi
  * whenever its rows change.  Readers share it, so each begins its keys with a word of its own.
  * codemap.c implements this. */
 struct codemap;
-json_t *codemap_memo(const struct codemap *m);
+json_t *codemap_memo(const struct codemap *codemap);
 
 #endif

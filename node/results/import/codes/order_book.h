@@ -18,22 +18,23 @@ struct view order_take_part(struct view *rest, const char *ends);
 #define ORDER_LIST_SIGNS ",|，|、|;|；|\n|\r"
 #define ORDER_BLANKS " |\t|　"
 
-bool order_is_known(struct order_meaning m);
-struct order_meaning order_find(const struct ordered_book *b, struct view name);
+bool order_is_known(struct order_meaning meaning);
+struct order_meaning order_find(const struct ordered_book *book, struct view name);
 
 /* Does the text list a laboratory test, as 胸片,Cr does, or a numeric hospital code?  The
  * parser of examinations would skip those parts. */
-bool order_lists_other_than_examinations(const struct ordered_book *b, struct view text);
+bool order_lists_other_than_examinations(const struct ordered_book *book, struct view text);
 
 /* Return the count that a name states, as 肝功7项 does, or 0. */
 uint32_t order_count(struct view name);
 
 /* Return a new array of the item codes of panels that have a name beginning with the stem of
  * `name`.  A stem shorter than two Chinese characters matches none. */
-json_t *order_kin(const struct ordered_book *b, struct view name);
+json_t *order_kin(const struct ordered_book *book, struct view name);
 
-/* Return whether `name` adds nothing to the names of `m`.  For example, 乙肝病毒定量 adds
+/* Return whether `name` adds nothing to the names of `meaning`.  For example, 乙肝病毒定量 adds
  * nothing to HBV-DNA. */
-bool order_says_no_more(const struct ordered_book *b, struct view name, struct order_meaning m);
+bool order_says_no_more(const struct ordered_book *book, struct view name,
+                        struct order_meaning meaning);
 
 #endif

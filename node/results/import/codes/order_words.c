@@ -5,12 +5,12 @@
 /* Give a remark at the end of a bracket its own one: 肌酐(尿、酶法) becomes 肌酐(尿)(酶法). Two
  * methods stay together, because they may be two tests. */
 static void
-split_remark(struct rewording *w)
+split_remark(struct rewording *rewording)
 {
-    const struct rewording before = *w;
+    const struct rewording before = *rewording;
     const char *open = strrchr(before.text, '(');
     const char *close = open == NULL ? NULL : strchr(open, ')');
-    if (close == NULL || strlen(before.text) + 1 >= sizeof w->text) {
+    if (close == NULL || strlen(before.text) + 1 >= sizeof rewording->text) {
         return;
     }
     const struct view note = {(const uint8_t *)open, (size_t)(close - open)};
@@ -24,7 +24,7 @@ split_remark(struct rewording *w)
     if (is_remark && !text_has(head, "法")) {
         const size_t at =
             (size_t)(open - before.text) + head.count - text_ends_any(head, ",|、|;");
-        snprintf(w->text + at, sizeof w->text - at, ")(%s", open + head.count);
+        snprintf(rewording->text + at, sizeof rewording->text - at, ")(%s", open + head.count);
     }
 }
 
@@ -32,18 +32,18 @@ struct rewording
 rewording_begin(struct view name)
 {
     struct spellings all;
-    struct rewording w = {0};
+    struct rewording rewording = {0};
     spellings_begin(&all, name);
     if (all.count > 0) {
-        memcpy(w.text, all.list[0].text, sizeof w.text);
+        memcpy(rewording.text, all.list[0].text, sizeof rewording.text);
     }
-    split_remark(&w);
+    split_remark(&rewording);
     /* A dash or a colon begins a note too, as in 钾测定-电极法(急), but not in D-二聚体. */
-    char *colon = strrchr(w.text, ':');
-    char *dash = colon != NULL ? colon : strrchr(w.text, '-');
-    const size_t count = strlen(w.text);
-    if (dash == NULL || dash < w.text + 3 || count + 1 >= sizeof w.text) {
-        return w;
+    char *colon = strrchr(rewording.text, ':');
+    char *dash = colon != NULL ? colon : strrchr(rewording.text, '-');
+    const size_t count = strlen(rewording.text);
+    if (dash == NULL || dash < rewording.text + 3 || count + 1 >= sizeof rewording.text) {
+        return rewording;
     }
     char *end = dash + strcspn(dash, "()");
     const bool follows_name = colon != NULL || dash[-1] == ')' || (uint8_t)dash[-3] >= 0xE4;
@@ -52,22 +52,22 @@ rewording_begin(struct view name)
         *dash = '(';
         *end = ')';
     }
-    return w;
+    return rewording;
 }
 
 bool
 order_note_at(struct view name, size_t index, struct order_note *out)
 {
-    const struct rewording w = rewording_begin(name);
+    const struct rewording rewording = rewording_begin(name);
     const char *open = NULL;
     size_t depth = 0;
-    for (const char *at = w.text; *at != '\0'; at++) {
+    for (const char *at = rewording.text; *at != '\0'; at++) {
         if (strchr("([{", *at) != NULL && depth++ == 0) {
             open = at;
         } else if (strchr(")]}", *at) != NULL && depth > 0 && --depth == 0 && index-- == 0) {
             snprintf(out->text, sizeof out->text, "%.*s", (int)(at - open - 1), open + 1);
-            snprintf(out->rest, sizeof out->rest, "%.*s%s", (int)(open - w.text), w.text,
-                     at + 1);
+            snprintf(out->rest, sizeof out->rest, "%.*s%s", (int)(open - rewording.text),
+                     rewording.text, at + 1);
             out->is_list = false;
             return true;
         }
@@ -122,13 +122,13 @@ fills_note(const struct word_row *row, struct view note)
 
 /* Replace a bracket that holds only words of the row. */
 static bool
-replace_note(struct rewording *w, const struct word_row *row)
+replace_note(struct rewording *rewording, const struct word_row *row)
 {
     struct order_note note;
-    for (size_t i = 0; order_note_at(text_view(w->text), i, &note); i++) {
+    for (size_t i = 0; order_note_at(text_view(rewording->text), i, &note); i++) {
         const bool is_done = strstr(row->means, note.text) != NULL;
         if (!is_done && fills_note(row, text_view(note.text))) {
-            snprintf(w->text, sizeof w->text, "%s%s", note.rest, row->means);
+            snprintf(rewording->text, sizeof rewording->text, "%s%s", note.rest, row->means);
             return true;
         }
     }
@@ -137,16 +137,17 @@ replace_note(struct rewording *w, const struct word_row *row)
 
 /* Replace the last word of the row that stands where its role allows. */
 static bool
-replace_word(struct rewording *w, const struct word_row *row)
+replace_word(struct rewording *rewording, const struct word_row *row)
 {
-    const struct rewording before = *w;
+    const struct rewording before = *rewording;
     const struct view text = text_view(before.text);
     const bool front = strcmp(row->role, "front") == 0, back = strcmp(row->role, "back") == 0;
     for (size_t end = text_has_any(text, row->words) ? text.count : 0; end > 0; end--) {
-        const size_t n = text_ends_any((struct view){text.bytes, end}, row->words);
-        if (n > 0 && (!front || n == end) && (!back || end == text.count)) {
-            return snprintf(w->text, sizeof w->text, "%.*s%s%s", (int)(end - n), before.text,
-                            row->means, before.text + end) < SPELLING_CHARS;
+        const size_t length = text_ends_any((struct view){text.bytes, end}, row->words);
+        if (length > 0 && (!front || length == end) && (!back || end == text.count)) {
+            return snprintf(rewording->text, sizeof rewording->text, "%.*s%s%s",
+                            (int)(end - length), before.text, row->means,
+                            before.text + end) < SPELLING_CHARS;
         }
     }
     return false;
@@ -154,14 +155,14 @@ replace_word(struct rewording *w, const struct word_row *row)
 
 /* Put a plus between the first two words of the row that adjoin, as in 肝功血脂. */
 static bool
-separate_words(struct rewording *w, const struct word_row *row)
+separate_words(struct rewording *rewording, const struct word_row *row)
 {
-    const struct view text = text_view(w->text);
-    for (size_t at = 1; at < text.count && text.count + 1 < sizeof w->text; at++) {
+    const struct view text = text_view(rewording->text);
+    for (size_t at = 1; at < text.count && text.count + 1 < sizeof rewording->text; at++) {
         if (text_begins_any(view_from(text, at), row->words) > 0 &&
             text_ends_any((struct view){text.bytes, at}, row->words) > 0) {
-            memmove(w->text + at + 1, w->text + at, text.count - at + 1);
-            w->text[at] = '+';
+            memmove(rewording->text + at + 1, rewording->text + at, text.count - at + 1);
+            rewording->text[at] = '+';
             return true;
         }
     }
@@ -169,36 +170,38 @@ separate_words(struct rewording *w, const struct word_row *row)
 }
 
 bool
-rewording_next(struct rewording *w)
+rewording_next(struct rewording *rewording)
 {
-    const struct word_filter filter = word_filter_of(text_view(w->text));
-    for (const struct word_row *row; (row = &word_rows(WORDS_OF_ORDERS)[w->row])->role != NULL;
-         w->row++) {
+    const struct word_filter filter = word_filter_of(text_view(rewording->text));
+    for (const struct word_row *row;
+         (row = &word_rows(WORDS_OF_ORDERS)[rewording->row])->role != NULL; rewording->row++) {
         const struct view role = text_view(row->role);
         if (text_is(role, "line") ||
-            (text_is(role, "unclear") && text_begins_any(text_view(w->text), row->words) > 0)) {
+            (text_is(role, "unclear") &&
+             text_begins_any(text_view(rewording->text), row->words) > 0)) {
             return false;
         }
-        if (text_is(role, "if") && !text_has_any(text_view(w->text), row->words)) {
-            w->row++;
+        if (text_is(role, "if") && !text_has_any(text_view(rewording->text), row->words)) {
+            rewording->row++;
         }
         if (!word_filter_admits(&filter, row)) {
             continue;
         }
-        if (text_is(role, "joined") && separate_words(w, row)) {
+        if (text_is(role, "joined") && separate_words(rewording, row)) {
             return true;
         }
         if (text_is_any(role, "note|method|delivery|campus|limit|department") &&
-            replace_note(w, row)) {
-            w->is_own |= text_is_any(role, "limit|department");
+            replace_note(rewording, row)) {
+            rewording->is_own |= text_is_any(role, "limit|department");
             return true;
         }
-        if (text_is_any(role, "word|front|back|own|panel|set|elided") && replace_word(w, row)) {
-            w->is_panel |= text_is_any(role, "panel|set");
-            w->is_own |= text_is_any(role, "own|set");
-            w->is_elided |= text_is(role, "elided");
+        if (text_is_any(role, "word|front|back|own|panel|set|elided") &&
+            replace_word(rewording, row)) {
+            rewording->is_panel |= text_is_any(role, "panel|set");
+            rewording->is_own |= text_is_any(role, "own|set");
+            rewording->is_elided |= text_is(role, "elided");
             /* Only removals are repeated, because a replacement may contain its word. */
-            w->row += row->means[0] != '\0';
+            rewording->row += row->means[0] != '\0';
             return true;
         }
     }
@@ -208,11 +211,11 @@ rewording_next(struct rewording *w)
 struct rewording
 rewording_of_line(struct view line)
 {
-    struct rewording w = rewording_begin(line), changed = {0};
-    while (strcmp(word_rows(WORDS_OF_ORDERS)[w.row++].role, "line") != 0) {
+    struct rewording rewording = rewording_begin(line), changed = {0};
+    while (strcmp(word_rows(WORDS_OF_ORDERS)[rewording.row++].role, "line") != 0) {
     }
-    while (rewording_next(&w)) {
-        changed = w;
+    while (rewording_next(&rewording)) {
+        changed = rewording;
     }
     return changed;
 }
@@ -221,14 +224,14 @@ struct view
 order_name_in_line(struct view text, struct view line)
 {
     const struct word_row *row = word_rows(WORDS_OF_ORDERS), *beside = row;
-    const struct rewording w = rewording_begin(text);
-    const struct view name = text_view(w.text);
+    const struct rewording rewording = rewording_begin(text);
+    const struct view name = text_view(rewording.text);
     for (; text_is_any(text_view(row->role), "beside|namesake"); row++) {
-        const size_t n = text_begins_any(name, row->words);
+        const size_t length = text_begins_any(name, row->words);
         if (strcmp(row->role, "beside") == 0) {
             beside = row;
-        } else if (n > 0 &&
-                   text_is_made_of(view_from(name, n), order_words("after namesake")) &&
+        } else if (length > 0 &&
+                   text_is_made_of(view_from(name, length), order_words("after namesake")) &&
                    text_has_any(line, beside->words) && !text_has_any(line, beside->means)) {
             return text_view(row->means);
         }

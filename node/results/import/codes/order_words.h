@@ -19,7 +19,7 @@ struct rewording {
 /* Start rewording a name.  A name of SPELLING_CHARS bytes or more gives an empty text. */
 struct rewording rewording_begin(struct view name);
 /* Apply the next matching row of the table.  Return false if none is left for this text. */
-bool rewording_next(struct rewording *w);
+bool rewording_next(struct rewording *rewording);
 /* Apply the table's rows for lines with several names.  The result's text is empty if none
  * applies. */
 struct rewording rewording_of_line(struct view line);

@@ -47,9 +47,9 @@ struct spellings {
 
 /* Start iterating over the spellings of `name`.  A name of SPELLING_CHARS bytes or more has
  * none. */
-void spellings_begin(struct spellings *s, struct view name);
+void spellings_begin(struct spellings *spellings, struct view name);
 
 /* Return the name itself, then spellings with more and more changes, and at last NULL. */
-const struct spelling *spellings_next(struct spellings *s);
+const struct spelling *spellings_next(struct spellings *spellings);
 
 #endif

@@ -58,23 +58,23 @@ begins_or_ends_with_test(const struct ordered_book *book, struct view text)
 static bool
 is_treatment(const struct ordered_book *book, const char *name, const char *kind)
 {
-    struct rewording w = rewording_begin(text_view(name));
+    struct rewording rewording = rewording_begin(text_view(name));
     /* A nursing word at the end decides, as in 膝关节功能训练 despite its test words, unless
      * the name may list another order. */
-    if (text_ends_any(text_view(w.text), order_words("care-end")) > 0 &&
-        !text_has_any(text_view(w.text), order_words("listing"))) {
+    if (text_ends_any(text_view(rewording.text), order_words("care-end")) > 0 &&
+        !text_has_any(text_view(rewording.text), order_words("listing"))) {
         return true;
     }
     if (kind == NULL) {
         return false;
     }
-    const bool is_one_drug = strcmp(kind, "drug") == 0 && strchr(w.text, '+') == NULL;
-    for (char *at = w.text; *at != '\0'; at++) {
+    const bool is_one_drug = strcmp(kind, "drug") == 0 && strchr(rewording.text, '+') == NULL;
+    for (char *at = rewording.text; *at != '\0'; at++) {
         memset(at, ' ', text_begins_any(text_view(at), order_words("fee")));
         memset(at, ' ', text_begins_any(text_view(at), order_words("drug")));
         memset(at, ' ', strspn(at, "()[]+/:,"));
     }
-    struct view rest = text_view(w.text);
+    struct view rest = text_view(rewording.text);
     bool names_test = text_has_any(rest, order_words("test"));
     while (!is_one_drug && !names_test && rest.count > 0) {
         names_test = begins_or_ends_with_test(book, order_take_part(&rest, " "));

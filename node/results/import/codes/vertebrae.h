@@ -13,6 +13,6 @@ struct vertebrae {
 };
 
 /* Return the vertebrae (struct extent) that the next word of a name adds. */
-uint32_t vertebrae_read(struct vertebrae *v, struct view word, bool is_of_spine);
+uint32_t vertebrae_read(struct vertebrae *vertebrae, struct view word, bool is_of_spine);
 
 #endif

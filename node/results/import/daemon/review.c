@@ -20,48 +20,48 @@ struct review_state {
 extern const struct part engine_review_part;
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct review_state *s = engine_state(e, &engine_review_part);
-    const bool is_first = s->looked_ms == 0;
-    if (!e->daemon || !timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
+    struct review_state *state = engine_state(engine, &engine_review_part);
+    const bool is_first = state->looked_ms == 0;
+    if (!engine->daemon || !timer_every(&state->looked_ms, now_ms, LOOK_MS)) {
         return;
     }
     char path[HOME_IO_PATH_CHARS];
     json_int_t size = 0;
-    for (size_t i = 0; i < e->network_count; i++) {
-        size += (json_int_t)e->networks[i].pub.signed_size;
+    for (size_t i = 0; i < engine->network_count; i++) {
+        size += (json_int_t)engine->networks[i].pub.signed_size;
     }
-    json_auto_t *summary = review_summary(e->path);
+    json_auto_t *summary = review_summary(engine->path);
     const bool is_behind = size > json_number(summary, "read");
-    s->grew_ms = size != s->size ? now_ms : s->grew_ms;
-    s->complete_ms = is_first || !is_behind ? now_ms : s->complete_ms;
-    s->size = size;
+    state->grew_ms = size != state->size ? now_ms : state->grew_ms;
+    state->complete_ms = is_first || !is_behind ? now_ms : state->complete_ms;
+    state->size = size;
     const bool has_waited =
-        now_ms - s->grew_ms >= QUIET_MS || now_ms - s->complete_ms >= PATIENCE_MS;
+        now_ms - state->grew_ms >= QUIET_MS || now_ms - state->complete_ms >= PATIENCE_MS;
     /* Run the worker once after each start, because a new release may interpret names
      * differently.  A rewritten summary shows that it has run. */
-    const bool is_written = home_io_path(e->path, REVIEW_SUMMARY, path) == STATUS_OK &&
-                            file_changed(path, &s->summary);
-    const bool is_wanted = summary != NULL || (size > 0 && e->config->http[0] != '\0');
-    s->is_unchecked = is_first ? is_wanted : s->is_unchecked && !is_written;
+    const bool is_written = home_io_path(engine->path, REVIEW_SUMMARY, path) == STATUS_OK &&
+                            file_changed(path, &state->summary);
+    const bool is_wanted = summary != NULL || (size > 0 && engine->config->http[0] != '\0');
+    state->is_unchecked = is_first ? is_wanted : state->is_unchecked && !is_written;
     const bool is_edited =
-        summary != NULL && json_number(summary, "files") != review_stamp(e->path);
-    s->is_due = s->is_unchecked || is_edited ||
-                (is_behind && (has_waited || json_flag(summary, "is_partial")));
+        summary != NULL && json_number(summary, "files") != review_stamp(engine->path);
+    state->is_due = state->is_unchecked || is_edited ||
+                    (is_behind && (has_waited || json_flag(summary, "is_partial")));
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    const struct review_state *s = engine_state(e, &engine_review_part);
-    return s->is_due;
+    const struct review_state *state = engine_state(engine, &engine_review_part);
+    return state->is_due;
 }
 
 static void
-on_status(const struct engine *e, json_t *status)
+on_status(const struct engine *engine, json_t *status)
 {
-    json_auto_t *summary = review_summary(e->path);
+    json_auto_t *summary = review_summary(engine->path);
     const json_t *lapsed = json_object_get(summary, "lapsed"),
                  *disputed = json_object_get(summary, "disputed");
     if (json_number(lapsed, "count") > 0) {

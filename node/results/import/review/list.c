@@ -12,21 +12,21 @@ review_list_new(void)
 }
 
 void
-review_list_free(struct review_list *l)
+review_list_free(struct review_list *list)
 {
-    report_arena_free(l->arena);
-    free(l->rows);
+    report_arena_free(list->arena);
+    free(list->rows);
 }
 
 /* Append a cell and a tab.  This avoids page_put, because it runs for every cell of the
  * list. */
 static void
-put_cell(struct page *p, const char *text)
+put_cell(struct page *page, const char *text)
 {
     const size_t count = strlen(text);
-    list_grow(&p->bytes, &p->capacity, p->size + count + 2, 1);
-    memcpy(stpcpy(p->bytes + p->size, text), "\t", 2);
-    p->size += count + 1;
+    list_grow(&page->bytes, &page->capacity, page->size + count + 2, 1);
+    memcpy(stpcpy(page->bytes + page->size, text), "\t", 2);
+    page->size += count + 1;
 }
 
 void
@@ -46,63 +46,65 @@ review_hash(const char *const *texts, size_t count, size_t digits, char *out)
 }
 
 static size_t
-place_of(const struct review_list *l, const char *id)
+place_of(const struct review_list *list, const char *id)
 {
     size_t at;
-    LIST_PLACE(at, l->count, strcmp(l->rows[at]->cell[REVIEW_ID], id) < 0);
+    LIST_PLACE(at, list->count, strcmp(list->rows[at]->cell[REVIEW_ID], id) < 0);
     return at;
 }
 
 struct review_line *
-review_find(const struct review_list *l, const char *id)
+review_find(const struct review_list *list, const char *id)
 {
-    const size_t at = place_of(l, id);
-    return at < l->count && review_says(l->rows[at], REVIEW_ID, id) ? l->rows[at] : NULL;
+    const size_t at = place_of(list, id);
+    return at < list->count && review_says(list->rows[at], REVIEW_ID, id) ? list->rows[at]
+                                                                          : NULL;
 }
 
 static struct review_line *
-insert(struct review_list *l, size_t at)
+insert(struct review_list *list, size_t at)
 {
-    struct review_line *row = report_alloc(l->arena, sizeof *row);
+    struct review_line *row = report_alloc(list->arena, sizeof *row);
     for (size_t k = 0; k < REVIEW_CELLS; k++) {
         row->cell[k] = "";
     }
-    list_insert(&l->rows, &l->count, &l->room, at, sizeof(struct review_line *));
-    return l->rows[at] = row;
+    list_insert(&list->rows, &list->count, &list->room, at, sizeof(struct review_line *));
+    return list->rows[at] = row;
 }
 
 struct review_line *
-review_add(struct review_list *l, const char *cells[REVIEW_CELLS])
+review_add(struct review_list *list, const char *cells[REVIEW_CELLS])
 {
     char id[REVIEW_ID_DIGITS + 1];
     for (size_t k = 0; k < REVIEW_CELLS; k++) {
         cells[k] = cells[k] == NULL ? "" : cells[k];
     }
     review_hash(cells + REVIEW_KIND, REVIEW_PANEL - REVIEW_KIND, REVIEW_ID_DIGITS, id);
-    struct review_line *row = review_find(l, id);
-    if (row == NULL && l->count < REVIEW_ROWS_MAX) {
-        row = insert(l, place_of(l, id));
-        for (enum review_cell k = 0; k < REVIEW_CELLS; k++) {
-            review_set(l, row, k, k == REVIEW_ID ? id : cells[k]);
+    struct review_line *row = review_find(list, id);
+    if (row == NULL && list->count < REVIEW_ROWS_MAX) {
+        row = insert(list, place_of(list, id));
+        for (enum review_cell cell = 0; cell < REVIEW_CELLS; cell++) {
+            review_set(list, row, cell, cell == REVIEW_ID ? id : cells[cell]);
         }
     }
     return row;
 }
 
 void
-review_set(struct review_list *l, struct review_line *row, enum review_cell k, const char *text)
+review_set(struct review_list *list, struct review_line *row, enum review_cell cell,
+           const char *text)
 {
     char shown[REVIEW_TEXT_CHARS];
     text_show(text_view(text), shown, sizeof shown);
-    if (!review_says(row, k, shown)) {
-        row->cell[k] = report_text(l->arena, text_view(shown));
+    if (!review_says(row, cell, shown)) {
+        row->cell[cell] = report_text(list->arena, text_view(shown));
     }
 }
 
 bool
-review_says(const struct review_line *row, enum review_cell k, const char *text)
+review_says(const struct review_line *row, enum review_cell cell, const char *text)
 {
-    return strcmp(row->cell[k], text) == 0;
+    return strcmp(row->cell[cell], text) == 0;
 }
 
 const char *
@@ -148,25 +150,25 @@ take_line(char **text, const char **cells, size_t count)
 }
 
 void
-review_put_rows(const struct review_list *l, struct page *out)
+review_put_rows(const struct review_list *list, struct page *out)
 {
-    for (size_t i = 0; i < l->count; i++) {
+    for (size_t i = 0; i < list->count; i++) {
         for (size_t k = 0; k < REVIEW_SEEN; k++) {
-            put_cell(out, l->rows[i]->cell[k]);
+            put_cell(out, list->rows[i]->cell[k]);
         }
-        page_put(out, "%lld\n", l->rows[i]->count);
+        page_put(out, "%lld\n", list->rows[i]->count);
     }
 }
 
 bool
-review_take_rows(struct review_list *l, char *text)
+review_take_rows(struct review_list *list, char *text)
 {
     const char *cells[REVIEW_SEEN + 1];
     while (text[0] != '\0') {
         if (!take_line(&text, cells, REVIEW_SEEN + 1)) {
             return false;
         }
-        struct review_line *row = insert(l, l->count);
+        struct review_line *row = insert(list, list->count);
         memcpy(row->cell, cells, REVIEW_SEEN * sizeof *cells);
         row->count = strtoll(cells[REVIEW_SEEN], NULL, 10);
     }
@@ -176,20 +178,20 @@ review_take_rows(struct review_list *l, char *text)
 void
 review_put_confirmation(const struct review_line *row, struct page *out)
 {
-    const char *const *c = row->cell;
-    page_put(out, "%s\t%s\t%s\t%s\t%s\t%s\n", c[REVIEW_ID], c[REVIEW_SEEN], c[REVIEW_BY],
-             c[REVIEW_AT], c[REVIEW_CODE], c[REVIEW_NAME]);
+    const char *const *cells = row->cell;
+    page_put(out, "%s\t%s\t%s\t%s\t%s\t%s\n", cells[REVIEW_ID], cells[REVIEW_SEEN],
+             cells[REVIEW_BY], cells[REVIEW_AT], cells[REVIEW_CODE], cells[REVIEW_NAME]);
 }
 
 bool
-review_take_confirmations(struct review_list *l, char *text)
+review_take_confirmations(struct review_list *list, char *text)
 {
     const char *cells[6];
     while (text[0] != '\0') {
         if (!take_line(&text, cells, sizeof cells / sizeof *cells)) {
             return false;
         }
-        struct review_line *row = review_find(l, cells[0]);
+        struct review_line *row = review_find(list, cells[0]);
         if (row != NULL) {
             memcpy(row->cell + REVIEW_SEEN, cells + 1, 3 * sizeof *cells);
         }

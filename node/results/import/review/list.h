@@ -58,19 +58,19 @@ struct review_list {
 };
 
 struct review_list review_list_new(void);
-void review_list_free(struct review_list *l);
+void review_list_free(struct review_list *list);
 
 /* Write the first `digits` hexadecimal digits of the hash of these texts, and a zero byte. */
 void review_hash(const char *const *texts, size_t count, size_t digits, char *out);
 
-struct review_line *review_find(const struct review_list *l, const char *id);
+struct review_line *review_find(const struct review_list *list, const char *id);
 /* Return the row that these cells identify, adding it if it is new.  A NULL cell counts as
  * empty.  Return NULL if the list is full. */
-struct review_line *review_add(struct review_list *l, const char *cells[REVIEW_CELLS]);
-void review_set(struct review_list *l, struct review_line *row, enum review_cell k,
+struct review_line *review_add(struct review_list *list, const char *cells[REVIEW_CELLS]);
+void review_set(struct review_list *list, struct review_line *row, enum review_cell cell,
                 const char *text);
 
-bool review_says(const struct review_line *row, enum review_cell k, const char *text);
+bool review_says(const struct review_line *row, enum review_cell cell, const char *text);
 /* Return the name by which a new row of the code map would name its sender. */
 const char *review_sender(const struct review_line *row);
 bool review_is_confirmed(const struct review_line *row);
@@ -82,12 +82,12 @@ bool review_is_disputed(const struct review_line *row);
 
 /* Write and read the rows, without confirmations, as tab-separated lines.  `text` must be in
  * the list's arena, and is split in place.  Reading returns false if the text is damaged. */
-void review_put_rows(const struct review_list *l, struct page *out);
-bool review_take_rows(struct review_list *l, char *text);
+void review_put_rows(const struct review_list *list, struct page *out);
+bool review_take_rows(struct review_list *list, char *text);
 /* Write and read confirmations as tab-separated lines.  A row's last confirmation wins.
  * Reading returns false if the text is damaged. */
 void review_put_confirmation(const struct review_line *row, struct page *out);
-bool review_take_confirmations(struct review_list *l, char *text);
+bool review_take_confirmations(struct review_list *list, char *text);
 /* Add the confirmations before any damaged line to `index`, which is that of
  * codemap_confirmations.  `text` is split in place. */
 void review_index_confirmations(char *text, json_t *index);

@@ -7,14 +7,14 @@
 
 /* Set up an import run with the row's sender and issuer.  The caller frees its arena. */
 static struct import_run
-run_for(const struct import_options *o, const struct review_line *row)
+run_for(const struct import_options *options, const struct review_line *row)
 {
-    struct import_run r = {.o = o, .arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)};
+    struct import_run run = {.o = options, .arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)};
     for (size_t i = 0; i < 3; i++) {
-        r.sender.names[i] = text_view(row->cell[REVIEW_APPLICATION + i]);
+        run.sender.names[i] = text_view(row->cell[REVIEW_APPLICATION + i]);
     }
-    issuer_find(&r, import_profile(&r), ISSUER_COLUMN, text_view(row->cell[REVIEW_MEMBER]));
-    return r;
+    issuer_find(&run, import_profile(&run), ISSUER_COLUMN, text_view(row->cell[REVIEW_MEMBER]));
+    return run;
 }
 
 static bool
@@ -23,9 +23,10 @@ reads_as(const struct examination_source *source, const struct examinations *who
     const struct examinations reading = examinations_read(source);
     bool same = reading.count == whole->count;
     for (size_t i = 0; same && i < reading.count; i++) {
-        const struct examination *a = &reading.at[i], *b = &whole->at[i];
-        same = a->modalities == b->modalities && a->traits == b->traits &&
-               a->region == b->region && a->sides == b->sides && a->doubtful == b->doubtful;
+        const struct examination *one = &reading.at[i], *other = &whole->at[i];
+        same = one->modalities == other->modalities && one->traits == other->traits &&
+               one->region == other->region && one->sides == other->sides &&
+               one->doubtful == other->doubtful;
     }
     return same;
 }
@@ -56,8 +57,8 @@ describe_examination(struct examination_source source, char modality[16], const 
 /* Update the row from this result, unless the row already shows a disputed result of the same
  * item.  Return whether the row is new or its item changed. */
 static bool
-show_result(struct review_list *l, const struct import_options *o, struct review_line *row,
-            const Hr__Report *report, const Hr__Item *item)
+show_result(struct review_list *list, const struct import_options *options,
+            struct review_line *row, const Hr__Report *report, const Hr__Item *item)
 {
     const bool is_laboratory = review_says(row, REVIEW_KIND, "laboratory");
     const bool is_other = !review_says(row, REVIEW_PUBLISHED, item->code);
@@ -66,25 +67,25 @@ show_result(struct review_list *l, const struct import_options *o, struct review
         return false;
     }
     if (row->count == 0 || is_other || !review_says(row, REVIEW_PANEL, panel)) {
-        struct import_run r = run_for(o, row);
-        review_set(l, row, REVIEW_RIVAL, mapping_rival(&r, report, item));
+        struct import_run run = run_for(options, row);
+        review_set(list, row, REVIEW_RIVAL, mapping_rival(&run, report, item));
         if (item->code[0] == '\0' && (row->count == 0 || is_other)) {
             char *nearest = (char[]){""};
-            review_set(l, row, REVIEW_SUGGESTED,
-                       mapping_suggestion(&r, report, item, &nearest));
-            review_set(l, row, REVIEW_NEAREST, nearest);
+            review_set(list, row, REVIEW_SUGGESTED,
+                       mapping_suggestion(&run, report, item, &nearest));
+            review_set(list, row, REVIEW_NEAREST, nearest);
         }
-        report_arena_free(r.arena);
+        report_arena_free(run.arena);
     }
-    review_set(l, row, REVIEW_PUBLISHED, item->code);
-    review_set(l, row, REVIEW_PANEL, panel);
-    review_set(l, row, REVIEW_INTERVAL, item->reference);
+    review_set(list, row, REVIEW_PUBLISHED, item->code);
+    review_set(list, row, REVIEW_PANEL, panel);
+    review_set(list, row, REVIEW_INTERVAL, item->reference);
     return row->count == 0 || is_other;
 }
 
 bool
-review_note(struct review_list *l, const struct import_options *o, const Hr__Report *report,
-            const json_t *reading, bool repeats)
+review_note(struct review_list *list, const struct import_options *options,
+            const Hr__Report *report, const json_t *reading, bool repeats)
 {
     bool is_changed = false;
     for (size_t i = 0; i < report->n_items; i++) {
@@ -109,12 +110,12 @@ review_note(struct review_list *l, const struct import_options *o, const Hr__Rep
         } else if (strcmp(report->kind, "imaging") == 0) {
             describe_examination(examination_source_of(report, item), modality, cells);
         }
-        struct review_line *row = review_add(l, cells);
+        struct review_line *row = review_add(list, cells);
         if (row == NULL) {
             continue;
         }
         if (item->code[0] != '\0' || row->cell[REVIEW_PUBLISHED][0] == '\0' || repeats) {
-            is_changed |= show_result(l, o, row, report, item);
+            is_changed |= show_result(list, options, row, report, item);
         }
         row->count += !repeats || row->count == 0;
     }
@@ -148,33 +149,33 @@ report_of(struct report_arena *arena, const struct review_line *row)
 }
 
 static void
-set_rule(struct review_list *l, struct review_line *row, const struct codemap_row *rule)
+set_rule(struct review_list *list, struct review_line *row, const struct codemap_row *rule)
 {
     const char *const cells[CODEMAP_CELLS] = {rule->sender, rule->system, rule->code,
                                               "",           rule->unit,   rule->specimen};
     for (size_t k = 0; k < CODEMAP_CELLS; k++) {
-        review_set(l, row, (enum review_cell)(REVIEW_RULE + k), cells[k]);
+        review_set(list, row, (enum review_cell)(REVIEW_RULE + k), cells[k]);
     }
 }
 
 /* Record which code map row a change would write: the one that applies now, or else a new one
  * specific to these results. */
 static void
-find_rule(struct review_list *l, const struct import_run *r, const struct codemap_key *key,
+find_rule(struct review_list *list, const struct import_run *run, const struct codemap_key *key,
           struct review_line *row)
 {
-    const char *const *c = row->cell;
+    const char *const *cells = row->cell;
     const bool names_specimen = review_says(row, REVIEW_KIND, "laboratory") &&
                                 key->specimens != SPECIMEN_OTHER &&
                                 !specimen_fits(key->specimens, SPECIMEN_BLOOD);
-    struct codemap_row rule = {.sender = r->sender.clinic != NULL ? r->sender.clinic
-                                                                  : review_sender(row),
-                               .system = c[REVIEW_SYSTEM],
-                               .code = c[REVIEW_CODE],
-                               .unit = c[REVIEW_UNIT],
+    struct codemap_row rule = {.sender = run->sender.clinic != NULL ? run->sender.clinic
+                                                                    : review_sender(row),
+                               .system = cells[REVIEW_SYSTEM],
+                               .code = cells[REVIEW_CODE],
+                               .unit = cells[REVIEW_UNIT],
                                .specimen = names_specimen ? specimen_text(key->specimens) : ""};
-    codemap_row_of(r->o->map, &r->sender, key, &rule);
-    set_rule(l, row, &rule);
+    codemap_row_of(run->o->map, &run->sender, key, &rule);
+    set_rule(list, row, &rule);
 }
 
 static void
@@ -185,31 +186,31 @@ put_code(struct page *items, const char *code)
 
 /* Give the row the codes that put_code has collected, and free them. */
 static void
-set_items(struct review_list *l, struct review_line *row, struct page *items)
+set_items(struct review_list *list, struct review_line *row, struct page *items)
 {
-    review_set(l, row, REVIEW_ITEMS, items->size > 0 ? items->bytes : "?");
+    review_set(list, row, REVIEW_ITEMS, items->size > 0 ? items->bytes : "?");
     free(items->bytes);
 }
 
 void
-review_explain_row(struct review_list *l, const struct import_options *o,
+review_explain_row(struct review_list *list, const struct import_options *options,
                    struct review_line *row)
 {
     if (text_is_any(text_view(row->cell[REVIEW_KIND]), "order|unused")) {
         return;
     }
-    struct import_run r = run_for(o, row);
-    Hr__Report *report = report_of(r.arena, row);
-    const struct mapping_state state = mapping_state(&r, report, report->items[0]);
+    struct import_run run = run_for(options, row);
+    Hr__Report *report = report_of(run.arena, row);
+    const struct mapping_state state = mapping_state(&run, report, report->items[0]);
     const char *refusal =
-        mapping_is_refused(&state) ? mapping_refusal(&r, report, report->items[0]) : "";
+        mapping_is_refused(&state) ? mapping_refusal(&run, report, report->items[0]) : "";
     struct page items = {0};
-    report->items[0]->code = report_text(r.arena, text_view(state.item));
-    examinations_divide(&r, report);
+    report->items[0]->code = report_text(run.arena, text_view(state.item));
+    examinations_divide(&run, report);
     for (size_t i = 0; i < report->n_items; i++) {
         put_code(&items, report->items[i]->code);
     }
-    review_set(l, row, REVIEW_REFUSED, items.size == 0 ? refusal : "");
+    review_set(list, row, REVIEW_REFUSED, items.size == 0 ? refusal : "");
     if (items.size == 0) {
         put_code(&items, state.meaning);
     }
@@ -217,15 +218,15 @@ review_explain_row(struct review_list *l, const struct import_options *o,
     if (items.size == 0) {
         put_code(&items, row->cell[REVIEW_PUBLISHED]);
     }
-    set_items(l, row, &items);
-    find_rule(l, &r, &state.key, row);
-    report_arena_free(r.arena);
+    set_items(list, row, &items);
+    find_rule(list, &run, &state.key, row);
+    report_arena_free(run.arena);
 }
 
 /* Add the review row of a dictionary order.  A change to it applies to all codes with its name,
  * unless this code has its own members. */
 static void
-add_order(struct review_list *l, const struct ordered_book *book, const json_t *order)
+add_order(struct review_list *review_list, const struct ordered_book *book, const json_t *order)
 {
     const char *name = json_text(order, "name"), *code = json_text(order, "code");
     const char *own = codemap_order(ordered_map(book), text_view(code));
@@ -236,7 +237,7 @@ add_order(struct review_list *l, const struct ordered_book *book, const json_t *
     const char *cells[REVIEW_CELLS] = {
         [REVIEW_KIND] = "order", [REVIEW_CODE] = code, [REVIEW_NAME] = name};
     const bool needs_no_review = is_no_test && json_has_text(order, "skipped");
-    struct review_line *row = needs_no_review ? NULL : review_add(l, cells);
+    struct review_line *row = needs_no_review ? NULL : review_add(review_list, cells);
     if (row == NULL) {
         return;
     }
@@ -245,26 +246,26 @@ add_order(struct review_list *l, const struct ordered_book *book, const json_t *
         put_code(&items, item == NULL ? "?" : item->code);
     }
     row->count = json_number(order, "uses");
-    set_items(l, row, &items);
+    set_items(review_list, row, &items);
     if (is_no_test) {
-        review_set(l, row, REVIEW_ITEMS, "-");
+        review_set(review_list, row, REVIEW_ITEMS, "-");
     }
     const bool has_own_members = own != NULL && strcmp(own, name) != 0;
     const struct codemap_row rule = {"", "order", has_own_members ? code : name, .unit = "",
                                      .specimen = ""};
-    set_rule(l, row, &rule);
+    set_rule(review_list, row, &rule);
 }
 
 /* Add a row of the code map that no report and no order of the dictionary uses. */
 static void
-add_unused(struct review_list *l, const struct ordered_book *book,
+add_unused(struct review_list *list, const struct ordered_book *book,
            const struct codemap_row *rule)
 {
     if (strcmp(rule->system, "order") == 0) {
         const bool is_name = !text_is_ascii(text_view(rule->code));
         json_auto_t *order =
             json_pack("{s:s,s:s}", is_name ? "name" : "code", rule->code, "skipped", "fee");
-        add_order(l, book, order);
+        add_order(list, book, order);
         return;
     }
     char items[REVIEW_TEXT_CHARS];
@@ -275,9 +276,9 @@ add_unused(struct review_list *l, const struct ordered_book *book,
         [REVIEW_SYSTEM] = rule->system, [REVIEW_CODE] = rule->code,
         [REVIEW_UNIT] = rule->unit,     [REVIEW_SPECIMEN] = rule->specimen,
         [REVIEW_ITEMS] = items};
-    struct review_line *row = review_add(l, cells);
+    struct review_line *row = review_add(list, cells);
     if (row != NULL) {
-        set_rule(l, row, rule);
+        set_rule(list, row, rule);
     }
 }
 
@@ -289,35 +290,35 @@ key_of(const char *const cells[CODEMAP_CELLS], char key[REVIEW_ID_DIGITS + 1])
 }
 
 void
-review_explain(struct review_list *l, const struct import_options *o,
+review_explain(struct review_list *list, const struct import_options *options,
                const struct ordered_book *book, const json_t *orders)
 {
     json_auto_t *used = json_object(), *ordered = json_object();
     char key[REVIEW_ID_DIGITS + 1];
     size_t kept = 0;
-    for (size_t i = 0; i < l->count; i++) {
-        struct review_line *row = l->rows[i];
+    for (size_t i = 0; i < list->count; i++) {
+        struct review_line *row = list->rows[i];
         if (!text_is_any(text_view(row->cell[REVIEW_KIND]), "order|unused")) {
-            review_explain_row(l, o, row);
+            review_explain_row(list, options, row);
             json_set_flag(used, key_of(row->cell + REVIEW_RULE, key), true);
-            l->rows[kept++] = row;
+            list->rows[kept++] = row;
         }
     }
-    l->count = kept;
+    list->count = kept;
     JSON_EACH (order, orders) {
-        add_order(l, book, order);
+        add_order(list, book, order);
         json_set_flag(ordered, json_text(order, "code"), true);
         json_set_flag(ordered, json_text(order, "name"), true);
     }
-    struct codemap_row r;
-    for (size_t at = 0; codemap_next_row(o->map, &at, &r);) {
-        const char *const cells[CODEMAP_CELLS] = {r.sender, r.system, r.code,
-                                                  "",       r.unit,   r.specimen};
-        const bool is_order = strcmp(r.system, "order") == 0;
+    struct codemap_row row;
+    for (size_t at = 0; codemap_next_row(options->map, &at, &row);) {
+        const char *const cells[CODEMAP_CELLS] = {row.sender, row.system, row.code,
+                                                  "",         row.unit,   row.specimen};
+        const bool is_order = strcmp(row.system, "order") == 0;
         const bool is_used =
-            is_order ? json_flag(ordered, r.code) : json_flag(used, key_of(cells, key));
+            is_order ? json_flag(ordered, row.code) : json_flag(used, key_of(cells, key));
         if (!is_used) {
-            add_unused(l, book, &r);
+            add_unused(list, book, &row);
         }
     }
 }

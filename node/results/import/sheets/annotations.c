@@ -18,29 +18,29 @@ has_words_of(struct view heading, enum beside kind)
 /* Classify a column that may change how the value is read.  Columns about earlier values or
  * bookkeeping are only remarks. */
 static enum beside
-about_value(struct view h)
+about_value(struct view heading)
 {
-    if (has_words_of(h, BESIDE_REMARK)) {
+    if (has_words_of(heading, BESIDE_REMARK)) {
         return BESIDE_REMARK;
     }
-    if (has_words_of(h, BESIDE_SIGN)) {
+    if (has_words_of(heading, BESIDE_SIGN)) {
         return BESIDE_SIGN;
     }
-    if (has_words_of(h, BESIDE_QUALIFIER)) {
+    if (has_words_of(heading, BESIDE_QUALIFIER)) {
         return BESIDE_QUALIFIER;
     }
     return BESIDE_REMARK;
 }
 
 bool
-heading_is_harmless(struct view h)
+heading_is_harmless(struct view heading)
 {
-    const uint64_t ideas = heading_ideas(h);
+    const uint64_t ideas = heading_ideas(heading);
     const uint64_t people_and_places = IDEA(STAFF) | IDEA(PERSON) | IDEA(PATIENT) |
                                        IDEA(VISIT) | IDEA(DEPARTMENT) | IDEA(DIAGNOSIS) |
                                        IDEA(CLERICAL);
     const uint64_t judging = IDEA(STATUS) | IDEA(CONDITION) | IDEA(NOTE) | IDEA(FLAG);
-    if ((ideas & (IDEA(VOID) | IDEA(CRITICAL))) != 0 || text_has_any(h, "退|refund") ||
+    if ((ideas & (IDEA(VOID) | IDEA(CRITICAL))) != 0 || text_has_any(heading, "退|refund") ||
         ((ideas & (IDEA(REVIEW) | IDEA(SPECIMEN))) != 0 && (ideas & judging) != 0)) {
         return false;
     }
@@ -53,36 +53,38 @@ heading_is_harmless(struct view h)
                 (ideas & judging) == 0);
     }
     /* In a heading with an unknown word, a match may be accidental, like "age" in "stage". */
-    h = view_from(h, text_begins_any(h, "患者"));
-    h.count -= text_ends_any(h, "name");
-    return has_words_of(h, BESIDE_NOTHING) ||
-           text_has_any(h, "print|prt|phone|mobile|手机|diag|dept");
+    heading = view_from(heading, text_begins_any(heading, "患者"));
+    heading.count -= text_ends_any(heading, "name");
+    return has_words_of(heading, BESIDE_NOTHING) ||
+           text_has_any(heading, "print|prt|phone|mobile|手机|diag|dept");
 }
 
 bool
-heading_may_flag_critical(struct view h)
+heading_may_flag_critical(struct view heading)
 {
     const uint64_t about_it = IDEA(LOW) | IDEA(HIGH) | IDEA(REFERENCE) | IDEA(TIME) |
                               IDEA(STAFF) | IDEA(NUMBER) | IDEA(RECEIVE) | IDEA(REVIEW) |
                               IDEA(OTHER);
-    return (heading_ideas(h) & (IDEA(CRITICAL) | about_it)) == IDEA(CRITICAL);
+    return (heading_ideas(heading) & (IDEA(CRITICAL) | about_it)) == IDEA(CRITICAL);
 }
 
 bool
-heading_names_concentration(struct view h)
+heading_names_concentration(struct view heading)
 {
-    h.count -= text_ends_any(h, "(μg/mL)|(ug/mL)|(mg/L)|（μg/mL）|（ug/mL）|（mg/L）|(MIC)");
-    h.count -= text_ends_any(text_trim(h), "值|结果|_value|value|_result|result|_val|val");
-    return text_ends_any(text_trim(h), vocabulary_concentration) > 0 &&
-           text_ends_any(h, "emic|omic|amic|br_mic|bp_mic") == 0 &&
-           !text_has_any(h, "折点|break");
+    heading.count -=
+        text_ends_any(heading, "(μg/mL)|(ug/mL)|(mg/L)|（μg/mL）|（ug/mL）|（mg/L）|(MIC)");
+    heading.count -=
+        text_ends_any(text_trim(heading), "值|结果|_value|value|_result|result|_val|val");
+    return text_ends_any(text_trim(heading), vocabulary_concentration) > 0 &&
+           text_ends_any(heading, "emic|omic|amic|br_mic|bp_mic") == 0 &&
+           !text_has_any(heading, "折点|break");
 }
 
 bool
-heading_names_operation(struct view h)
+heading_names_operation(struct view heading)
 {
-    return (text_is_nocase(h, "op") || text_has_any(h, vocabulary_operation)) &&
-           !heading_is_harmless(h);
+    return (text_is_nocase(heading, "op") || text_has_any(heading, vocabulary_operation)) &&
+           !heading_is_harmless(heading);
 }
 
 bool
@@ -93,20 +95,21 @@ cell_deletes(struct view heading, struct view cell)
 }
 
 bool
-heading_names_ward(struct view h)
+heading_names_ward(struct view heading)
 {
-    return (heading_ideas(h) & IDEA(DEPARTMENT)) != 0 || text_has_any(h, "病区|病房|ward");
+    return (heading_ideas(heading) & IDEA(DEPARTMENT)) != 0 ||
+           text_has_any(heading, "病区|病房|ward");
 }
 
 bool
-heading_is_addendum(struct view h)
+heading_is_addendum(struct view heading)
 {
     const uint64_t about_it = IDEA(TIME) | IDEA(STAFF) | IDEA(NUMBER) | IDEA(FLAG) |
                               IDEA(STATUS) | IDEA(REQUEST) | IDEA(PATIENT);
-    const bool adds = text_has_any(h, "补充|追加|附加|增补|修正|更正|supplement|addend");
+    const bool adds = text_has_any(heading, "补充|追加|附加|增补|修正|更正|supplement|addend");
     const bool is_text =
-        text_has_any(h, "报告|诊断|意见|结论|所见|描述|说明|内容|report|addend");
-    return adds && is_text && (heading_ideas(h) & about_it) == 0;
+        text_has_any(heading, "报告|诊断|意见|结论|所见|描述|说明|内容|report|addend");
+    return adds && is_text && (heading_ideas(heading) & about_it) == 0;
 }
 
 /* Is the heading just a flag or status for `idea`, as zfbz and verify_status are? */
@@ -119,43 +122,44 @@ is_flag_for(uint64_t ideas, uint64_t idea)
 }
 
 enum beside
-beside_of_heading(struct view h)
+beside_of_heading(struct view heading)
 {
-    bool specimen = has_words_of(h, BESIDE_SPECIMEN);
-    if (specimen && has_words_of(h, BESIDE_CONDITION)) {
+    bool specimen = has_words_of(heading, BESIDE_SPECIMEN);
+    if (specimen && has_words_of(heading, BESIDE_CONDITION)) {
         return BESIDE_CONDITION;
     }
-    if (text_has(h, "部位") && (specimen || has_words_of(h, BESIDE_SITE))) {
+    if (text_has(heading, "部位") && (specimen || has_words_of(heading, BESIDE_SITE))) {
         return BESIDE_SITE;
     }
-    if (specimen && !text_has_any(h, "号|量|时间|日期|人|者|医|条码|_id|number|time|date|审核|"
-                                     "作废|有效|无效")) {
+    if (specimen &&
+        !text_has_any(heading, "号|量|时间|日期|人|者|医|条码|_id|number|time|date|审核|"
+                               "作废|有效|无效")) {
         return BESIDE_SPECIMEN;
     }
     /* One word suffices for these kinds, and the first that matches decides. */
     static const enum beside by_word[] = {BESIDE_PERFORMER, BESIDE_ORGANISM, BESIDE_MOMENT,
                                           BESIDE_NOTHING,   BESIDE_NOTE,     BESIDE_VOID};
     for (size_t i = 0; i < sizeof by_word / sizeof *by_word; i++) {
-        if (has_words_of(h, by_word[i])) {
+        if (has_words_of(heading, by_word[i])) {
             return by_word[i];
         }
     }
-    if (has_words_of(h, BESIDE_VALID) && !text_has_any(h, "有效期|validated")) {
+    if (has_words_of(heading, BESIDE_VALID) && !text_has_any(heading, "有效期|validated")) {
         return BESIDE_VALID;
     }
-    const uint64_t ideas = heading_ideas(h);
+    const uint64_t ideas = heading_ideas(heading);
     if (is_flag_for(ideas, IDEA(VOID))) {
-        return text_has_nocase(h, "vali") ? BESIDE_VALID : BESIDE_VOID;
+        return text_has_nocase(heading, "vali") ? BESIDE_VALID : BESIDE_VOID;
     }
     /* "Recheck" is excluded, because it may mean a repeated measurement and not a review. */
-    if (has_words_of(h, BESIDE_REVIEWED) ||
-        (is_flag_for(ideas, IDEA(REVIEW)) && !text_has_nocase(h, "rech"))) {
+    if (has_words_of(heading, BESIDE_REVIEWED) ||
+        (is_flag_for(ideas, IDEA(REVIEW)) && !text_has_nocase(heading, "rech"))) {
         return BESIDE_REVIEWED;
     }
-    if (has_words_of(h, BESIDE_STATUS)) {
+    if (has_words_of(heading, BESIDE_STATUS)) {
         return BESIDE_STATUS;
     }
-    return about_value(h);
+    return about_value(heading);
 }
 
 static bool
@@ -254,20 +258,20 @@ mentions_secrecy(struct view text)
     char word[CELL_WORD_BYTES];
     bool found = false;
     for (const char *at = vocabulary_column[COLUMN_HELD]; !found && *at != '\0';) {
-        const size_t n = strcspn(at, " ");
-        snprintf(word, sizeof word, "%.*s", (int)n, at);
+        const size_t length = strcspn(at, " ");
+        snprintf(word, sizeof word, "%.*s", (int)length, at);
         found = text_has_nocase(text, word);
-        at += n + (at[n] == ' ');
+        at += length + (at[length] == ' ');
     }
     return found;
 }
 
 enum concern
-heading_concern(struct view h)
+heading_concern(struct view heading)
 {
-    const uint64_t ideas = heading_ideas(h);
-    const enum beside kind = beside_of_heading(h);
-    if ((ideas & IDEA(VOID)) != 0 || kind == BESIDE_VOID || mentions_secrecy(h)) {
+    const uint64_t ideas = heading_ideas(heading);
+    const enum beside kind = beside_of_heading(heading);
+    if ((ideas & IDEA(VOID)) != 0 || kind == BESIDE_VOID || mentions_secrecy(heading)) {
         return kind == BESIDE_VALID ? CONCERN_ALWAYS : CONCERN_IF_SET;
     }
     if ((ideas & IDEA(CRITICAL)) != 0) {
@@ -275,8 +279,8 @@ heading_concern(struct view h)
     }
     const uint64_t vital = IDEA(STATUS) | IDEA(REVIEW) | IDEA(SPECIMEN) | IDEA(CONDITION);
     const bool is_vital = (ideas & vital) != 0 || kind >= BESIDE_STATUS ||
-                          kind == BESIDE_SPECIMEN || condition_is_mentioned(h);
-    const bool is_of_other = (ideas & IDEA(OTHER)) != 0 || heading_is_harmless(h);
+                          kind == BESIDE_SPECIMEN || condition_is_mentioned(heading);
+    const bool is_of_other = (ideas & IDEA(OTHER)) != 0 || heading_is_harmless(heading);
     return is_vital && !is_of_other ? CONCERN_ALWAYS : CONCERN_UNKNOWN;
 }
 

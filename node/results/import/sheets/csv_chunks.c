@@ -19,13 +19,13 @@ place_in(struct view file, const uint8_t *text, const uint8_t *at)
 
 /* Keep title and header for the next part. */
 static enum status
-keep_head(struct table *t, const struct table_row *row)
+keep_head(struct table *table, const struct table_row *row)
 {
     static const uint8_t none[1];
-    struct import_more *more = t->run->more;
+    struct import_more *more = table->run->more;
     struct table_row head = *row;
     head.raw = (struct view){none, 0};
-    const struct view text = table_raw(t, &head, 1);
+    const struct view text = table_raw(table, &head, 1);
     if (text.bytes == NULL) {
         return STATUS_NO_MEMORY;
     }
@@ -37,26 +37,27 @@ keep_head(struct table *t, const struct table_row *row)
 }
 
 enum status
-more_hold_back(struct table *t)
+more_hold_back(struct table *table)
 {
-    struct import_more *more = t->run->more;
-    size_t first = t->count;
-    while (first > 0 && strcmp(t->rows[first - 1].key, t->rows[t->count - 1].key) == 0) {
+    struct import_more *more = table->run->more;
+    size_t first = table->count;
+    while (first > 0 &&
+           strcmp(table->rows[first - 1].key, table->rows[table->count - 1].key) == 0) {
         first--;
     }
-    while (first > 0 && t->rows[first].filled.count > 0) {
+    while (first > 0 && table->rows[first].filled.count > 0) {
         first--;
     }
     if (first == 0) {
-        t->count = 0;
-        return import_refuse(t->run, (struct place){0},
+        table->count = 0;
+        return import_refuse(table->run, (struct place){0},
                              _("no report ends in the next 32 MiB, so nothing from here on was "
                                "imported: is the column of report numbers right?"));
     }
-    const struct table_row *row = &t->rows[first];
-    more->taken = place_in(t->file, t->begin, row->raw.bytes);
+    const struct table_row *row = &table->rows[first];
+    more->taken = place_in(table->file, table->begin, row->raw.bytes);
     more->line = row->line;
-    t->run->counts->records -= (uint32_t)(t->count - first);
-    t->count = first;
-    return keep_head(t, row);
+    table->run->counts->records -= (uint32_t)(table->count - first);
+    table->count = first;
+    return keep_head(table, row);
 }

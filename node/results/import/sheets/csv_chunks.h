@@ -6,6 +6,6 @@
 
 /* After a part's rows are read, hold its last report back for the next part, and record where
  * that part begins. */
-MUST_USE enum status more_hold_back(struct table *t);
+MUST_USE enum status more_hold_back(struct table *table);
 
 #endif

@@ -27,11 +27,11 @@ find_words(const char *rest, const char *const *spelling, uint64_t *by_length)
 {
     for (size_t idea = 0; idea < IDEA_UNKNOWN; idea++) {
         for (const char *word = spelling[idea]; *word != '\0';) {
-            const size_t n = strcspn(word, " ");
-            if (word[0] == rest[0] && strncmp(word, rest, n) == 0) {
-                by_length[n] |= UINT64_C(1) << idea;
+            const size_t length = strcspn(word, " ");
+            if (word[0] == rest[0] && strncmp(word, rest, length) == 0) {
+                by_length[length] |= UINT64_C(1) << idea;
             }
-            word += n + (word[n] == ' ');
+            word += length + (word[length] == ' ');
         }
     }
 }
@@ -86,13 +86,13 @@ ideas_of_step(struct view step)
     uint64_t ideas = 0;
     size_t begin = 0;
     for (size_t i = 0; i <= step.count; i++) {
-        const uint8_t c = i < step.count ? step.bytes[i] : 0;
-        const uint8_t before = i > begin ? step.bytes[i - 1] : c;
-        const bool sign = c < 0x80 && !text_is_letter(c);
+        const uint8_t byte = i < step.count ? step.bytes[i] : 0;
+        const uint8_t before = i > begin ? step.bytes[i - 1] : byte;
+        const bool sign = byte < 0x80 && !text_is_letter(byte);
         const bool lower_follows =
             i + 1 < step.count && step.bytes[i + 1] >= 'a' && step.bytes[i + 1] <= 'z';
-        const bool capital = text_is_upper(c) && (!text_is_upper(before) || lower_follows);
-        if (sign || capital || (c < 0x80) != (before < 0x80)) {
+        const bool capital = text_is_upper(byte) && (!text_is_upper(before) || lower_follows);
+        if (sign || capital || (byte < 0x80) != (before < 0x80)) {
             ideas |= ideas_of_word((struct view){step.bytes + begin, i - begin});
             begin = i + sign;
         }

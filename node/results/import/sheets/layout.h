@@ -16,23 +16,23 @@ struct view layout_heading(const struct view *headings, size_t column,
 
 /* Match the headings of a table with a profile.  The code map, which may explain specimens, can
  * be NULL.  All must outlive the layout. */
-MUST_USE struct layout *layout_new(const struct profile *p, const struct codemap *map,
+MUST_USE struct layout *layout_new(const struct profile *profile, const struct codemap *map,
                                    const struct view *headings, size_t width);
 /* Make a layout for a table without a profile, using a temporary profile derived from its known
  * headings.  Since that profile is unconfirmed, the layout joins no columns, translates no
  * codes and derives nothing.  This also preserves the identity of reports already published
  * from such tables. */
 MUST_USE struct layout *layout_infer(const struct columns *header, const bool *is_test);
-void layout_free(struct layout *l);
+void layout_free(struct layout *layout);
 
 /* Is this an inferred layout that dates its reports by another event than the collection? */
-bool layout_has_substitute_time(const struct layout *l);
+bool layout_has_substitute_time(const struct layout *layout);
 
 /* Return a row as an array of FIELD_TEST fields, valid until the next call, or NULL if the
  * memory budget is exceeded.  Columns are joined, and codes and constants applied.
  * COLUMN_REPORT_ID holds the number under which the report is published, which may be a derived
  * one. */
-MUST_USE const struct view *layout_fields(struct layout *l, const struct view *cells,
+MUST_USE const struct view *layout_fields(struct layout *layout, const struct view *cells,
                                           size_t count);
 
 /* What else is known about the row of the last layout_fields. */
@@ -45,31 +45,31 @@ struct layout_row {
     struct view remark;    /* a remark to add if an unread column holds a new value */
     size_t other_value;    /* a further column of results that disagrees, or SIZE_MAX */
 };
-const struct layout_row *layout_row(const struct layout *l);
+const struct layout_row *layout_row(const struct layout *layout);
 
 /* Return the current row's cell that may hold the date, in case `field` holds only a time of
  * day.  It is empty if there is none, or if the layout has a saved profile. */
-struct view layout_date(const struct layout *l, size_t field);
+struct view layout_date(const struct layout *layout, size_t field);
 
 /* The field of a column, and the first column of a field (SIZE_MAX: none). */
-size_t layout_field(const struct layout *l, size_t column);
-size_t layout_column(const struct layout *l, size_t field);
+size_t layout_field(const struct layout *layout, size_t column);
+size_t layout_column(const struct layout *layout, size_t field);
 
 /* The heading of a column, or in a document the last step of its path. */
-struct view layout_label(const struct layout *l, size_t column);
+struct view layout_label(const struct layout *layout, size_t column);
 /* Return the patient number of a row, or else its ID number or other identifier.  It is empty
  * if there is none. */
 struct view layout_patient(const struct view *fields);
 
 /* The headings of the columns that have given a remark so far, as the keys of an object. */
-json_t *layout_remarked(const struct layout *l);
+json_t *layout_remarked(const struct layout *layout);
 
 /* Tell `seen` each code that layout_fields meets.  `meaning` is NULL if it is not known. */
 typedef void code_seen(void *user, size_t field, struct view text, const char *meaning);
-void layout_watch(struct layout *l, code_seen *seen, void *user);
+void layout_watch(struct layout *layout, code_seen *seen, void *user);
 
 /* Return the current row's cell in an unread column if it is a warning about the result, and
  * otherwise an empty view.  Declined and harmless columns give no warning. */
-struct view layout_warning(struct layout *l, size_t column);
+struct view layout_warning(struct layout *layout, size_t column);
 
 #endif

@@ -55,22 +55,22 @@ struct layout {
     char number[CIVIL_CHARS_MAX];
 };
 
-#define EACH_COLUMN(i, l, field)                                                               \
-    for (size_t i = (l)->first[field]; (i) != SIZE_MAX; (i) = (l)->next[i])
+#define EACH_COLUMN(i, layout, field)                                                          \
+    for (size_t i = (layout)->first[field]; (i) != SIZE_MAX; (i) = (layout)->next[i])
 
 /* Return a cell of the current row, or an empty view for a placeholder.  In a result column,
  * "-" is kept because it means negative. */
-struct view layout_cell(const struct layout *l, size_t column);
+struct view layout_cell(const struct layout *layout, size_t column);
 
 /* Return the arguments of `huren source add` that answer a question.  They are valid until the
  * next row. */
-const char *layout_answer(struct layout *l, const char *option, const char *subject,
+const char *layout_answer(struct layout *layout, const char *option, const char *subject,
                           const char *meaning);
 
 /* Check the unread columns.  A new value adds a remark.  The row waits instead if the value may
  * be the result or invalidate it, or if a field is suggested for the column, but never for a
  * possible critical flag.  A missing column also makes the row wait, because it might have
  * voided the result. */
-void unread_columns_check(struct layout *l);
+void unread_columns_check(struct layout *layout);
 
 #endif

@@ -47,140 +47,141 @@ struct single {
 /* ---- writing ---- */
 
 static void
-put(struct single *s, const void *bytes, size_t count)
+put(struct single *single, const void *bytes, size_t count)
 {
-    list_add_bytes(&s->out, &s->count, &s->room, bytes, count);
+    list_add_bytes(&single->out, &single->count, &single->room, bytes, count);
 }
 
 static void
-put_cell(struct single *s, struct view cell, bool first)
+put_cell(struct single *single, struct view cell, bool first)
 {
-    put(s, first ? "\"" : ",\"", first ? 1 : 2);
+    put(single, first ? "\"" : ",\"", first ? 1 : 2);
     for (size_t i = 0; i < cell.count; i++) {
         bool line = cell.bytes[i] == '\n' || cell.bytes[i] == '\r';
-        put(s, line ? (const void *)" " : &cell.bytes[i], 1);
+        put(single, line ? (const void *)" " : &cell.bytes[i], 1);
         if (cell.bytes[i] == '"') {
-            put(s, "\"", 1);
+            put(single, "\"", 1);
         }
     }
-    put(s, "\"", 1);
+    put(single, "\"", 1);
 }
 
 /* Pad the output with empty lines, so that the next line keeps its original number. */
 static void
-go_to(struct single *s, uint32_t line)
+go_to(struct single *single, uint32_t line)
 {
-    for (; s->line < line; s->line++) {
-        put(s, "\n", 1);
+    for (; single->line < line; single->line++) {
+        put(single, "\n", 1);
     }
-    s->line++;
+    single->line++;
 }
 
 /* Write one CSV line: the report's labelled fields (their names, for a `header`), followed by
  * `cells`. */
 static void
-put_line(struct single *s, uint32_t line, const struct view *cells, size_t count, bool header)
+put_line(struct single *single, uint32_t line, const struct view *cells, size_t count,
+         bool header)
 {
     bool first = true;
-    go_to(s, line);
+    go_to(single, line);
     for (size_t k = 0; k < COLUMN_COUNT; k++) {
-        if (s->said[k].count > 0 && (s->has & COLUMNS_BIT(k)) == 0) {
+        if (single->said[k].count > 0 && (single->has & COLUMNS_BIT(k)) == 0) {
             struct view name = text_view(csv_wanted.names[k]);
             name.count = strcspn(csv_wanted.names[k], " ");
-            put_cell(s, header ? name : s->said[k], first);
+            put_cell(single, header ? name : single->said[k], first);
             first = false;
         }
     }
-    if (s->age.count > 0) {
-        put_cell(s, header ? text_view("age") : s->age, first);
+    if (single->age.count > 0) {
+        put_cell(single, header ? text_view("age") : single->age, first);
         first = false;
     }
-    for (size_t i = 0; i < s->period; i++) {
-        put_cell(s, i < count ? cells[i] : text_view(""), first);
+    for (size_t i = 0; i < single->period; i++) {
+        put_cell(single, i < count ? cells[i] : text_view(""), first);
         first = false;
     }
-    put(s, "\n", 1);
+    put(single, "\n", 1);
 }
 
 /* Write the current report if it has results and a patient, and reset the state for the next
  * one. */
 static void
-end_report(struct single *s)
+end_report(struct single *single)
 {
     bool whose = false;
     for (size_t k = 0; k < COLUMN_COUNT; k++) {
-        whose = whose || ((people & COLUMNS_BIT(k)) != 0 && s->said[k].count > 0);
+        whose = whose || ((people & COLUMNS_BIT(k)) != 0 && single->said[k].count > 0);
     }
-    if (s->row_count > 0 && whose) {
-        if (s->titles.count > 0) {
-            go_to(s, 0);
-            put_cell(s, s->titles, true);
-            put(s, "\n", 1);
+    if (single->row_count > 0 && whose) {
+        if (single->titles.count > 0) {
+            go_to(single, 0);
+            put_cell(single, single->titles, true);
+            put(single, "\n", 1);
         }
-        put_line(s, s->header_line, s->headings, s->period, true);
-        for (size_t from = 0; from < s->width; from += s->period) {
-            for (size_t i = 0; i < s->row_count; i++) {
-                const struct row *r = &s->rows[i];
-                const struct view *cells = s->cells + r->first + from;
-                size_t count = r->count > from ? r->count - from : 0;
-                count = count < s->period ? count : s->period;
+        put_line(single, single->header_line, single->headings, single->period, true);
+        for (size_t from = 0; from < single->width; from += single->period) {
+            for (size_t i = 0; i < single->row_count; i++) {
+                const struct row *row = &single->rows[i];
+                const struct view *cells = single->cells + row->first + from;
+                size_t count = row->count > from ? row->count - from : 0;
+                count = count < single->period ? count : single->period;
                 bool filled = false;
                 for (size_t c = 0; c < count; c++) {
                     filled = filled || cells[c].count > 0;
                 }
                 if (filled) {
-                    put_line(s, from == 0 ? r->line : 0, cells, count, false);
+                    put_line(single, from == 0 ? row->line : 0, cells, count, false);
                 }
             }
         }
     }
-    s->row_count = s->cell_count = 0;
-    memset(s->said, 0, sizeof s->said);
-    s->age = text_view("");
-    s->titles = s->next_titles;
-    s->next_titles = text_view("");
+    single->row_count = single->cell_count = 0;
+    memset(single->said, 0, sizeof single->said);
+    single->age = text_view("");
+    single->titles = single->next_titles;
+    single->next_titles = text_view("");
 }
 
 /* ---- reading ---- */
 
 static struct view
-keep(struct single *s, struct view v)
+keep(struct single *single, struct view text)
 {
-    return text_view(report_text(s->arena, v));
+    return text_view(report_text(single->arena, text));
 }
 
 /* Return the length of an ASCII or full-width colon at `at`, or 0. */
 static size_t
-colon(struct view v, size_t at)
+colon(struct view text, size_t at)
 {
-    return text_begins_any(view_from(v, at), ":|：");
+    return text_begins_any(view_from(text, at), ":|：");
 }
 
 /* Return the offset of the next label in a cell, such as "性别：" in "张三 性别：男", or
- * v.count.  A time like 08:30 is not a label. */
+ * text.count.  A time like 08:30 is not a label. */
 static size_t
-next_label(struct view v, size_t from)
+next_label(struct view text, size_t from)
 {
     size_t word = from;
-    for (size_t at = from; at < v.count; at++) {
-        if (v.bytes[at] == ' ' || v.bytes[at] == '\t') {
+    for (size_t at = from; at < text.count; at++) {
+        if (text.bytes[at] == ' ' || text.bytes[at] == '\t') {
             word = at + 1;
-        } else if (colon(v, at) > 0 && at > word &&
-                   (v.bytes[word] < '0' || v.bytes[word] > '9')) {
+        } else if (colon(text, at) > 0 && at > word &&
+                   (text.bytes[word] < '0' || text.bytes[word] > '9')) {
             return word;
         }
     }
-    return v.count;
+    return text.count;
 }
 
 /* Record a labelled value for the current report.  Set *known if the label names a column. */
 static void
-say(struct single *s, struct view label, struct view value, bool *known)
+say(struct single *single, struct view label, struct view value, bool *known)
 {
     size_t k = columns_of(&csv_wanted, label);
     value = text_trim(value);
-    if (s->row_count == 0 && stated_age_is_named(label)) {
-        s->age = keep(s, value);
+    if (single->row_count == 0 && stated_age_is_named(label)) {
+        single->age = keep(single, value);
     }
     *known = *known || k < COLUMN_COUNT;
     if (k >= COLUMN_COUNT || value.count == 0) {
@@ -188,57 +189,57 @@ say(struct single *s, struct view label, struct view value, bool *known)
     }
     /* After results, a patient field starts a new report.  So does a number, if the report
      * already has one. */
-    bool other =
-        s->row_count > 0 && ((people & COLUMNS_BIT(k)) != 0 ||
-                             ((numbers & COLUMNS_BIT(k)) != 0 && s->said[k].count > 0));
+    bool other = single->row_count > 0 &&
+                 ((people & COLUMNS_BIT(k)) != 0 ||
+                  ((numbers & COLUMNS_BIT(k)) != 0 && single->said[k].count > 0));
     if (other) {
-        end_report(s);
+        end_report(single);
     }
-    s->said[k] = s->said[k].count > 0 ? s->said[k] : keep(s, value);
+    single->said[k] = single->said[k].count > 0 ? single->said[k] : keep(single, value);
 }
 
-/* Is cell `i` a label, such as 身份证号, whose value is in the next cell? */
+/* Is cell `index` a label, such as 身份证号, whose value is in the next cell? */
 static bool
-is_label(const struct csv_row *row, size_t i)
+is_label(const struct csv_row *row, size_t index)
 {
-    size_t k = columns_of(&csv_wanted, row->cells[i]);
+    size_t k = columns_of(&csv_wanted, row->cells[index]);
     const bool is_of_report =
         k < COLUMN_COUNT && ((people | numbers | others) & COLUMNS_BIT(k)) != 0;
-    return (is_of_report || stated_age_is_named(row->cells[i])) && i + 1 < row->count &&
-           row->cells[i + 1].count > 0 &&
-           columns_of(&csv_wanted, row->cells[i + 1]) == COLUMNS_UNKNOWN;
+    return (is_of_report || stated_age_is_named(row->cells[index])) && index + 1 < row->count &&
+           row->cells[index + 1].count > 0 &&
+           columns_of(&csv_wanted, row->cells[index + 1]) == COLUMNS_UNKNOWN;
 }
 
 /* Read the labelled values in a row.  Set *known if any label names a column. */
 static void
-read_labels(struct single *s, const struct csv_row *row, bool *known)
+read_labels(struct single *single, const struct csv_row *row, bool *known)
 {
     for (size_t i = 0; i < row->count; i++) {
-        struct view v = row->cells[i];
+        struct view text = row->cells[i];
         if (is_label(row, i)) {
-            say(s, v, row->cells[i + 1], known);
+            say(single, text, row->cells[i + 1], known);
         }
-        for (size_t at = next_label(v, 0), next; at < v.count; at = next) {
+        for (size_t at = next_label(text, 0), next; at < text.count; at = next) {
             size_t end = at;
-            while (colon(v, end) == 0) {
+            while (colon(text, end) == 0) {
                 end++;
             }
-            size_t begin = end + colon(v, end);
-            next = next_label(v, begin);
-            struct view value = text_trim((struct view){v.bytes + begin, next - begin});
-            if (value.count == 0 && next == v.count && i + 1 < row->count &&
+            size_t begin = end + colon(text, end);
+            next = next_label(text, begin);
+            struct view value = text_trim((struct view){text.bytes + begin, next - begin});
+            if (value.count == 0 && next == text.count && i + 1 < row->count &&
                 next_label(row->cells[i + 1], 0) == row->cells[i + 1].count) {
                 /* The label ends its cell, so the value is in the next one. */
                 value = row->cells[i + 1];
             }
-            say(s, (struct view){v.bytes + at, end - at}, value, known);
+            say(single, (struct view){text.bytes + at, end - at}, value, known);
         }
     }
 }
 
 /* Read the row as the header of the results.  Return false if it is not one. */
 static bool
-read_header(struct single *s, const struct csv_row *row)
+read_header(struct single *single, const struct csv_row *row)
 {
     uint64_t has = 0;
     for (size_t i = 0; i < row->count; i++) {
@@ -248,74 +249,75 @@ read_header(struct single *s, const struct csv_row *row)
     if ((has & tests) == 0 || (has & COLUMNS_BIT(COLUMN_VALUE)) == 0 || (has & people) != 0) {
         return false;
     }
-    s->has = has;
-    s->header_line = row->line;
-    s->width = row->count;
-    while (s->width > 0 && row->cells[s->width - 1].count == 0) {
-        s->width--;
+    single->has = has;
+    single->header_line = row->line;
+    single->width = row->count;
+    while (single->width > 0 && row->cells[single->width - 1].count == 0) {
+        single->width--;
     }
-    for (size_t i = 0; i < s->width; i++) {
-        s->headings[i] = keep(s, row->cells[i]);
+    for (size_t i = 0; i < single->width; i++) {
+        single->headings[i] = keep(single, row->cells[i]);
     }
     /* Detect repeated headings (项目 结果 项目 结果), which put several results in each row. */
-    s->period = s->width;
-    for (size_t p = s->width / 2; p >= 2; p--) {
+    single->period = single->width;
+    for (size_t p = single->width / 2; p >= 2; p--) {
         bool again = true;
-        for (size_t i = 0; again && i + p < s->width; i++) {
-            again = view_equal(s->headings[i], s->headings[i + p]);
+        for (size_t i = 0; again && i + p < single->width; i++) {
+            again = view_equal(single->headings[i], single->headings[i + p]);
         }
-        s->period = again ? p : s->period;
+        single->period = again ? p : single->period;
     }
     return true;
 }
 
 static void
-add_row(struct single *s, const struct csv_row *row)
+add_row(struct single *single, const struct csv_row *row)
 {
-    size_t count = row->count < s->width ? row->count : s->width;
-    list_grow(&s->rows, &s->row_room, s->row_count + 1, sizeof *s->rows);
-    list_grow(&s->cells, &s->cell_room, s->cell_count + count + 1, sizeof *s->cells);
-    s->rows[s->row_count++] = (struct row){row->line, s->cell_count, count};
+    size_t count = row->count < single->width ? row->count : single->width;
+    list_grow(&single->rows, &single->row_room, single->row_count + 1, sizeof *single->rows);
+    list_grow(&single->cells, &single->cell_room, single->cell_count + count + 1,
+              sizeof *single->cells);
+    single->rows[single->row_count++] = (struct row){row->line, single->cell_count, count};
     for (size_t i = 0; i < count; i++) {
-        s->cells[s->cell_count++] = keep(s, row->cells[i]);
+        single->cells[single->cell_count++] = keep(single, row->cells[i]);
     }
 }
 
 static void
-add_title(struct single *s, struct view *title, struct view text)
+add_title(struct single *single, struct view *title, struct view text)
 {
     if (text.count > 0) {
-        *title = text_view(report_join(s->arena, report_text(s->arena, *title), " ",
-                                       report_text(s->arena, text)));
+        *title = text_view(report_join(single->arena, report_text(single->arena, *title), " ",
+                                       report_text(single->arena, text)));
     }
 }
 
 static enum status
 take_row(void *user, const struct csv_row *row)
 {
-    struct single *s = user;
-    struct view *next = s->row_count > 0 ? &s->next_titles : &s->titles;
-    if (row->sheet != s->sheet) { /* The name of a new sheet counts as a title. */
-        s->sheet = row->sheet;
-        add_title(s, next, row->sheet_name);
+    struct single *single = user;
+    struct view *next = single->row_count > 0 ? &single->next_titles : &single->titles;
+    if (row->sheet != single->sheet) { /* The name of a new sheet counts as a title. */
+        single->sheet = row->sheet;
+        add_title(single, next, row->sheet_name);
     }
-    add_title(s, &s->titles, row->remark);
+    add_title(single, &single->titles, row->remark);
     bool known = false;
-    read_labels(s, row, &known);
+    read_labels(single, row, &known);
     size_t filled = 0;
     for (size_t i = 0; i < row->count; i++) {
         filled += row->cells[i].count > 0;
     }
-    if (known || read_header(s, row)) {
+    if (known || read_header(single, row)) {
         return STATUS_OK;
     }
-    if (s->width > 0 && filled > 1 && !columns_is_note(row->cells, row->count)) {
-        add_row(s, row);
+    if (single->width > 0 && filled > 1 && !columns_is_note(row->cells, row->count)) {
+        add_row(single, row);
         return STATUS_OK;
     }
-    struct view *title = s->row_count > 0 ? &s->next_titles : &s->titles;
+    struct view *title = single->row_count > 0 ? &single->next_titles : &single->titles;
     for (size_t i = 0; i < row->count; i++) {
-        add_title(s, title, row->cells[i]);
+        add_title(single, title, row->cells[i]);
     }
     return STATUS_OK;
 }
@@ -324,22 +326,22 @@ enum status
 single_table(struct view text, char delimiter, struct report_arena *arena, struct view *out)
 {
     struct csv_error error;
-    struct single *s = xcalloc(1, sizeof *s);
+    struct single *single = xcalloc(1, sizeof *single);
     *out = text_view("");
-    s->arena = arena;
-    s->titles = s->next_titles = *out;
-    s->line = 1;
-    enum status st = csv_read(text, delimiter, take_row, s, &error);
+    single->arena = arena;
+    single->titles = single->next_titles = *out;
+    single->line = 1;
+    enum status st = csv_read(text, delimiter, take_row, single, &error);
     if (st == STATUS_OK) {
-        end_report(s);
+        end_report(single);
     }
-    if (st == STATUS_OK && s->count > 0) {
-        *out = keep(s, (struct view){s->out, s->count});
+    if (st == STATUS_OK && single->count > 0) {
+        *out = keep(single, (struct view){single->out, single->count});
         st = report_arena_failed(arena) ? STATUS_NO_MEMORY : st;
     }
-    free(s->rows);
-    free(s->cells);
-    free(s->out);
-    free(s);
+    free(single->rows);
+    free(single->cells);
+    free(single->out);
+    free(single);
     return st;
 }

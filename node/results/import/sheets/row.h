@@ -29,7 +29,7 @@ struct making {
 };
 
 /* Set the run's issuer by the cell that names it, which may be NULL. */
-void row_find_issuer(const struct table *t, const char *cell);
+void row_find_issuer(const struct table *table, const char *cell);
 
 /* Add a row's results to `user`, a struct making.  It is a callback for csv_read. */
 enum status row_read(void *user, const struct csv_row *sent);

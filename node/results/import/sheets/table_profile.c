@@ -5,9 +5,9 @@
 #include "node/results/import/sheets/table.h"
 
 bool
-table_is_generated(const struct table *t)
+table_is_generated(const struct table *table)
 {
-    return t->profile != NULL && t->profile->kind != PROFILE_TABLE;
+    return table->profile != NULL && table->profile->kind != PROFILE_TABLE;
 }
 
 enum status
@@ -26,9 +26,9 @@ table_text(const struct table_row *row)
 }
 
 uint32_t
-table_column(const struct table_part *part, enum csv_column c)
+table_column(const struct table_part *part, enum csv_column column)
 {
-    const size_t at = layout_column(part->layout, c);
+    const size_t at = layout_column(part->layout, column);
     return at == SIZE_MAX ? 0 : (uint32_t)at + 1;
 }
 
@@ -46,20 +46,21 @@ struct filling {
 static enum status
 take_from_above(void *user, const struct csv_row *above)
 {
-    struct filling *f = user;
-    const struct table_part *part = f->table->part;
+    struct filling *filling = user;
+    const struct table_part *part = filling->table->part;
     for (size_t i = 0; i < above->count && i < part->cells; i++) {
         const size_t field = layout_field(part->layout, i);
         const bool of_patient = field >= COLUMN_RESIDENT_CARD && field <= COLUMN_BIRTH_DATE;
         const bool of_report =
             field < COLUMN_COUNT && !csv_is_of_result((enum csv_column)field);
-        if (f->cells[i].count > 0) {
+        if (filling->cells[i].count > 0) {
             const bool must_agree =
                 of_patient || field == FIELD_INSTITUTION || field <= COLUMN_SPECIMEN_ID;
-            f->differs =
-                f->differs || (must_agree && !view_equal(f->cells[i], above->cells[i]));
-        } else if (of_patient || field == FIELD_INSTITUTION || (of_report && !f->has_time)) {
-            f->cells[i] = text_view(report_text(f->table->texts, above->cells[i]));
+            filling->differs = filling->differs ||
+                               (must_agree && !view_equal(filling->cells[i], above->cells[i]));
+        } else if (of_patient || field == FIELD_INSTITUTION ||
+                   (of_report && !filling->has_time)) {
+            filling->cells[i] = text_view(report_text(filling->table->texts, above->cells[i]));
         }
     }
     return STATUS_OK;
@@ -67,76 +68,78 @@ take_from_above(void *user, const struct csv_row *above)
 
 /* Write the cells as a line of the table, behind the marks and comments of the row. */
 static struct view
-line_of(struct table *t, const struct view *cells, const struct csv_row *row)
+line_of(struct table *table, const struct view *cells, const struct csv_row *row)
 {
-    size_t bytes = row->remark.count + 4, n = 0;
-    for (size_t i = 0; i < t->part->cells; i++) {
+    size_t bytes = row->remark.count + 4, length = 0;
+    for (size_t i = 0; i < table->part->cells; i++) {
         bytes += 2 * cells[i].count + 3;
     }
-    uint8_t *line = report_alloc(t->texts, bytes);
+    uint8_t *line = report_alloc(table->texts, bytes);
     if (line == NULL) {
         return text_view("");
     }
     if (row->hidden || row->struck) {
-        line[n++] = row->hidden ? CSV_HIDDEN : CSV_STRUCK;
+        line[length++] = row->hidden ? CSV_HIDDEN : CSV_STRUCK;
     }
     if (row->remark.count > 0) {
-        line[n++] = CSV_REMARK;
-        memcpy(line + n, row->remark.bytes, row->remark.count);
-        n += row->remark.count;
-        line[n++] = CSV_REMARK;
+        line[length++] = CSV_REMARK;
+        memcpy(line + length, row->remark.bytes, row->remark.count);
+        length += row->remark.count;
+        line[length++] = CSV_REMARK;
     }
-    for (size_t i = 0; i < t->part->cells; i++) {
-        line[n++] = '"';
+    for (size_t i = 0; i < table->part->cells; i++) {
+        line[length++] = '"';
         for (size_t k = 0; k < cells[i].count; k++) {
             if (cells[i].bytes[k] == '"') {
-                line[n++] = '"';
+                line[length++] = '"';
             }
-            line[n++] = cells[i].bytes[k];
+            line[length++] = cells[i].bytes[k];
         }
-        line[n++] = '"';
-        line[n++] = i + 1 < t->part->cells ? (uint8_t)t->delimiter : '\n';
+        line[length++] = '"';
+        line[length++] = i + 1 < table->part->cells ? (uint8_t)table->delimiter : '\n';
     }
-    return (struct view){line, n};
+    return (struct view){line, length};
 }
 
 /* Does the row have a result and no patient, and directly follow a row that was taken? */
 static bool
-continues(const struct table *t, const struct csv_row *row, const struct view *fields)
+continues(const struct table *table, const struct csv_row *row, const struct view *fields)
 {
-    const struct table_row *above = t->count == 0 ? NULL : &t->rows[t->count - 1];
-    if (above == NULL || above->part != t->part || row->count > t->part->cells) {
+    const struct table_row *above = table->count == 0 ? NULL : &table->rows[table->count - 1];
+    if (above == NULL || above->part != table->part || row->count > table->part->cells) {
         return false;
     }
     const uint8_t *end = above->raw.bytes + above->raw.count;
     const bool adjacent =
         text_trim((struct view){end, (size_t)(row->raw.bytes - end)}).count == 0;
     bool has_result = fields[COLUMN_VALUE].count > 0;
-    for (size_t i = 0; i < t->part->test_count; i++) {
-        has_result = has_result || wide_value(row, &t->part->tests[i]).count > 0;
+    for (size_t i = 0; i < table->part->test_count; i++) {
+        has_result = has_result || wide_value(row, &table->part->tests[i]).count > 0;
     }
     return adjacent && has_result && layout_patient(fields).count == 0;
 }
 
 enum status
-table_first_fields(struct table *t, const struct csv_row *row, struct table_row *one,
+table_first_fields(struct table *table, const struct csv_row *row, struct table_row *one,
                    struct csv_row *out)
 {
-    TRY(table_fields(t->part, row, out));
-    if (t->profile == NULL || !t->profile->fill_down || !continues(t, row, out->cells)) {
+    TRY(table_fields(table->part, row, out));
+    if (table->profile == NULL || !table->profile->fill_down ||
+        !continues(table, row, out->cells)) {
         return STATUS_OK;
     }
     struct csv_error error;
-    struct filling f = {.table = t, .has_time = out->cells[COLUMN_EXAMINED_AT].count > 0};
-    for (size_t i = 0; i < t->part->cells; i++) {
-        f.cells[i] = i < row->count ? row->cells[i] : text_view("");
+    struct filling filling = {.table = table,
+                              .has_time = out->cells[COLUMN_EXAMINED_AT].count > 0};
+    for (size_t i = 0; i < table->part->cells; i++) {
+        filling.cells[i] = i < row->count ? row->cells[i] : text_view("");
     }
-    TRY(csv_read(table_text(&t->rows[t->count - 1]), t->delimiter, take_from_above, &f,
-                 &error));
-    if (f.differs) {
+    TRY(csv_read(table_text(&table->rows[table->count - 1]), table->delimiter, take_from_above,
+                 &filling, &error));
+    if (filling.differs) {
         return STATUS_OK;
     }
-    one->filled = line_of(t, f.cells, row);
-    out->cells = layout_fields(t->part->layout, f.cells, t->part->cells);
+    one->filled = line_of(table, filling.cells, row);
+    out->cells = layout_fields(table->part->layout, filling.cells, table->part->cells);
     return out->cells == NULL ? STATUS_NO_MEMORY : STATUS_OK;
 }

@@ -10,20 +10,22 @@
 /* Is an unread column so harmless that its values need no check?  A new column of times or
  * numbers is not, because it may identify the report. */
 static bool
-is_exempt(struct layout *l, size_t column)
+is_exempt(struct layout *layout, size_t column)
 {
     const uint64_t clerical = IDEA(CLERICAL) | IDEA(DIAGNOSIS) | IDEA(STAFF) | IDEA(DEPARTMENT);
-    const struct profile_column *c = l->columns[column];
-    if (!l->is_classified[column]) {
-        const bool is_open = l->inferred == NULL && layout_field(l, column) == FIELD_OPEN;
-        const bool is_asked = c != NULL && c->suggestion != FIELD_OPEN;
-        l->is_classified[column] = true;
-        l->concerns[column] = heading_concern(l->headings[column]);
-        l->is_exempt[column] =
-            heading_is_harmless(l->headings[column]) &&
-            (!is_open || (!is_asked && (heading_ideas(l->headings[column]) & clerical) != 0));
+    const struct profile_column *described = layout->columns[column];
+    if (!layout->is_classified[column]) {
+        const bool is_open =
+            layout->inferred == NULL && layout_field(layout, column) == FIELD_OPEN;
+        const bool is_asked = described != NULL && described->suggestion != FIELD_OPEN;
+        layout->is_classified[column] = true;
+        layout->concerns[column] = heading_concern(layout->headings[column]);
+        layout->is_exempt[column] =
+            heading_is_harmless(layout->headings[column]) &&
+            (!is_open ||
+             (!is_asked && (heading_ideas(layout->headings[column]) & clerical) != 0));
     }
-    return l->is_exempt[column];
+    return layout->is_exempt[column];
 }
 
 static bool
@@ -42,19 +44,19 @@ remember_harmless(struct harmless *last, struct view text)
 }
 
 struct view
-layout_warning(struct layout *l, size_t column)
+layout_warning(struct layout *layout, size_t column)
 {
-    if (column >= l->width || layout_field(l, column) < FIELD_UNREAD ||
-        (l->columns[column] != NULL && l->columns[column]->declined)) {
+    if (column >= layout->width || layout_field(layout, column) < FIELD_UNREAD ||
+        (layout->columns[column] != NULL && layout->columns[column]->declined)) {
         return text_view("");
     }
-    const struct view text = spreadsheet_text(layout_cell(l, column));
-    struct harmless *last = &l->checked[column].of_warnings;
+    const struct view text = spreadsheet_text(layout_cell(layout, column));
+    struct harmless *last = &layout->checked[column].of_warnings;
     if (is_known_harmless(last, text)) {
         return text_view("");
     }
 
-    if (cell_is_warning(text) && !is_exempt(l, column)) {
+    if (cell_is_warning(text) && !is_exempt(layout, column)) {
         return text;
     }
     remember_harmless(last, text);
@@ -63,14 +65,15 @@ layout_warning(struct layout *l, size_t column)
 
 /* Return whether an unread cell may invalidate its row, and remember it if it does not. */
 static bool
-check_objection(struct layout *l, size_t column, struct view text)
+check_objection(struct layout *layout, size_t column, struct view text)
 {
-    struct harmless *last = &l->checked[column].of_objections;
+    struct harmless *last = &layout->checked[column].of_objections;
     if (is_known_harmless(last, text)) {
         return false;
     }
 
-    if (cell_may_object(l->concerns[column], text) || cell_deletes(l->headings[column], text)) {
+    if (cell_may_object(layout->concerns[column], text) ||
+        cell_deletes(layout->headings[column], text)) {
         return true;
     }
     remember_harmless(last, text);
@@ -79,19 +82,19 @@ check_objection(struct layout *l, size_t column, struct view text)
 
 /* Does a column that is not read hold something that the operator has not seen? */
 static bool
-is_unusual(const struct layout *l, size_t column)
+is_unusual(const struct layout *layout, size_t column)
 {
-    const size_t field = layout_field(l, column);
-    const struct profile_column *c = l->columns[column];
-    const char *usual = c == NULL ? NULL : c->usual;
+    const size_t field = layout_field(layout, column);
+    const struct profile_column *described = layout->columns[column];
+    const char *usual = described == NULL ? NULL : described->usual;
     if (field < FIELD_UNREAD || (field == FIELD_UNREAD && usual == NULL)) {
         return false;
     }
-    const struct view text = spreadsheet_text(layout_cell(l, column));
-    if (c != NULL && c->doubt == DOUBT_DELETION) {
+    const struct view text = spreadsheet_text(layout_cell(layout, column));
+    if (described != NULL && described->doubt == DOUBT_DELETION) {
         return text.count > 0 && !text_is_any(text, vocabulary_writing);
     }
-    if (c != NULL && c->doubt == DOUBT_CRITICAL) {
+    if (described != NULL && described->doubt == DOUBT_CRITICAL) {
         return yes_or_no(spreadsheet_number(text)) == 1 || is_critical_flag(text);
     }
     return text.count > 0 && (usual == NULL || !text_is_nocase(text, usual));
@@ -100,58 +103,59 @@ is_unusual(const struct layout *l, size_t column)
 /* May a cell that is not read be the result?  It may if the row has none.  In a table with a
  * column for each test, it must look like a result instead. */
 static bool
-may_be_result(const struct layout *l, struct view text)
+may_be_result(const struct layout *layout, struct view text)
 {
     static const size_t results[] = {COLUMN_VALUE, COLUMN_OBSERVATION, COLUMN_FINDINGS,
                                      COLUMN_IMPRESSION, FIELD_ORGANISM};
-    if (l->first[FIELD_TEST] != SIZE_MAX) {
+    if (layout->first[FIELD_TEST] != SIZE_MAX) {
         return (text_is_decimal(text) && yes_or_no(text) == 0) || says_how_much(text);
     }
     bool has_result = false;
     for (size_t i = 0; i < sizeof results / sizeof *results; i++) {
-        has_result = has_result || l->fields[results[i]].count > 0;
+        has_result = has_result || layout->fields[results[i]].count > 0;
     }
     return !has_result;
 }
 
 void
-unread_columns_check(struct layout *l)
+unread_columns_check(struct layout *layout)
 {
     char name[LAYOUT_HEADING_CHARS];
-    for (size_t i = 0; i < l->width; i++) {
-        if (!is_unusual(l, i) || is_exempt(l, i)) {
+    for (size_t i = 0; i < layout->width; i++) {
+        if (!is_unusual(layout, i) || is_exempt(layout, i)) {
             continue;
         }
-        const struct profile_column *c = l->columns[i];
-        const struct view text = spreadsheet_text(layout_cell(l, i));
-        const bool is_asked = c != NULL && c->field == FIELD_OPEN &&
-                              c->suggestion != FIELD_OPEN && c->doubt != DOUBT_CHANGED;
-        (void)layout_heading(l->headings, i, name);
+        const struct profile_column *column = layout->columns[i];
+        const struct view text = spreadsheet_text(layout_cell(layout, i));
+        const bool is_asked = column != NULL && column->field == FIELD_OPEN &&
+                              column->suggestion != FIELD_OPEN &&
+                              column->doubt != DOUBT_CHANGED;
+        (void)layout_heading(layout->headings, i, name);
         const bool must_wait =
-            is_asked || may_be_result(l, text) || check_objection(l, i, text);
-        if (!must_wait || (c != NULL && c->doubt == DOUBT_CRITICAL)) {
-            l->row.remark = text_view(UNREAD_COLUMN_SENTENCE);
-            json_set_flag(l->remarked, name, true);
+            is_asked || may_be_result(layout, text) || check_objection(layout, i, text);
+        if (!must_wait || (column != NULL && column->doubt == DOUBT_CRITICAL)) {
+            layout->row.remark = text_view(UNREAD_COLUMN_SENTENCE);
+            json_set_flag(layout->remarked, name, true);
             continue;
         }
-        snprintf(
-            l->reason, sizeof l->reason,
-            layout_field(l, i) == FIELD_OPEN
-                ? _("waits until the meaning of the new column '%.300s' is confirmed: "
-                    "huren source add %s")
-                : _("waits because the column '%.300s', which is not read, has a new "
-                    "value: huren source add %s"),
-            name,
-            layout_answer(l, "--column", name, is_asked ? field_name(c->suggestion) : "FIELD"));
-        l->row.has_unknown_column = true;
-        l->row.uncovered = l->reason;
+        snprintf(layout->reason, sizeof layout->reason,
+                 layout_field(layout, i) == FIELD_OPEN
+                     ? _("waits until the meaning of the new column '%.300s' is confirmed: "
+                         "huren source add %s")
+                     : _("waits because the column '%.300s', which is not read, has a new "
+                         "value: huren source add %s"),
+                 name,
+                 layout_answer(layout, "--column", name,
+                               is_asked ? field_name(column->suggestion) : "FIELD"));
+        layout->row.has_unknown_column = true;
+        layout->row.uncovered = layout->reason;
         return;
     }
-    if (l->vanished != NULL) {
-        snprintf(l->reason, sizeof l->reason,
+    if (layout->vanished != NULL) {
+        snprintf(layout->reason, sizeof layout->reason,
                  _("waits because the column '%.300s' is missing: huren source add %s"),
-                 l->vanished, l->profile->name);
-        l->row.has_unknown_column = true;
-        l->row.uncovered = l->reason;
+                 layout->vanished, layout->profile->name);
+        layout->row.has_unknown_column = true;
+        layout->row.uncovered = layout->reason;
     }
 }

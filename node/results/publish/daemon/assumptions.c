@@ -30,17 +30,17 @@ extern const struct part engine_assumptions_part;
 /* Switch the publisher to `member`, and set *was if that member has published the report: it
  * has a current version from the same program, or a replaced one with the same content. */
 static enum status
-check_published_as(struct network *n, struct publisher *p, const char *member,
-                   const struct publish_message *m, bool *was)
+check_published_as(struct network *network, struct publisher *publisher, const char *member,
+                   const struct publish_message *message, bool *was)
 {
     struct named named;
-    struct found f = {0};
-    TRY(engine_publisher_for(n, member, p->txn, &p));
-    TRY(publisher_patient(p, m, named.ids, &named.count));
-    TRY(named.count == 0 ? STATUS_OK : standing_find(p, m, named.ids[0], &f));
-    *was = f.seen_before;
-    for (size_t i = 0; i < f.count; i++) {
-        *was = *was || identity_same_program(m->report, f.at[i].report);
+    struct found found = {0};
+    TRY(engine_publisher_for(network, member, publisher->txn, &publisher));
+    TRY(publisher_patient(publisher, message, named.ids, &named.count));
+    TRY(named.count == 0 ? STATUS_OK : standing_find(publisher, message, named.ids[0], &found));
+    *was = found.seen_before;
+    for (size_t i = 0; i < found.count; i++) {
+        *was = *was || identity_same_program(message->report, found.at[i].report);
     }
     return STATUS_OK;
 }
@@ -48,72 +48,73 @@ check_published_as(struct network *n, struct publisher *p, const char *member,
 /* Restrict a report of the host if its patient has opted out at the clinic `only`, or at any
  * clinic if `only` is "". */
 static enum status
-apply_clinic_opt_outs(struct network *n, struct publisher *p, const char *only,
-                      const struct publish_message *m, Hr__Report *report)
+apply_clinic_opt_outs(struct network *network, struct publisher *publisher, const char *only,
+                      const struct publish_message *message, Hr__Report *report)
 {
     struct named named;
     const Hr__MemberRow *clinic;
-    TRY(publisher_patient(p, m, named.ids, &named.count));
-    for (size_t place = 0; (clinic = acting_next_clinic(n, &place)) != NULL;) {
+    TRY(publisher_patient(publisher, message, named.ids, &named.count));
+    for (size_t place = 0; (clinic = acting_next_clinic(network, &place)) != NULL;) {
         struct opted_out who = {.count = 0};
         const bool may_be_issuer = only[0] == '\0' || strcmp(only, clinic->institution) == 0;
-        publisher_act_for(p, clinic->institution);
+        publisher_act_for(publisher, clinic->institution);
         for (size_t i = 0; may_be_issuer && i < named.count; i++) {
-            TRY(opted_out_add_identifier(p, named.ids[i], &who));
+            TRY(opted_out_add_identifier(publisher, named.ids[i], &who));
         }
         report->held = report->held || who.at_s != 0;
     }
-    return engine_publisher(n, p->txn, &p);
+    return engine_publisher(network, publisher->txn, &publisher);
 }
 
 static enum status
-follow_original(struct network *n, struct publisher *p, const struct publish_message *m,
-                Hr__Report *report)
+follow_original(struct network *network, struct publisher *publisher,
+                const struct publish_message *message, Hr__Report *report)
 {
     const char *clinic = report->institution;
     bool is_hosts, is_clinics;
-    TRY(check_published_as(n, p, "", m, &is_hosts));
-    TRY(check_published_as(n, p, clinic, m, &is_clinics));
+    TRY(check_published_as(network, publisher, "", message, &is_hosts));
+    TRY(check_published_as(network, publisher, clinic, message, &is_clinics));
     if (!is_hosts || is_clinics) {
         return STATUS_OK;
     }
-    report->institution = (char *)(uintptr_t)n->engine->institution;
-    TRY(engine_publisher(n, p->txn, &p));
-    return apply_clinic_opt_outs(n, p, clinic, m, report);
+    report->institution = (char *)(uintptr_t)network->engine->institution;
+    TRY(engine_publisher(network, publisher->txn, &publisher));
+    return apply_clinic_opt_outs(network, publisher, clinic, message, report);
 }
 
 /* Apply an entry of our exchange log again if it is a clinic's opt-out that still holds.
  * STATUS_NOT_FOUND: its identifier is no longer kept. */
 static enum status
-repeat_opt_out(struct network *n, struct publisher *p, const Hr__ExchEntry *e, uint32_t log,
-               uint64_t index, struct pb_arena *arena)
+repeat_opt_out(struct network *network, struct publisher *publisher, const Hr__ExchEntry *entry,
+               uint32_t log, uint64_t index, struct pb_arena *arena)
 {
     struct opted_out who = {.count = 0};
     Hr__Identifier id = HR__IDENTIFIER__INIT;
     Hr__Kept *kept;
-    if (e->what_case != HR__EXCH_ENTRY__WHAT_OPENED || e->opened->why != WHY_OPTED_OUT ||
-        e->member[0] == '\0') {
+    if (entry->what_case != HR__EXCH_ENTRY__WHAT_OPENED ||
+        entry->opened->why != WHY_OPTED_OUT || entry->member[0] == '\0') {
         return STATUS_OK;
     }
-    TRY(kept_get(p->txn, n->ledger_key, log, index, arena, NULL, &kept));
+    TRY(kept_get(publisher->txn, network->ledger_key, log, index, arena, NULL, &kept));
     id.type = kept->type;
     id.value = kept->value;
-    TRY(engine_publisher_for(n, e->member, p->txn, &p));
-    TRY(opted_out_add_identifier(p, &id, &who));
-    return who.at_s == 0 ? STATUS_OK : assumptions_obey_opt_out(n, p->txn, &id);
+    TRY(engine_publisher_for(network, entry->member, publisher->txn, &publisher));
+    TRY(opted_out_add_identifier(publisher, &id, &who));
+    return who.at_s == 0 ? STATUS_OK : assumptions_obey_opt_out(network, publisher->txn, &id);
 }
 
 static enum status
-repeat_opt_outs_in_log(struct network *n, struct publisher *p, uint32_t log, uint64_t size)
+repeat_opt_outs_in_log(struct network *network, struct publisher *publisher, uint32_t log,
+                       uint64_t size)
 {
     static const char opened_tag[] = "\x92\x01"; /* ExchEntry.opened is field 18. */
     for (uint64_t i = 0; i < size; i++) {
         struct view bytes;
-        enum status st = store_entry_get(p->txn, log, i, &bytes);
+        enum status st = store_entry_get(publisher->txn, log, i, &bytes);
         if (st == STATUS_OK && text_begins(bytes, opened_tag)) {
             struct pb_box box;
             st = pb_open(&box, &hr__exch_entry__descriptor, bytes, STORE_SALT_TEXT_BYTES_MAX);
-            THEN(st, repeat_opt_out(n, p, box.message, log, i, &box.arena));
+            THEN(st, repeat_opt_out(network, publisher, box.message, log, i, &box.arena));
             pb_close(&box);
         }
         TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
@@ -122,89 +123,91 @@ repeat_opt_outs_in_log(struct network *n, struct publisher *p, uint32_t log, uin
 }
 
 static bool
-has_opt_outs(const struct network *n, struct store_txn *txn)
+has_opt_outs(const struct network *network, struct store_txn *txn)
 {
-    return store_kv_any(txn, SPACE_OPT_OUT, n->name) != STATUS_NOT_FOUND;
+    return store_kv_any(txn, SPACE_OPT_OUT, network->name) != STATUS_NOT_FOUND;
 }
 
 /* Reapply the opt-outs made at clinics that still hold.  The opt-out table holds only hashes,
  * so the identifiers are taken from this node's exchange logs. */
 static enum status
-repeat_opt_outs(struct network *n, struct publisher *p)
+repeat_opt_outs(struct network *network, struct publisher *publisher)
 {
     char at[ORIGIN_CHARS_MAX + 1] = "";
     struct store_log log;
     struct origin origin;
     enum status st;
-    if (!has_opt_outs(n, p->txn)) {
+    if (!has_opt_outs(network, publisher->txn)) {
         return STATUS_OK;
     }
-    TRY(publisher_flush(p));
-    while ((st = logwalk_next(p->txn, n->name, ORIGIN_EXCH, at, &log, &origin)) == STATUS_OK) {
-        if (strcmp(origin.institution, n->engine->institution) == 0) {
-            TRY(repeat_opt_outs_in_log(n, p, log.id, log.size));
+    TRY(publisher_flush(publisher));
+    while ((st = logwalk_next(publisher->txn, network->name, ORIGIN_EXCH, at, &log, &origin)) ==
+           STATUS_OK) {
+        if (strcmp(origin.institution, network->engine->institution) == 0) {
+            TRY(repeat_opt_outs_in_log(network, publisher, log.id, log.size));
         }
     }
-    return st == STATUS_NOT_FOUND ? engine_publisher(n, p->txn, &p) : st;
+    return st == STATUS_NOT_FOUND ? engine_publisher(network, publisher->txn, &publisher) : st;
 }
 
 static bool
-is_upgraded_host(struct network *n, struct store_txn *txn)
+is_upgraded_host(struct network *network, struct store_txn *txn)
 {
     for (size_t i = 0; i < sizeof upgrade_rows / sizeof *upgrade_rows; i++) {
         struct view value;
-        if (store_kv_get(txn, SPACE_ASSUMED, text_view(n->name), text_view(upgrade_rows[i]),
-                         &value) == STATUS_OK) {
-            return acting_next_clinic(n, &(size_t){0}) != NULL;
+        if (store_kv_get(txn, SPACE_ASSUMED, text_view(network->name),
+                         text_view(upgrade_rows[i]), &value) == STATUS_OK) {
+            return acting_next_clinic(network, &(size_t){0}) != NULL;
         }
     }
     return false;
 }
 
 bool
-assumptions_owe_opt_outs(struct network *n, struct store_txn *txn)
+assumptions_owe_opt_outs(struct network *network, struct store_txn *txn)
 {
-    const struct upgrade_job *j = network_state(n, &engine_assumptions_part);
-    return !j->is_done && is_upgraded_host(n, txn) && has_opt_outs(n, txn);
+    const struct upgrade_job *job = network_state(network, &engine_assumptions_part);
+    return !job->is_done && is_upgraded_host(network, txn) && has_opt_outs(network, txn);
 }
 
 static enum status
-repeat_after_upgrade(struct network *n, struct store_txn *txn)
+repeat_after_upgrade(struct network *network, struct store_txn *txn)
 {
-    struct publisher *p;
-    TRY(engine_publisher(n, txn, &p));
-    TRY(repeat_opt_outs(n, p));
+    struct publisher *publisher;
+    TRY(engine_publisher(network, txn, &publisher));
+    TRY(repeat_opt_outs(network, publisher));
     for (size_t i = 0; i < sizeof upgrade_rows / sizeof *upgrade_rows; i++) {
-        TRY(none_is_fine(
-            store_kv_drop(txn, SPACE_ASSUMED, text_view(n->name), text_view(upgrade_rows[i]))));
+        TRY(none_is_fine(store_kv_drop(txn, SPACE_ASSUMED, text_view(network->name),
+                                       text_view(upgrade_rows[i]))));
     }
     return STATUS_OK;
 }
 
 static void
-on_opt_outs_repeated(struct network *n, enum status st)
+on_opt_outs_repeated(struct network *network, enum status st)
 {
-    struct upgrade_job *j = network_state(n, &engine_assumptions_part);
-    j->status = st;
-    j->is_done = st == STATUS_OK;
+    struct upgrade_job *job = network_state(network, &engine_assumptions_part);
+    job->status = st;
+    job->is_done = st == STATUS_OK;
 }
 
 /* Whether the opt-outs can be reapplied now.  Like any RPC that writes, this job waits for the
  * witnesses (engine/gate.c). */
 static bool
-may_repeat_opt_outs(struct network *n)
+may_repeat_opt_outs(struct network *network)
 {
-    const struct upgrade_job *j = network_state(n, &engine_assumptions_part);
-    return !j->is_done && n->engine->asking_until_ms == 0 && engine_can_publish(n) &&
-           !gossip_awaits_witnesses(n->gossip, n->pub.origin);
+    const struct upgrade_job *job = network_state(network, &engine_assumptions_part);
+    return !job->is_done && network->engine->asking_until_ms == 0 &&
+           engine_can_publish(network) &&
+           !gossip_awaits_witnesses(network->gossip, network->pub.origin);
 }
 
 static bool
-find_upgrade_work(struct network *n, struct store_txn *txn)
+find_upgrade_work(struct network *network, struct store_txn *txn)
 {
-    struct upgrade_job *j = network_state(n, &engine_assumptions_part);
-    j->is_done = !is_upgraded_host(n, txn);
-    return !j->is_done;
+    struct upgrade_job *job = network_state(network, &engine_assumptions_part);
+    job->is_done = !is_upgraded_host(network, txn);
+    return !job->is_done;
 }
 
 static const struct part_chore repetition = {.may_run = may_repeat_opt_outs,
@@ -215,8 +218,8 @@ static const struct part_chore repetition = {.may_run = may_repeat_opt_outs,
                                              .bytes = WRITE_BYTES};
 
 enum status
-assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
-                  const struct publish_message *m, Hr__Report *report)
+assumptions_apply(struct network *network, struct publisher *publisher, const json_t *meta,
+                  const struct publish_message *message, Hr__Report *report)
 {
     json_t *assumed = json_object_get(meta, "assumed"), *text;
     const char *system, *sender = report->sending_application;
@@ -229,20 +232,23 @@ assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
         if (json_string_length(text) > 0) {
             snprintf(row, sizeof row, "%s,%s,%s", sender[0] == '\0' ? "*" : sender, system,
                      json_string_value(text));
-            TRY(store_kv_get_u64(p->txn, SPACE_ASSUMED, text_view(n->name), text_view(row),
-                                 &noted_ms));
+            TRY(store_kv_get_u64(publisher->txn, SPACE_ASSUMED, text_view(network->name),
+                                 text_view(row), &noted_ms));
             is_new_issuer = is_new_issuer || (noted_ms == 0 && strcmp(system, "member") == 0);
-            TRY(store_kv_put_u64(p->txn, SPACE_ASSUMED, text_view(n->name), text_view(row),
-                                 (uint64_t)engine_now_ms()));
+            TRY(store_kv_put_u64(publisher->txn, SPACE_ASSUMED, text_view(network->name),
+                                 text_view(row), (uint64_t)engine_now_ms()));
         }
     }
 
-    if (p->context->member[0] != '\0') {
-        return json_flag(meta, "maybe_hosts") ? follow_original(n, p, m, report) : STATUS_OK;
+    if (publisher->context->member[0] != '\0') {
+        return json_flag(meta, "maybe_hosts")
+                   ? follow_original(network, publisher, message, report)
+                   : STATUS_OK;
     }
-    TRY(is_new_issuer ? repeat_opt_outs(n, p) : STATUS_OK);
-    return json_has_text(assumed, "member") ? apply_clinic_opt_outs(n, p, "", m, report)
-                                            : STATUS_OK;
+    TRY(is_new_issuer ? repeat_opt_outs(network, publisher) : STATUS_OK);
+    return json_has_text(assumed, "member")
+               ? apply_clinic_opt_outs(network, publisher, "", message, report)
+               : STATUS_OK;
 }
 
 /* Restrict a report if its issuer was assumed.  Earlier releases did not store the institution
@@ -250,41 +256,43 @@ assumptions_apply(struct network *n, struct publisher *p, const json_t *meta,
 static enum status
 restrict_if_assumed(void *ctx, const Hr__Identifier *id, struct ledger_row *row)
 {
-    struct publisher *p = ctx;
+    struct publisher *publisher = ctx;
     const Hr__Report *report;
     json_auto_t *reading = NULL;
     char prefix[ROW_CHARS];
-    enum status st = row->held ? STATUS_NOT_FOUND : standing_open(p, row, id, &report);
-    THEN(st, readings_get(p, row->leaf, &reading));
+    enum status st = row->held ? STATUS_NOT_FOUND : standing_open(publisher, row, id, &report);
+    THEN(st, readings_get(publisher, row->leaf, &reading));
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
 
     const char *sender = report->sending_application;
     if (reading == NULL && text_is_any(text_view(sender), documents)) {
-        return opt_out_restrict_row(p, id, row);
+        return opt_out_restrict_row(publisher, id, row);
     }
 
     snprintf(prefix, sizeof prefix, "%s,member,", sender[0] == '\0' ? "*" : sender);
     const struct view facility = text_trim(text_view(json_text(reading, "facility")));
-    struct cursor c =
-        cursor_under(p->txn, SPACE_ASSUMED, p->context->network, text_view(prefix));
-    while (cursor_next(&c)) {
-        if (facility.count == 0 || view_equal(facility, view_from(c.name, strlen(prefix)))) {
-            return opt_out_restrict_row(p, id, row);
+    struct cursor cursor = cursor_under(publisher->txn, SPACE_ASSUMED,
+                                        publisher->context->network, text_view(prefix));
+    while (cursor_next(&cursor)) {
+        if (facility.count == 0 ||
+            view_equal(facility, view_from(cursor.name, strlen(prefix)))) {
+            return opt_out_restrict_row(publisher, id, row);
         }
     }
-    return c.status;
+    return cursor.status;
 }
 
 enum status
-assumptions_obey_opt_out(struct network *n, struct store_txn *txn, const Hr__Identifier *id)
+assumptions_obey_opt_out(struct network *network, struct store_txn *txn,
+                         const Hr__Identifier *id)
 {
-    struct publisher *p;
+    struct publisher *publisher;
     struct linked patient = {0};
-    TRY(engine_publisher(n, txn, &p));
-    enum status st = linked_find(p, id, &patient);
-    THEN(st, linked_each_row(p, &patient, restrict_if_assumed, p));
+    TRY(engine_publisher(network, txn, &publisher));
+    enum status st = linked_find(publisher, id, &patient);
+    THEN(st, linked_each_row(publisher, &patient, restrict_if_assumed, publisher));
     sodium_memzero(&patient, sizeof patient);
     return st;
 }
@@ -308,35 +316,36 @@ advice_for(struct view row)
 /* Assumptions from before the last change of the code map raise no warning.  If the change did
  * not resolve one, the next report records it again. */
 void
-assumptions_warn(const struct network *n, struct store_txn *txn, json_t *status)
+assumptions_warn(const struct network *network, struct store_txn *txn, json_t *status)
 {
     char path[HOME_IO_PATH_CHARS], row[ROW_CHARS];
-    struct cursor c = cursor_under(txn, SPACE_ASSUMED, n->name, text_view(""));
+    struct cursor cursor = cursor_under(txn, SPACE_ASSUMED, network->name, text_view(""));
     struct stat map = {0};
-    const struct upgrade_job *j = network_state(n, &engine_assumptions_part);
-    if (j->status != STATUS_OK) {
+    const struct upgrade_job *job = network_state(network, &engine_assumptions_part);
+    if (job->status != STATUS_OK) {
         warning_raise(status,
                       (struct warning){WARNING_NOW, "assumed", .command = "huren doctor"},
                       _("Other hospitals get no reports, because the clinics' earlier opt-outs "
                         "could not be applied: %s"),
-                      status_text(j->status));
+                      status_text(job->status));
     }
 
-    if (home_io_path(n->engine->path, "codemap.csv", path) != STATUS_OK) {
+    if (home_io_path(network->engine->path, "codemap.csv", path) != STATUS_OK) {
         return;
     }
     (void)stat(path, &map);
     const int64_t changed_ms =
         (int64_t)map.st_mtim.tv_sec * 1000 + map.st_mtim.tv_nsec / 1000000;
 
-    for (size_t count = 0; count < TASKS_MAX && cursor_next(&c);) {
-        const int64_t at_ms = c.value.count == 8 ? (int64_t)get_be64(c.value.bytes) : 0;
+    for (size_t count = 0; count < TASKS_MAX && cursor_next(&cursor);) {
+        const int64_t at_ms =
+            cursor.value.count == 8 ? (int64_t)get_be64(cursor.value.bytes) : 0;
         if (at_ms >= changed_ms && (engine_now_ms() - at_ms) / 1000 < TASK_S) {
-            text_show(c.name, row, sizeof row);
+            text_show(cursor.name, row, sizeof row);
             warning_raise(status,
                           (struct warning){WARNING_SOON, "assumed", .about = row,
                                            .command = "huren help map"},
-                          "%s: %s,", advice_for(c.name), row);
+                          "%s: %s,", advice_for(cursor.name), row);
             count++;
         }
     }

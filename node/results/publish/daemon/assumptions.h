@@ -15,20 +15,21 @@
  * {SYSTEM: TEXT}: if the issuer was assumed, an opt-out at any clinic restricts `report`, and
  * the first time also that sender's earlier reports.  With `maybe_hosts`, a new version of a
  * report that was published as the host's is attributed to the host too. */
-MUST_USE enum status assumptions_apply(struct network *n, struct publisher *p,
-                                       const json_t *meta, const struct publish_message *m,
+MUST_USE enum status assumptions_apply(struct network *network, struct publisher *publisher,
+                                       const json_t *meta,
+                                       const struct publish_message *message,
                                        Hr__Report *report);
 
 /* When patient `id` opts out at a clinic, restrict the patient's reports that were only assumed
  * to be the host's. */
-MUST_USE enum status assumptions_obey_opt_out(struct network *n, struct store_txn *txn,
+MUST_USE enum status assumptions_obey_opt_out(struct network *network, struct store_txn *txn,
                                               const Hr__Identifier *id);
 
 /* Whether the node still has to reapply its clinics' opt-outs after an upgrade.  It gives out
  * no report until it has. */
-bool assumptions_owe_opt_outs(struct network *n, struct store_txn *txn);
+bool assumptions_owe_opt_outs(struct network *network, struct store_txn *txn);
 
 /* Add warnings to `status` about recent assumptions that the operator should resolve. */
-void assumptions_warn(const struct network *n, struct store_txn *txn, json_t *status);
+void assumptions_warn(const struct network *network, struct store_txn *txn, json_t *status);
 
 #endif

@@ -46,21 +46,21 @@ enum weight {
 };
 
 static enum weight
-weight_of(const struct publish_run *run, const struct said_of *s)
+weight_of(const struct publish_run *run, const struct said_of *said)
 {
-    if (s->relocation == OBSTACLE_OTHER_HOST) {
+    if (said->relocation == OBSTACLE_OTHER_HOST) {
         return WEIGHT_UNCHANGED;
     }
-    if (said_needs_person(s)) {
+    if (said_needs_person(said)) {
         return WEIGHT_NEEDS_PERSON;
     }
 
-    switch ((int)s->result.outcome) {
+    switch ((int)said->result.outcome) {
     case PUBLISH_NOT_FED:
     case PUBLISH_LEFT:
         return WEIGHT_ELSEWHERE;
     case PUBLISH_WAITS:
-        return s->result.contradicts ? WEIGHT_CHANGE : WEIGHT_UNCHANGED;
+        return said->result.contradicts ? WEIGHT_CHANGE : WEIGHT_UNCHANGED;
     case PUBLISH_QUEUED:
         return WEIGHT_QUEUED;
     case PUBLISH_NO_IDENTIFIER:
@@ -68,23 +68,24 @@ weight_of(const struct publish_run *run, const struct said_of *s)
     case PUBLISH_REPEAT:
         return run->takes_new ? WEIGHT_SETTLED : WEIGHT_UNCHANGED;
     case PUBLISH_STEPS:
-        return s->result.corrected + s->result.withdrawn + s->moved > 0 ? WEIGHT_CHANGE
-                                                                        : WEIGHT_NEW;
+        return said->result.corrected + said->result.withdrawn + said->moved > 0 ? WEIGHT_CHANGE
+                                                                                 : WEIGHT_NEW;
     default:
         return WEIGHT_SETTLED;
     }
 }
 
 static const struct said_of *
-outcome_of(const struct dispatch *d, size_t i)
+outcome_of(const struct dispatch *dispatch, size_t index)
 {
-    const struct publish_run *best = d->runs;
-    for (const struct publish_run *run = best + 1; run < d->runs + d->count; run++) {
-        if (weight_of(run, &run->said[i]) > weight_of(best, &best->said[i])) {
+    const struct publish_run *best = dispatch->runs;
+    for (const struct publish_run *run = best + 1; run < dispatch->runs + dispatch->count;
+         run++) {
+        if (weight_of(run, &run->said[index]) > weight_of(best, &best->said[index])) {
             best = run;
         }
     }
-    return &best->said[i];
+    return &best->said[index];
 }
 
 /* Publish the call's reports.  Each report goes to all networks before the next one does,
@@ -92,29 +93,32 @@ outcome_of(const struct dispatch *d, size_t i)
 static enum status
 write_reports(struct store_txn *txn, void *ctx)
 {
-    struct dispatch *d = ctx;
-    const bool is_atomic = json_flag(d->call.args, "atomic");
-    bool is_spoiled = d->rolled_back = false;
+    struct dispatch *dispatch = ctx;
+    const bool is_atomic = json_flag(dispatch->call.args, "atomic");
+    bool is_spoiled = dispatch->rolled_back = false;
 
-    for (struct publish_run *run = d->runs; run < d->runs + d->count; run++) {
-        run->to_outbox = d->count > 1 && outbox_is_needed(run->network, txn);
+    for (struct publish_run *run = dispatch->runs; run < dispatch->runs + dispatch->count;
+         run++) {
+        run->to_outbox = dispatch->count > 1 && outbox_is_needed(run->network, txn);
         if (!run->to_outbox && outbox_has_opt_out(run->network, txn)) {
             return STATUS_NOT_YET;
         }
         TRY(publish_run_begin(run, txn));
     }
 
-    for (size_t i = 0; i < d->call.blob_count; i++) {
-        for (size_t k = 0; k < d->count; k++) {
-            TRY(publish_run_add(&d->runs[k], i));
-            TRY(d->runs[k].said[i].is_for_outbox ? outbox_put(&d->runs[k], i) : STATUS_OK);
+    for (size_t i = 0; i < dispatch->call.blob_count; i++) {
+        for (size_t k = 0; k < dispatch->count; k++) {
+            TRY(publish_run_add(&dispatch->runs[k], i));
+            TRY(dispatch->runs[k].said[i].is_for_outbox ? outbox_put(&dispatch->runs[k], i)
+                                                        : STATUS_OK);
         }
-        is_spoiled |= is_atomic && !said_is_taken(outcome_of(d, i));
+        is_spoiled |= is_atomic && !said_is_taken(outcome_of(dispatch, i));
     }
 
-    d->rolled_back = is_spoiled;
-    for (struct publish_run *run = d->runs; run < d->runs + d->count; run++) {
-        if (d->rolled_back) {
+    dispatch->rolled_back = is_spoiled;
+    for (struct publish_run *run = dispatch->runs; run < dispatch->runs + dispatch->count;
+         run++) {
+        if (dispatch->rolled_back) {
             /* The transaction is aborted and its other jobs run again, so forget the cached
              * sender. */
             publishing_in(run->network)->fed = (struct fed){.step = 0};
@@ -122,109 +126,114 @@ write_reports(struct store_txn *txn, void *ctx)
             TRY(publish_run_finish(run));
         }
     }
-    return d->rolled_back ? STATUS_REFUSED : STATUS_OK;
+    return dispatch->rolled_back ? STATUS_REFUSED : STATUS_OK;
 }
 
 static void
-tell_failure(const struct dispatch *d, enum status st)
+tell_failure(const struct dispatch *dispatch, enum status st)
 {
     char why[ENGINE_ROOM_CHARS];
-    const char *reason = engine_why(d->runs->network->engine, st, why);
-    for (const struct publish_run *run = d->runs; run < d->runs + d->count; run++) {
+    const char *reason = engine_why(dispatch->runs->network->engine, st, why);
+    for (const struct publish_run *run = dispatch->runs; run < dispatch->runs + dispatch->count;
+         run++) {
         publishing_in(run->network)->fed = (struct fed){.step = 0};
         if (run->journal_lost || run->paused) {
             reason = run->paused ? settings_paused_text() : engine_journal_lost_text();
         }
     }
-    engine_note(d->sink, CALL_NOT_STORED, "{s:s}", "why", reason);
+    engine_note(dispatch->sink, CALL_NOT_STORED, "{s:s}", "why", reason);
 }
 
 static void
 publish_done(void *ctx, enum status st)
 {
-    struct dispatch *d = ctx;
-    struct call_sink *sink = d->sink;
-    const bool answered = st == STATUS_OK || (st == STATUS_REFUSED && d->rolled_back);
+    struct dispatch *dispatch = ctx;
+    struct call_sink *sink = dispatch->sink;
+    const bool answered = st == STATUS_OK || (st == STATUS_REFUSED && dispatch->rolled_back);
     if (!answered) {
-        tell_failure(d, st);
+        tell_failure(dispatch, st);
     }
 
-    for (size_t i = 0; answered && i < d->call.blob_count; i++) {
-        const struct said_of *said = outcome_of(d, i);
+    for (size_t i = 0; answered && i < dispatch->call.blob_count; i++) {
+        const struct said_of *said = outcome_of(dispatch, i);
         if (said->pending) {
             continue;
         }
-        if (d->rolled_back && said_is_taken(said)) {
+        if (dispatch->rolled_back && said_is_taken(said)) {
             engine_answer(sink,
                           json_pack("{s:s,s:s}", "outcome",
                                     record_outcome_name(RECORD_ROLLED_BACK), "reason", ""));
         } else {
-            said_answer(d->runs, sink, said);
+            said_answer(dispatch->runs, sink, said);
         }
     }
 
-    for (struct publish_run *run = d->runs; run < d->runs + d->count; run++) {
+    for (struct publish_run *run = dispatch->runs; run < dispatch->runs + dispatch->count;
+         run++) {
         if (st == STATUS_OK && run->held) {
             parts_changed_now(run->network, CHANGED_RESTRICTED);
         }
         free(run->said);
     }
 
-    free(d);
+    free(dispatch);
     sink->done(sink->ctx, answered ? 0 : 2);
 }
 
 static void
-add_run(struct dispatch *d, struct network *n)
+add_run(struct dispatch *dispatch, struct network *network)
 {
     const bool is_named =
-        acting_names_network(d->call.args) && !json_flag(d->call.args, "alone");
-    d->runs[d->count] =
-        (struct publish_run){.network = n,
-                             .call = &d->call,
-                             .said = xcalloc(d->call.blob_count + 1, sizeof(struct said_of)),
-                             .takes_new = is_named ? d->count == 0 : targets_is_fed(n)};
-    d->count++;
+        acting_names_network(dispatch->call.args) && !json_flag(dispatch->call.args, "alone");
+    dispatch->runs[dispatch->count] = (struct publish_run){
+        .network = network,
+        .call = &dispatch->call,
+        .said = xcalloc(dispatch->call.blob_count + 1, sizeof(struct said_of)),
+        .takes_new = is_named ? dispatch->count == 0 : targets_is_fed(network)};
+    dispatch->count++;
 }
 
 /* Handle the RPC "publish".  If the named network cannot publish, or no network can, the call
  * fails, so that the sender keeps its reports. */
 static void
-on_publish(struct engine *e, const struct call *call, struct call_sink *sink)
+on_publish(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    struct network *lead = targets_require_lead(e, call, sink), *end = targets_end(e);
+    struct network *lead = targets_require_lead(engine, call, sink), *end = targets_end(engine);
     if (lead == NULL) {
         return;
     }
 
     bool has_other = false;
-    for (struct network *n = e->networks; n < end; n++) {
-        has_other |= n != lead && engine_can_publish(n) && !acting_names_network(call->args);
+    for (struct network *network = engine->networks; network < end; network++) {
+        has_other |=
+            network != lead && engine_can_publish(network) && !acting_names_network(call->args);
     }
     if (!has_other && !engine_may_publish(lead, sink)) {
         return;
     }
 
-    struct dispatch *d = xcalloc(1, sizeof *d + (size_t)(end - e->networks) * sizeof *d->runs);
-    d->call = *call;
-    d->sink = sink;
+    struct dispatch *dispatch = xcalloc(1, sizeof *dispatch + (size_t)(end - engine->networks) *
+                                                                  sizeof *dispatch->runs);
+    dispatch->call = *call;
+    dispatch->sink = sink;
     if (targets_includes(lead)) {
-        add_run(d, lead);
+        add_run(dispatch, lead);
     }
-    for (struct network *n = e->networks; n < end; n++) {
-        if (n != lead && targets_includes(n) && !json_flag(call->args, "alone")) {
-            add_run(d, n);
+    for (struct network *network = engine->networks; network < end; network++) {
+        if (network != lead && targets_includes(network) && !json_flag(call->args, "alone")) {
+            add_run(dispatch, network);
         }
     }
-    assert(d->count > 0);
+    assert(dispatch->count > 0);
 
     uint64_t bytes = 4096;
     for (size_t i = 0; i < call->blob_count; i++) {
-        bytes += 2 * d->count * (publish_packed_report(call, i).count + 1024);
+        bytes += 2 * dispatch->count * (publish_packed_report(call, i).count + 1024);
         /* Reserve space for the other networks' outboxes, which also hold the attachments. */
-        bytes += (d->count - 1) * call->blobs[i].count;
+        bytes += (dispatch->count - 1) * call->blobs[i].count;
     }
-    engine_write(e, &d->job, STORE_PUBLISH, bytes, write_reports, publish_done, d);
+    engine_write(engine, &dispatch->job, STORE_PUBLISH, bytes, write_reports, publish_done,
+                 dispatch);
 }
 
 static const struct part_call calls[] = {{"publish", .engine = on_publish, .for_clinics = true},

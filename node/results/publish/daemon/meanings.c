@@ -21,12 +21,12 @@ struct known_map {
 extern const struct part engine_meanings_part;
 
 static uint64_t
-hash_sensitive_items(const struct network *n)
+hash_sensitive_items(const struct network *network)
 {
     struct charter_settings policy = {0};
     uint64_t sum = 0;
-    if (n->charter != NULL) {
-        charter_settings(n->charter, &policy);
+    if (network->charter != NULL) {
+        charter_settings(network->charter, &policy);
     }
     for (size_t i = 0; i < policy.sensitive_count; i++) {
         struct hash hash;
@@ -37,21 +37,21 @@ hash_sensitive_items(const struct network *n)
 }
 
 enum status
-meanings_read(const struct network *n, struct store_txn *txn, struct meanings *out)
+meanings_read(const struct network *network, struct store_txn *txn, struct meanings *out)
 {
-    struct known_map *map = engine_state(n->engine, &engine_meanings_part);
+    struct known_map *map = engine_state(network->engine, &engine_meanings_part);
     char path[HOME_IO_PATH_CHARS];
     uint64_t settled, changes, resend_until_s;
-    TRY(home_io_path(n->engine->path, "codemap.csv", path));
+    TRY(home_io_path(network->engine->path, "codemap.csv", path));
     if (file_changed(path, &map->seen) || map->edition == 0) {
-        map->edition = codemap_edition(n->engine->path);
+        map->edition = codemap_edition(network->engine->path);
     }
-    TRY(store_kv_get_u64(txn, SPACE_MEANINGS, text_view(n->name), text_view(settled_name),
+    TRY(store_kv_get_u64(txn, SPACE_MEANINGS, text_view(network->name), text_view(settled_name),
                          &settled));
-    TRY(store_kv_get_u64(txn, SPACE_MEANINGS, text_view(n->name), text_view(resend_name),
+    TRY(store_kv_get_u64(txn, SPACE_MEANINGS, text_view(network->name), text_view(resend_name),
                          &resend_until_s));
-    TRY(readings_table_changes(txn, n->name, &changes));
-    const uint64_t edition = ((map->edition + hash_sensitive_items(n)) >> 12) + changes;
+    TRY(readings_table_changes(txn, network->name, &changes));
+    const uint64_t edition = ((map->edition + hash_sensitive_items(network)) >> 12) + changes;
     *out =
         (struct meanings){.edition = edition,
                           .is_unused = settled == 0,
@@ -62,44 +62,46 @@ meanings_read(const struct network *n, struct store_txn *txn, struct meanings *o
 }
 
 enum status
-meanings_settle(const struct network *n, struct store_txn *txn, uint64_t edition,
+meanings_settle(const struct network *network, struct store_txn *txn, uint64_t edition,
                 bool is_assumed)
 {
-    return store_kv_put_u64(txn, SPACE_MEANINGS, text_view(n->name), text_view(settled_name),
-                            2 * edition + is_assumed);
+    return store_kv_put_u64(txn, SPACE_MEANINGS, text_view(network->name),
+                            text_view(settled_name), 2 * edition + is_assumed);
 }
 
 enum status
-meanings_await_resending(const struct network *n, struct store_txn *txn, bool awaits)
+meanings_await_resending(const struct network *network, struct store_txn *txn, bool awaits)
 {
-    return store_kv_put_u64(txn, SPACE_MEANINGS, text_view(n->name), text_view(resend_name),
+    return store_kv_put_u64(txn, SPACE_MEANINGS, text_view(network->name),
+                            text_view(resend_name),
                             awaits ? (uint64_t)engine_now_ms() / 1000 + RESEND_S : 0);
 }
 
 enum status
-meanings_note_use(const struct network *n, struct store_txn *txn)
+meanings_note_use(const struct network *network, struct store_txn *txn)
 {
-    struct meanings m;
-    TRY(meanings_read(n, txn, &m));
-    if (m.is_unused) {
-        return meanings_settle(n, txn, m.edition, false);
+    struct meanings meanings;
+    TRY(meanings_read(network, txn, &meanings));
+    if (meanings.is_unused) {
+        return meanings_settle(network, txn, meanings.edition, false);
     }
-    return m.is_changed ? meanings_settle(n, txn, EDITION_MIXED, false) : STATUS_OK;
+    return meanings.is_changed ? meanings_settle(network, txn, EDITION_MIXED, false)
+                               : STATUS_OK;
 }
 
 static void
-inspect(struct network *n, struct store_txn *txn, json_t *status)
+inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
-    struct meanings m;
-    const enum status st = meanings_read(n, txn, &m);
-    if (st == STATUS_OK && m.is_changed) {
+    struct meanings meanings;
+    const enum status st = meanings_read(network, txn, &meanings);
+    if (st == STATUS_OK && meanings.is_changed) {
         warning_raise(
             status,
             (struct warning){WARNING_SOON, "meanings", .command = "huren import --retry"},
             _("The code map, a sensitive mark or a patient table has changed, and other "
               "hospitals still see the "
               "published reports as they were read before."));
-    } else if (st == STATUS_OK && m.awaits_resending) {
+    } else if (st == STATUS_OK && meanings.awaits_resending) {
         warning_raise(status,
                       (struct warning){WARNING_SOON, "meanings_resend",
                                        .command = "huren import --retry"},

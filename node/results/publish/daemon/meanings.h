@@ -18,18 +18,18 @@ struct meanings {
     bool awaits_resending;
 };
 
-MUST_USE enum status meanings_read(const struct network *n, struct store_txn *txn,
+MUST_USE enum status meanings_read(const struct network *network, struct store_txn *txn,
                                    struct meanings *out);
 
 /* Record that the published reports agree with this edition. */
-MUST_USE enum status meanings_settle(const struct network *n, struct store_txn *txn,
+MUST_USE enum status meanings_settle(const struct network *network, struct store_txn *txn,
                                      uint64_t edition, bool is_assumed);
 
-MUST_USE enum status meanings_await_resending(const struct network *n, struct store_txn *txn,
-                                              bool awaits);
+MUST_USE enum status meanings_await_resending(const struct network *network,
+                                              struct store_txn *txn, bool awaits);
 
 /* Record that reports are being published under the current edition, so that a code map row is
  * noticed even if it is deleted again later. */
-MUST_USE enum status meanings_note_use(const struct network *n, struct store_txn *txn);
+MUST_USE enum status meanings_note_use(const struct network *network, struct store_txn *txn);
 
 #endif

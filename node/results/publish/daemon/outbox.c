@@ -21,18 +21,18 @@ static const uint64_t IN_TURN = UINT64_C(1) << 63;
 static const char key_label[] = "huren outbox v1";
 
 bool
-outbox_has_reports(const struct network *n, struct store_txn *txn)
+outbox_has_reports(const struct network *network, struct store_txn *txn)
 {
-    return store_kv_any(txn, SPACE_OUTBOX, n->name) != STATUS_NOT_FOUND;
+    return store_kv_any(txn, SPACE_OUTBOX, network->name) != STATUS_NOT_FOUND;
 }
 
 static bool
-has_request_from(const struct network *n, struct store_txn *txn, uint64_t first)
+has_request_from(const struct network *network, struct store_txn *txn, uint64_t first)
 {
     uint8_t serial[OUTBOX_SERIAL_BYTES];
     struct view name, row;
     put_be64(serial, first);
-    const enum status st = store_kv_next(txn, SPACE_OUTBOX, text_view(n->name),
+    const enum status st = store_kv_next(txn, SPACE_OUTBOX, text_view(network->name),
                                          (struct view){serial, sizeof serial}, &name, &row);
     if (st != STATUS_OK) {
         return st != STATUS_NOT_FOUND;
@@ -41,28 +41,28 @@ has_request_from(const struct network *n, struct store_txn *txn, uint64_t first)
 }
 
 bool
-outbox_has_request(const struct network *n, struct store_txn *txn)
+outbox_has_request(const struct network *network, struct store_txn *txn)
 {
-    return has_request_from(n, txn, 0);
+    return has_request_from(network, txn, 0);
 }
 
 bool
-outbox_has_opt_out(const struct network *n, struct store_txn *txn)
+outbox_has_opt_out(const struct network *network, struct store_txn *txn)
 {
-    struct queued_report q = {0};
+    struct queued_report report = {0};
     bool has = false;
-    while (!has && has_request_from(n, txn, get_be64(q.serial) + 1)) {
-        has = outbox_next(n, txn, &q) != STATUS_OK ||
-              !json_flag(json_object_get(q.call.args, "opt_out"), "in");
+    while (!has && has_request_from(network, txn, get_be64(report.serial) + 1)) {
+        has = outbox_next(network, txn, &report) != STATUS_OK ||
+              !json_flag(json_object_get(report.call.args, "opt_out"), "in");
     }
-    outbox_close(&q);
+    outbox_close(&report);
     return has;
 }
 
 bool
-outbox_is_needed(struct network *n, struct store_txn *txn)
+outbox_is_needed(struct network *network, struct store_txn *txn)
 {
-    return !targets_is_open(n, txn) || outbox_has_reports(n, txn);
+    return !targets_is_open(network, txn) || outbox_has_reports(network, txn);
 }
 
 static enum status
@@ -82,7 +82,7 @@ put_rows(struct store_txn *txn, struct view network, uint64_t turn, struct view 
 }
 
 static enum status
-put_sealed(const struct network *n, struct store_txn *txn, uint64_t turn, json_t *args,
+put_sealed(const struct network *network, struct store_txn *txn, uint64_t turn, json_t *args,
            struct view blob)
 {
     json_set_number(args, "queued", engine_now_ms() / 1000);
@@ -93,14 +93,14 @@ put_sealed(const struct network *n, struct store_txn *txn, uint64_t turn, json_t
                             *plain = sealed + SEAL_BYTES;
     (void)json_dumpb(args, (char *)plain, length, JSON_COMPACT);
     memcpy(plain + length + 1, blob.bytes, blob.count);
-    identity_subkey(n->ledger_key, key_label, key);
+    identity_subkey(network->ledger_key, key_label, key);
     randombytes_buf(sealed, NONCE_BYTES);
     (void)crypto_secretbox_easy(sealed + NONCE_BYTES, plain, count, sealed, key);
     sodium_memzero(key, sizeof key);
-    const enum status st =
-        put_rows(txn, text_view(n->name), turn, (struct view){sealed, SEAL_BYTES + count});
+    const enum status st = put_rows(txn, text_view(network->name), turn,
+                                    (struct view){sealed, SEAL_BYTES + count});
     free(sealed);
-    publishing_in(n)->outbox_is_empty = false;
+    publishing_in(network)->outbox_is_empty = false;
     return st;
 }
 
@@ -112,10 +112,10 @@ note_decision(const struct network *network, struct store_txn *txn)
 }
 
 enum status
-outbox_put(const struct publish_run *run, size_t i)
+outbox_put(const struct publish_run *run, size_t index)
 {
     json_auto_t *args = json_copy(run->call->args);
-    json_t *meta = json_array_get(json_object_get(args, "reports"), i);
+    json_t *meta = json_array_get(json_object_get(args, "reports"), index);
     if (json_object_get(meta, "merge") != NULL && json_number(meta, "sent") == 0) {
         json_set_number(meta, "sent", engine_now_ms() / 1000);
     }
@@ -123,61 +123,61 @@ outbox_put(const struct publish_run *run, size_t i)
         TRY(note_decision(run->network, run->txn));
     }
     json_object_set_new(args, "reports", json_pack("[O]", meta));
-    json_set_flag(args, "takes_new", !run->said[i].only_changes);
-    return put_sealed(run->network, run->txn, IN_TURN, args, run->call->blobs[i]);
+    json_set_flag(args, "takes_new", !run->said[index].only_changes);
+    return put_sealed(run->network, run->txn, IN_TURN, args, run->call->blobs[index]);
 }
 
 enum status
-outbox_put_end(const struct network *n, struct store_txn *txn, const char *owner)
+outbox_put_end(const struct network *network, struct store_txn *txn, const char *owner)
 {
     json_auto_t *args = json_pack("{s:s}", "ends", owner);
-    return put_sealed(n, txn, IN_TURN, args, text_view(""));
+    return put_sealed(network, txn, IN_TURN, args, text_view(""));
 }
 
 enum status
-outbox_put_opt_out(const struct network *n, struct store_txn *txn, json_t *request)
+outbox_put_opt_out(const struct network *network, struct store_txn *txn, json_t *request)
 {
     json_auto_t *args = json_pack("{s:O}", "opt_out", request);
-    TRY(note_decision(n, txn));
-    return put_sealed(n, txn, 0, args, text_view(""));
+    TRY(note_decision(network, txn));
+    return put_sealed(network, txn, 0, args, text_view(""));
 }
 
 void
-outbox_close(struct queued_report *q)
+outbox_close(struct queued_report *report)
 {
-    json_decref(q->call.args);
-    free(q->bytes);
+    json_decref(report->call.args);
+    free(report->bytes);
 }
 
 enum status
-outbox_next(const struct network *n, struct store_txn *txn, struct queued_report *q)
+outbox_next(const struct network *network, struct store_txn *txn, struct queued_report *report)
 {
-    const struct view serial = {q->serial, OUTBOX_SERIAL_BYTES};
+    const struct view serial = {report->serial, OUTBOX_SERIAL_BYTES};
     struct view name, row;
-    put_be64(q->serial, get_be64(q->serial) + 1);
-    TRY(store_kv_next(txn, SPACE_OUTBOX, text_view(n->name), serial, &name, &row));
+    put_be64(report->serial, get_be64(report->serial) + 1);
+    TRY(store_kv_next(txn, SPACE_OUTBOX, text_view(network->name), serial, &name, &row));
     TRY(name.count > OUTBOX_SERIAL_BYTES && row.count > SEAL_BYTES ? STATUS_OK
                                                                    : STATUS_CORRUPT);
 
-    outbox_close(q);
-    *q = (struct queued_report){.call = {.blobs = &q->blob, .blob_count = 1}};
-    memcpy(q->serial, name.bytes, OUTBOX_SERIAL_BYTES);
+    outbox_close(report);
+    *report = (struct queued_report){.call = {.blobs = &report->blob, .blob_count = 1}};
+    memcpy(report->serial, name.bytes, OUTBOX_SERIAL_BYTES);
 
     size_t count = 0;
-    struct cursor c = cursor_under(txn, SPACE_OUTBOX, n->name, serial);
-    for (; cursor_next(&c); count += c.value.count) {
-        q->bytes = xrealloc(q->bytes, count + c.value.count);
-        memcpy(q->bytes + count, c.value.bytes, c.value.count);
+    struct cursor cursor = cursor_under(txn, SPACE_OUTBOX, network->name, serial);
+    for (; cursor_next(&cursor); count += cursor.value.count) {
+        report->bytes = xrealloc(report->bytes, count + cursor.value.count);
+        memcpy(report->bytes + count, cursor.value.bytes, cursor.value.count);
     }
-    TRY(c.status);
-    assert(q->bytes != NULL);
+    TRY(cursor.status);
+    assert(report->bytes != NULL);
 
-    uint8_t key[KEY_BYTES], *plain = q->bytes + SEAL_BYTES;
-    identity_subkey(n->ledger_key, key_label, key);
-    if (crypto_secretbox_open_easy(plain, q->bytes + NONCE_BYTES, count - NONCE_BYTES, q->bytes,
-                                   key) == 0) {
-        q->call.args = json_loads((const char *)plain, 0, NULL);
-        q->blob =
+    uint8_t key[KEY_BYTES], *plain = report->bytes + SEAL_BYTES;
+    identity_subkey(network->ledger_key, key_label, key);
+    if (crypto_secretbox_open_easy(plain, report->bytes + NONCE_BYTES, count - NONCE_BYTES,
+                                   report->bytes, key) == 0) {
+        report->call.args = json_loads((const char *)plain, 0, NULL);
+        report->blob =
             view_from((struct view){plain, count - SEAL_BYTES}, strlen((char *)plain) + 1);
     }
     sodium_memzero(key, sizeof key);
@@ -185,34 +185,35 @@ outbox_next(const struct network *n, struct store_txn *txn, struct queued_report
 }
 
 enum status
-outbox_drop(const struct network *n, struct store_txn *txn, const struct queued_report *q)
+outbox_drop(const struct network *network, struct store_txn *txn,
+            const struct queued_report *report)
 {
-    return store_kv_drop_under(txn, SPACE_OUTBOX, n->name,
-                               (struct view){q->serial, OUTBOX_SERIAL_BYTES});
+    return store_kv_drop_under(txn, SPACE_OUTBOX, network->name,
+                               (struct view){report->serial, OUTBOX_SERIAL_BYTES});
 }
 
 /* ---- erasing ---- */
 
 static enum status
-is_published(struct network *n, struct store_txn *txn, const char *member,
+is_published(struct network *network, struct store_txn *txn, const char *member,
              const Hr__Report *report, bool *is)
 {
     struct rows rows = {0};
-    struct publisher p;
-    TRY(snapshot_publisher(n, member, txn, &p));
-    const enum status st = standing_rows_of(&p, report, &rows);
+    struct publisher publisher;
+    TRY(snapshot_publisher(network, member, txn, &publisher));
+    const enum status st = standing_rows_of(&publisher, report, &rows);
     *is = rows.count > 0;
-    publisher_end(&p);
+    publisher_end(&publisher);
     return st;
 }
 
 static enum status
-is_to_erase(struct network *n, struct store_txn *txn, const struct call *call,
-            const struct quarantine_erasure *x, outbox_filter *concerns, bool *is)
+is_to_erase(struct network *network, struct store_txn *txn, const struct call *call,
+            const struct quarantine_erasure *erasure, outbox_filter *concerns, bool *is)
 {
     const json_t *meta = json_array_get(json_object_get(call->args, "reports"), 0);
     const bool may_be_report = meta != NULL || call->args == NULL;
-    *is = may_be_report && json_number(call->args, "queued") < x->before_s;
+    *is = may_be_report && json_number(call->args, "queued") < erasure->before_s;
     if (!*is || concerns == NULL || call->args == NULL) {
         return STATUS_OK;
     }
@@ -226,34 +227,35 @@ is_to_erase(struct network *n, struct store_txn *txn, const struct call *call,
     if (st == STATUS_OK) {
         const char *issuer = report->institution[0] != '\0'
                                  ? report->institution
-                                 : acting_institution(n, acting_member(call));
-        *is = strcmp(issuer, acting_institution(n, x->member)) == 0 &&
+                                 : acting_institution(network, acting_member(call));
+        *is = strcmp(issuer, acting_institution(network, erasure->member)) == 0 &&
               report->patient != NULL &&
-              concerns(x->ctx, report->patient, json_object_get(meta, "numbers"));
+              concerns(erasure->ctx, report->patient, json_object_get(meta, "numbers"));
     }
 
-    if (*is && !is_change && !targets_awaits_start(n)) {
-        THEN(st, is_published(n, txn, x->member, report, &is_change));
+    if (*is && !is_change && !targets_awaits_start(network)) {
+        THEN(st, is_published(network, txn, erasure->member, report, &is_change));
     }
-    *is &= !is_change || n->deleted;
+    *is &= !is_change || network->deleted;
     pb_close(&box);
     return st;
 }
 
 enum status
-outbox_erase(struct engine *e, struct store_txn *txn, const struct quarantine_erasure *x,
-             outbox_filter *concerns, uint64_t *count)
+outbox_erase(struct engine *engine, struct store_txn *txn,
+             const struct quarantine_erasure *erasure, outbox_filter *concerns, uint64_t *count)
 {
-    for (struct network *n = e->networks, *end = targets_end(e); n < end; n++) {
-        struct queued_report q = {0};
+    for (struct network *network = engine->networks, *end = targets_end(engine); network < end;
+         network++) {
+        struct queued_report report = {0};
         enum status st = STATUS_OK;
-        while (st == STATUS_OK && (st = outbox_next(n, txn, &q)) == STATUS_OK) {
+        while (st == STATUS_OK && (st = outbox_next(network, txn, &report)) == STATUS_OK) {
             bool erases;
-            st = is_to_erase(n, txn, &q.call, x, concerns, &erases);
+            st = is_to_erase(network, txn, &report.call, erasure, concerns, &erases);
             *count += erases;
-            THEN(st, erases && !x->look ? outbox_drop(n, txn, &q) : STATUS_OK);
+            THEN(st, erases && !erasure->look ? outbox_drop(network, txn, &report) : STATUS_OK);
         }
-        outbox_close(&q);
+        outbox_close(&report);
         TRY(none_is_fine(st));
     }
     return STATUS_OK;

@@ -14,22 +14,22 @@ struct outbox {
 extern const struct part engine_outbox_part;
 
 static struct outbox *
-outbox_of(const struct network *n)
+outbox_of(const struct network *network)
 {
-    return network_state(n, &engine_outbox_part);
+    return network_state(network, &engine_outbox_part);
 }
 
 /* Move a report from the outbox to the quarantine, as the importer would have done.  A report
  * without an original message, as from a web page, is stored as its arguments, a zero byte and
  * its blob. */
 static enum status
-move_to_quarantine(struct network *n, struct store_txn *txn, const struct call *call,
+move_to_quarantine(struct network *network, struct store_txn *txn, const struct call *call,
                    enum obstacle obstacle)
 {
     json_t *meta = json_array_get(json_object_get(call->args, "reports"), 0);
     json_t *message = json_object_get(meta, "message");
     const size_t bytes = (size_t)json_number(message, "bytes");
-    json_auto_t *args = json_pack("{s:s,s:[i]}", "file", n->name, "records", 1);
+    json_auto_t *args = json_pack("{s:s,s:[i]}", "file", network->name, "records", 1);
     json_object_update(args, call->args);
     json_object_update(args, message);
     /* The message was already acknowledged, so exempt it from its sender's quarantine quota. */
@@ -57,21 +57,21 @@ move_to_quarantine(struct network *n, struct store_txn *txn, const struct call *
     }
 
     const enum status st = engine_quarantine_put(
-        n->engine, txn, &(struct call){.args = args, .blobs = &record, .blob_count = 1});
+        network->engine, txn, &(struct call){.args = args, .blobs = &record, .blob_count = 1});
     free(packed);
     return st;
 }
 
 static enum status
-publish_queued(struct network *n, struct store_txn *txn, const struct call *call)
+publish_queued(struct network *network, struct store_txn *txn, const struct call *call)
 {
     struct said_of said;
-    struct publish_run run = {n, call, &said, json_flag(call->args, "takes_new"),
+    struct publish_run run = {network, call, &said, json_flag(call->args, "takes_new"),
                               .from_outbox = true};
     TRY(publish_run_begin(&run, txn));
     TRY(publish_run_add(&run, 0));
     TRY(publish_run_finish(&run));
-    outbox_of(n)->held |= run.held;
+    outbox_of(network)->held |= run.held;
     if (said.relocation == OBSTACLE_NEW_HOST) {
         /* The clinic has moved to this node, and the operator must first re-enter its
          * opt-outs. */
@@ -80,91 +80,94 @@ publish_queued(struct network *n, struct store_txn *txn, const struct call *call
     if (said.pending || !said_needs_person(&said)) {
         return STATUS_OK;
     }
-    return move_to_quarantine(n, txn, call, said_obstacle(&said));
+    return move_to_quarantine(network, txn, call, said_obstacle(&said));
 }
 
 static enum status
-run_queued_call(struct network *n, struct store_txn *txn, const struct call *call)
+run_queued_call(struct network *network, struct store_txn *txn, const struct call *call)
 {
     const json_t *opt_out = json_object_get(call->args, "opt_out");
     if (opt_out != NULL) {
-        return outbox_opt_out_handler(n, txn, opt_out);
+        return outbox_opt_out_handler(network, txn, opt_out);
     }
     if (!json_has_text(call->args, "ends")) {
-        return publish_queued(n, txn, call);
+        return publish_queued(network, txn, call);
     }
-    struct publisher *p;
-    TRY(engine_publisher(n, txn, &p));
-    publisher_forget(p);
-    return stand_in_end_named(p, json_text(call->args, "ends"));
+    struct publisher *publisher;
+    TRY(engine_publisher(network, txn, &publisher));
+    publisher_forget(publisher);
+    return stand_in_end_named(publisher, json_text(call->args, "ends"));
 }
 
 /* Publish the next batch from the outbox.  If the network will never take the reports, they are
  * dropped. */
 static enum status
-write_slice(struct network *n, struct store_txn *txn)
+write_slice(struct network *network, struct store_txn *txn)
 {
-    struct queued_report q = {0};
+    struct queued_report report = {0};
     enum status st = STATUS_OK;
     /* Opt-outs and opt-ins are committed without reports, so that a report that must wait
      * longer cannot roll them back.  They are committed together, so that an opt-in exposes
      * nothing that a later opt-out restricts. */
-    const size_t most = outbox_has_request(n, txn) ? 0 : SLICE_REPORTS;
-    for (size_t i = 0; st == STATUS_OK && (i < most || outbox_has_request(n, txn)); i++) {
-        st = outbox_next(n, txn, &q);
-        if (st == STATUS_OK && q.call.args != NULL && targets_includes(n)) {
-            st = run_queued_call(n, txn, &q.call);
+    const size_t most = outbox_has_request(network, txn) ? 0 : SLICE_REPORTS;
+    for (size_t i = 0; st == STATUS_OK && (i < most || outbox_has_request(network, txn)); i++) {
+        st = outbox_next(network, txn, &report);
+        if (st == STATUS_OK && report.call.args != NULL && targets_includes(network)) {
+            st = run_queued_call(network, txn, &report.call);
         }
-        THEN(st, outbox_drop(n, txn, &q));
+        THEN(st, outbox_drop(network, txn, &report));
     }
-    outbox_close(&q);
-    return outbox_has_reports(n, txn) ? st : none_is_fine(st);
+    outbox_close(&report);
+    return outbox_has_reports(network, txn) ? st : none_is_fine(st);
 }
 
 static void
-written(struct network *n, enum status st)
+written(struct network *network, enum status st)
 {
-    if (st == STATUS_OK && outbox_of(n)->held) {
-        parts_changed_now(n, CHANGED_RESTRICTED);
+    if (st == STATUS_OK && outbox_of(network)->held) {
+        parts_changed_now(network, CHANGED_RESTRICTED);
     }
-    *outbox_of(n) = (struct outbox){.is_moving = st == STATUS_OK};
+    *outbox_of(network) = (struct outbox){.is_moving = st == STATUS_OK};
 }
 
 static bool
-may_run(struct network *n)
+may_run(struct network *network)
 {
     /* Each look starts a pause, which a short command would not outlast.  The first one
      * therefore waits until the network can publish. */
-    return !publishing_in(n)->outbox_is_empty && n->engine->asking_until_ms == 0 &&
-           (engine_can_publish(n) || !targets_includes(n) || outbox_of(n)->is_moving);
+    return !publishing_in(network)->outbox_is_empty && network->engine->asking_until_ms == 0 &&
+           (engine_can_publish(network) || !targets_includes(network) ||
+            outbox_of(network)->is_moving);
 }
 
 static bool
-find_slice(struct network *n, struct store_txn *txn)
+find_slice(struct network *network, struct store_txn *txn)
 {
-    struct outbox *o = outbox_of(n);
-    const bool has_reports = outbox_has_reports(n, txn);
-    publishing_in(n)->outbox_is_empty = !has_reports;
-    o->is_moving = has_reports && (!targets_includes(n) || targets_is_open(n, txn));
-    return o->is_moving;
+    struct outbox *outbox = outbox_of(network);
+    const bool has_reports = outbox_has_reports(network, txn);
+    publishing_in(network)->outbox_is_empty = !has_reports;
+    outbox->is_moving =
+        has_reports && (!targets_includes(network) || targets_is_open(network, txn));
+    return outbox->is_moving;
 }
 
 static bool
-owes(const struct engine *e)
+owes(const struct engine *engine)
 {
     bool any = false;
-    for (size_t i = 0; i < e->network_count; i++) {
-        any |= outbox_of(&e->networks[i])->is_moving;
+    for (size_t i = 0; i < engine->network_count; i++) {
+        any |= outbox_of(&engine->networks[i])->is_moving;
     }
     return any;
 }
 
 static void
-inspect(struct network *n, struct store_txn *txn, json_t *status)
+inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
     struct queued_report first = {0};
-    const bool has_only_requests = n->engine->network_count == 1 && outbox_has_request(n, txn);
-    if (outbox_next(n, txn, &first) == STATUS_OK && !has_only_requests) {
+    const bool has_only_requests =
+        network->engine->network_count == 1 && outbox_has_request(network, txn);
+    if (outbox_next(network, txn, &first) == STATUS_OK && !has_only_requests) {
         warning_raise(status,
                       (struct warning){WARNING_NOW, "outbox",
                                        .since_s = json_number(first.call.args, "queued"),
@@ -172,10 +175,10 @@ inspect(struct network *n, struct store_txn *txn, json_t *status)
                       _("Reports and corrections wait here, because this node cannot publish "
                         "in %s. That network may still offer replaced values. The node "
                         "publishes them once that network's other tasks are done."),
-                      n->name);
+                      network->name);
     }
 
-    if (outbox_has_opt_out(n, txn)) {
+    if (outbox_has_opt_out(network, txn)) {
         warning_raise(
             status,
             (struct warning){WARNING_NOW, "opt_out_waits",
@@ -183,7 +186,7 @@ inspect(struct network *n, struct store_txn *txn, json_t *status)
                              .command = "huren help optout"},
             _("An opt-out waits until this node can publish in %s. Meanwhile the node "
               "gives out no reports there, but others can still read their copies."),
-            n->name);
+            network->name);
     }
     outbox_close(&first);
 }

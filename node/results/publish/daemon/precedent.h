@@ -8,10 +8,11 @@
 #include "node/results/publish/daemon/publish.h"
 #include "node/results/publish/whose.h"
 
-/* Apply the report's history in the other networks.  This may set m->only_changes,
- * m->known_patient and report->held.  `known` is the storage for m->known_patient, which is
- * valid until the next message. */
-MUST_USE enum status precedent_apply(const struct publish_run *run, struct publish_message *m,
-                                     Hr__Report *report, struct named *known);
+/* Apply the report's history in the other networks.  This may set message->only_changes,
+ * message->known_patient and report->held.  `known` is the storage for message->known_patient,
+ * which is valid until the next message. */
+MUST_USE enum status precedent_apply(const struct publish_run *run,
+                                     struct publish_message *message, Hr__Report *report,
+                                     struct named *known);
 
 #endif

@@ -44,20 +44,20 @@ struct publish_run {
     bool held; /* whether a report's step was restricted, or a restricted record was rebuilt */
 };
 
-/* Begin a run, add report `i`, and finish the run.  If any of these fails, abort the
+/* Begin a run, add report `index`, and finish the run.  If any of these fails, abort the
  * transaction.  The failure of a single report goes into run->said instead. */
 MUST_USE enum status publish_run_begin(struct publish_run *run, struct store_txn *txn);
-MUST_USE enum status publish_run_add(struct publish_run *run, size_t i);
+MUST_USE enum status publish_run_add(struct publish_run *run, size_t index);
 MUST_USE enum status publish_run_finish(struct publish_run *run);
 
 /* Whether the message was accepted, so that the node now has its content. */
-bool said_is_taken(const struct said_of *s);
+bool said_is_taken(const struct said_of *said);
 /* Does the message belong in the quarantine, and for which obstacle, if any?  An unknown
  * patient does not count as needing a person: the importer keeps that report itself. */
-bool said_needs_person(const struct said_of *s);
-enum obstacle said_obstacle(const struct said_of *s);
+bool said_needs_person(const struct said_of *said);
+enum obstacle said_obstacle(const struct said_of *said);
 /* Send the caller the JSON object with one report's outcome and reason. */
 void said_answer(const struct publish_run *run, struct call_sink *sink,
-                 const struct said_of *s);
+                 const struct said_of *said);
 
 #endif

@@ -21,37 +21,38 @@ struct rebuild_state {
 };
 
 static enum status
-replay(struct network *n, struct store_txn *txn, uint64_t first, bool *erased)
+replay(struct network *network, struct store_txn *txn, uint64_t first, bool *erased)
 {
-    struct publisher p;
-    publishing_in(n)->context.now_s = engine_now_ms() / 1000;
-    enum status st = publisher_begin(&p, engine_publish_context(n), txn, n->pub.id);
+    struct publisher publisher;
+    publishing_in(network)->context.now_s = engine_now_ms() / 1000;
+    enum status st =
+        publisher_begin(&publisher, engine_publish_context(network), txn, network->pub.id);
     TRY(st);
-    st = rebuild_from(&p, first, erased);
-    if (st == STATUS_OK && p.found_out) {
+    st = rebuild_from(&publisher, first, erased);
+    if (st == STATUS_OK && publisher.found_out) {
         st = engine_quarantine_take_up(txn, engine_now_ms() / 1000);
     }
-    publisher_end(&p);
+    publisher_end(&publisher);
     if (st == STATUS_OK && *erased) {
         st = store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
                               (uint64_t)engine_now_ms());
     }
     TRY(st);
-    return returned_replayed(txn, n->name, engine_now_ms() / 1000);
+    return returned_replayed(txn, network->name, engine_now_ms() / 1000);
 }
 
 static enum status
-note_critical(struct network *n, struct store_txn *txn, uint64_t first)
+note_critical(struct network *network, struct store_txn *txn, uint64_t first)
 {
-    struct publisher p;
-    publishing_in(n)->context.now_s = engine_now_ms() / 1000;
-    TRY(publisher_begin(&p, engine_publish_context(n), txn, n->pub.id));
+    struct publisher publisher;
+    publishing_in(network)->context.now_s = engine_now_ms() / 1000;
+    TRY(publisher_begin(&publisher, engine_publish_context(network), txn, network->pub.id));
     enum status st = STATUS_OK;
-    for (uint64_t leaf = first; st == STATUS_OK && leaf < p.next; leaf++) {
-        publisher_forget(&p);
-        st = critical_note_returned(&p, leaf);
+    for (uint64_t leaf = first; st == STATUS_OK && leaf < publisher.next; leaf++) {
+        publisher_forget(&publisher);
+        st = critical_note_returned(&publisher, leaf);
     }
-    publisher_end(&p);
+    publisher_end(&publisher);
     return st;
 }
 
@@ -59,9 +60,9 @@ note_critical(struct network *n, struct store_txn *txn, uint64_t first)
  * corrections.  This uses a transaction of its own, so that no job sees a half-applied
  * replay. */
 static enum status
-rebuild(struct network *n, uint64_t first, bool only_critical)
+rebuild(struct network *network, uint64_t first, bool only_critical)
 {
-    struct store *store = n->engine->store;
+    struct store *store = network->engine->store;
     struct store_txn *txn;
     bool erased = false;
     enum status st;
@@ -69,81 +70,83 @@ rebuild(struct network *n, uint64_t first, bool only_critical)
     }
     if (st == STATUS_NOT_FOUND) {
         st = store_begin_write(store, STORE_EXCHANGE,
-                               (n->stored.entries + 512) * BYTES_PER_ENTRY, &txn);
+                               (network->stored.entries + 512) * BYTES_PER_ENTRY, &txn);
     }
     TRY(st);
-    st = only_critical ? note_critical(n, txn, first) : replay(n, txn, first, &erased);
+    st = only_critical ? note_critical(network, txn, first)
+                       : replay(network, txn, first, &erased);
     if (st != STATUS_OK) {
         store_abort(txn);
         return st;
     }
     st = store_commit(txn);
-    publishing_in(n)->erased_again = st == STATUS_OK && erased;
+    publishing_in(network)->erased_again = st == STATUS_OK && erased;
     return st;
 }
 
 /* Record the critical corrections ahead of the replay.  The replay may wait days for an offline
  * witness, but a telephone call must not. */
 static void
-note_critical_early(struct network *n, struct rebuild_state *s, int64_t now_ms)
+note_critical_early(struct network *network, struct rebuild_state *state, int64_t now_ms)
 {
-    if (s->judged == s->looked || n->gossip == NULL ||
-        signgate_state(gossip_gate(n->gossip), n->pub.origin) != SIGNGATE_HELD) {
+    if (state->judged == state->looked || network->gossip == NULL ||
+        signgate_state(gossip_gate(network->gossip), network->pub.origin) != SIGNGATE_HELD) {
         return;
     }
-    const enum status st = rebuild(n, s->first, true);
+    const enum status st = rebuild(network, state->first, true);
     if (st == STATUS_OK) {
-        s->judged = s->looked;
+        state->judged = state->looked;
     } else {
-        s->retry_ms = now_ms + RETRY_MS;
-        engine_error(n->engine, "%s: %s", n->name, status_text(st));
+        state->retry_ms = now_ms + RETRY_MS;
+        engine_error(network->engine, "%s: %s", network->name, status_text(st));
     }
 }
 
 static void
-rebuild_if_due(struct network *n, int64_t now_ms)
+rebuild_if_due(struct network *network, int64_t now_ms)
 {
-    struct rebuild_state *s = network_state(n, &engine_rebuild_part);
+    struct rebuild_state *state = network_state(network, &engine_rebuild_part);
     struct store_txn *txn;
-    if (s->looked != n->stored.entries + 1 &&
-        store_begin_read(n->engine->store, &txn) == STATUS_OK) {
-        s->looked =
-            returned_pending(txn, n->name, &s->first) == STATUS_OK ? n->stored.entries + 1 : 0;
+    if (state->looked != network->stored.entries + 1 &&
+        store_begin_read(network->engine->store, &txn) == STATUS_OK) {
+        state->looked = returned_pending(txn, network->name, &state->first) == STATUS_OK
+                            ? network->stored.entries + 1
+                            : 0;
         store_abort(txn);
     }
 
-    if (s->looked == 0 || s->first == NO_LEAF ||
-        (n->current_key == NULL && !engine_can_journal(n))) {
+    if (state->looked == 0 || state->first == NO_LEAF ||
+        (network->current_key == NULL && !engine_can_journal(network))) {
         return;
     }
-    enum status *rebuilt = &publishing_in(n)->rebuilt;
+    enum status *rebuilt = &publishing_in(network)->rebuilt;
     *rebuilt = *rebuilt == STATUS_OK ? STATUS_NOT_YET : *rebuilt;
-    if (now_ms < s->retry_ms) {
+    if (now_ms < state->retry_ms) {
         return;
     }
-    if (!engine_can_journal(n)) {
-        note_critical_early(n, s, now_ms);
+    if (!engine_can_journal(network)) {
+        note_critical_early(network, state, now_ms);
         return;
     }
 
-    *rebuilt = rebuild(n, s->first, false);
+    *rebuilt = rebuild(network, state->first, false);
     if (*rebuilt == STATUS_OK) {
-        s->first = NO_LEAF;
-        parts_changed_now(n, CHANGED_REBUILT);
+        state->first = NO_LEAF;
+        parts_changed_now(network, CHANGED_REBUILT);
     } else {
-        s->retry_ms = now_ms + RETRY_MS;
+        state->retry_ms = now_ms + RETRY_MS;
         engine_error(
-            n->engine,
+            network->engine,
             "%s: nothing is published until the decisions in the restored log are applied: %s",
-            n->name, status_text(*rebuilt));
+            network->name, status_text(*rebuilt));
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (size_t i = 0; i < e->network_count; i++) {
-        rebuild_if_due(&e->networks[i], now_ms);
+    for (size_t i = 0; i < engine->network_count; i++) {
+        rebuild_if_due(&engine->networks[i], now_ms);
     }
 }
 

@@ -5,20 +5,24 @@
 #include "node/core/ledger/ledger.h"
 
 void
-report_name_add(const struct network *n, struct store_txn *txn, const char *member, json_t *row)
+report_name_add(const struct network *network, struct store_txn *txn, const char *member,
+                json_t *row)
 {
     const uint64_t leaf = (uint64_t)json_number(row, "leaf");
-    struct ledger_entry e;
+    struct ledger_entry entry;
     struct ledger_row stored;
     struct label label;
     char day[CHARTER_DATE_CHARS];
     const bool is_own =
-        (!json_has_text(row, "origin") || json_says(row, "origin", n->pub.origin)) &&
-        ledger_entry(txn, n->pub.id, leaf, &e) == STATUS_OK && strcmp(e.member, member) == 0;
-    const bool is_erased = is_own && ledger_get(txn, n->pub.id, leaf, &stored) == STATUS_OK &&
+        (!json_has_text(row, "origin") || json_says(row, "origin", network->pub.origin)) &&
+        ledger_entry(txn, network->pub.id, leaf, &entry) == STATUS_OK &&
+        strcmp(entry.member, member) == 0;
+    const bool is_erased = is_own &&
+                           ledger_get(txn, network->pub.id, leaf, &stored) == STATUS_OK &&
                            stored.type == LEDGER_ERASED;
     if (!is_own || is_erased ||
-        !label_open(n->ledger_key, &e.sealed, (struct view){e.label, e.label_count}, &label)) {
+        !label_open(network->ledger_key, &entry.sealed,
+                    (struct view){entry.label, entry.label_count}, &label)) {
         return;
     }
     charter_date((int64_t)label.day * 86400, day);

@@ -8,7 +8,7 @@
  * "origin" refers to this node's log.  Nothing is added if the entry is erased or was not
  * issued by `member` (a hosted clinic, or ""), because a report number identifies its
  * patient. */
-void report_name_add(const struct network *n, struct store_txn *txn, const char *member,
+void report_name_add(const struct network *network, struct store_txn *txn, const char *member,
                      json_t *row);
 
 #endif

@@ -32,49 +32,50 @@ report_number(const struct label *label)
 }
 
 static bool
-list_one(void *ctx, const struct ledger_entry *e)
+list_one(void *ctx, const struct ledger_entry *entry)
 {
-    struct listing *l = ctx;
+    struct listing *listing = ctx;
     struct label label;
-    char day[CHARTER_DATE_CHARS], key[sizeof label.number + sizeof e->member + 8];
-    if (l->member[0] != '\0' && strcmp(l->member, e->member) != 0) {
+    char day[CHARTER_DATE_CHARS], key[sizeof label.number + sizeof entry->member + 8];
+    if (listing->member[0] != '\0' && strcmp(listing->member, entry->member) != 0) {
         return true;
     }
-    if (ledger_entry_is_expired(e, l->network->ledger_key, engine_oldest_s(l->network))) {
+    if (ledger_entry_is_expired(entry, listing->network->ledger_key,
+                                engine_oldest_s(listing->network))) {
         return true;
     }
-    if (!label_open(l->network->ledger_key, &e->sealed, (struct view){e->label, e->label_count},
-                    &label)) {
-        l->unnamed++;
+    if (!label_open(listing->network->ledger_key, &entry->sealed,
+                    (struct view){entry->label, entry->label_count}, &label)) {
+        listing->unnamed++;
         return true;
     }
 
-    snprintf(key, sizeof key, "%u %s %s", (unsigned)label.day, e->member,
+    snprintf(key, sizeof key, "%u %s %s", (unsigned)label.day, entry->member,
              report_number(&label));
-    if (json_object_get(l->listed, key) == NULL) {
+    if (json_object_get(listing->listed, key) == NULL) {
         charter_date((int64_t)label.day * 86400, day);
-        json_t *o = json_pack("{s:s,s:s}", "report", report_number(&label), "day", day);
-        json_set_stated(o, "member", e->member);
-        engine_json(l->sink, o);
-        json_decref(o);
-        l->unnamed += json_object_set_new(l->listed, key, json_true()) != 0;
+        json_t *json = json_pack("{s:s,s:s}", "report", report_number(&label), "day", day);
+        json_set_stated(json, "member", entry->member);
+        engine_json(listing->sink, json);
+        json_decref(json);
+        listing->unnamed += json_object_set_new(listing->listed, key, json_true()) != 0;
     }
-    return json_object_size(l->listed) < REPORTS_MAX;
+    return json_object_size(listing->listed) < REPORTS_MAX;
 }
 
 static enum status
-list_missing(struct rpc *r, struct store_txn *txn)
+list_missing(struct rpc *rpc, struct store_txn *txn)
 {
     json_auto_t *listed = json_object();
-    struct listing l = {r->network, r->sink, r->member, listed, 0};
+    struct listing listing = {rpc->network, rpc->sink, rpc->member, listed, 0};
     bool cut = false;
-    TRY(returned_each_waiting(txn, r->network->name, ENTRIES_MAX, list_one, &l, &cut));
+    TRY(returned_each_waiting(txn, rpc->network->name, ENTRIES_MAX, list_one, &listing, &cut));
     /* The list is incomplete while peers may still return more entries. */
-    cut = cut || !engine_is_rebuilt(r->network, txn);
+    cut = cut || !engine_is_rebuilt(rpc->network, txn);
     const json_int_t count = (json_int_t)json_object_size(listed);
-    r->exit_code = count + l.unnamed > 0 || cut;
-    return rpc_answer(r, json_pack("{s:I,s:I,s:b}", "reports", count, "unnamed", l.unnamed,
-                                   "complete", !cut));
+    rpc->exit_code = count + listing.unnamed > 0 || cut;
+    return rpc_answer(rpc, json_pack("{s:I,s:I,s:b}", "reports", count, "unnamed",
+                                     listing.unnamed, "complete", !cut));
 }
 
 /* ---- withdrawing ---- */
@@ -82,66 +83,67 @@ list_missing(struct rpc *r, struct store_txn *txn)
 /* Set *named if the entry is current, still lacks its report, and has the day and report number
  * that the RPC names. */
 static enum status
-is_requested_entry(const struct rpc *r, struct publisher *p, uint64_t leaf, bool *named)
+is_requested_entry(const struct rpc *rpc, struct publisher *publisher, uint64_t leaf,
+                   bool *named)
 {
     struct ledger_row row;
-    struct ledger_entry e;
+    struct ledger_entry entry;
     struct label label;
     char day[CHARTER_DATE_CHARS];
     *named = false;
-    const enum status st = ledger_get(p->txn, p->log, leaf, &row);
+    const enum status st = ledger_get(publisher->txn, publisher->log, leaf, &row);
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
-    TRY(ledger_entry(p->txn, p->log, leaf, &e));
-    if (e.what == PUBLISH_WITHDRAW || strcmp(e.member, r->member) != 0 ||
-        !label_open(r->network->ledger_key, &e.sealed, (struct view){e.label, e.label_count},
-                    &label)) {
+    TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
+    if (entry.what == PUBLISH_WITHDRAW || strcmp(entry.member, rpc->member) != 0 ||
+        !label_open(rpc->network->ledger_key, &entry.sealed,
+                    (struct view){entry.label, entry.label_count}, &label)) {
         return STATUS_OK;
     }
     charter_date((int64_t)label.day * 86400, day);
-    *named =
-        json_says(r->args, "day", day) && json_says(r->args, "report", report_number(&label));
-    return *named ? returned_is_live(p->txn, p->log, leaf, named) : STATUS_OK;
+    *named = json_says(rpc->args, "day", day) &&
+             json_says(rpc->args, "report", report_number(&label));
+    return *named ? returned_is_live(publisher->txn, publisher->log, leaf, named) : STATUS_OK;
 }
 
 static enum status
-write_withdrawals(struct rpc *r, struct store_txn *txn)
+write_withdrawals(struct rpc *rpc, struct store_txn *txn)
 {
-    struct publisher *p;
+    struct publisher *publisher;
     struct store_log log;
     json_int_t withdrawn = 0;
-    if (!engine_may_publish(r->network, r->sink)) {
+    if (!engine_may_publish(rpc->network, rpc->sink)) {
         return STATUS_REFUSED;
     }
 
-    TRY(engine_publisher(r->network, txn, &p));
-    TRY(publisher_flush(p));
-    TRY(store_log_get(txn, p->log, &log));
+    TRY(engine_publisher(rpc->network, txn, &publisher));
+    TRY(publisher_flush(publisher));
+    TRY(store_log_get(txn, publisher->log, &log));
 
-    for (uint64_t leaf = p->returned; leaf < log.size; leaf++) {
+    for (uint64_t leaf = publisher->returned; leaf < log.size; leaf++) {
         bool named;
-        TRY(is_requested_entry(r, p, leaf, &named));
+        TRY(is_requested_entry(rpc, publisher, leaf, &named));
         if (!named) {
             continue;
         }
-        publisher_forget(p);
-        p->step_count = 0;
-        p->said_s = engine_now_ms() / 1000;
-        TRY(steps_withdraw(p, leaf, REASON_CANCELLED));
-        TRY(steps_queue(p, &(struct rows){0}));
-        TRY(publisher_flush(p));
+        publisher_forget(publisher);
+        publisher->step_count = 0;
+        publisher->said_s = engine_now_ms() / 1000;
+        TRY(steps_withdraw(publisher, leaf, REASON_CANCELLED));
+        TRY(steps_queue(publisher, &(struct rows){0}));
+        TRY(publisher_flush(publisher));
         withdrawn++;
     }
 
-    r->exit_code = withdrawn > 0 ? 0 : 1;
-    return rpc_answer(r, json_pack("{s:I}", "withdrawn", withdrawn));
+    rpc->exit_code = withdrawn > 0 ? 0 : 1;
+    return rpc_answer(rpc, json_pack("{s:I}", "withdrawn", withdrawn));
 }
 
 static void
-sign_withdrawals(struct rpc *r)
+sign_withdrawals(struct rpc *rpc)
 {
-    r->network->pub.dirty |= r->exit_code == 0;
+    rpc->network->pub.dirty |= rpc->exit_code == 0;
 }
 
 static const struct part_call calls[] = {

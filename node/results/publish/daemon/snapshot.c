@@ -3,32 +3,33 @@
 #include <sodium.h>
 
 enum status
-snapshot_publisher(struct network *n, const char *member, struct store_txn *txn,
-                   struct publisher *p)
+snapshot_publisher(struct network *network, const char *member, struct store_txn *txn,
+                   struct publisher *publisher)
 {
-    TRY(publisher_begin(p, engine_publish_context(n), txn, n->pub.id));
-    p->acting = *p->context;
-    p->acting.now_s = engine_now_ms() / 1000;
-    p->context = &p->acting;
-    publish_act_for(&p->acting, member);
+    TRY(publisher_begin(publisher, engine_publish_context(network), txn, network->pub.id));
+    publisher->acting = *publisher->context;
+    publisher->acting.now_s = engine_now_ms() / 1000;
+    publisher->context = &publisher->acting;
+    publish_act_for(&publisher->acting, member);
     return STATUS_OK;
 }
 
 /* Add the documents that another network links to the patient. */
 static enum status
-link_from(struct network *other, struct publisher *p, const Hr__Identifier *id,
+link_from(struct network *other, struct publisher *publisher, const Hr__Identifier *id,
           struct linked *out)
 {
     struct publisher there;
     struct linked found = {.count = 0};
-    TRY(snapshot_publisher(other, p->context->member, p->txn, &there));
+    TRY(snapshot_publisher(other, publisher->context->member, publisher->txn, &there));
     enum status st = linked_find(&there, id, &found);
     publisher_end(&there);
     for (size_t i = 1; i < found.count; i++) {
         const size_t next = out->count;
-        THEN(st, linked_add(
-                     p, &(Hr__Identifier){.type = found.at[i].type, .value = found.at[i].value},
-                     out));
+        THEN(st,
+             linked_add(publisher,
+                        &(Hr__Identifier){.type = found.at[i].type, .value = found.at[i].value},
+                        out));
         if (out->count > next) {
             out->at[next].uncertain = linked_is_uncertain(&found, i);
         }
@@ -38,28 +39,28 @@ link_from(struct network *other, struct publisher *p, const Hr__Identifier *id,
 }
 
 enum status
-snapshot_link_others(struct network *n, struct publisher *p, const Hr__Identifier *id,
-                     struct linked *out)
+snapshot_link_others(struct network *network, struct publisher *publisher,
+                     const Hr__Identifier *id, struct linked *out)
 {
-    TRY(linked_add(p, id, out));
-    for (size_t i = 0; i < engine_stored_count(n->engine); i++) {
-        struct network *other = &n->engine->networks[i];
-        if (other != n && other->current_key != NULL) {
-            TRY(link_from(other, p, id, out));
+    TRY(linked_add(publisher, id, out));
+    for (size_t i = 0; i < engine_stored_count(network->engine); i++) {
+        struct network *other = &network->engine->networks[i];
+        if (other != network && other->current_key != NULL) {
+            TRY(link_from(other, publisher, id, out));
         }
     }
     return STATUS_OK;
 }
 
 enum status
-snapshot_linked(struct network *n, const char *member, struct store_txn *txn,
+snapshot_linked(struct network *network, const char *member, struct store_txn *txn,
                 const Hr__Identifier *id, struct linked *out)
 {
-    struct publisher p;
+    struct publisher publisher;
     *out = (struct linked){.count = 0};
-    TRY(snapshot_publisher(n, member, txn, &p));
-    enum status st = linked_find(&p, id, out);
-    THEN(st, snapshot_link_others(n, &p, id, out));
-    publisher_end(&p);
+    TRY(snapshot_publisher(network, member, txn, &publisher));
+    enum status st = linked_find(&publisher, id, out);
+    THEN(st, snapshot_link_others(network, &publisher, id, out));
+    publisher_end(&publisher);
     return st;
 }

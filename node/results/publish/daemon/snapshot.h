@@ -7,15 +7,15 @@
 #include "node/results/publish/linked.h"
 
 /* Begin a publisher that writes nothing.  After a success, end it with publisher_end. */
-MUST_USE enum status snapshot_publisher(struct network *n, const char *member,
-                                        struct store_txn *txn, struct publisher *p);
+MUST_USE enum status snapshot_publisher(struct network *network, const char *member,
+                                        struct store_txn *txn, struct publisher *publisher);
 
-MUST_USE enum status snapshot_linked(struct network *n, const char *member,
+MUST_USE enum status snapshot_linked(struct network *network, const char *member,
                                      struct store_txn *txn, const Hr__Identifier *id,
                                      struct linked *out);
 
 /* Add `id` to *out, and the documents that the node's other networks link to it. */
-MUST_USE enum status snapshot_link_others(struct network *n, struct publisher *p,
+MUST_USE enum status snapshot_link_others(struct network *network, struct publisher *publisher,
                                           const Hr__Identifier *id, struct linked *out);
 
 #endif

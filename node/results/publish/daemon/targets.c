@@ -4,7 +4,7 @@
 #include "node/results/publish/journal/rebuild.h"
 
 /* The networks that were added to config.yaml since the daemon started.  They follow the stored
- * networks in e->networks. */
+ * networks in engine->networks. */
 struct joined {
     struct file_seen config_seen;
     size_t count;
@@ -14,86 +14,88 @@ struct joined {
 extern const struct part engine_targets_part;
 
 static struct joined *
-joined_of(const struct engine *e)
+joined_of(const struct engine *engine)
 {
-    return engine_state(e, &engine_targets_part);
+    return engine_state(engine, &engine_targets_part);
 }
 
 /* Mark a network of `publish_to` as getting new results, and give it a slot if it has none.  It
  * keeps the slot if it leaves `publish_to` again, because corrections must still reach it. */
 static void
-note_joined(struct engine *e, const char *name)
+note_joined(struct engine *engine, const char *name)
 {
-    struct joined *j = joined_of(e);
-    const size_t end = engine_stored_count(e) + j->count;
+    struct joined *joined = joined_of(engine);
+    const size_t end = engine_stored_count(engine) + joined->count;
     size_t i = 0;
-    while (i < end && (e->networks[i].deleted || strcmp(e->networks[i].name, name) != 0)) {
+    while (i < end &&
+           (engine->networks[i].deleted || strcmp(engine->networks[i].name, name) != 0)) {
         i++;
     }
     if (i == ENGINE_NETWORKS_MAX) {
         return;
     }
     if (i == end) {
-        struct network *n = &e->networks[i];
-        n->engine = e;
-        snprintf(n->name, sizeof n->name, "%s", name);
-        keys_ledger(e->seed, n->name, n->ledger_key);
-        j->count++;
+        struct network *network = &engine->networks[i];
+        network->engine = engine;
+        snprintf(network->name, sizeof network->name, "%s", name);
+        keys_ledger(engine->seed, network->name, network->ledger_key);
+        joined->count++;
     }
-    j->is_fed[i] = true;
+    joined->is_fed[i] = true;
 }
 
 struct network *
-targets_end(struct engine *e)
+targets_end(struct engine *engine)
 {
     char error[CONFIG_ERROR_CHARS];
-    struct joined *j = joined_of(e);
-    struct config *c;
-    if (e->daemon && config_changed(e->path, &j->config_seen) &&
-        config_read(e->path, &c, error, sizeof error) == STATUS_OK) {
-        memset(j->is_fed, 0, sizeof j->is_fed);
-        for (size_t i = 0; i < c->publish_to_count; i++) {
-            note_joined(e, c->publish_to[i]);
+    struct joined *joined = joined_of(engine);
+    struct config *config;
+    if (engine->daemon && config_changed(engine->path, &joined->config_seen) &&
+        config_read(engine->path, &config, error, sizeof error) == STATUS_OK) {
+        memset(joined->is_fed, 0, sizeof joined->is_fed);
+        for (size_t i = 0; i < config->publish_to_count; i++) {
+            note_joined(engine, config->publish_to[i]);
         }
-        config_free(c);
+        config_free(config);
     }
-    return e->networks + engine_stored_count(e) + j->count;
+    return engine->networks + engine_stored_count(engine) + joined->count;
 }
 
 bool
-targets_awaits_start(const struct network *n)
+targets_awaits_start(const struct network *network)
 {
-    return n >= n->engine->networks + engine_stored_count(n->engine);
+    return network >= network->engine->networks + engine_stored_count(network->engine);
 }
 
 bool
-targets_is_fed(const struct network *n)
+targets_is_fed(const struct network *network)
 {
-    if (targets_awaits_start(n)) {
-        return joined_of(n->engine)->is_fed[n - n->engine->networks];
+    if (targets_awaits_start(network)) {
+        return joined_of(network->engine)->is_fed[network - network->engine->networks];
     }
-    return config_publishes_to(n->engine->config, n->name);
+    return config_publishes_to(network->engine->config, network->name);
 }
 
 struct network *
-targets_lead(struct engine *e, const json_t *args)
+targets_lead(struct engine *engine, const json_t *args)
 {
     if (acting_names_network(args)) {
-        return engine_network(e, json_text(args, "network"));
+        return engine_network(engine, json_text(args, "network"));
     }
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (config_publishes_to(e->config, n->name)) {
-            return n;
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        if (config_publishes_to(engine->config, network->name)) {
+            return network;
         }
     }
     return NULL;
 }
 
 struct network *
-targets_require_lead(struct engine *e, const struct call *call, struct call_sink *sink)
+targets_require_lead(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    struct network *lead = targets_lead(e, call->args);
-    if (e->network_count == 0) {
+    struct network *lead = targets_lead(engine, call->args);
+    if (engine->network_count == 0) {
         engine_fail(sink, CALL_IN_NO_NETWORK, "{}");
     } else if (lead == NULL) {
         engine_fail(sink, CALL_OTHER_NETWORK, "{s:s}", "network",
@@ -103,42 +105,44 @@ targets_require_lead(struct engine *e, const struct call *call, struct call_sink
 }
 
 bool
-targets_includes(const struct network *n)
+targets_includes(const struct network *network)
 {
     char why[ENGINE_OUTSIDE_CHARS];
-    if (n->current_key != NULL || targets_awaits_start(n)) {
-        return !n->deleted;
+    if (network->current_key != NULL || targets_awaits_start(network)) {
+        return !network->deleted;
     }
-    const bool is_expected = n->pub.signed_size > 0 || targets_is_fed(n);
-    return is_expected && !n->left && !engine_is_no_hospital(n, why);
+    const bool is_expected = network->pub.signed_size > 0 || targets_is_fed(network);
+    return is_expected && !network->left && !engine_is_no_hospital(network, why);
 }
 
 bool
-targets_is_open(struct network *n, struct store_txn *txn)
+targets_is_open(struct network *network, struct store_txn *txn)
 {
     bool journal_lost;
-    return n->current_key != NULL && engine_is_rebuilt(n, txn) &&
-           rebuild_is_incomplete(txn, n->name, &journal_lost) == STATUS_OK && !journal_lost;
+    return network->current_key != NULL && engine_is_rebuilt(network, txn) &&
+           rebuild_is_incomplete(txn, network->name, &journal_lost) == STATUS_OK &&
+           !journal_lost;
 }
 
 enum status
-targets_log_sizes(const struct engine *e, struct store_txn *txn, json_t *o)
+targets_log_sizes(const struct engine *engine, struct store_txn *txn, json_t *object)
 {
     json_t *sizes = json_object();
-    json_object_set_new(o, "sizes", sizes);
-    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+    json_object_set_new(object, "sizes", sizes);
+    for (const struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
         struct store_log log;
-        TRY(store_log_get(txn, n->pub.id, &log));
-        json_set_number(sizes, n->name, log.size);
+        TRY(store_log_get(txn, network->pub.id, &log));
+        json_set_number(sizes, network->name, log.size);
     }
     return STATUS_OK;
 }
 
 static void
-warn_of_joined(const struct engine *e, json_t *status)
+warn_of_joined(const struct engine *engine, json_t *status)
 {
-    for (size_t i = 0; i < joined_of(e)->count; i++) {
-        const char *name = e->networks[engine_stored_count(e) + i].name;
+    for (size_t i = 0; i < joined_of(engine)->count; i++) {
+        const char *name = engine->networks[engine_stored_count(engine) + i].name;
         warning_raise(
             status,
             (struct warning){WARNING_SOON, "outbox", name, .command = "huren help networks"},

@@ -25,11 +25,11 @@ drop_releases(struct store_txn *txn, const char *network, const struct ledger_ro
 }
 
 enum status
-erased_forget(struct publisher *p, uint64_t leaf, uint64_t by)
+erased_forget(struct publisher *publisher, uint64_t leaf, uint64_t by)
 {
-    struct store_txn *txn = p->txn;
-    const char *network = p->context->network;
-    const uint32_t log = p->log;
+    struct store_txn *txn = publisher->txn;
+    const char *network = publisher->context->network;
+    const uint32_t log = publisher->log;
     struct ledger_row row;
     struct ledger_entry entry;
     bool was_noted;
@@ -45,15 +45,15 @@ erased_forget(struct publisher *p, uint64_t leaf, uint64_t by)
                                   .held = entry.held};
     } else if (st == STATUS_OK) {
         st = drop_releases(txn, network, &row);
-        THEN(st, persons_forget(p, &row));
+        THEN(st, persons_forget(publisher, &row));
     }
     TRY(st);
 
     TRY(none_is_fine(store_record_drop(txn, log, leaf)));
     TRY(references_drop(txn, log, leaf));
     TRY(none_is_fine(store_salt_drop(txn, log, leaf)));
-    TRY(none_is_fine(readings_drop(p, leaf)));
-    TRY(uncoded_drop(p, leaf, &was_noted));
+    TRY(none_is_fine(readings_drop(publisher, leaf)));
+    TRY(uncoded_drop(publisher, leaf, &was_noted));
 
     const struct ledger_row rest = {.leaf = leaf,
                                     .group = leaf,
@@ -76,50 +76,50 @@ struct leaf_set {
 };
 
 static void
-add_leaf(struct leaf_set *g, uint64_t leaf)
+add_leaf(struct leaf_set *set, uint64_t leaf)
 {
-    bool there = leaf >= g->indexed_to || g->count == sizeof g->at / sizeof *g->at;
-    for (size_t i = 0; !there && i < g->count; i++) {
-        there = g->at[i] == leaf;
+    bool there = leaf >= set->indexed_to || set->count == sizeof set->at / sizeof *set->at;
+    for (size_t i = 0; !there && i < set->count; i++) {
+        there = set->at[i] == leaf;
     }
     if (!there) {
-        g->at[g->count++] = leaf;
+        set->at[set->count++] = leaf;
     }
 }
 
 /* If the results of `to` were moved there from the person of `from`, add the versions that
  * stayed behind. */
 static enum status
-add_moved_from(struct publisher *p, const struct ledger_row *from, const struct ledger_row *to,
-               const struct rows *rows, struct leaf_set *g)
+add_moved_from(struct publisher *publisher, const struct ledger_row *from,
+               const struct ledger_row *to, const struct rows *rows, struct leaf_set *set)
 {
     bool moved;
-    TRY(moved_between(p->txn, p->log, from, to, &moved));
+    TRY(moved_between(publisher->txn, publisher->log, from, to, &moved));
     for (size_t i = 0; moved && i < rows->count; i++) {
         if (moved_left_behind(from, &rows->at[i])) {
-            add_leaf(g, rows->at[i].leaf);
+            add_leaf(set, rows->at[i].leaf);
         }
     }
     return STATUS_OK;
 }
 
 static enum status
-add_group(struct publisher *p, uint64_t leaf, struct leaf_set *g)
+add_group(struct publisher *publisher, uint64_t leaf, struct leaf_set *set)
 {
     struct ledger_row row;
     struct rows rows = {.at = NULL};
-    add_leaf(g, leaf);
-    const enum status st = ledger_get(p->txn, p->log, leaf, &row);
+    add_leaf(set, leaf);
+    const enum status st = ledger_get(publisher->txn, publisher->log, leaf, &row);
     if (st != STATUS_OK || row.type == LEDGER_ERASED) {
         return none_is_fine(st);
     }
-    TRY(standing_rows(p, row.handle, &rows));
+    TRY(standing_rows(publisher, row.handle, &rows));
     for (size_t i = 0; i < rows.count; i++) {
         const struct ledger_row *other = &rows.at[i];
         if (other->group == row.group) {
-            add_leaf(g, other->leaf);
+            add_leaf(set, other->leaf);
         } else {
-            TRY(add_moved_from(p, other, &row, &rows, g));
+            TRY(add_moved_from(publisher, other, &row, &rows, set));
         }
     }
     return STATUS_OK;
@@ -145,10 +145,10 @@ erased_is(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *is, bool *st
 
 /* The leaf of the step that withdraws `leaf`, or NO_LEAF.  The steps begin at leaf `first`. */
 static uint64_t
-withdrawal_of(const struct publisher *p, uint64_t first, uint64_t leaf)
+withdrawal_of(const struct publisher *publisher, uint64_t first, uint64_t leaf)
 {
-    for (size_t k = p->step_count; k-- > 0;) {
-        if (p->steps[k].plan.replaces == leaf) {
+    for (size_t k = publisher->step_count; k-- > 0;) {
+        if (publisher->steps[k].plan.replaces == leaf) {
             return first + k;
         }
     }
@@ -156,44 +156,44 @@ withdrawal_of(const struct publisher *p, uint64_t first, uint64_t leaf)
 }
 
 enum status
-erased_results(struct publisher *p, const uint64_t *leaves, size_t count,
+erased_results(struct publisher *publisher, const uint64_t *leaves, size_t count,
                enum withdraw_reason reason, int64_t now_s)
 {
     static const struct rows none = {.at = NULL};
-    struct leaf_set g = {.count = 0};
+    struct leaf_set set = {.count = 0};
     struct store_log log;
-    TRY(publisher_flush(p));
-    TRY(store_log_get(p->txn, p->log, &log));
-    g.indexed_to = log.indexed_to;
-    publisher_forget(p);
-    p->said_s = now_s;
+    TRY(publisher_flush(publisher));
+    TRY(store_log_get(publisher->txn, publisher->log, &log));
+    set.indexed_to = log.indexed_to;
+    publisher_forget(publisher);
+    publisher->said_s = now_s;
 
     for (size_t i = 0; i < count; i++) {
-        TRY(add_group(p, leaves[i], &g));
+        TRY(add_group(publisher, leaves[i], &set));
     }
 
-    for (size_t i = 0; i < g.count; i++) {
+    for (size_t i = 0; i < set.count; i++) {
         bool gone, live;
-        TRY(erased_is(p->txn, p->log, g.at[i], &gone, &live));
+        TRY(erased_is(publisher->txn, publisher->log, set.at[i], &gone, &live));
         if (live) {
-            TRY(steps_withdraw(p, g.at[i], reason));
+            TRY(steps_withdraw(publisher, set.at[i], reason));
         }
     }
-    const uint64_t first = p->next;
-    if (p->step_count > 0) {
-        TRY(steps_queue(p, &none));
+    const uint64_t first = publisher->next;
+    if (publisher->step_count > 0) {
+        TRY(steps_queue(publisher, &none));
     }
 
     Hr__RecordsErased item = HR__RECORDS_ERASED__INIT;
-    item.leaves = g.at;
-    item.n_leaves = g.count;
-    if (g.count > 0) {
-        journal_add(p, HR__JOURNAL_ITEM__WHAT_RECORDS, &item);
+    item.leaves = set.at;
+    item.n_leaves = set.count;
+    if (set.count > 0) {
+        journal_add(publisher, HR__JOURNAL_ITEM__WHAT_RECORDS, &item);
     }
-    TRY(publisher_flush(p));
+    TRY(publisher_flush(publisher));
 
-    for (size_t i = 0; i < g.count; i++) {
-        TRY(erased_forget(p, g.at[i], withdrawal_of(p, first, g.at[i])));
+    for (size_t i = 0; i < set.count; i++) {
+        TRY(erased_forget(publisher, set.at[i], withdrawal_of(publisher, first, set.at[i])));
     }
     return STATUS_OK;
 }

@@ -17,8 +17,8 @@ enum { ERASED_AT_ONCE = 64, ERASED_NUMBERS_MAX = 64 };
  * patient's other identifier or under a patient from whom they were moved.  Leaves that are not
  * indexed yet are skipped.  `now_s` is the Unix time.  Abort the transaction on failure, which
  * is STATUS_NO_MEMORY or a status of the store. */
-MUST_USE enum status erased_results(struct publisher *p, const uint64_t *leaves, size_t count,
-                                    enum withdraw_reason reason, int64_t now_s);
+MUST_USE enum status erased_results(struct publisher *publisher, const uint64_t *leaves,
+                                    size_t count, enum withdraw_reason reason, int64_t now_s);
 /* Set *is if a leaf of this node's log has nothing to erase, because it is erased already or is
  * a withdrawal. *stands tells whether it is a current result. */
 MUST_USE enum status erased_is(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *is,
@@ -26,7 +26,7 @@ MUST_USE enum status erased_is(struct store_txn *txn, uint32_t log, uint64_t lea
 /* Delete the record, key and identifying hashes of a leaf that is indexed and no longer
  * current.  `by` is the entry that replaced it, or NO_LEAF if its ledger row has that
  * already. */
-MUST_USE enum status erased_forget(struct publisher *p, uint64_t leaf, uint64_t by);
+MUST_USE enum status erased_forget(struct publisher *publisher, uint64_t leaf, uint64_t by);
 
 /* ---- the tables of patient numbers and withdrawals ---- */
 
@@ -53,10 +53,11 @@ struct erased_wanted {
     /* whether the persons have later results, so their numbers stay linked */
     bool later;
 };
-/* Read the next batch of rows, and erase from them what `wanted` selects; if `p` is NULL, only
- * count. *over becomes true after the last row. */
+/* Read the next batch of rows, and erase from them what `wanted` selects; if `publisher` is
+ * NULL, only count. *over becomes true after the last row. */
 MUST_USE enum status erased_rows_some(struct store_txn *txn, const char *network,
-                                      const struct erased_wanted *wanted, struct publisher *p,
-                                      struct erased_rows *at, bool *over);
+                                      const struct erased_wanted *wanted,
+                                      struct publisher *publisher, struct erased_rows *at,
+                                      bool *over);
 
 #endif

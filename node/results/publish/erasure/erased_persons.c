@@ -62,7 +62,7 @@ erased_next(struct store_txn *txn, const char *network, uint8_t person[HANDLE_BY
 }
 
 static enum status
-put_and_journal(struct publisher *p, const uint8_t person[HANDLE_BYTES],
+put_and_journal(struct publisher *publisher, const uint8_t person[HANDLE_BYTES],
                 const Hr__ErasedPerson *said)
 {
     Hr__ErasureChanged item = HR__ERASURE_CHANGED__INIT;
@@ -77,16 +77,18 @@ put_and_journal(struct publisher *p, const uint8_t person[HANDLE_BYTES],
     now.n_kept = said->n_kept;
     item.person = (ProtobufCBinaryData){HANDLE_BYTES, (uint8_t *)(uintptr_t)person};
     item.now = &now;
-    p->erased = true;
-    TRY(erased_put(p->txn, p->context->network, person, said));
-    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_ERASURE, &item);
+    publisher->erased = true;
+    TRY(erased_put(publisher->txn, publisher->context->network, person, said));
+    return journal_add_decision(publisher, HR__JOURNAL_ITEM__WHAT_ERASURE, &item);
 }
 
 enum status
-erased_begin(struct publisher *p, const uint8_t person[HANDLE_BYTES], Hr__ErasedPerson *said)
+erased_begin(struct publisher *publisher, const uint8_t person[HANDLE_BYTES],
+             Hr__ErasedPerson *said)
 {
     Hr__ErasedPerson *before = NULL;
-    enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &before);
+    enum status st = erased_get(publisher->txn, publisher->context->network, person,
+                                &publisher->opened, &before);
     TRY(none_is_fine(st));
     const bool deletes_here =
         st == STATUS_OK && !before->bars_only && (before->open || !erased_is_lifted(before));
@@ -96,22 +98,23 @@ erased_begin(struct publisher *p, const uint8_t person[HANDLE_BYTES], Hr__Erased
         return STATUS_OK;
     }
     const uint64_t lifted_before = st == STATUS_OK ? before->lifted : 0;
-    said->size = p->next;
-    said->lifted = lifted_before < p->next ? lifted_before : p->next;
+    said->size = publisher->next;
+    said->lifted = lifted_before < publisher->next ? lifted_before : publisher->next;
     said->journaled = true;
-    return put_and_journal(p, person, said);
+    return put_and_journal(publisher, person, said);
 }
 
 enum status
-erased_lift(struct publisher *p, const uint8_t person[HANDLE_BYTES])
+erased_lift(struct publisher *publisher, const uint8_t person[HANDLE_BYTES])
 {
     Hr__ErasedPerson *said = NULL;
-    TRY(erased_get(p->txn, p->context->network, person, &p->opened, &said));
+    TRY(erased_get(publisher->txn, publisher->context->network, person, &publisher->opened,
+                   &said));
     if (erased_is_lifted(said)) {
         return STATUS_NOT_FOUND;
     }
-    said->lifted = p->next + 1;
-    return put_and_journal(p, person, said);
+    said->lifted = publisher->next + 1;
+    return put_and_journal(publisher, person, said);
 }
 
 /* ---- after a restore ---- */
@@ -119,7 +122,7 @@ erased_lift(struct publisher *p, const uint8_t person[HANDLE_BYTES])
 /* The state of a search under one pseudonym for a withdrawal that erased a patient's
  * results. */
 struct erasure {
-    struct publisher *p;
+    struct publisher *publisher;
     int64_t at_s; /* the time of the latest erasure found, or 0 */
     enum status status;
 };
@@ -127,86 +130,94 @@ struct erasure {
 static bool
 take_erasure(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct erasure *x = ctx;
-    struct ledger_entry e;
-    if (log == x->p->log && leaf >= x->p->returned) {
-        x->status = ledger_entry(x->p->txn, log, leaf, &e);
-        if (x->status == STATUS_OK && e.what == PUBLISH_WITHDRAW && e.reason == REASON_ERASED &&
-            strcmp(e.member, x->p->context->member) == 0) {
-            x->at_s = e.at_s > x->at_s ? e.at_s : x->at_s;
+    struct erasure *erasure = ctx;
+    struct ledger_entry entry;
+    if (log == erasure->publisher->log && leaf >= erasure->publisher->returned) {
+        erasure->status = ledger_entry(erasure->publisher->txn, log, leaf, &entry);
+        if (erasure->status == STATUS_OK && entry.what == PUBLISH_WITHDRAW &&
+            entry.reason == REASON_ERASED &&
+            strcmp(entry.member, erasure->publisher->context->member) == 0) {
+            erasure->at_s = entry.at_s > erasure->at_s ? entry.at_s : erasure->at_s;
         }
     }
-    return x->status == STATUS_OK;
+    return erasure->status == STATUS_OK;
 }
 
 /* Deduce a patient's erasure from the withdrawals that peers returned after a restore, because
  * earlier releases did not journal whom they erased.  Store it as open, so that the patient's
  * other data is erased again too. */
 static enum status
-deduce_returned_erasure(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
-                        const uint8_t person[HANDLE_BYTES], int64_t *at_s)
+deduce_returned_erasure(struct publisher *publisher, const Hr__Report *report,
+                        const Hr__Identifier *id, const uint8_t person[HANDLE_BYTES],
+                        int64_t *at_s)
 {
-    const struct publish_context *c = p->context;
-    struct erasure x = {.p = p, .status = STATUS_OK};
+    const struct publish_context *context = publisher->context;
+    struct erasure erasure = {.publisher = publisher, .status = STATUS_OK};
     Hr__ErasedPerson said;
     struct token token;
-    for (size_t e = 0; x.status == STATUS_OK && c->network_key != NULL && e <= c->earlier_count;
+    for (size_t e = 0; erasure.status == STATUS_OK && context->network_key != NULL &&
+                       e <= context->earlier_count;
          e++) {
-        const struct network_key *key = e == c->earlier_count ? c->network_key : &c->earlier[e];
+        const struct network_key *key =
+            e == context->earlier_count ? context->network_key : &context->earlier[e];
         if (publish_token(key, report, id, &token) == STATUS_OK) {
-            enum status st = store_index_find(p->txn, token.bytes, take_erasure, &x);
-            x.status = st == STATUS_OK ? x.status : st;
+            enum status st =
+                store_index_find(publisher->txn, token.bytes, take_erasure, &erasure);
+            erasure.status = st == STATUS_OK ? erasure.status : st;
         }
     }
-    *at_s = x.at_s;
+    *at_s = erasure.at_s;
     hr__erased_person__init(&said);
-    said.at = x.at_s;
-    said.member = (char *)(uintptr_t)c->member;
+    said.at = erasure.at_s;
+    said.member = (char *)(uintptr_t)context->member;
     said.why = ERASED_WHY_OTHER;
     said.open = true;
-    return x.status == STATUS_OK && x.at_s != 0 ? erased_put(p->txn, c->network, person, &said)
-                                                : x.status;
+    return erasure.status == STATUS_OK && erasure.at_s != 0
+               ? erased_put(publisher->txn, context->network, person, &said)
+               : erasure.status;
 }
 
 enum status
-erased_reopen(struct publisher *p, const uint8_t person[HANDLE_BYTES])
+erased_reopen(struct publisher *publisher, const uint8_t person[HANDLE_BYTES])
 {
     Hr__ErasedPerson *said = NULL;
-    const enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &said);
+    const enum status st = erased_get(publisher->txn, publisher->context->network, person,
+                                      &publisher->opened, &said);
     if (st != STATUS_OK || said->open || said->bars_only || erased_is_lifted(said)) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     said->open = true;
-    return erased_put(p->txn, p->context->network, person, said);
+    return erased_put(publisher->txn, publisher->context->network, person, said);
 }
 
 /* ---- messages ---- */
 
 enum status
-erased_until(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
+erased_until(struct publisher *publisher, const Hr__Report *report, const Hr__Identifier *id,
              int64_t *at_s)
 {
     uint8_t person[HANDLE_BYTES];
     Hr__ErasedPerson *said = NULL;
-    identity_person(publish_identity_key(p->context), id, person);
-    enum status st = erased_get(p->txn, p->context->network, person, &p->opened, &said);
+    identity_person(publish_identity_key(publisher->context), id, person);
+    enum status st = erased_get(publisher->txn, publisher->context->network, person,
+                                &publisher->opened, &said);
     *at_s = st == STATUS_OK && !erased_is_lifted(said) ? said->at : 0;
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
-    const bool restored = p->returned != NO_LEAF;
-    return restored ? deduce_returned_erasure(p, report, id, person, at_s) : STATUS_OK;
+    const bool restored = publisher->returned != NO_LEAF;
+    return restored ? deduce_returned_erasure(publisher, report, id, person, at_s) : STATUS_OK;
 }
 
 enum status
-erased_holder_until(struct publisher *p, const Hr__ErasedHolder *holder, int64_t *at_s)
+erased_holder_until(struct publisher *publisher, const Hr__ErasedHolder *holder, int64_t *at_s)
 {
     Hr__ErasedPerson *said = NULL;
     if (holder->person.len != HANDLE_BYTES) {
         return STATUS_CORRUPT;
     }
-    enum status st =
-        erased_get(p->txn, p->context->network, holder->person.data, &p->opened, &said);
+    enum status st = erased_get(publisher->txn, publisher->context->network,
+                                holder->person.data, &publisher->opened, &said);
     *at_s = st == STATUS_OK && said->lifted <= holder->size ? holder->at : 0;
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

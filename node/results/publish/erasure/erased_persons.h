@@ -38,23 +38,25 @@ MUST_USE enum status erased_next(struct store_txn *txn, const char *network,
 /* Store and journal that a person is erased at `said->at`; this sets said->size.  Nothing
  * happens if said->bars_only is set and an earlier erasure that deletes data here is still open
  * or in force. */
-MUST_USE enum status erased_begin(struct publisher *p, const uint8_t person[HANDLE_BYTES],
-                                  Hr__ErasedPerson *said);
+MUST_USE enum status erased_begin(struct publisher *publisher,
+                                  const uint8_t person[HANDLE_BYTES], Hr__ErasedPerson *said);
 
 /* Reopen this person's erasure, if one that deletes data here is in force, because a result of
  * the person came back after a restore. */
-MUST_USE enum status erased_reopen(struct publisher *p, const uint8_t person[HANDLE_BYTES]);
+MUST_USE enum status erased_reopen(struct publisher *publisher,
+                                   const uint8_t person[HANDLE_BYTES]);
 
 /* Store and journal that old results of this person may be published again.
  * STATUS_NOT_FOUND: no erasure of the person is in force. */
-MUST_USE enum status erased_lift(struct publisher *p, const uint8_t person[HANDLE_BYTES]);
+MUST_USE enum status erased_lift(struct publisher *publisher,
+                                 const uint8_t person[HANDLE_BYTES]);
 
 /* Until when results of this person were erased; 0: no erasure is in force. */
-MUST_USE enum status erased_until(struct publisher *p, const Hr__Report *report,
+MUST_USE enum status erased_until(struct publisher *publisher, const Hr__Report *report,
                                   const Hr__Identifier *id, int64_t *at_s);
 
 /* Like erased_until, for a patient who held a local number at the time of the erasure. */
-MUST_USE enum status erased_holder_until(struct publisher *p, const Hr__ErasedHolder *holder,
-                                         int64_t *at_s);
+MUST_USE enum status erased_holder_until(struct publisher *publisher,
+                                         const Hr__ErasedHolder *holder, int64_t *at_s);
 
 #endif

@@ -30,29 +30,29 @@ remove_erased_persons(const struct erased_persons *who, Hr__KnownPerson **list, 
 }
 
 static enum row_fate
-clean_number(const struct erased_wanted *w, ProtobufCMessage *m)
+clean_number(const struct erased_wanted *wanted, ProtobufCMessage *message)
 {
-    Hr__PatientNumber *known = (Hr__PatientNumber *)m;
+    Hr__PatientNumber *known = (Hr__PatientNumber *)message;
     size_t persons = known->n_persons, owners = known->n_owner;
     if (persons + owners + known->n_erased == 0) {
         /* The row names nobody, and messages may be waiting for this number. */
         return ROW_STAYS;
     }
-    if (w->older_s != 0 && known->seen == 0) {
+    if (wanted->older_s != 0 && known->seen == 0) {
         /* Earlier releases stored no time, so the retention period starts now. */
-        known->seen = w->now_s;
+        known->seen = wanted->now_s;
         return ROW_CHANGES;
     }
-    if (w->older_s != 0) {
-        return known->seen < w->older_s ? ROW_GOES : ROW_STAYS;
+    if (wanted->older_s != 0) {
+        return known->seen < wanted->older_s ? ROW_GOES : ROW_STAYS;
     }
-    if (w->later) {
+    if (wanted->later) {
         return ROW_STAYS;
     }
 
-    bool last = persons > 0 && erased_has(w->who, known->persons[persons - 1]->person.data,
+    bool last = persons > 0 && erased_has(wanted->who, known->persons[persons - 1]->person.data,
                                           known->persons[persons - 1]->person.len);
-    known->n_persons = remove_erased_persons(w->who, known->persons, persons);
+    known->n_persons = remove_erased_persons(wanted->who, known->persons, persons);
     known->named = last ? 0 : known->named;
     if (known->n_persons == persons) {
         return ROW_STAYS;
@@ -65,50 +65,51 @@ clean_number(const struct erased_wanted *w, ProtobufCMessage *m)
  * is later than the erasure.  The person's old results must be refused even if they come
  * without an identifier, or after the number was reassigned. */
 static enum status
-mark_number(struct publisher *p, const struct erased_wanted *w, uint64_t number,
+mark_number(struct publisher *publisher, const struct erased_wanted *wanted, uint64_t number,
             Hr__PatientNumber *known)
 {
     Hr__ErasedHolder holder = HR__ERASED_HOLDER__INIT;
     Hr__KnownPerson **list = known->n_owner > 0 ? known->owner : known->persons;
     size_t count = known->n_owner > 0 ? known->n_owner : known->n_persons;
     for (size_t i = 0; i < count; i++) {
-        if (erased_has(w->who, list[i]->person.data, list[i]->person.len)) {
+        if (erased_has(wanted->who, list[i]->person.data, list[i]->person.len)) {
             holder.person = list[i]->person;
         }
     }
-    if (holder.person.len == 0 || known->changed > w->at_s) {
+    if (holder.person.len == 0 || known->changed > wanted->at_s) {
         return STATUS_OK;
     }
-    publisher_forget(p);
-    holder.at = w->at_s;
-    holder.size = w->size;
-    TRY(numbers_add_erased(p, known, &holder));
-    return numbers_change(p, number, known, NULL);
+    publisher_forget(publisher);
+    holder.at = wanted->at_s;
+    holder.size = wanted->size;
+    TRY(numbers_add_erased(publisher, known, &holder));
+    return numbers_change(publisher, number, known, NULL);
 }
 
 static bool
-is_old(const struct erased_wanted *w, const Hr__TakenBack *t)
+is_old(const struct erased_wanted *wanted, const Hr__TakenBack *taken_back)
 {
-    if (t->sent != 0) {
-        return t->sent < w->older_s;
+    if (taken_back->sent != 0) {
+        return taken_back->sent < wanted->older_s;
     }
-    const int64_t at = t->reported_to != 0 ? t->reported_to : t->collected_to;
-    return at < w->older_s;
+    const int64_t at =
+        taken_back->reported_to != 0 ? taken_back->reported_to : taken_back->collected_to;
+    return at < wanted->older_s;
 }
 
 /* Remove the expired withdrawals from a list.  A patient's erasure removes none: they hold only
  * keyed hashes and times, and a withdrawn result must stay withdrawn if the erasure is
  * lifted. */
 static enum row_fate
-clean_withdrawals(const struct erased_wanted *w, ProtobufCMessage *m)
+clean_withdrawals(const struct erased_wanted *wanted, ProtobufCMessage *message)
 {
-    Hr__TakenBackList *list = (Hr__TakenBackList *)m;
+    Hr__TakenBackList *list = (Hr__TakenBackList *)message;
     size_t before = list->n_items;
     list->n_items = 0;
     for (size_t i = 0; i < before; i++) {
-        Hr__TakenBack *t = list->items[i];
-        if (w->older_s == 0 || !is_old(w, t)) {
-            list->items[list->n_items++] = t;
+        Hr__TakenBack *taken_back = list->items[i];
+        if (wanted->older_s == 0 || !is_old(wanted, taken_back)) {
+            list->items[list->n_items++] = taken_back;
         }
     }
     if (list->n_items == before) {
@@ -120,35 +121,35 @@ clean_withdrawals(const struct erased_wanted *w, ProtobufCMessage *m)
 static const struct {
     uint8_t space;
     const ProtobufCMessageDescriptor *of;
-    enum row_fate (*clean)(const struct erased_wanted *w, ProtobufCMessage *m);
+    enum row_fate (*clean)(const struct erased_wanted *wanted, ProtobufCMessage *message);
 } tables[] = {{SPACE_NUMBERS, &hr__patient_number__descriptor, clean_number},
               {SPACE_TAKEN_BACK, &hr__taken_back_list__descriptor, clean_withdrawals},
               {SPACE_CHANNELS, NULL, NULL}}; /* clean_document reads these rows */
 
 static enum status
 write_row(struct store_txn *txn, const char *network, const struct erased_rows *at,
-          const ProtobufCMessage *m, bool empty)
+          const ProtobufCMessage *message, bool empty)
 {
     struct view name = {at->after, at->after_count};
     if (empty) {
         return store_kv_drop(txn, tables[at->table].space, text_view(network), name);
     }
-    return message_row_put(txn, tables[at->table].space, network, name, m);
+    return message_row_put(txn, tables[at->table].space, network, name, message);
 }
 
 /* Apply mark_number to the row at->after. *value is that row's content, and is reloaded
  * afterwards. */
 static enum status
-mark_number_row(struct publisher *p, const struct erased_wanted *wanted,
+mark_number_row(struct publisher *publisher, const struct erased_wanted *wanted,
                 const struct erased_rows *at, struct view *value)
 {
     struct pb_box box;
     enum status st =
         pb_open(&box, &hr__patient_number__descriptor, *value, STORE_KV_VALUE_BYTES_MAX);
-    THEN(st, mark_number(p, wanted, get_be64(at->after), box.message));
+    THEN(st, mark_number(publisher, wanted, get_be64(at->after), box.message));
     pb_close(&box);
     TRY(st);
-    return store_kv_get(p->txn, SPACE_NUMBERS, text_view(p->context->network),
+    return store_kv_get(publisher->txn, SPACE_NUMBERS, text_view(publisher->context->network),
                         (struct view){at->after, at->after_count}, value);
 }
 
@@ -180,40 +181,41 @@ erase_from_row(struct store_txn *txn, const char *network, const struct erased_w
 }
 
 static enum status
-clean_document(struct publisher *p, const struct erased_wanted *w, const struct erased_rows *at)
+clean_document(struct publisher *publisher, const struct erased_wanted *wanted,
+               const struct erased_rows *at)
 {
-    publisher_forget(p);
-    return channels_erase(p, (struct view){at->after, at->after_count},
-                          w->older_s == 0 ? w->who : NULL, w->older_s);
+    publisher_forget(publisher);
+    return channels_erase(publisher, (struct view){at->after, at->after_count},
+                          wanted->older_s == 0 ? wanted->who : NULL, wanted->older_s);
 }
 
 /* Clean the row that at->after names.  Without a publisher it is only counted. */
 static enum status
 clean_row(struct store_txn *txn, const char *network, const struct erased_wanted *wanted,
-          struct publisher *p, struct erased_rows *at, struct view value)
+          struct publisher *publisher, struct erased_rows *at, struct view value)
 {
-    const bool look = p == NULL;
+    const bool look = publisher == NULL;
     const uint8_t space = tables[at->table].space;
     if (space == SPACE_CHANNELS) {
-        return look ? STATUS_OK : clean_document(p, wanted, at);
+        return look ? STATUS_OK : clean_document(publisher, wanted, at);
     }
     const bool is_number = space == SPACE_NUMBERS && at->after_count == 8;
     if (!look && wanted->at_s != 0 && is_number) {
-        TRY(mark_number_row(p, wanted, at, &value));
+        TRY(mark_number_row(publisher, wanted, at, &value));
     }
     return erase_from_row(txn, network, wanted, look, at, value);
 }
 
 enum status
 erased_rows_some(struct store_txn *txn, const char *network, const struct erased_wanted *wanted,
-                 struct publisher *p, struct erased_rows *at, bool *over)
+                 struct publisher *publisher, struct erased_rows *at, bool *over)
 {
     const bool begins = at->table == 0 && at->after_count == 0;
     *over = false;
 
     /* In the first step, drop the rows that are keyed by person.  SPACE_REPEATED holds
      * decisions to repeat a test, which await this node's result (lookup/daemon/repeated.h). */
-    for (size_t i = 0; p != NULL && begins && i < wanted->who->count; i++) {
+    for (size_t i = 0; publisher != NULL && begins && i < wanted->who->count; i++) {
         TRY(store_kv_drop_under(txn, SPACE_REPEATED, network,
                                 (struct view){wanted->who->at[i], HANDLE_BYTES}));
         /* Unless the patient has later results, delete the stored identifier, even if a dispute
@@ -241,7 +243,7 @@ erased_rows_some(struct store_txn *txn, const char *network, const struct erased
         }
         memcpy(at->after, name.bytes, name.count);
         at->after_count = name.count;
-        TRY(clean_row(txn, network, wanted, p, at, value));
+        TRY(clean_row(txn, network, wanted, publisher, at, value));
     }
     return STATUS_OK;
 }

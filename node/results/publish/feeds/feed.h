@@ -30,11 +30,11 @@ struct feed {
 
 /* Record an arrival at `now_s`.  Returns false if nothing changed, because this or a later
  * quarter-hour is already recorded. */
-bool feed_note(struct feed *f, int64_t now_s);
+bool feed_note(struct feed *feed, int64_t now_s);
 
 /* Whether the sender has been silent for unusually long.  The time before `up_s`, when the node
  * started, does not count.  After FEED_DAYS without an arrival, the answer is false again. */
-bool feed_is_silent(const struct feed *f, int64_t up_s, int64_t now_s);
+bool feed_is_silent(const struct feed *feed, int64_t up_s, int64_t now_s);
 
 /* Does `other` explain why `silent` has stopped?  A hospital that changes its channel or
  * renames a source must not count as incomplete for weeks. */

@@ -12,14 +12,14 @@ enum { ROW_BYTES = 16 + FEED_STEPS / 8 };
 static struct view
 key_of(const char *sender, char key[FEED_NAME_BYTES + 2])
 {
-    size_t n = strnlen(sender, FEED_NAME_BYTES);
-    while (n > 0 && (sender[n] & 0xc0) == 0x80) {
-        n--; /* Do not cut a UTF-8 character in two. */
+    size_t length = strnlen(sender, FEED_NAME_BYTES);
+    while (length > 0 && (sender[length] & 0xc0) == 0x80) {
+        length--; /* Do not cut a UTF-8 character in two. */
     }
     key[0] = '.';
-    memcpy(key + 1, sender, n);
-    key[n + 1] = '\0';
-    return (struct view){(const uint8_t *)key, n + 1};
+    memcpy(key + 1, sender, length);
+    key[length + 1] = '\0';
+    return (struct view){(const uint8_t *)key, length + 1};
 }
 
 static enum status
@@ -78,20 +78,20 @@ feeds_note(struct store_txn *txn, const char *network, const char *sender, int64
     char key[FEED_NAME_BYTES + 2];
     const struct view name = key_of(sender, key);
     uint8_t bytes[ROW_BYTES];
-    struct feed f = {.first = 0};
+    struct feed feed = {.first = 0};
     struct view row;
     enum status st = store_kv_get(txn, SPACE_FEED, text_view(network), name, &row);
     if (st == STATUS_NOT_FOUND) {
         st = drop_oldest(txn, network);
     } else if (st == STATUS_OK) {
-        st = read_row(name, row, &f);
+        st = read_row(name, row, &feed);
     }
-    if (st != STATUS_OK || !feed_note(&f, now_s)) {
+    if (st != STATUS_OK || !feed_note(&feed, now_s)) {
         return st;
     }
-    put_be64(bytes, f.first);
-    put_be64(bytes + 8, f.last);
-    memcpy(bytes + 16, f.steps, sizeof f.steps);
+    put_be64(bytes, feed.first);
+    put_be64(bytes + 8, feed.last);
+    memcpy(bytes + 16, feed.steps, sizeof feed.steps);
     return store_kv_put(txn, SPACE_FEED, text_view(network), name,
                         (struct view){bytes, sizeof bytes});
 }

@@ -9,44 +9,46 @@ static size_t
 grant_key(const struct ledger_row *row, const char *institution,
           uint8_t out[GRANT_NAME_BYTES_MAX])
 {
-    size_t n = strnlen(institution, INSTITUTION_CHARS_MAX);
+    size_t length = strnlen(institution, INSTITUTION_CHARS_MAX);
     ledger_order(row, out);
-    memcpy(out + HANDLE_BYTES, institution, n);
-    return HANDLE_BYTES + n;
+    memcpy(out + HANDLE_BYTES, institution, length);
+    return HANDLE_BYTES + length;
 }
 
 enum status
-grants_apply(struct publisher *p, const Hr__GrantChanged *item)
+grants_apply(struct publisher *publisher, const Hr__GrantChanged *item)
 {
-    const struct view network = text_view(p->context->network);
+    const struct view network = text_view(publisher->context->network);
     const struct view name = {item->name.data, item->name.len};
     if (item->until == 0) {
-        return store_kv_drop(p->txn, SPACE_RELEASE, network, name);
+        return store_kv_drop(publisher->txn, SPACE_RELEASE, network, name);
     }
     uint8_t value[GRANT_VALUE_BYTES];
     put_be64(value, (uint64_t)item->until);
     put_be64(value + 8, item->leaf);
-    return store_kv_put(p->txn, SPACE_RELEASE, network, name,
+    return store_kv_put(publisher->txn, SPACE_RELEASE, network, name,
                         (struct view){value, sizeof value});
 }
 
 static enum status
-apply_and_journal(struct publisher *p, ProtobufCBinaryData name, uint64_t leaf, int64_t until_s)
+apply_and_journal(struct publisher *publisher, ProtobufCBinaryData name, uint64_t leaf,
+                  int64_t until_s)
 {
     Hr__GrantChanged item = HR__GRANT_CHANGED__INIT;
     item.name = name;
     item.until = until_s;
     item.leaf = leaf;
-    TRY(grants_apply(p, &item));
-    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_GRANT, &item);
+    TRY(grants_apply(publisher, &item));
+    return journal_add_decision(publisher, HR__JOURNAL_ITEM__WHAT_GRANT, &item);
 }
 
 enum status
-grants_change(struct publisher *p, const struct ledger_row *row, const char *institution,
-              int64_t until_s)
+grants_change(struct publisher *publisher, const struct ledger_row *row,
+              const char *institution, int64_t until_s)
 {
     uint8_t name[GRANT_NAME_BYTES_MAX];
-    return apply_and_journal(p, (ProtobufCBinaryData){grant_key(row, institution, name), name},
+    return apply_and_journal(publisher,
+                             (ProtobufCBinaryData){grant_key(row, institution, name), name},
                              row->leaf, until_s);
 }
 
@@ -60,11 +62,11 @@ struct grant_cursor {
 /* Advance to the next grant; a zeroed cursor advances to the first.  The status is
  * STATUS_NOT_FOUND after the last one. */
 static enum status
-next_grant(struct publisher *p, struct grant_cursor *grant)
+next_grant(struct publisher *publisher, struct grant_cursor *grant)
 {
     struct view name = {grant->name, grant->name_count}, value;
-    TRY(store_kv_next(p->txn, SPACE_RELEASE, text_view(p->context->network), name, &name,
-                      &value));
+    TRY(store_kv_next(publisher->txn, SPACE_RELEASE, text_view(publisher->context->network),
+                      name, &name, &value));
     if (name.count <= HANDLE_BYTES || name.count > sizeof grant->name ||
         value.count != GRANT_VALUE_BYTES) {
         return STATUS_CORRUPT;
@@ -76,21 +78,22 @@ next_grant(struct publisher *p, struct grant_cursor *grant)
 }
 
 static enum status
-revoke_grant(struct publisher *p, struct grant_cursor *grant, uint64_t leaf)
+revoke_grant(struct publisher *publisher, struct grant_cursor *grant, uint64_t leaf)
 {
-    return apply_and_journal(p, (ProtobufCBinaryData){grant->name_count, grant->name}, leaf, 0);
+    return apply_and_journal(publisher, (ProtobufCBinaryData){grant->name_count, grant->name},
+                             leaf, 0);
 }
 
 enum status
-grants_revoke_at(struct publisher *p, uint64_t leaf, const char *institution)
+grants_revoke_at(struct publisher *publisher, uint64_t leaf, const char *institution)
 {
     struct grant_cursor grant = {0};
     for (;;) {
-        TRY(next_grant(p, &grant));
+        TRY(next_grant(publisher, &grant));
         const struct view grantee = {grant.name + HANDLE_BYTES,
                                      grant.name_count - HANDLE_BYTES};
         if (grant.leaf == leaf && text_is(grantee, institution)) {
-            return revoke_grant(p, &grant, leaf);
+            return revoke_grant(publisher, &grant, leaf);
         }
     }
 }
@@ -113,21 +116,21 @@ grants_until(struct store_txn *txn, const char *network, uint32_t log, uint64_t 
 }
 
 enum status
-grants_revoke_all(struct publisher *p, uint64_t leaf, size_t *count)
+grants_revoke_all(struct publisher *publisher, uint64_t leaf, size_t *count)
 {
     uint8_t order[HANDLE_BYTES] = {0};
     struct grant_cursor grant = {0};
     struct ledger_row row;
-    enum status st = ledger_get(p->txn, p->log, leaf, &row);
+    enum status st = ledger_get(publisher->txn, publisher->log, leaf, &row);
     if (st == STATUS_OK) {
         ledger_order(&row, order);
     } else if (st != STATUS_NOT_FOUND) {
         return st;
     }
-    while ((st = next_grant(p, &grant)) == STATUS_OK) {
+    while ((st = next_grant(publisher, &grant)) == STATUS_OK) {
         const bool same_order = memcmp(grant.name, order, HANDLE_BYTES) == 0;
         if (grant.leaf == leaf || same_order) {
-            TRY(revoke_grant(p, &grant, leaf));
+            TRY(revoke_grant(publisher, &grant, leaf));
             ++*count;
         }
     }

@@ -6,20 +6,21 @@
 
 /* Grant an institution access to the restricted results of this row's order until Unix time
  * `until_s`; 0 revokes the grant.  Returns STATUS_NOT_FOUND if there was none to revoke. */
-MUST_USE enum status grants_change(struct publisher *p, const struct ledger_row *row,
+MUST_USE enum status grants_change(struct publisher *publisher, const struct ledger_row *row,
                                    const char *institution, int64_t until_s);
 
 /* Revoke the grant that was made while this leaf was current.  This needs no row, so it also
  * works for an entry that came back after a restore.  STATUS_NOT_FOUND: there was none. */
-MUST_USE enum status grants_revoke_at(struct publisher *p, uint64_t leaf,
+MUST_USE enum status grants_revoke_at(struct publisher *publisher, uint64_t leaf,
                                       const char *institution);
 
 /* Apply a GrantChanged journal item.  Returns STATUS_NOT_FOUND if it revokes a grant that does
  * not exist. */
-MUST_USE enum status grants_apply(struct publisher *p, const Hr__GrantChanged *item);
+MUST_USE enum status grants_apply(struct publisher *publisher, const Hr__GrantChanged *item);
 
 /* Revoke every grant of this leaf or its order, to whomever, and add their number to *count. */
-MUST_USE enum status grants_revoke_all(struct publisher *p, uint64_t leaf, size_t *count);
+MUST_USE enum status grants_revoke_all(struct publisher *publisher, uint64_t leaf,
+                                       size_t *count);
 
 /* Set *until_s to when an institution's grant for the order of this leaf expires, or to 0 if it
  * has none. */

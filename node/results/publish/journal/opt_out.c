@@ -59,9 +59,9 @@ opted_out_add(struct store_txn *txn, const char *network, const uint8_t person[H
 }
 
 enum status
-opted_out_apply(struct publisher *p, const Hr__OptOut *item)
+opted_out_apply(struct publisher *publisher, const Hr__OptOut *item)
 {
-    const struct view network = text_view(p->context->network);
+    const struct view network = text_view(publisher->context->network);
     uint8_t bytes[ROW_BYTES];
     struct view row = {bytes, 0};
     TRY(pb_pack(&item->base, bytes, sizeof bytes, &row.count));
@@ -69,17 +69,17 @@ opted_out_apply(struct publisher *p, const Hr__OptOut *item)
         const struct view name = {item->persons[i].data, item->persons[i].len};
         enum status st;
         if (item->out) {
-            st = store_kv_put(p->txn, SPACE_OPT_OUT, network, name, row);
+            st = store_kv_put(publisher->txn, SPACE_OPT_OUT, network, name, row);
         } else {
-            st = store_kv_drop(p->txn, SPACE_OPT_OUT, network, name);
+            st = store_kv_drop(publisher->txn, SPACE_OPT_OUT, network, name);
         }
         TRY(none_is_fine(st));
     }
-    return carried_apply(p, item);
+    return carried_apply(publisher, item);
 }
 
 enum status
-opted_out_change(struct publisher *p, const struct opted_out *who, bool out)
+opted_out_change(struct publisher *publisher, const struct opted_out *who, bool out)
 {
     ProtobufCBinaryData persons[OPTED_OUT_PERSONS_MAX + 1];
     Hr__OptOut item = HR__OPT_OUT__INIT;
@@ -93,18 +93,19 @@ opted_out_change(struct publisher *p, const struct opted_out *who, bool out)
         persons[item.n_persons++] = persons[0];
     }
     item.out = out;
-    item.at = out ? who->at_s : p->context->now_s;
+    item.at = out ? who->at_s : publisher->context->now_s;
     item.size = who->size;
-    TRY(opted_out_apply(p, &item));
-    return journal_add_decision(p, HR__JOURNAL_ITEM__WHAT_OPT_OUT, &item);
+    TRY(opted_out_apply(publisher, &item));
+    return journal_add_decision(publisher, HR__JOURNAL_ITEM__WHAT_OPT_OUT, &item);
 }
 
 enum status
-opted_out_add_identifier(struct publisher *p, const Hr__Identifier *id, struct opted_out *who)
+opted_out_add_identifier(struct publisher *publisher, const Hr__Identifier *id,
+                         struct opted_out *who)
 {
     uint8_t person[HANDLE_BYTES];
-    identity_person(publish_identity_key(p->context), id, person);
-    return opted_out_add(p->txn, p->context->network, person, who);
+    identity_person(publish_identity_key(publisher->context), id, person);
+    return opted_out_add(publisher->txn, publisher->context->network, person, who);
 }
 
 /* ---- opt-ins that wait ---- */
@@ -140,9 +141,9 @@ opted_out_note_ending(struct store_txn *txn, const char *network, const struct o
 enum status
 opted_out_any_ending(struct store_txn *txn, const char *network, bool *any)
 {
-    struct cursor c = cursor_under(txn, SPACE_HOME, network, text_view(ending_prefix));
-    *any = cursor_next(&c);
-    return c.status;
+    struct cursor cursor = cursor_under(txn, SPACE_HOME, network, text_view(ending_prefix));
+    *any = cursor_next(&cursor);
+    return cursor.status;
 }
 
 enum status
@@ -180,11 +181,11 @@ has_identifier_of_type(const struct named *named, const char *type)
  * the message names another document of the same type: numbers are reused, and newborns are
  * filed under their mother's card. */
 static enum status
-add_holders(struct publisher *p, uint64_t number, const struct named *named,
+add_holders(struct publisher *publisher, uint64_t number, const struct named *named,
             struct opted_out *who)
 {
     Hr__PatientNumber *known;
-    TRY(numbers_read(p, number, &known));
+    TRY(numbers_read(publisher, number, &known));
     if (known->crowded) {
         return STATUS_OK; /* A number that many persons share identifies nobody. */
     }
@@ -192,29 +193,30 @@ add_holders(struct publisher *p, uint64_t number, const struct named *named,
         const Hr__KnownPerson *holder = known->persons[i];
         bool is_out = false;
         if (holder->person.len == HANDLE_BYTES) {
-            TRY(opted_out_has(p->txn, p->context->network, holder->person.data, &is_out));
+            TRY(opted_out_has(publisher->txn, publisher->context->network, holder->person.data,
+                              &is_out));
         }
         if (!is_out) {
             continue;
         }
         const Hr__Identifier *id = NULL;
-        TRY(numbers_open(p, holder, &id));
+        TRY(numbers_open(publisher, holder, &id));
         if (!has_identifier_of_type(named, id->type)) {
-            TRY(opted_out_add_identifier(p, id, who));
+            TRY(opted_out_add_identifier(publisher, id, who));
         }
     }
     return STATUS_OK;
 }
 
 enum status
-opt_out_find(struct publisher *p, const struct named *named, struct opted_out *who)
+opt_out_find(struct publisher *publisher, const struct named *named, struct opted_out *who)
 {
     enum status st = STATUS_OK;
     for (size_t i = 0; i < named->count; i++) {
-        THEN(st, opted_out_add_identifier(p, named->ids[i], who));
+        THEN(st, opted_out_add_identifier(publisher, named->ids[i], who));
     }
-    for (size_t i = 0; named->count > 0 && who->at_s == 0 && i < p->number_count; i++) {
-        THEN(st, add_holders(p, p->numbers[i], named, who));
+    for (size_t i = 0; named->count > 0 && who->at_s == 0 && i < publisher->number_count; i++) {
+        THEN(st, add_holders(publisher, publisher->numbers[i], named, who));
     }
     if (st != STATUS_TOO_BIG) {
         return st;
@@ -225,46 +227,48 @@ opt_out_find(struct publisher *p, const struct named *named, struct opted_out *w
 }
 
 enum status
-opt_out_applies(struct publisher *p, const struct named *named, int64_t elsewhere_s, bool *is)
+opt_out_applies(struct publisher *publisher, const struct named *named, int64_t elsewhere_s,
+                bool *is)
 {
     *is = false;
     /* Nothing needs to be hashed while the table is empty. */
-    const enum status st = store_kv_any(p->txn, SPACE_OPT_OUT, p->context->network);
+    const enum status st =
+        store_kv_any(publisher->txn, SPACE_OPT_OUT, publisher->context->network);
     if (st != STATUS_OK && elsewhere_s == 0) {
         return none_is_fine(st);
     }
     struct opted_out who = {.count = 0};
-    TRY(opt_out_find(p, named, &who));
+    TRY(opt_out_find(publisher, named, &who));
     if (who.at_s == 0) {
         who.at_s = elsewhere_s;
-        who.size = p->next;
+        who.size = publisher->next;
     }
     *is = who.at_s != 0;
     if (!*is || !who.incomplete) {
         return STATUS_OK;
     }
-    p->opt_out_grew = true;
-    return opted_out_change(p, &who, true);
+    publisher->opt_out_grew = true;
+    return opted_out_change(publisher, &who, true);
 }
 
 enum status
-opt_out_carry(struct publisher *p, const Hr__Identifier *from, const struct named *to)
+opt_out_carry(struct publisher *publisher, const Hr__Identifier *from, const struct named *to)
 {
     struct opted_out old = {.count = 0}, now = {.count = 0};
-    TRY(opted_out_add_identifier(p, from, &old));
+    TRY(opted_out_add_identifier(publisher, from, &old));
     if (old.at_s == 0) {
         return STATUS_OK; /* The former patient has not opted out. */
     }
     for (size_t i = 0; i < to->count; i++) {
-        TRY(opted_out_add_identifier(p, to->ids[i], &now));
+        TRY(opted_out_add_identifier(publisher, to->ids[i], &now));
     }
     if (!now.incomplete) {
         return STATUS_OK; /* Every new identifier has opted out already. */
     }
     if (now.at_s == 0) {
         now.at_s = old.at_s;
-        now.size = p->next;
+        now.size = publisher->next;
         now.carried = true;
     }
-    return opted_out_change(p, &now, true);
+    return opted_out_change(publisher, &now, true);
 }

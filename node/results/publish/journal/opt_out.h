@@ -36,16 +36,16 @@ struct opted_out {
  * STATUS_TOO_BIG beyond OPTED_OUT_PERSONS_MAX identifiers. */
 MUST_USE enum status opted_out_add(struct store_txn *txn, const char *network,
                                    const uint8_t person[HANDLE_BYTES], struct opted_out *who);
-MUST_USE enum status opted_out_add_identifier(struct publisher *p, const Hr__Identifier *id,
-                                              struct opted_out *who);
+MUST_USE enum status opted_out_add_identifier(struct publisher *publisher,
+                                              const Hr__Identifier *id, struct opted_out *who);
 
 /* Store and journal that all identifiers of `who` have opted out or, if `out` is false, back
  * in. */
-MUST_USE enum status opted_out_change(struct publisher *p, const struct opted_out *who,
+MUST_USE enum status opted_out_change(struct publisher *publisher, const struct opted_out *who,
                                       bool out);
 
 /* Apply an OptOut journal item to the table. */
-MUST_USE enum status opted_out_apply(struct publisher *p, const Hr__OptOut *item);
+MUST_USE enum status opted_out_apply(struct publisher *publisher, const Hr__OptOut *item);
 
 /* Note whether an opt-in of this patient waits in the network's outbox.  Meanwhile the opt-out
  * holds in this network alone, and no other one may copy it. */
@@ -60,20 +60,20 @@ MUST_USE enum status opted_out_ignore_ending(struct store_txn *txn, const char *
                                              struct opted_out *who);
 
 /* Add the patient of the current message to `who`.  This writes nothing. */
-MUST_USE enum status opt_out_find(struct publisher *p, const struct named *named,
+MUST_USE enum status opt_out_find(struct publisher *publisher, const struct named *named,
                                   struct opted_out *who);
 
 /* Has the patient of the current message opted out?  An identifier that the message shows to
- * be that patient's joins the opt-out.  That sets p->opt_out_grew, and the caller must then
- * run opt_out_enforce.  An opt-out that another network has had since `elsewhere_s` is copied
- * in the same way; 0 means none. */
-MUST_USE enum status opt_out_applies(struct publisher *p, const struct named *named,
+ * be that patient's joins the opt-out.  That sets publisher->opt_out_grew, and the caller must
+ * then run opt_out_enforce.  An opt-out that another network has had since `elsewhere_s` is
+ * copied in the same way; 0 means none. */
+MUST_USE enum status opt_out_applies(struct publisher *publisher, const struct named *named,
                                      int64_t elsewhere_s, bool *is);
 
 /* Results move from the identifier `from` to others.  If `from` has opted out, nobody knows
  * which of the two persons refused, so both are opted out afterwards, and each can opt in
  * alone. */
-MUST_USE enum status opt_out_carry(struct publisher *p, const Hr__Identifier *from,
+MUST_USE enum status opt_out_carry(struct publisher *publisher, const Hr__Identifier *from,
                                    const struct named *to);
 
 #endif

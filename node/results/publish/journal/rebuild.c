@@ -11,55 +11,55 @@
 #include "store/charter.h"
 
 static enum status
-apply_erasure(struct publisher *p, const Hr__ErasureChanged *item)
+apply_erasure(struct publisher *publisher, const Hr__ErasureChanged *item)
 {
     if (item->now == NULL || item->person.len != HANDLE_BYTES) {
         return STATUS_CORRUPT;
     }
     Hr__ErasedPerson now = *item->now;
-    now.member = (char *)(uintptr_t)p->context->member;
+    now.member = (char *)(uintptr_t)publisher->context->member;
     /* Reopen the erasure, because the backup may have brought back the person's texts and
      * numbers. */
     now.open = !now.bars_only;
-    p->erased = true;
-    return erased_put(p->txn, p->context->network, item->person.data, &now);
+    publisher->erased = true;
+    return erased_put(publisher->txn, publisher->context->network, item->person.data, &now);
 }
 
 static enum status
-apply_item(struct publisher *p, const Hr__JournalItem *item, bool *erased)
+apply_item(struct publisher *publisher, const Hr__JournalItem *item, bool *erased)
 {
     bool changed;
     if (strlen(item->member) > INSTITUTION_CHARS_MAX) {
         return STATUS_CORRUPT;
     }
-    if (p->context->network_key == NULL) {
+    if (publisher->context->network_key == NULL) {
         /* The node wrote this item as a hospital, but now has no network key to apply it
          * with. */
         return STATUS_UNAVAILABLE;
     }
 
-    publisher_act_for(p, item->member);
+    publisher_act_for(publisher, item->member);
     switch ((int)item->what_case) {
     case HR__JOURNAL_ITEM__WHAT_WITHDRAWAL:
-        return taken_back_apply(p, item->withdrawal, &changed);
+        return taken_back_apply(publisher, item->withdrawal, &changed);
     case HR__JOURNAL_ITEM__WHAT_VOIDED:
-        return taken_back_apply_void(p, item->voided, &changed);
+        return taken_back_apply_void(publisher, item->voided, &changed);
     case HR__JOURNAL_ITEM__WHAT_DOCUMENT:
-        return channels_apply(p, item->document, &changed);
+        return channels_apply(publisher, item->document, &changed);
     case HR__JOURNAL_ITEM__WHAT_NUMBER:
-        TRY(numbers_apply(p, item->number));
-        return returned_match_moved(p, item->number);
+        TRY(numbers_apply(publisher, item->number));
+        return returned_match_moved(publisher, item->number);
     case HR__JOURNAL_ITEM__WHAT_GRANT:
-        return none_is_fine(grants_apply(p, item->grant));
+        return none_is_fine(grants_apply(publisher, item->grant));
     case HR__JOURNAL_ITEM__WHAT_OPT_OUT:
-        return opted_out_apply(p, item->opt_out);
+        return opted_out_apply(publisher, item->opt_out);
     case HR__JOURNAL_ITEM__WHAT_ERASURE:
         *erased = true;
-        return apply_erasure(p, item->erasure);
+        return apply_erasure(publisher, item->erasure);
     case HR__JOURNAL_ITEM__WHAT_RECORDS:
         *erased = true;
         for (size_t i = 0; i < item->records->n_leaves; i++) {
-            TRY(erased_forget(p, item->records->leaves[i], NO_LEAF));
+            TRY(erased_forget(publisher, item->records->leaves[i], NO_LEAF));
         }
         return STATUS_OK;
     default:
@@ -70,47 +70,48 @@ apply_item(struct publisher *p, const Hr__JournalItem *item, bool *erased)
 /* Earlier releases did not journal whom they erased, so take the person from the ledger row of
  * the erased result.  A journaled or later erasure of that person takes precedence. */
 static enum status
-deduce_erasure(struct publisher *p, const struct ledger_entry *e)
+deduce_erasure(struct publisher *publisher, const struct ledger_entry *entry)
 {
     Hr__ErasedPerson said = HR__ERASED_PERSON__INIT, *before = NULL;
     struct ledger_row row;
-    enum status st = ledger_get(p->txn, p->log, e->replaces, &row);
+    enum status st = ledger_get(publisher->txn, publisher->log, entry->replaces, &row);
     if (st != STATUS_OK || row.type == LEDGER_ERASED) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
-    said.at = e->at_s != 0 ? e->at_s : p->context->now_s;
+    said.at = entry->at_s != 0 ? entry->at_s : publisher->context->now_s;
     said.why = ERASED_WHY_OTHER;
-    said.member = (char *)(uintptr_t)e->member;
+    said.member = (char *)(uintptr_t)entry->member;
     said.open = true;
-    st = erased_get(p->txn, p->context->network, row.person, &p->opened, &before);
+    st = erased_get(publisher->txn, publisher->context->network, row.person, &publisher->opened,
+                    &before);
     const bool supersedes = st == STATUS_OK && !before->journaled && before->at < said.at;
     if (st != STATUS_NOT_FOUND && !supersedes) {
         return st;
     }
-    p->erased = true;
-    return erased_put(p->txn, p->context->network, row.person, &said);
+    publisher->erased = true;
+    return erased_put(publisher->txn, publisher->context->network, row.person, &said);
 }
 
 /* If this entry replaces an earlier one, note that in the ledger.  An erasure or an expiry also
  * deletes the earlier record, which the backup has brought back. */
 static enum status
-replay_replacement(struct publisher *p, uint64_t leaf, bool *erased)
+replay_replacement(struct publisher *publisher, uint64_t leaf, bool *erased)
 {
-    struct ledger_entry e;
-    TRY(ledger_entry(p->txn, p->log, leaf, &e));
-    if (e.replaces >= leaf) {
+    struct ledger_entry entry;
+    TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
+    if (entry.replaces >= leaf) {
         return STATUS_OK;
     }
-    const bool deletes = e.reason == REASON_ERASED || e.reason == REASON_TOO_OLD;
+    const bool deletes = entry.reason == REASON_ERASED || entry.reason == REASON_TOO_OLD;
     *erased = *erased || deletes;
-    TRY(ledger_replace(p->txn, p->log, e.replaces, leaf));
+    TRY(ledger_replace(publisher->txn, publisher->log, entry.replaces, leaf));
     if (!deletes) {
-        return critical_note_returned(p, leaf);
+        return critical_note_returned(publisher, leaf);
     }
-    if (e.reason == REASON_ERASED) {
-        TRY(deduce_erasure(p, &e));
+    if (entry.reason == REASON_ERASED) {
+        TRY(deduce_erasure(publisher, &entry));
     }
-    return erased_forget(p, e.replaces, leaf);
+    return erased_forget(publisher, entry.replaces, leaf);
 }
 
 /* This key of SPACE_RETURNED is set if the journal could not be decrypted. */
@@ -143,35 +144,36 @@ rebuild_confirm(struct store_txn *txn, const char *network)
  * unnecessary if the entry itself says what was decided, as the withdrawal of a cancelled,
  * wrong or expired result does. */
 static enum status
-note_unreadable(struct publisher *p, uint64_t leaf)
+note_unreadable(struct publisher *publisher, uint64_t leaf)
 {
-    struct ledger_entry e;
-    TRY(ledger_entry(p->txn, p->log, leaf, &e));
-    if (e.reason == REASON_CANCELLED || e.reason == REASON_IN_ERROR ||
-        e.reason == REASON_TOO_OLD) {
+    struct ledger_entry entry;
+    TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
+    if (entry.reason == REASON_CANCELLED || entry.reason == REASON_IN_ERROR ||
+        entry.reason == REASON_TOO_OLD) {
         return STATUS_OK;
     }
-    return store_kv_put_u64(p->txn, SPACE_RETURNED, text_view(p->context->network),
-                            text_view(unreadable), 1);
+    return store_kv_put_u64(publisher->txn, SPACE_RETURNED,
+                            text_view(publisher->context->network), text_view(unreadable), 1);
 }
 
 /* Apply the journal items that begin at entry *leaf, and advance *leaf to their last entry. */
 static enum status
-replay_journal(struct publisher *p, uint64_t *leaf, bool *erased)
+replay_journal(struct publisher *publisher, uint64_t *leaf, bool *erased)
 {
     struct pb_box box;
-    enum status st = journal_read(p, leaf, &box);
+    enum status st = journal_read(publisher, leaf, &box);
     if (st == STATUS_BAD_KEY) {
-        st = note_unreadable(p, *leaf);
+        st = note_unreadable(publisher, *leaf);
     } else if (st == STATUS_OK && box.message != NULL) {
         const Hr__Journal *journal = box.message;
         for (size_t i = 0; st == STATUS_OK && i < journal->n_items; i++) {
-            publisher_forget(p);
-            st = apply_item(p, journal->items[i], erased);
+            publisher_forget(publisher);
+            st = apply_item(publisher, journal->items[i], erased);
         }
         for (size_t i = 0; i < journal->n_settings; i++) {
-            const Hr__SharingSetting *s = journal->settings[i];
-            THEN(st, settings_put(p->txn, p->context->network, s->name, s->digest, true));
+            const Hr__SharingSetting *setting = journal->settings[i];
+            THEN(st, settings_put(publisher->txn, publisher->context->network, setting->name,
+                                  setting->digest, true));
         }
     }
     pb_close(&box);
@@ -179,14 +181,14 @@ replay_journal(struct publisher *p, uint64_t *leaf, bool *erased)
 }
 
 enum status
-rebuild_from(struct publisher *p, uint64_t first, bool *erased)
+rebuild_from(struct publisher *publisher, uint64_t first, bool *erased)
 {
     *erased = false;
-    TRY(publisher_flush(p));
-    for (uint64_t leaf = first; leaf < p->next; leaf++) {
-        publisher_forget(p);
-        TRY(replay_replacement(p, leaf, erased));
-        TRY(replay_journal(p, &leaf, erased));
+    TRY(publisher_flush(publisher));
+    for (uint64_t leaf = first; leaf < publisher->next; leaf++) {
+        publisher_forget(publisher);
+        TRY(replay_replacement(publisher, leaf, erased));
+        TRY(replay_journal(publisher, &leaf, erased));
     }
     return STATUS_OK;
 }

@@ -12,7 +12,7 @@
  *
  * STATUS_NEWER: a later release journaled a decision that this one does not know, so nothing
  * may be published.  Other statuses as from the store; abort after any failure. */
-MUST_USE enum status rebuild_from(struct publisher *p, uint64_t first, bool *erased);
+MUST_USE enum status rebuild_from(struct publisher *publisher, uint64_t first, bool *erased);
 
 /* Did our log in this or another network have decisions that were written under a lost seed?
  * No report is then published until the operator has repeated them, and rebuild_confirm has

@@ -17,31 +17,31 @@ settings_put(struct store_txn *txn, const char *network, const char *name, uint6
 }
 
 enum status
-settings_next(struct store_txn *txn, const char *network, struct setting *s)
+settings_next(struct store_txn *txn, const char *network, struct setting *setting)
 {
     struct view name, row;
-    TRY(store_kv_next(txn, SPACE_SETTINGS, text_view(network), text_view(s->name), &name,
+    TRY(store_kv_next(txn, SPACE_SETTINGS, text_view(network), text_view(setting->name), &name,
                       &row));
-    if (name.count >= sizeof s->name || row.count != ROW_BYTES) {
+    if (name.count >= sizeof setting->name || row.count != ROW_BYTES) {
         return STATUS_CORRUPT;
     }
-    *s = (struct setting){.digest = get_be64(row.bytes), .replayed = row.bytes[8] != 0};
-    memcpy(s->name, name.bytes, name.count);
+    *setting = (struct setting){.digest = get_be64(row.bytes), .replayed = row.bytes[8] != 0};
+    memcpy(setting->name, name.bytes, name.count);
     return STATUS_OK;
 }
 
 enum status
 settings_admit(struct store_txn *txn, const char *network, const char *sender)
 {
-    struct setting s = {0};
+    struct setting setting = {0};
     enum status st;
     /* Token settings pause no input and sort last, so stop at the first one. */
-    while ((st = settings_next(txn, network, &s)) == STATUS_OK &&
-           !text_begins(text_view(s.name), SETTING_OF_TOKEN)) {
+    while ((st = settings_next(txn, network, &setting)) == STATUS_OK &&
+           !text_begins(text_view(setting.name), SETTING_OF_TOKEN)) {
         const bool is_of_other = sender != NULL &&
-                                 text_begins(text_view(s.name), SETTING_OF_SOURCE) &&
-                                 strcmp(s.name + strlen(SETTING_OF_SOURCE), sender) != 0;
-        if (s.replayed && !is_of_other) {
+                                 text_begins(text_view(setting.name), SETTING_OF_SOURCE) &&
+                                 strcmp(setting.name + strlen(SETTING_OF_SOURCE), sender) != 0;
+        if (setting.replayed && !is_of_other) {
             return STATUS_NOT_YET;
         }
     }

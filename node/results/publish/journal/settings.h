@@ -23,9 +23,9 @@ struct setting {
 
 MUST_USE enum status settings_put(struct store_txn *txn, const char *network, const char *name,
                                   uint64_t digest, bool replayed);
-/* Advance to the setting after s->name.  STATUS_NOT_FOUND: there is none. */
+/* Advance to the setting after setting->name.  STATUS_NOT_FOUND: there is none. */
 MUST_USE enum status settings_next(struct store_txn *txn, const char *network,
-                                   struct setting *s);
+                                   struct setting *setting);
 
 /* Return STATUS_NOT_YET if a reverted setting pauses the reports of `sender`, or of any sender
  * if that is NULL. */

@@ -12,7 +12,7 @@
  * where earlier releases kept all withdrawals.  `unnumbered` selects the owner's list of
  * withdrawals that name no report number. */
 static void
-name_list(const struct publisher *p, const Hr__Report *report, const uint8_t *owner,
+name_list(const struct publisher *publisher, const Hr__Report *report, const uint8_t *owner,
           size_t owner_bytes, bool unnumbered, uint8_t name[HANDLE_BYTES])
 {
     char hex[2 * HANDLE_BYTES + 1];
@@ -21,36 +21,36 @@ name_list(const struct publisher *p, const Hr__Report *report, const uint8_t *ow
     if (owner != NULL) {
         scope = sodium_bin2hex(hex, sizeof hex, owner, owner_bytes);
     }
-    identity_number(publish_identity_key(p->context), scope,
+    identity_number(publish_identity_key(publisher->context), scope,
                     unnumbered ? "" : report->report_id, ANY_DAY, name);
 }
 
 static void
-name_number_list(const struct publisher *p, const Hr__Report *report, uint64_t number,
+name_number_list(const struct publisher *publisher, const Hr__Report *report, uint64_t number,
                  uint8_t name[HANDLE_BYTES])
 {
     uint8_t bytes[8];
     put_be64(bytes, number);
-    name_list(p, report, bytes, sizeof bytes, false, name);
+    name_list(publisher, report, bytes, sizeof bytes, false, name);
 }
 
 /* Read a list of withdrawals; a missing list reads as empty. *list is valid until the
  * publisher's next message. */
 static enum status
-read_list(struct publisher *p, struct view name, Hr__TakenBackList *list)
+read_list(struct publisher *publisher, struct view name, Hr__TakenBackList *list)
 {
     struct view value;
-    ProtobufCMessage *m = NULL;
+    ProtobufCMessage *message = NULL;
     hr__taken_back_list__init(list);
-    enum status st =
-        store_kv_get(p->txn, SPACE_TAKEN_BACK, text_view(p->context->network), name, &value);
+    enum status st = store_kv_get(publisher->txn, SPACE_TAKEN_BACK,
+                                  text_view(publisher->context->network), name, &value);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     st = pb_unpack(&hr__taken_back_list__descriptor, value, STORE_KV_VALUE_BYTES_MAX,
-                   &p->opened, &m);
+                   &publisher->opened, &message);
     if (st == STATUS_OK) {
-        *list = *(Hr__TakenBackList *)m;
+        *list = *(Hr__TakenBackList *)message;
     }
     return st == STATUS_MALFORMED || st == STATUS_TOO_BIG ? STATUS_CORRUPT : st;
 }
@@ -59,28 +59,31 @@ read_list(struct publisher *p, struct view name, Hr__TakenBackList *list)
  * or NULL; it supplies the service and the collection time if the message omits them.  `out`
  * points into `person`, `service` and `tests`, which needs four numbers for each item. */
 static void
-describe_withdrawal(const struct publish_context *c, const struct publish_message *m,
-                    uint32_t reason, uint8_t *person, const Hr__Report *stood,
-                    uint8_t service[SERVICE_BYTES], uint64_t *tests, Hr__TakenBack *out)
+describe_withdrawal(const struct publish_context *context,
+                    const struct publish_message *message, uint32_t reason, uint8_t *person,
+                    const Hr__Report *stood, uint8_t service[SERVICE_BYTES], uint64_t *tests,
+                    Hr__TakenBack *out)
 {
-    const struct result first = {m->report,
-                                 m->report->n_items == 0 ? NULL : m->report->items[0]};
-    struct version v = m->unsays ? identity_version(m->report, m->sent_s) : plan_version(m);
+    const struct result first = {
+        message->report, message->report->n_items == 0 ? NULL : message->report->items[0]};
+    struct version version = message->unsays
+                                 ? identity_version(message->report, message->sent_s)
+                                 : plan_version(message);
     hr__taken_back__init(out);
     if (person != NULL) {
         out->person = (ProtobufCBinaryData){HANDLE_BYTES, person};
     }
 
-    identity_service(publish_identity_key(c), m->report, service);
+    identity_service(publish_identity_key(context), message->report, service);
     if (stood != NULL && get_be64(service) == 0) {
-        identity_service(publish_identity_key(c), stood, service);
+        identity_service(publish_identity_key(context), stood, service);
     }
     if (get_be64(service) != 0 && get_be64(service) != UINT64_MAX) {
         out->service = (ProtobufCBinaryData){SERVICE_BYTES, service};
     }
 
-    bool dated =
-        identity_seconds(m->report->examined_at, &out->collected_from, &out->collected_to);
+    bool dated = identity_seconds(message->report->examined_at, &out->collected_from,
+                                  &out->collected_to);
     if (!dated && stood != NULL) {
         dated = identity_seconds(stood->examined_at, &out->collected_from, &out->collected_to);
     }
@@ -88,23 +91,23 @@ describe_withdrawal(const struct publish_context *c, const struct publish_messag
         out->collected_from = out->collected_to = 0;
     }
 
-    out->reported_from = v.first_s;
-    out->reported_to = v.last_s;
-    out->sent = v.sent_s;
+    out->reported_from = version.first_s;
+    out->reported_to = version.last_s;
+    out->sent = version.sent_s;
     out->reason = reason;
-    out->turn = m->delay.first_turn;
-    out->program = withdrawal_program(publish_identity_key(c), m->report);
-    out->unsaid = m->unsays;
-    out->specimen = withdrawal_text(publish_identity_key(c), identity_specimen(&first));
-    out->container = withdrawal_text(publish_identity_key(c), identity_container(&first));
+    out->turn = message->delay.first_turn;
+    out->program = withdrawal_program(publish_identity_key(context), message->report);
+    out->unsaid = message->unsays;
+    out->specimen = withdrawal_text(publish_identity_key(context), identity_specimen(&first));
+    out->container = withdrawal_text(publish_identity_key(context), identity_container(&first));
 
     out->tests = tests;
-    out->times = tests + 2 * m->report->n_items;
-    for (size_t i = 0; i < m->report->n_items && !m->whole; i++) {
-        const Hr__Item *item = m->report->items[i];
-        if (plan_reason(m, item) == reason) {
-            out->tests[out->n_tests++] = withdrawal_test(publish_identity_key(c), item);
-            out->tests[out->n_tests++] = withdrawal_item(publish_identity_key(c), item);
+    out->times = tests + 2 * message->report->n_items;
+    for (size_t i = 0; i < message->report->n_items && !message->whole; i++) {
+        const Hr__Item *item = message->report->items[i];
+        if (plan_reason(message, item) == reason) {
+            out->tests[out->n_tests++] = withdrawal_test(publish_identity_key(context), item);
+            out->tests[out->n_tests++] = withdrawal_item(publish_identity_key(context), item);
             out->times[out->n_times++] = withdrawal_time(item);
             out->times[out->n_times++] = withdrawal_time(item);
         }
@@ -138,11 +141,11 @@ name_values(struct publisher *publisher, const struct publish_message *message, 
 /* Add `one` to a list unless it is there, with whichever turn.  A full list drops its oldest.
  */
 static enum status
-add_to_list(struct publisher *p, struct view name, Hr__TakenBack *one, bool *changed)
+add_to_list(struct publisher *publisher, struct view name, Hr__TakenBack *one, bool *changed)
 {
     Hr__TakenBack *items[TAKEN_BACK_MAX];
     Hr__TakenBackList old, list = HR__TAKEN_BACK_LIST__INIT;
-    TRY(read_list(p, name, &old));
+    TRY(read_list(publisher, name, &old));
     size_t skip = old.n_items < TAKEN_BACK_MAX ? 0 : old.n_items - TAKEN_BACK_MAX + 1;
     for (size_t i = skip; i < old.n_items; i++) {
         Hr__TakenBack earlier = *old.items[i];
@@ -156,11 +159,12 @@ add_to_list(struct publisher *p, struct view name, Hr__TakenBack *one, bool *cha
     items[list.n_items++] = one;
     list.items = items;
     *changed = true;
-    return message_row_put(p->txn, SPACE_TAKEN_BACK, p->context->network, name, &list.base);
+    return message_row_put(publisher->txn, SPACE_TAKEN_BACK, publisher->context->network, name,
+                           &list.base);
 }
 
 enum status
-taken_back_apply(struct publisher *p, const Hr__WithdrawalKept *item, bool *changed)
+taken_back_apply(struct publisher *publisher, const Hr__WithdrawalKept *item, bool *changed)
 {
     *changed = false;
     if (item->what == NULL) {
@@ -168,7 +172,7 @@ taken_back_apply(struct publisher *p, const Hr__WithdrawalKept *item, bool *chan
     }
     for (size_t i = 0; i < item->n_lists; i++) {
         const struct view name = {item->lists[i].data, item->lists[i].len};
-        TRY(add_to_list(p, name, item->what, changed));
+        TRY(add_to_list(publisher, name, item->what, changed));
     }
     return STATUS_OK;
 }
@@ -177,8 +181,8 @@ taken_back_apply(struct publisher *p, const Hr__WithdrawalKept *item, bool *chan
  * it.  A withdrawal that was `deduced` from the log needs no journal item, and is listed only
  * under its person. */
 static enum status
-store_withdrawal(struct publisher *p, const struct publish_message *m, uint32_t reason,
-                 const uint8_t *person, const Hr__Report *stood, bool deduced)
+store_withdrawal(struct publisher *publisher, const struct publish_message *message,
+                 uint32_t reason, const uint8_t *person, const Hr__Report *stood, bool deduced)
 {
     uint8_t names[1 + LEDGER_NUMBERS_MAX][HANDLE_BYTES], service[SERVICE_BYTES];
     ProtobufCBinaryData lists[1 + LEDGER_NUMBERS_MAX];
@@ -188,30 +192,34 @@ store_withdrawal(struct publisher *p, const struct publish_message *m, uint32_t 
 
     /* "Wrong patient" is about the identifier only: the result stays with its local number,
      * unless the message names nothing else. */
-    size_t numbers =
-        deduced || (reason == REASON_WRONG_PATIENT && person != NULL) ? 0 : p->number_count;
-    uint64_t *tests = report_alloc(p->arena, (4 * m->report->n_items + 1) * sizeof *tests);
+    size_t numbers = deduced || (reason == REASON_WRONG_PATIENT && person != NULL)
+                         ? 0
+                         : publisher->number_count;
+    uint64_t *tests =
+        report_alloc(publisher->arena, (4 * message->report->n_items + 1) * sizeof *tests);
     if (tests == NULL) {
         return STATUS_NO_MEMORY;
     }
-    describe_withdrawal(p->context, m, reason, (uint8_t *)(uintptr_t)person, stood, service,
-                        tests, &one);
+    describe_withdrawal(publisher->context, message, reason, (uint8_t *)(uintptr_t)person,
+                        stood, service, tests, &one);
     const bool undated = one.collected_from == 0;
-    const bool withdraws_nothing = !plan_is_whole(m) && m->withdraw == 0 && one.n_tests == 0;
+    const bool withdraws_nothing =
+        !plan_is_whole(message) && message->withdraw == 0 && one.n_tests == 0;
     if (undated || withdraws_nothing) {
         return STATUS_OK;
     }
 
-    TRY(name_values(p, m, reason, &one));
+    TRY(name_values(publisher, message, reason, &one));
 
     if (person != NULL) {
-        name_list(p, m->report, person, HANDLE_BYTES, identity_is_lone(m->report),
-                  names[item.n_lists++]);
+        name_list(publisher, message->report, person, HANDLE_BYTES,
+                  identity_is_lone(message->report), names[item.n_lists++]);
     } else if (numbers == 0 && reason != REASON_WRONG_PATIENT) {
-        name_list(p, m->report, NULL, 0, false, names[item.n_lists++]);
+        name_list(publisher, message->report, NULL, 0, false, names[item.n_lists++]);
     }
     for (size_t i = 0; i < numbers; i++) {
-        name_number_list(p, m->report, p->numbers[i], names[item.n_lists++]);
+        name_number_list(publisher, message->report, publisher->numbers[i],
+                         names[item.n_lists++]);
     }
     for (size_t i = 0; i < item.n_lists; i++) {
         lists[i] = (ProtobufCBinaryData){HANDLE_BYTES, names[i]};
@@ -219,69 +227,73 @@ store_withdrawal(struct publisher *p, const struct publish_message *m, uint32_t 
     item.lists = lists;
     item.what = &one;
 
-    TRY(taken_back_apply(p, &item, &changed));
+    TRY(taken_back_apply(publisher, &item, &changed));
     if (!changed || deduced) {
         return STATUS_OK;
     }
-    journal_add(p, HR__JOURNAL_ITEM__WHAT_WITHDRAWAL, &item);
+    journal_add(publisher, HR__JOURNAL_ITEM__WHAT_WITHDRAWAL, &item);
     return STATUS_OK;
 }
 
 enum status
-taken_back_note(struct publisher *p, const struct publish_message *m, const uint8_t *person,
-                const Hr__Report *stood)
+taken_back_note(struct publisher *publisher, const struct publish_message *message,
+                const uint8_t *person, const Hr__Report *stood)
 {
-    if (m->withdraw != 0) {
-        return store_withdrawal(p, m, m->withdraw, person, stood, false);
+    if (message->withdraw != 0) {
+        return store_withdrawal(publisher, message, message->withdraw, person, stood, false);
     }
     /* The message gives no reason of its own, so the status of each result decides. */
-    TRY(store_withdrawal(p, m, REASON_IN_ERROR, person, stood, false));
-    if (m->unsays) {
+    TRY(store_withdrawal(publisher, message, REASON_IN_ERROR, person, stood, false));
+    if (message->unsays) {
         return STATUS_OK;
     }
-    return store_withdrawal(p, m, REASON_CANCELLED, person, stood, false);
+    return store_withdrawal(publisher, message, REASON_CANCELLED, person, stood, false);
 }
 
 enum status
-taken_back_deduce(struct publisher *p, const struct publish_message *m,
+taken_back_deduce(struct publisher *publisher, const struct publish_message *message,
                   const uint8_t person[HANDLE_BYTES])
 {
-    return store_withdrawal(p, m, m->withdraw, person, NULL, true);
+    return store_withdrawal(publisher, message, message->withdraw, person, NULL, true);
 }
 
 static bool
-names_person(const Hr__TakenBack *t, const uint8_t *person)
+names_person(const Hr__TakenBack *taken_back, const uint8_t *person)
 {
-    return t->person.len == HANDLE_BYTES && memcmp(t->person.data, person, HANDLE_BYTES) == 0;
+    return taken_back->person.len == HANDLE_BYTES &&
+           memcmp(taken_back->person.data, person, HANDLE_BYTES) == 0;
 }
 
 enum status
-taken_back_apply_void(struct publisher *p, const Hr__WithdrawalsVoided *item, bool *changed)
+taken_back_apply_void(struct publisher *publisher, const Hr__WithdrawalsVoided *item,
+                      bool *changed)
 {
     const struct view name = {item->list.data, item->list.len};
     Hr__TakenBackList list;
     *changed = false;
-    TRY(read_list(p, name, &list));
+    TRY(read_list(publisher, name, &list));
     if (item->person.len != HANDLE_BYTES) {
         return STATUS_OK;
     }
     const size_t before = list.n_items;
     list.n_items = 0;
     for (size_t i = 0; i < before; i++) {
-        Hr__TakenBack *t = list.items[i];
-        if (t->reason != REASON_WRONG_PATIENT || !names_person(t, item->person.data)) {
-            list.items[list.n_items++] = t;
+        Hr__TakenBack *taken_back = list.items[i];
+        if (taken_back->reason != REASON_WRONG_PATIENT ||
+            !names_person(taken_back, item->person.data)) {
+            list.items[list.n_items++] = taken_back;
         }
     }
     *changed = list.n_items < before;
     if (!*changed) {
         return STATUS_OK;
     }
-    return message_row_put(p->txn, SPACE_TAKEN_BACK, p->context->network, name, &list.base);
+    return message_row_put(publisher->txn, SPACE_TAKEN_BACK, publisher->context->network, name,
+                           &list.base);
 }
 
 enum status
-taken_back_void(struct publisher *p, const Hr__Report *report,
+taken_back_void(struct publisher *publisher, const Hr__Report *report,
                 const uint8_t person[HANDLE_BYTES])
 {
     const uint8_t *const owners[] = {person, NULL};
@@ -289,12 +301,12 @@ taken_back_void(struct publisher *p, const Hr__Report *report,
         uint8_t name[HANDLE_BYTES];
         Hr__WithdrawalsVoided item = HR__WITHDRAWALS_VOIDED__INIT;
         bool changed;
-        name_list(p, report, owners[k], HANDLE_BYTES, false, name);
+        name_list(publisher, report, owners[k], HANDLE_BYTES, false, name);
         item.list = (ProtobufCBinaryData){HANDLE_BYTES, name};
         item.person = (ProtobufCBinaryData){HANDLE_BYTES, (uint8_t *)(uintptr_t)person};
-        TRY(taken_back_apply_void(p, &item, &changed));
+        TRY(taken_back_apply_void(publisher, &item, &changed));
         if (changed) {
-            journal_add(p, HR__JOURNAL_ITEM__WHAT_VOIDED, &item);
+            journal_add(publisher, HR__JOURNAL_ITEM__WHAT_VOIDED, &item);
         }
     }
     return STATUS_OK;
@@ -303,52 +315,58 @@ taken_back_void(struct publisher *p, const Hr__Report *report,
 /* Append the withdrawals of one list to *out.  Those that name another person are skipped,
  * unless `person` is NULL. */
 static enum status
-collect_list(struct publisher *p, const uint8_t name[HANDLE_BYTES], const uint8_t *person,
-             struct withdrawal **out, size_t *count)
+collect_list(struct publisher *publisher, const uint8_t name[HANDLE_BYTES],
+             const uint8_t *person, struct withdrawal **out, size_t *count)
 {
     Hr__TakenBackList list;
-    enum status st = read_list(p, (struct view){name, HANDLE_BYTES}, &list);
+    enum status st = read_list(publisher, (struct view){name, HANDLE_BYTES}, &list);
     if (st != STATUS_OK || list.n_items == 0) {
         return st;
     }
 
-    struct withdrawal *w = report_alloc(p->arena, (*count + list.n_items) * sizeof *w);
-    if (w == NULL) {
+    struct withdrawal *withdrawal =
+        report_alloc(publisher->arena, (*count + list.n_items) * sizeof *withdrawal);
+    if (withdrawal == NULL) {
         return STATUS_NO_MEMORY;
     }
     if (*count > 0) {
-        memcpy(w, *out, *count * sizeof *w);
+        memcpy(withdrawal, *out, *count * sizeof *withdrawal);
     }
 
     for (size_t i = 0; i < list.n_items; i++) {
-        const Hr__TakenBack *t = list.items[i];
-        if (person == NULL || t->person.len != HANDLE_BYTES || names_person(t, person)) {
-            w[(*count)++] = (struct withdrawal){
-                .version = {.first_s = t->reported_from,
-                            .last_s = t->reported_to,
-                            .sent_s = t->sent},
-                .program = t->program,
-                .unsaid = t->unsaid,
-                .reason = t->reason,
-                .service = t->service.len == SERVICE_BYTES ? get_be64(t->service.data) : 0,
-                .collected_first_s = t->collected_from,
-                .collected_last_s = t->collected_to,
-                .specimen = t->specimen,
-                .container = t->container,
-                .test_count = t->n_tests,
-                .tests = t->tests,
-                .values = t->values,
-                .value_count = t->n_values,
-                .turn = t->turn != 0 ? t->turn : t->sent * TURNS_PER_S,
-                .times_s = t->n_times == t->n_tests ? t->times : NULL};
+        const Hr__TakenBack *taken_back = list.items[i];
+        if (person == NULL || taken_back->person.len != HANDLE_BYTES ||
+            names_person(taken_back, person)) {
+            withdrawal[(*count)++] = (struct withdrawal){
+                .version = {.first_s = taken_back->reported_from,
+                            .last_s = taken_back->reported_to,
+                            .sent_s = taken_back->sent},
+                .program = taken_back->program,
+                .unsaid = taken_back->unsaid,
+                .reason = taken_back->reason,
+                .service = taken_back->service.len == SERVICE_BYTES
+                               ? get_be64(taken_back->service.data)
+                               : 0,
+                .collected_first_s = taken_back->collected_from,
+                .collected_last_s = taken_back->collected_to,
+                .specimen = taken_back->specimen,
+                .container = taken_back->container,
+                .test_count = taken_back->n_tests,
+                .tests = taken_back->tests,
+                .values = taken_back->values,
+                .value_count = taken_back->n_values,
+                .turn =
+                    taken_back->turn != 0 ? taken_back->turn : taken_back->sent * TURNS_PER_S,
+                .times_s =
+                    taken_back->n_times == taken_back->n_tests ? taken_back->times : NULL};
         }
     }
-    *out = w;
+    *out = withdrawal;
     return STATUS_OK;
 }
 
 enum status
-taken_back_find(struct publisher *p, const Hr__Report *report, const Hr__Identifier *id,
+taken_back_find(struct publisher *publisher, const Hr__Report *report, const Hr__Identifier *id,
                 bool by_number, struct withdrawal **out, size_t *count)
 {
     uint8_t name[HANDLE_BYTES], person[HANDLE_BYTES];
@@ -358,14 +376,14 @@ taken_back_find(struct publisher *p, const Hr__Report *report, const Hr__Identif
     } lists[] = {{person, false}, {NULL, false}, {person, true}};
     *out = NULL;
     *count = 0;
-    identity_person(publish_identity_key(p->context), id, person);
+    identity_person(publish_identity_key(publisher->context), id, person);
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
-        name_list(p, report, lists[i].owner, HANDLE_BYTES, lists[i].unnumbered, name);
-        TRY(collect_list(p, name, person, out, count));
+        name_list(publisher, report, lists[i].owner, HANDLE_BYTES, lists[i].unnumbered, name);
+        TRY(collect_list(publisher, name, person, out, count));
     }
-    for (size_t i = 0; i < p->number_count; i++) {
-        name_number_list(p, report, p->numbers[i], name);
-        TRY(collect_list(p, name, by_number ? NULL : person, out, count));
+    for (size_t i = 0; i < publisher->number_count; i++) {
+        name_number_list(publisher, report, publisher->numbers[i], name);
+        TRY(collect_list(publisher, name, by_number ? NULL : person, out, count));
     }
     return STATUS_OK;
 }

@@ -80,12 +80,12 @@ planner_arrival_order(const struct plan_input *in, const struct standing *entry,
 
 /* Was this version certainly made before its order went into process again? */
 static bool
-is_before(const struct version *v, const struct version *unsaid)
+is_before(const struct version *version, const struct version *unsaid)
 {
-    int64_t at = v->first_s != 0 ? v->last_s : v->sent_s;
+    int64_t at = version->first_s != 0 ? version->last_s : version->sent_s;
     return at != 0 && at < (unsaid->first_s != 0 ? unsaid->first_s : unsaid->sent_s) &&
-           (v->first_s != 0 || unsaid->sent_s == 0 || v->sent_s < unsaid->sent_s) &&
-           (unsaid->first_s != 0 || v->sent_s < unsaid->sent_s);
+           (version->first_s != 0 || unsaid->sent_s == 0 || version->sent_s < unsaid->sent_s) &&
+           (unsaid->first_s != 0 || version->sent_s < unsaid->sent_s);
 }
 
 /* Whether the withdrawal reaches this version and means the result.  If not `surely`, it may

@@ -9,14 +9,15 @@
 /* How many results before this one cannot be told apart from it?  If a report has the same test
  * several times, the first matches the first of the other report, and so on. */
 static size_t
-ordinal(const Hr__Report *r, size_t at)
+ordinal(const Hr__Report *report, size_t at)
 {
-    const struct result this = {r, r->items[at]};
-    size_t n = 0;
+    const struct result this = {report, report->items[at]};
+    size_t earlier = 0;
     for (size_t i = 0; i < at; i++) {
-        n += identity_same_result(&(struct result){r, r->items[i]}, &this, true);
+        earlier +=
+            identity_same_result(&(struct result){report, report->items[i]}, &this, true);
     }
-    return n;
+    return earlier;
 }
 
 bool
@@ -34,7 +35,7 @@ planner_is_like(const struct result *said, const struct result *stands, enum lik
 /* Whether one of the two is only an attached file that accompanies the other, rather than a
  * version of it.  A report's file may come in a message of its own. */
 static bool
-only_accompanies(const struct planner *p, const struct result *said,
+only_accompanies(const struct planner *planner, const struct result *said,
                  const struct result *stands)
 {
     if (narrative_is_file(said->item) == narrative_is_file(stands->item)) {
@@ -42,80 +43,88 @@ only_accompanies(const struct planner *p, const struct result *said,
     }
     if (narrative_is_file(stands->item)) {
         return said->report->n_attachments + attachment_notices(said->report) == 0 &&
-               !p->in->message->polled && !plan_is_marked(p->in->message, said);
+               !planner->in->message->polled && !plan_is_marked(planner->in->message, said);
     }
-    return stands->item->value[0] != '\0' && !p->in->message->polled &&
-           !plan_is_marked(p->in->message, said);
+    return stands->item->value[0] != '\0' && !planner->in->message->polled &&
+           !plan_is_marked(planner->in->message, said);
 }
 
 static bool
-is_of_other_isolate(const struct planner *p, size_t i, const struct row *x)
+is_of_other_isolate(const struct planner *planner, size_t index, const struct row *row)
 {
-    return culture_keeps_apart(&p->delivered.rows[i], &p->current.rows[x - p->rows]);
+    return culture_keeps_apart(&planner->delivered.rows[index],
+                               &planner->current.rows[row - planner->rows]);
 }
 
-/* In every leaf, mark the result that is the same as result `i` of the message. */
+/* In every leaf, mark the result that is the same as result `index` of the message. */
 static bool
-match_result(struct planner *p, size_t i, enum likeness how)
+match_result(struct planner *planner, size_t index, enum likeness how)
 {
-    const struct result said = said_by(p, i);
+    const struct result said = said_by(planner, index);
     bool any = false;
-    for (size_t l = 0; l < p->in->standing_count; l++) {
-        struct leaf_plan *leaf = &p->leaves[l];
+    for (size_t l = 0; l < planner->in->standing_count; l++) {
+        struct leaf_plan *leaf = &planner->leaves[l];
         bool done = false;
         for (size_t j = 0; !done && j < leaf->count; j++) {
-            done = leaf->rows[j].said_by == i;
+            done = leaf->rows[j].said_by == index;
         }
         for (size_t j = 0; !done && j < leaf->count; j++) {
-            struct row *x = &leaf->rows[j];
-            done = x->said_by == NOWHERE && planner_is_like(&said, &x->r, how) &&
-                   !only_accompanies(p, &said, &x->r) && !is_of_other_isolate(p, i, x) &&
-                   (how != VERY_SAME || ordinal(x->r.report, j) == ordinal(p->report, i));
-            x->said_by = done ? (uint32_t)i : x->said_by;
+            struct row *row = &leaf->rows[j];
+            done = row->said_by == NOWHERE && planner_is_like(&said, &row->r, how) &&
+                   !only_accompanies(planner, &said, &row->r) &&
+                   !is_of_other_isolate(planner, index, row) &&
+                   (how != VERY_SAME ||
+                    ordinal(row->r.report, j) == ordinal(planner->report, index));
+            row->said_by = done ? (uint32_t)index : row->said_by;
         }
         any = any || done;
     }
     return any;
 }
 
-/* Match result `i` with published rows that the importer named differently.  A narrative result
- * replaces all the rows that held its texts, and a drug replaces one row. */
+/* Match result `index` with published rows that the importer named differently.  A narrative
+ * result replaces all the rows that held its texts, and a drug replaces one row. */
 static void
-match_renamed(struct planner *p, size_t i)
+match_renamed(struct planner *planner, size_t index)
 {
-    const struct result said = said_by(p, i);
-    for (size_t k = 0; k < p->meant && (p->is_new[i] || narrative_is_result(said.item)); k++) {
-        struct row *x = &p->rows[k];
-        if (x->said_by == NOWHERE && rereading_is_renamed(&said, &x->r) &&
-            !only_accompanies(p, &said, &x->r) && !is_of_other_isolate(p, i, x)) {
-            x->said_by = (uint32_t)i;
-            p->is_new[i] = false;
+    const struct result said = said_by(planner, index);
+    for (size_t k = 0;
+         k < planner->meant && (planner->is_new[index] || narrative_is_result(said.item));
+         k++) {
+        struct row *row = &planner->rows[k];
+        if (row->said_by == NOWHERE && rereading_is_renamed(&said, &row->r) &&
+            !only_accompanies(planner, &said, &row->r) &&
+            !is_of_other_isolate(planner, index, row)) {
+            row->said_by = (uint32_t)index;
+            planner->is_new[index] = false;
         }
     }
 }
 
 bool
-planner_is_known_withdrawn(const struct planner *p, const struct result *said)
+planner_is_known_withdrawn(const struct planner *planner, const struct result *said)
 {
     bool found = false;
-    for (size_t i = 0; !found && i < p->in->withdrawal_count; i++) {
-        const struct withdrawal *w = &p->in->withdrawals[i];
-        found = !w->unsaid && withdrawal_means(w, p->in->identity_key, said, true);
+    for (size_t i = 0; !found && i < planner->in->withdrawal_count; i++) {
+        const struct withdrawal *withdrawal = &planner->in->withdrawals[i];
+        found = !withdrawal->unsaid &&
+                withdrawal_means(withdrawal, planner->in->identity_key, said, true);
     }
     return found;
 }
 
-/* Whether result `i` of the message may refer to the published row `x`, although it is no exact
- * match.  It must be a correction, a withdrawal, or the final version of a preliminary row. */
+/* Whether result `index` of the message may refer to the published row `row`, although it is no
+ * exact match.  It must be a correction, a withdrawal, or the final version of a preliminary
+ * row. */
 static bool
-may_mean(const struct planner *p, size_t i, const struct row *x)
+may_mean(const struct planner *planner, size_t index, const struct row *row)
 {
-    const struct result said = said_by(p, i);
+    const struct result said = said_by(planner, index);
     const bool early =
-        identity_rank(&x->r) == RANK_PRELIMINARY && identity_rank(&said) == RANK_FINAL;
-    return (early || plan_is_marked(p->in->message, &said)) &&
-           identity_may_mean(&said, &x->r) && identity_same_moment(&said, &x->r) &&
-           !is_of_other_isolate(p, i, x);
+        identity_rank(&row->r) == RANK_PRELIMINARY && identity_rank(&said) == RANK_FINAL;
+    return (early || plan_is_marked(planner->in->message, &said)) &&
+           identity_may_mean(&said, &row->r) && identity_same_moment(&said, &row->r) &&
+           !is_of_other_isolate(planner, index, row);
 }
 
 /* Whether a withdrawal has an observation time of its own, does not match the published result
@@ -131,84 +140,86 @@ is_of_other_draw(const struct result *said, const struct result *stands)
 }
 
 void
-planner_doubt(struct planner *p, struct row *x)
+planner_doubt(struct planner *planner, struct row *row)
 {
     /* A polled database withdraws each of its reports separately, so its withdrawal casts no
      * doubt on its other results. */
     const bool certain =
-        p->in->message->polled && identity_same_program(p->report, x->r.report);
-    if (!certain && x->said_by == NOWHERE && !x->r.item->doubtful &&
-        identity_withdraws(&p->version, &x->leaf->version)) {
-        x->doubted = p->out->contradicts = true;
+        planner->in->message->polled && identity_same_program(planner->report, row->r.report);
+    if (!certain && row->said_by == NOWHERE && !row->r.item->doubtful &&
+        identity_withdraws(&planner->version, &row->leaf->version)) {
+        row->doubted = planner->out->contradicts = true;
     }
 }
 
-/* Match result `i`, which has no exact match, if it can refer to only one published result.  A
- * withdrawal that may refer to several makes them doubtful; a new value is published beside
+/* Match result `index`, which has no exact match, if it can refer to only one published result.
+ * A withdrawal that may refer to several makes them doubtful; a new value is published beside
  * them, and look-ups judge them together. */
 static bool
-match_loosely(struct planner *p, size_t i)
+match_loosely(struct planner *planner, size_t index)
 {
-    const struct result said = said_by(p, i);
-    bool withdraws = plan_reason(p->in->message, said.item) != 0, several = false;
-    size_t rows = planner_is_known_withdrawn(p, &said) ? 0 : p->meant;
+    const struct result said = said_by(planner, index);
+    bool withdraws = plan_reason(planner->in->message, said.item) != 0, several = false;
+    size_t rows = planner_is_known_withdrawn(planner, &said) ? 0 : planner->meant;
     const struct row *first = NULL;
 
     for (size_t k = 0; k < rows; k++) {
-        const struct row *x = &p->rows[k];
-        if (x->said_by == NOWHERE && may_mean(p, i, x)) {
-            several = several || (withdraws && is_of_other_draw(&said, &x->r)) ||
-                      (first != NULL && !identity_same_result(&first->r, &x->r, true));
-            first = first == NULL ? x : first;
+        const struct row *row = &planner->rows[k];
+        if (row->said_by == NOWHERE && may_mean(planner, index, row)) {
+            several = several || (withdraws && is_of_other_draw(&said, &row->r)) ||
+                      (first != NULL && !identity_same_result(&first->r, &row->r, true));
+            first = first == NULL ? row : first;
         }
     }
 
     for (size_t k = 0; first != NULL && k < rows; k++) {
-        struct row *x = &p->rows[k];
-        if (x->said_by != NOWHERE || !may_mean(p, i, x)) {
+        struct row *row = &planner->rows[k];
+        if (row->said_by != NOWHERE || !may_mean(planner, index, row)) {
             continue;
         }
         if (!several) {
-            x->said_by = (uint32_t)i;
+            row->said_by = (uint32_t)index;
         } else if (withdraws) {
-            planner_doubt(p, x);
+            planner_doubt(planner, row);
         }
     }
     return first != NULL && !several;
 }
 
 void
-planner_doubt_other_times(struct planner *p, const struct result *said)
+planner_doubt_other_times(struct planner *planner, const struct result *said)
 {
     int64_t first = 0, last;
-    bool any = identity_collected(said, &first, &last) && !planner_is_known_withdrawn(p, said);
-    for (size_t k = 0; any && k < p->meant; k++) {
-        const struct version *v = &p->rows[k].leaf->version;
-        if (first <= (v->first_s != 0 ? v->last_s : v->sent_s) &&
-            identity_may_mean(said, &p->rows[k].r)) {
-            planner_doubt(p, &p->rows[k]);
+    bool any =
+        identity_collected(said, &first, &last) && !planner_is_known_withdrawn(planner, said);
+    for (size_t k = 0; any && k < planner->meant; k++) {
+        const struct version *version = &planner->rows[k].leaf->version;
+        if (first <= (version->first_s != 0 ? version->last_s : version->sent_s) &&
+            identity_may_mean(said, &planner->rows[k].r)) {
+            planner_doubt(planner, &planner->rows[k]);
         }
     }
 }
 
 void
-planner_match_all(struct planner *p)
+planner_match_all(struct planner *planner)
 {
     for (int how = SAME_VALUE; how <= OTHER_CHANNEL; how++) {
-        for (size_t i = 0; i < p->report->n_items; i++) {
-            bool found = match_result(p, i, (enum likeness)how);
-            p->is_new[i] = !found && (how == SAME_VALUE || p->is_new[i]);
+        for (size_t i = 0; i < planner->report->n_items; i++) {
+            bool found = match_result(planner, i, (enum likeness)how);
+            planner->is_new[i] = !found && (how == SAME_VALUE || planner->is_new[i]);
         }
     }
-    for (size_t i = 0; i < p->report->n_items; i++) {
-        const struct result said = said_by(p, i);
-        match_renamed(p, i);
-        p->is_new[i] = p->is_new[i] && !match_loosely(p, i);
-        if (p->is_new[i] && plan_reason(p->in->message, said.item) != 0) {
-            planner_doubt_other_times(p, &said);
+    for (size_t i = 0; i < planner->report->n_items; i++) {
+        const struct result said = said_by(planner, i);
+        match_renamed(planner, i);
+        planner->is_new[i] = planner->is_new[i] && !match_loosely(planner, i);
+        if (planner->is_new[i] && plan_reason(planner->in->message, said.item) != 0) {
+            planner_doubt_other_times(planner, &said);
         }
-        bool repeated = p->in->repeated || (p->in->replayed != NULL && p->in->replayed[i]);
-        p->out->older = p->out->older || (p->is_new[i] && repeated);
-        p->is_new[i] = p->is_new[i] && !repeated;
+        bool repeated = planner->in->repeated ||
+                        (planner->in->replayed != NULL && planner->in->replayed[i]);
+        planner->out->older = planner->out->older || (planner->is_new[i] && repeated);
+        planner->is_new[i] = planner->is_new[i] && !repeated;
     }
 }

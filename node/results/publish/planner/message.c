@@ -2,14 +2,14 @@
 #include "node/results/publish/planner/state.h"
 
 uint32_t
-plan_reason(const struct publish_message *m, const Hr__Item *item)
+plan_reason(const struct publish_message *message, const Hr__Item *item)
 {
-    const struct result r = {m->report, item};
-    if (m->withdraw != 0) {
-        return m->withdraw;
+    const struct result result = {message->report, item};
+    if (message->withdraw != 0) {
+        return message->withdraw;
     }
-    const bool emptied = says_nothing(&r) && identity_rank(&r) == RANK_CORRECTED;
-    if (m->unsays || emptied) {
+    const bool emptied = says_nothing(&result) && identity_rank(&result) == RANK_CORRECTED;
+    if (message->unsays || emptied) {
         return REASON_IN_ERROR;
     }
     if (!identity_is_withdrawn(item)) {
@@ -19,35 +19,36 @@ plan_reason(const struct publish_message *m, const Hr__Item *item)
 }
 
 bool
-plan_is_whole(const struct publish_message *m)
+plan_is_whole(const struct publish_message *message)
 {
-    return m->withdraw != 0 ? m->whole || m->report->n_items == 0
-                            : m->unsays && m->report->n_items == 0 &&
-                                  strcmp(m->report->status, "corrected") != 0;
+    return message->withdraw != 0 ? message->whole || message->report->n_items == 0
+                                  : message->unsays && message->report->n_items == 0 &&
+                                        strcmp(message->report->status, "corrected") != 0;
 }
 
 bool
-plan_withdraws(const struct publish_message *m)
+plan_withdraws(const struct publish_message *message)
 {
-    bool any = m->withdraw != 0 || plan_is_whole(m);
-    for (size_t i = 0; !any && i < m->report->n_items; i++) {
-        any = plan_reason(m, m->report->items[i]) != 0;
+    bool any = message->withdraw != 0 || plan_is_whole(message);
+    for (size_t i = 0; !any && i < message->report->n_items; i++) {
+        any = plan_reason(message, message->report->items[i]) != 0;
     }
     return any;
 }
 
 bool
-plan_is_marked(const struct publish_message *m, const struct result *said)
+plan_is_marked(const struct publish_message *message, const struct result *said)
 {
-    return plan_reason(m, said->item) != 0 || identity_rank(said) == RANK_CORRECTED;
+    return plan_reason(message, said->item) != 0 || identity_rank(said) == RANK_CORRECTED;
 }
 
 bool
-plan_revises(const struct publish_message *m)
+plan_revises(const struct publish_message *message)
 {
-    bool any = m->withdraw != 0;
-    for (size_t i = 0; !any && i < m->report->n_items; i++) {
-        any = plan_is_marked(m, &(struct result){m->report, m->report->items[i]});
+    bool any = message->withdraw != 0;
+    for (size_t i = 0; !any && i < message->report->n_items; i++) {
+        any = plan_is_marked(message,
+                             &(struct result){message->report, message->report->items[i]});
     }
     return any;
 }

@@ -67,29 +67,30 @@ struct planner {
 /* Does the message leave this result empty, without a status that withdraws it?  The report's
  * texts count as a value, and so does the file of an examination with a single result. */
 static inline bool
-says_nothing(const struct result *r)
+says_nothing(const struct result *result)
 {
-    const bool is_file = r->report->n_attachments > 0 && r->report->n_items == 1 &&
-                         strcmp(r->report->kind, "laboratory") != 0;
-    return !is_file && !culture_has_value(r->item) && r->report->findings[0] == '\0' &&
-           r->report->impression[0] == '\0' && !identity_is_withdrawn(r->item);
+    const bool is_file = result->report->n_attachments > 0 && result->report->n_items == 1 &&
+                         strcmp(result->report->kind, "laboratory") != 0;
+    return !is_file && !culture_has_value(result->item) &&
+           result->report->findings[0] == '\0' && result->report->impression[0] == '\0' &&
+           !identity_is_withdrawn(result->item);
 }
 
 static inline struct result
-said_by(const struct planner *p, size_t i)
+said_by(const struct planner *planner, size_t index)
 {
-    return (struct result){p->report, p->report->items[i]};
+    return (struct result){planner->report, planner->report->items[index]};
 }
 
 /* Count the results of a leaf whose fate lies between `first` and `last`, inclusive. */
 static inline size_t
 count(const struct leaf_plan *leaf, enum fate first, enum fate last)
 {
-    size_t n = 0;
+    size_t found = 0;
     for (size_t j = 0; j < leaf->count; j++) {
-        n += leaf->rows[j].fate >= first && leaf->rows[j].fate <= last;
+        found += leaf->rows[j].fate >= first && leaf->rows[j].fate <= last;
     }
-    return n;
+    return found;
 }
 
 /* ---- matching.c ---- */
@@ -105,23 +106,23 @@ enum likeness {
 };
 
 /* Match the message's results with the published rows, setting each row's `said_by` and
- * p->is_new. */
-void planner_match_all(struct planner *p);
+ * planner->is_new. */
+void planner_match_all(struct planner *planner);
 
 bool planner_is_like(const struct result *said, const struct result *stands, enum likeness how);
 
 /* Whether an earlier withdrawal covers the result `said`.  The message is then taken to refer
  * to that withdrawn result. */
-bool planner_is_known_withdrawn(const struct planner *p, const struct result *said);
+bool planner_is_known_withdrawn(const struct planner *planner, const struct result *said);
 
 /* Mark a published result as doubtful, because a withdrawal may or may not refer to it.
  * Nothing happens if the message has a match for the result, is too old to withdraw it, or was
  * polled from the result's own database. */
-void planner_doubt(struct planner *p, struct row *x);
+void planner_doubt(struct planner *planner, struct row *row);
 
 /* Mark as doubtful the results that an unmatched withdrawal may refer to, since its collection
  * time may be wrong.  Results that were reported before that collection time are spared. */
-void planner_doubt_other_times(struct planner *p, const struct result *said);
+void planner_doubt_other_times(struct planner *planner, const struct result *said);
 
 /* ---- arrival.c ---- */
 
@@ -150,22 +151,23 @@ const struct withdrawal *planner_find_withdrawal(const struct plan_input *in,
 
 /* ---- versions.c ---- */
 
-/* Return a copy of `report` in which result `i` is doubtful, and has the note that a replaced
- * value stands again.  The note makes the entry differ, so that its users get a notice. */
+/* Return a copy of `report` in which result `index` is doubtful, and has the note that a
+ * replaced value stands again.  The note makes the entry differ, so that its users get a
+ * notice. */
 const Hr__Report *planner_contested(struct planner *planner, const Hr__Report *report,
-                                    size_t i);
+                                    size_t index);
 
 /* Whether the withdrawal in the message takes a published result.  One that it spares although
  * it reaches it (plan_spares) becomes doubtful. */
 bool planner_withdraws(struct planner *planner, struct row *row);
 
-/* Set the fate of the published rows that match result `i` of the message. */
-void planner_decide(struct planner *p, size_t i);
+/* Set the fate of the published rows that match result `index` of the message. */
+void planner_decide(struct planner *planner, size_t index);
 
 /* Return whether the message's version of a result is older or newer than the published row
- * `x`. */
-enum version_order planner_compare_versions(const struct planner *p, const struct result *said,
-                                            const struct row *x);
+ * `row`. */
+enum version_order planner_compare_versions(const struct planner *planner,
+                                            const struct result *said, const struct row *row);
 
 /* Whether the leaf is marked because another hospital disputes it.  Resending the same values
  * does not clear that mark. */
@@ -173,29 +175,29 @@ bool planner_is_disputed(const struct leaf_plan *leaf);
 
 /* Whether a polled database has dropped the attachments of its published report.  A database
  * always delivers all that it has, while other messages may omit files. */
-bool planner_removes_files(const struct planner *p, const Hr__Report *stands);
+bool planner_removes_files(const struct planner *planner, const Hr__Report *stands);
 
 /* Whether the importer derived this examination's item from its name, without a code map row.
  * Each release recognizes more names, so a report that is merely resent keeps its published
  * items. */
-bool planner_is_read_from_name(const struct planner *p, const Hr__Item *item);
+bool planner_is_read_from_name(const struct planner *planner, const Hr__Item *item);
 
 /* ---- cultures.c ---- */
 
 /* Work out each culture's next version, and set `said_by` of the rows that the message repeats.
  */
-void planner_match_cultures(struct planner *p);
+void planner_match_cultures(struct planner *planner);
 
-/* Return the leaf that has the culture of result `i` of the message, or NULL. */
-const struct leaf_plan *planner_culture_leaf(const struct planner *p, size_t i);
+/* Return the leaf that has the culture of result `index` of the message, or NULL. */
+const struct leaf_plan *planner_culture_leaf(const struct planner *planner, size_t index);
 
 /* Carry out the next versions: set the fates of omitted rows, mark the leaves whose culture has
- * changed, and append the rows that stay to p->report. */
-void planner_revise_cultures(struct planner *p);
+ * changed, and append the rows that stay to planner->report. */
+void planner_revise_cultures(struct planner *planner);
 
 /* ---- entries.c ---- */
 
-/* Turn the fates into the steps of p->out. */
-MUST_USE enum status planner_emit(struct planner *p);
+/* Turn the fates into the steps of planner->out. */
+MUST_USE enum status planner_emit(struct planner *planner);
 
 #endif

@@ -13,11 +13,11 @@ static char contest_note[] = "同一报告先前的数值再次传来，无法�
  * newer than the doubt's cause.  If the doubt is undated, it must be sent after the leaf's
  * message, or have no sending time, like an imported table. */
 static bool
-settles_doubts(const struct planner *p, const struct leaf_plan *leaf)
+settles_doubts(const struct planner *planner, const struct leaf_plan *leaf)
 {
-    int64_t sent_s = p->in->message->sent_s, doubted_s = leaf->at->doubted_s;
+    int64_t sent_s = planner->in->message->sent_s, doubted_s = leaf->at->doubted_s;
     return doubted_s == 0 ? sent_s == 0 || sent_s > leaf->at->sent_s
-                          : sent_s > doubted_s || p->version.first_s > doubted_s;
+                          : sent_s > doubted_s || planner->version.first_s > doubted_s;
 }
 
 bool
@@ -29,34 +29,37 @@ planner_is_disputed(const struct leaf_plan *leaf)
 static bool
 patient_differs(const Hr__Report *a, const Hr__Report *b)
 {
-    const Hr__Patient *x = a->patient, *y = b->patient;
-    return x != NULL && y != NULL &&
-           (strcmp(x->name, y->name) != 0 || strcmp(x->birth_date, y->birth_date) != 0 ||
-            strcmp(x->sex, y->sex) != 0);
+    const Hr__Patient *one = a->patient, *other = b->patient;
+    return one != NULL && other != NULL &&
+           (strcmp(one->name, other->name) != 0 ||
+            strcmp(one->birth_date, other->birth_date) != 0 ||
+            strcmp(one->sex, other->sex) != 0);
 }
 
 /* Whether a message that repeats a published value adds anything else, such as a later
  * status. */
 static bool
-has_news(const struct planner *p, const struct result *said, const struct leaf_plan *leaf,
+has_news(const struct planner *planner, const struct result *said, const struct leaf_plan *leaf,
          const struct result *stands)
 {
-    const Hr__Report *a = said->report, *b = stands->report;
+    const Hr__Report *one = said->report, *other = stands->report;
     /* Until 0.6.0, every value with its own unit, like "4.1 mmol/L", was marked doubtful.
      * Reading it without that doubt is no update. */
     const bool is_reread = stands->item->doubtful && leaf->at->doubted_s == 0 &&
                            !stands->item->being_corrected &&
                            reading_has_own_unit(stands->item->value, stands->item->unit);
     return (stands->item->doubtful && !said->item->doubtful && !is_reread &&
-            !planner_is_disputed(leaf) && settles_doubts(p, leaf)) ||
+            !planner_is_disputed(leaf) && settles_doubts(planner, leaf)) ||
            identity_rank(said) > identity_rank(stands) ||
            strcmp(said->item->code, stands->item->code) != 0 ||
-           (p->in->held && !leaf->at->held) ||
+           (planner->in->held && !leaf->at->held) ||
            /* Record the report's own restriction, so that it outlasts the opt-out. */
-           (p->in->opted_out && a->held && !b->held) || patient_differs(a, b) ||
-           (a->link[0] != '\0' && strcmp(a->link, b->link) != 0) || a->images != b->images ||
-           a->reviewed != b->reviewed || a->protocol_complete != b->protocol_complete ||
-           a->detector_rows != b->detector_rows;
+           (planner->in->opted_out && one->held && !other->held) ||
+           patient_differs(one, other) ||
+           (one->link[0] != '\0' && strcmp(one->link, other->link) != 0) ||
+           one->images != other->images || one->reviewed != other->reviewed ||
+           one->protocol_complete != other->protocol_complete ||
+           one->detector_rows != other->detector_rows;
 }
 
 /* Whether the result was published under another catalog item than it has now.  That matters
@@ -84,10 +87,10 @@ corrects_context(struct report_arena *arena, const struct result *said,
 }
 
 bool
-planner_removes_files(const struct planner *p, const Hr__Report *stands)
+planner_removes_files(const struct planner *planner, const Hr__Report *stands)
 {
-    return p->in->message->polled && p->report->n_attachments == 0 &&
-           stands->n_attachments > 0 && identity_same_program(p->report, stands);
+    return planner->in->message->polled && planner->report->n_attachments == 0 &&
+           stands->n_attachments > 0 && identity_same_program(planner->report, stands);
 }
 
 static bool
@@ -99,76 +102,79 @@ states_other(const char *said, const char *stands)
 /* Does another program only repeat this result?  Each channel omits other details, and spells
  * intervals and flags in its own way. */
 static bool
-is_echo(const struct planner *p, const struct result *said, const struct row *x)
+is_echo(const struct planner *planner, const struct result *said, const struct row *row)
 {
-    const Hr__Item *a = said->item, *b = x->r.item;
-    const bool is_revision = p->version.first_s > x->leaf->version.last_s + 59 ||
+    const Hr__Item *one = said->item, *other = row->r.item;
+    const bool is_revision = planner->version.first_s > row->leaf->version.last_s + 59 ||
                              identity_rank(said) == RANK_CORRECTED;
     const bool other_rating =
-        states_other(a->reference, b->reference) ||
-        (a->n_flags > 0 && (b->n_flags == 0 || strcmp(a->flags[0], b->flags[0]) != 0));
+        states_other(one->reference, other->reference) ||
+        (one->n_flags > 0 &&
+         (other->n_flags == 0 || strcmp(one->flags[0], other->flags[0]) != 0));
     const bool other_context =
-        other_rating || states_other(said->report->note, x->r.report->note);
-    const bool adds = states_other(a->note, b->note) ||
-                      states_other(a->specimen_state, b->specimen_state) ||
-                      states_other(said->report->findings, x->r.report->findings) ||
-                      states_other(said->report->impression, x->r.report->impression) ||
-                      (a->critical && !b->critical);
-    return planner_is_like(said, &x->r, ECHO) && !adds && !(is_revision && other_context);
+        other_rating || states_other(said->report->note, row->r.report->note);
+    const bool adds = states_other(one->note, other->note) ||
+                      states_other(one->specimen_state, other->specimen_state) ||
+                      states_other(said->report->findings, row->r.report->findings) ||
+                      states_other(said->report->impression, row->r.report->impression) ||
+                      (one->critical && !other->critical);
+    return planner_is_like(said, &row->r, ECHO) && !adds && !(is_revision && other_context);
 }
 
 static enum fate
-judge_echo(const struct planner *p, const struct result *said, const struct row *x)
+judge_echo(const struct planner *planner, const struct result *said, const struct row *row)
 {
-    const bool restricts =
-        (p->in->held && !x->leaf->at->held) || (said->report->held && !x->r.report->held);
-    const bool settles = x->r.item->doubtful && !said->item->doubtful &&
-                         !planner_is_disputed(x->leaf) && settles_doubts(p, x->leaf);
+    const bool restricts = (planner->in->held && !row->leaf->at->held) ||
+                           (said->report->held && !row->r.report->held);
+    const bool settles = row->r.item->doubtful && !said->item->doubtful &&
+                         !planner_is_disputed(row->leaf) && settles_doubts(planner, row->leaf);
     const bool verifies =
-        identity_rank(&x->r) == RANK_PRELIMINARY && identity_rank(said) > RANK_PRELIMINARY;
-    const bool completes = states_other(said->item->code, x->r.item->code) ||
-                           (said->report->n_attachments > 0 && x->r.report->n_attachments == 0);
+        identity_rank(&row->r) == RANK_PRELIMINARY && identity_rank(said) > RANK_PRELIMINARY;
+    const bool completes =
+        states_other(said->item->code, row->r.item->code) ||
+        (said->report->n_attachments > 0 && row->r.report->n_attachments == 0);
     return restricts || settles || verifies || completes ? NEWS : SAME;
 }
 
 /* Judge a result when the leaf's own report is being read again, so that only its mapping can
  * differ. */
 static enum fate
-judge_mapping(const struct planner *p, const struct result *said, const struct row *x)
+judge_mapping(const struct planner *planner, const struct result *said, const struct row *row)
 {
-    if (had_other_item(said, &x->r)) {
+    if (had_other_item(said, &row->r)) {
         return CHANGED;
     }
-    return has_news(p, said, x->leaf, &x->r) ? NEWS : SAME;
+    return has_news(planner, said, row->leaf, &row->r) ? NEWS : SAME;
 }
 
 enum version_order
-planner_compare_versions(const struct planner *p, const struct result *said,
-                         const struct row *x)
+planner_compare_versions(const struct planner *planner, const struct result *said,
+                         const struct row *row)
 {
-    enum identity_rank stands = identity_rank(&x->r);
+    enum identity_rank stands = identity_rank(&row->r);
     /* Most databases have no status "corrected", so another program's correction does not
      * outrank a polled value by its status. */
-    if (p->in->message->polled && !p->in->seen_before && stands == RANK_CORRECTED &&
-        !identity_same_program(p->report, x->r.report)) {
+    if (planner->in->message->polled && !planner->in->seen_before && stands == RANK_CORRECTED &&
+        !identity_same_program(planner->report, row->r.report)) {
         stands = RANK_FINAL;
     }
     const enum version_order order =
-        identity_compare(&p->version, identity_rank(said), &x->leaf->version, stands);
-    const bool came_first = order == VERSION_UNKNOWN &&
-                            planner_arrival_order(p->in, x->leaf->at, &x->r) == VERSION_OLDER;
+        identity_compare(&planner->version, identity_rank(said), &row->leaf->version, stands);
+    const bool came_first =
+        order == VERSION_UNKNOWN &&
+        planner_arrival_order(planner->in, row->leaf->at, &row->r) == VERSION_OLDER;
     return came_first ? VERSION_OLDER : order;
 }
 
 /* Whether a table row that repeats an earlier value may be changing the value back, rather than
  * just coming from an old file. */
 static bool
-may_revert(const struct planner *p, size_t i, const struct row *x)
+may_revert(const struct planner *planner, size_t index, const struct row *row)
 {
-    const bool is_resent = p->in->replayed != NULL && p->in->replayed[i];
-    const bool same_status = strcmp(p->report->status, x->r.report->status) == 0;
-    return p->version.sent_s == 0 && !p->in->message->polled && !is_resent && same_status &&
-           identity_same_program(p->report, x->r.report);
+    const bool is_resent = planner->in->replayed != NULL && planner->in->replayed[index];
+    const bool same_status = strcmp(planner->report->status, row->r.report->status) == 0;
+    return planner->version.sent_s == 0 && !planner->in->message->polled && !is_resent &&
+           same_status && identity_same_program(planner->report, row->r.report);
 }
 
 /* Return what the code map said of a result's code: an item, "-", or "" if it had no row.  A
@@ -185,50 +191,52 @@ meaning_in(const json_t *reading, const Hr__Item *item, const char *unlisted)
 }
 
 bool
-planner_is_read_from_name(const struct planner *p, const Hr__Item *item)
+planner_is_read_from_name(const struct planner *planner, const Hr__Item *item)
 {
-    if (p->in->message->again != 0 || strcmp(p->report->kind, "imaging") != 0) {
+    if (planner->in->message->again != 0 || strcmp(planner->report->kind, "imaging") != 0) {
         return false;
     }
-    json_auto_t *reading = json_loads(p->in->message->reading, 0, NULL);
+    json_auto_t *reading = json_loads(planner->in->message->reading, 0, NULL);
     return meaning_in(reading, item, "-")[0] == '\0';
 }
 
 /* Whether neither the sender nor the code map changed anything that determines the catalog
  * item.  A different item then only means that this release interprets the name differently. */
 static bool
-is_read_anew(const struct planner *p, const struct result *said, const struct row *x)
+is_read_anew(const struct planner *planner, const struct result *said, const struct row *row)
 {
-    const Hr__Item *a = said->item, *b = x->r.item;
-    json_auto_t *now = json_loads(p->in->message->reading, 0, NULL);
-    json_auto_t *then = json_loads(x->leaf->at->reading, 0, NULL);
+    const Hr__Item *one = said->item, *other = row->r.item;
+    json_auto_t *now = json_loads(planner->in->message->reading, 0, NULL);
+    json_auto_t *then = json_loads(row->leaf->at->reading, 0, NULL);
     const bool same_row =
         now != NULL && then != NULL &&
-        strcmp(meaning_in(now, a, a->code), meaning_in(then, b, b->code)) == 0;
+        strcmp(meaning_in(now, one, one->code), meaning_in(then, other, other->code)) == 0;
     /* Entries from a database have no stored reading, so check that the code map is older than
      * the entry. */
-    const int64_t mapped_s = p->in->message->mapped_s;
-    const bool same_map = mapped_s != 0 && mapped_s < x->leaf->at->sent_s &&
-                          identity_same_program(said->report, x->r.report);
-    return (same_row || same_map) && strcmp(a->name, b->name) == 0 &&
-           strcmp(a->method, b->method) == 0 &&
-           strcmp(said->report->service, x->r.report->service) == 0 &&
-           strcmp(identity_specimen(said), identity_specimen(&x->r)) == 0;
+    const int64_t mapped_s = planner->in->message->mapped_s;
+    const bool same_map = mapped_s != 0 && mapped_s < row->leaf->at->sent_s &&
+                          identity_same_program(said->report, row->r.report);
+    return (same_row || same_map) && strcmp(one->name, other->name) == 0 &&
+           strcmp(one->method, other->method) == 0 &&
+           strcmp(said->report->service, row->r.report->service) == 0 &&
+           strcmp(identity_specimen(said), identity_specimen(&row->r)) == 0;
 }
 
 static Hr__Report
-comparable_report(const struct planner *p, const struct result said, const struct row *x)
+comparable_report(const struct planner *planner, const struct result said,
+                  const struct row *row)
 {
-    Hr__Report whole = part_with_texts(p->arena, said.report, x->r.report);
-    const bool lacked_site = x->r.item->code[0] == '\0' || x->r.report->body_site[0] == '\0';
+    Hr__Report whole = part_with_texts(planner->arena, said.report, row->r.report);
+    const bool lacked_site =
+        row->r.item->code[0] == '\0' || row->r.report->body_site[0] == '\0';
     const bool gains_item =
-        said.item->code[0] != '\0' && strcmp(said.item->code, x->r.item->code) != 0;
+        said.item->code[0] != '\0' && strcmp(said.item->code, row->r.item->code) != 0;
     /* An examination, such as of a limb, may gain its body site along with its item.  Do not
      * count that as a changed result. */
     if (lacked_site && gains_item &&
-        (planner_is_read_from_name(p, said.item) || is_read_anew(p, &said, x))) {
-        whole.side = x->r.report->side[0] == '\0' ? x->r.report->side : whole.side;
-        whole.body_site = x->r.report->body_site;
+        (planner_is_read_from_name(planner, said.item) || is_read_anew(planner, &said, row))) {
+        whole.side = row->r.report->side[0] == '\0' ? row->r.report->side : whole.side;
+        whole.body_site = row->r.report->body_site;
     }
     return whole;
 }
@@ -253,12 +261,12 @@ changes_urgency(const struct result *said, const struct result *stands,
 /* Whether the message changes the report's attachments.  A table row counts as newer here,
  * because it may gain its file without a new time. */
 static bool
-changes_files(const struct planner *p, const Hr__Report *said, const Hr__Report *stands,
+changes_files(const struct planner *planner, const Hr__Report *said, const Hr__Report *stands,
               enum version_order order)
 {
-    const bool is_row = p->in->message->polled ||
-                        (p->in->message->sent_s == 0 && attachment_notices(said) == 0);
-    return planner_removes_files(p, stands) ||
+    const bool is_row = planner->in->message->polled ||
+                        (planner->in->message->sent_s == 0 && attachment_notices(said) == 0);
+    return planner_removes_files(planner, stands) ||
            attached_differ(said, stands, order == VERSION_NEWER || is_row);
 }
 
@@ -268,24 +276,27 @@ changes_files(const struct planner *p, const Hr__Report *said, const Hr__Report 
  * name with the order, and only a retry can tell whether the operator has mapped a word
  * since. */
 static enum fate
-judge_item(const struct planner *p, size_t i, const struct row *x, enum version_order order)
+judge_item(const struct planner *planner, size_t index, const struct row *row,
+           enum version_order order)
 {
-    const struct result said = said_by(p, i);
-    if (order != VERSION_NEWER && p->in->replayed != NULL && p->in->replayed[i]) {
+    const struct result said = said_by(planner, index);
+    if (order != VERSION_NEWER && planner->in->replayed != NULL &&
+        planner->in->replayed[index]) {
         return SAME;
     }
-    if (is_read_anew(p, &said, x)) {
+    if (is_read_anew(planner, &said, row)) {
         Hr__Item kept = *said.item;
-        kept.code = x->r.item->code;
-        const bool renews = strcmp(p->report->kind, "imaging") != 0 ||
-                            has_news(p, &(struct result){said.report, &kept}, x->leaf, &x->r) ||
-                            changes_files(p, said.report, x->r.report, order);
+        kept.code = row->r.item->code;
+        const bool renews =
+            strcmp(planner->report->kind, "imaging") != 0 ||
+            has_news(planner, &(struct result){said.report, &kept}, row->leaf, &row->r) ||
+            changes_files(planner, said.report, row->r.report, order);
         return renews && order != VERSION_OLDER ? NEWS : SAME;
     }
-    const bool lacks_row = said.item->code[0] == '\0' && p->in->message->uncoded;
-    const bool is_by_name = strcmp(said.item->name, x->r.item->name) == 0 &&
-                            strcmp(said.item->method, x->r.item->method) == 0 &&
-                            planner_is_read_from_name(p, said.item);
+    const bool lacks_row = said.item->code[0] == '\0' && planner->in->message->uncoded;
+    const bool is_by_name = strcmp(said.item->name, row->r.item->name) == 0 &&
+                            strcmp(said.item->method, row->r.item->method) == 0 &&
+                            planner_is_read_from_name(planner, said.item);
     if ((order == VERSION_SAME && lacks_row) || (order != VERSION_NEWER && is_by_name)) {
         return SAME;
     }
@@ -308,11 +319,11 @@ planner_withdraws(struct planner *planner, struct row *row)
 /* A newer preliminary version withdraws a verified result.  Cultures are exempt, because a
  * final culture becomes preliminary again when a further organism grows. */
 static bool
-ends_verification(const struct planner *planner, size_t i, const struct row *row,
+ends_verification(const struct planner *planner, size_t index, const struct row *row,
                   enum version_order order)
 {
-    const struct result said = said_by(planner, i);
-    return order == VERSION_NEWER && planner->delivered.rows[i].partner == NULL &&
+    const struct result said = said_by(planner, index);
+    return order == VERSION_NEWER && planner->delivered.rows[index].partner == NULL &&
            identity_rank(&said) == RANK_PRELIMINARY &&
            identity_rank(&row->r) != RANK_PRELIMINARY;
 }
@@ -338,7 +349,7 @@ judge_rereading(const struct planner *planner, const struct result *said, const 
 
 /* Judge a result that repeats the published value.  LEFT means that it differs. */
 static enum fate
-judge_repeat(const struct planner *planner, size_t i, const struct result *said,
+judge_repeat(const struct planner *planner, size_t index, const struct result *said,
              const struct row *row, enum version_order order)
 {
     const Hr__Report whole = comparable_report(planner, *said, row);
@@ -349,7 +360,7 @@ judge_repeat(const struct planner *planner, size_t i, const struct result *said,
     const bool other_item = had_other_item(said, &row->r);
 
     const enum fate by_item =
-        same_value && other_item ? judge_item(planner, i, row, order) : LEFT;
+        same_value && other_item ? judge_item(planner, index, row, order) : LEFT;
     if (by_item != LEFT) {
         return by_item;
     }
@@ -371,27 +382,27 @@ is_contested(const Hr__Item *item)
 }
 
 const Hr__Report *
-planner_contested(struct planner *planner, const Hr__Report *report, size_t i)
+planner_contested(struct planner *planner, const Hr__Report *report, size_t index)
 {
     Hr__Report *copy = report_editable(planner->arena, report);
     if (copy == NULL) {
         return report;
     }
-    Hr__Item *item = copy->items[i];
+    Hr__Item *item = copy->items[index];
     item->doubtful = true;
     item->note = report_join(planner->arena, item->note, "\n", contest_note);
     return copy;
 }
 
-/* Return the published row that result `i` of the message repeats in no known order, or NULL.
- * A database states what holds now, so its value is never a mere copy. */
+/* Return the published row that result `index` of the message repeats in no known order, or
+ * NULL. A database states what holds now, so its value is never a mere copy. */
 static const struct row *
-find_copied(const struct planner *planner, size_t i)
+find_copied(const struct planner *planner, size_t index)
 {
-    const struct result said = said_by(planner, i);
+    const struct result said = said_by(planner, index);
     for (size_t k = 0; !planner->in->message->polled && k < planner->meant; k++) {
         const struct row *row = &planner->rows[k];
-        if (row->said_by == i && identity_values_agree(&said, &row->r) &&
+        if (row->said_by == index && identity_values_agree(&said, &row->r) &&
             planner_compare_versions(planner, &said, row) == VERSION_UNKNOWN) {
             return row;
         }
@@ -413,21 +424,22 @@ judge_rival(const struct row *copied, const struct row *rival)
 /* Whether a table brings a value again that arrived before the published one.  A record from
  * the quarantine does so only if it was replaced before it began to wait. */
 static bool
-is_returning(const struct planner *planner, size_t i, const struct row *row, bool has_waited)
+is_returning(const struct planner *planner, size_t index, const struct row *row,
+             bool has_waited)
 {
     const bool came_before = planner->in->message->retried
                                  ? planner->in->seen_before && !has_waited
                                  : planner->in->seen_before || has_waited;
-    return came_before && may_revert(planner, i, row);
+    return came_before && may_revert(planner, index, row);
 }
 
 /* Return whether a returning value is to stand beside the published one.  A culture's row
  * cannot stand without its culture, so it only raises a doubt. */
 static bool
-contest(struct planner *planner, size_t i, struct row *row)
+contest(struct planner *planner, size_t index, struct row *row)
 {
     const enum returning returning = planner->in->message->returning;
-    const bool is_of_culture = planner->delivered.rows[i].partner != NULL;
+    const bool is_of_culture = planner->delivered.rows[index].partner != NULL;
     if (returning == RETURNING_EARLY || is_of_culture) {
         row->doubted = !row->r.item->doubtful;
         planner->out->contradicts |= row->doubted || !is_of_culture;
@@ -445,12 +457,12 @@ contest(struct planner *planner, size_t i, struct row *row)
 
 /* Judge another value that neither a time nor a status orders: the later arrival wins. */
 static enum fate
-judge_by_arrival(struct planner *planner, size_t i, const struct result *said, struct row *row,
-                 bool *older, bool *contradicts)
+judge_by_arrival(struct planner *planner, size_t index, const struct result *said,
+                 struct row *row, bool *older, bool *contradicts)
 {
     const struct plan_input *in = planner->in;
     const bool differs = !identity_values_agree(said, &row->r);
-    const struct row *copied = differs ? find_copied(planner, i) : NULL;
+    const struct row *copied = differs ? find_copied(planner, index) : NULL;
     if (copied != NULL) {
         return judge_rival(copied, row);
     }
@@ -463,8 +475,8 @@ judge_by_arrival(struct planner *planner, size_t i, const struct result *said, s
 
     const bool has_waited = (differs || in->message->retried) &&
                             planner_arrival_order(in, row->leaf->at, &row->r) != VERSION_NEWER;
-    if (differs && is_returning(planner, i, row, has_waited)) {
-        const bool stands = contest(planner, i, row);
+    if (differs && is_returning(planner, index, row, has_waited)) {
+        const bool stands = contest(planner, index, row);
         *contradicts |= stands;
         *older |= !stands;
     } else if (in->seen_before) {
@@ -478,8 +490,8 @@ judge_by_arrival(struct planner *planner, size_t i, const struct result *said, s
 }
 
 static enum fate
-judge_other_value(struct planner *planner, size_t i, const struct result *said, struct row *row,
-                  enum version_order order, bool *older, bool *contradicts)
+judge_other_value(struct planner *planner, size_t index, const struct result *said,
+                  struct row *row, enum version_order order, bool *older, bool *contradicts)
 {
     const struct plan_input *in = planner->in;
     const bool is_polled = in->message->polled;
@@ -497,7 +509,7 @@ judge_other_value(struct planner *planner, size_t i, const struct result *said, 
     }
 
     if (order == VERSION_UNKNOWN) {
-        return judge_by_arrival(planner, i, said, row, older, contradicts);
+        return judge_by_arrival(planner, index, said, row, older, contradicts);
     }
     *contradicts |= order == VERSION_SAME;
     return order == VERSION_SAME ? LEFT : CHANGED;
@@ -505,9 +517,9 @@ judge_other_value(struct planner *planner, size_t i, const struct result *said, 
 
 /* ---- one result ---- */
 
-/* Decide what result `i` of the message does to the published result `row`. */
+/* Decide what result `index` of the message does to the published result `row`. */
 static enum fate
-judge_value(struct planner *planner, size_t i, const struct result said, struct row *row,
+judge_value(struct planner *planner, size_t index, const struct result said, struct row *row,
             bool *older, bool *contradicts)
 {
     if (plan_reason(planner->in->message, said.item) != 0) {
@@ -520,7 +532,7 @@ judge_value(struct planner *planner, size_t i, const struct result said, struct 
     }
 
     const enum version_order order = planner_compare_versions(planner, &said, row);
-    if (ends_verification(planner, i, row, order)) {
+    if (ends_verification(planner, index, row, order)) {
         return GONE;
     }
     if (says_nothing(&said) && !says_nothing(&row->r)) {
@@ -529,85 +541,90 @@ judge_value(struct planner *planner, size_t i, const struct result said, struct 
 
     enum fate fate = judge_rereading(planner, &said, row, order);
     if (fate == LEFT) {
-        fate = judge_repeat(planner, i, &said, row, order);
+        fate = judge_repeat(planner, index, &said, row, order);
     }
     if (fate == LEFT) {
-        fate = judge_other_value(planner, i, &said, row, order, older, contradicts);
+        fate = judge_other_value(planner, index, &said, row, order, older, contradicts);
     }
     return fate;
 }
 
-/* Decide the fate of `x` as judge_value does, but ignoring remarks that the importer added.  A
+/* Decide the fate of `row` as judge_value does, but ignoring remarks that the importer added. A
  * difference in those alone is at most NEWS, and another program cannot remove them. */
 static enum fate
-judge_result(struct planner *p, size_t i, struct row *x, bool *older, bool *contradicts)
+judge_result(struct planner *planner, size_t index, struct row *row, bool *older,
+             bool *contradicts)
 {
-    const struct result said = said_by(p, i);
-    const Hr__Item plain = rereading_without_remarks(&said, &x->r);
-    const enum fate fate =
-        judge_value(p, i, (struct result){said.report, &plain}, x, older, contradicts);
+    const struct result said = said_by(planner, index);
+    const Hr__Item plain = rereading_without_remarks(&said, &row->r);
+    const enum fate fate = judge_value(planner, index, (struct result){said.report, &plain},
+                                       row, older, contradicts);
     const bool differs = strcmp(plain.note, said.item->note) != 0 ||
                          strcmp(plain.specimen_state, said.item->specimen_state) != 0;
     const bool counts = strlen(said.item->note) > strlen(plain.note) ||
-                        identity_same_program(p->report, x->r.report);
+                        identity_same_program(planner->report, row->r.report);
     const bool is_news =
-        differs && counts && planner_compare_versions(p, &said, x) != VERSION_OLDER;
+        differs && counts && planner_compare_versions(planner, &said, row) != VERSION_OLDER;
     return fate == SAME && is_news ? NEWS : fate;
 }
 
-/* Whether the doubt on `x` passes to the message's version, which may take its place even if it
- * only repeats the value.  An undated doubt may be the importer's own, so a repeat ends it. */
+/* Whether the doubt on `row` passes to the message's version, which may take its place even if
+ * it only repeats the value.  An undated doubt may be the importer's own, so a repeat ends it.
+ */
 static bool
-keeps_doubt(const struct planner *p, const struct row *x, bool is_repeated)
+keeps_doubt(const struct planner *planner, const struct row *row, bool is_repeated)
 {
-    const bool may_pass = x->fate == CHANGED || (is_repeated && x->leaf->at->doubted_s != 0);
-    const bool is_awaited = x->r.item->being_corrected && p->in->message->sent_s == 0;
-    return may_pass && x->r.item->doubtful && !is_awaited && !settles_doubts(p, x->leaf);
+    const bool may_pass =
+        row->fate == CHANGED || (is_repeated && row->leaf->at->doubted_s != 0);
+    const bool is_awaited = row->r.item->being_corrected && planner->in->message->sent_s == 0;
+    return may_pass && row->r.item->doubtful && !is_awaited &&
+           !settles_doubts(planner, row->leaf);
 }
 
 /* A copy cannot settle a contest, so it gets the published value's note and is no news. */
 static void
-keep_contest(struct planner *planner, size_t i)
+keep_contest(struct planner *planner, size_t index)
 {
-    const struct row *copied = find_copied(planner, i);
+    const struct row *copied = find_copied(planner, index);
     if (copied != NULL && is_contested(copied->r.item) &&
-        !is_contested(planner->report->items[i])) {
-        planner->report = planner_contested(planner, planner->report, i);
+        !is_contested(planner->report->items[index])) {
+        planner->report = planner_contested(planner, planner->report, index);
     }
 }
 
 void
-planner_decide(struct planner *p, size_t i)
+planner_decide(struct planner *planner, size_t index)
 {
-    keep_contest(p, i);
+    keep_contest(planner, index);
 
     bool older = false, contradicts = false, same = false, changed = false;
-    for (size_t k = 0; k < p->meant; k++) {
-        struct row *x = &p->rows[k];
-        if (x->said_by == i) {
-            x->fate = judge_result(p, i, x, &older, &contradicts);
-            const bool is_repeated = x->fate == SAME || x->fate == NEWS;
+    for (size_t k = 0; k < planner->meant; k++) {
+        struct row *row = &planner->rows[k];
+        if (row->said_by == index) {
+            row->fate = judge_result(planner, index, row, &older, &contradicts);
+            const bool is_repeated = row->fate == SAME || row->fate == NEWS;
             same = same || is_repeated;
-            p->doubted[i] = p->doubted[i] || keeps_doubt(p, x, is_repeated);
+            planner->doubted[index] =
+                planner->doubted[index] || keeps_doubt(planner, row, is_repeated);
         }
     }
 
     /* Only one leaf is corrected to the new version; old versions in other leaves are
      * OVERTAKEN.  If some leaf has a newer value than the message, the leaves with the
      * message's value are OVERTAKEN too. */
-    for (size_t k = 0; k < p->meant; k++) {
-        struct row *x = &p->rows[k];
-        if (x->said_by == i && x->fate == CHANGED) {
-            x->fate = older || same || changed ? OVERTAKEN : CHANGED;
+    for (size_t k = 0; k < planner->meant; k++) {
+        struct row *row = &planner->rows[k];
+        if (row->said_by == index && row->fate == CHANGED) {
+            row->fate = older || same || changed ? OVERTAKEN : CHANGED;
             changed = true;
-        } else if (x->said_by == i && older && (x->fate == SAME || x->fate == NEWS)) {
-            x->fate = OVERTAKEN;
+        } else if (row->said_by == index && older && (row->fate == SAME || row->fate == NEWS)) {
+            row->fate = OVERTAKEN;
         }
     }
 
-    p->out->older = p->out->older || older;
+    planner->out->older = planner->out->older || older;
     if (contradicts && !older && !same && !changed) {
-        p->is_new[i] = true;
-        p->out->contradicts = true;
+        planner->is_new[index] = true;
+        planner->out->contradicts = true;
     }
 }

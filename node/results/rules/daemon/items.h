@@ -6,6 +6,6 @@
 #include "node/core/engine/engine.h"
 
 /* Queue a write if an annex in force defines an item that is not stored yet. */
-void engine_items_look(struct network *n, struct store_txn *txn);
+void engine_items_look(struct network *network, struct store_txn *txn);
 
 #endif

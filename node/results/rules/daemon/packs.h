@@ -6,6 +6,6 @@
 
 /* Use the packs that the charter names and that have arrived, and let gossip request the
  * others.  Returns whether none is missing. */
-bool engine_packs_look(struct network *n);
+bool engine_packs_look(struct network *network);
 
 #endif

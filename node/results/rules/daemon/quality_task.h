@@ -8,6 +8,6 @@
 #include "node/core/engine/core.h"
 
 /* Raise one warning for each combination of causes, so that each member is named once. */
-MUST_USE enum status quality_task_raise(const struct network *n, json_t *status);
+MUST_USE enum status quality_task_raise(const struct network *network, json_t *status);
 
 #endif

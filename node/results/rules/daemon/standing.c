@@ -36,17 +36,17 @@ struct row {
 };
 
 static uint64_t
-row_pack(struct row r)
+row_pack(struct row row)
 {
-    return (uint64_t)r.day << 48 | (uint64_t)r.unmarked_since << 32 |
-           (uint64_t)r.device_day << 16 | r.detector_rows;
+    return (uint64_t)row.day << 48 | (uint64_t)row.unmarked_since << 32 |
+           (uint64_t)row.device_day << 16 | row.detector_rows;
 }
 
 static struct row
-row_unpack(uint64_t n)
+row_unpack(uint64_t packed)
 {
-    return (struct row){(uint16_t)(n >> 48), (uint16_t)(n >> 32), (uint16_t)(n >> 16),
-                        (uint16_t)n};
+    return (struct row){(uint16_t)(packed >> 48), (uint16_t)(packed >> 32),
+                        (uint16_t)(packed >> 16), (uint16_t)packed};
 }
 
 static void
@@ -58,7 +58,7 @@ raise_to(uint16_t *number, int64_t least)
 }
 
 static enum status
-note_item(const struct network *n, struct store_txn *txn, const char *institution,
+note_item(const struct network *network, struct store_txn *txn, const char *institution,
           const struct mark_probe *probe, bool marked)
 {
     char name[NAME_CHARS];
@@ -66,7 +66,8 @@ note_item(const struct network *n, struct store_txn *txn, const char *institutio
     const int64_t now_s = engine_now_ms() / 1000,
                   day = (probe->at_s < now_s ? probe->at_s : now_s) / DAY_S;
     snprintf(name, sizeof name, "%s %s", institution, probe->code);
-    TRY(store_kv_get_u64(txn, SPACE_PERFORMED, text_view(n->name), text_view(name), &stored));
+    TRY(store_kv_get_u64(txn, SPACE_PERFORMED, text_view(network->name), text_view(name),
+                         &stored));
     struct row row = row_unpack(stored);
     if (marked || stored == 0) {
         row.unmarked_since = marked ? 0 : (uint16_t)(now_s / DAY_S);
@@ -74,30 +75,31 @@ note_item(const struct network *n, struct store_txn *txn, const char *institutio
     raise_to(&row.day, day);
     raise_to(&row.device_day, probe->names_device ? day : 0);
     raise_to(&row.detector_rows, probe->detector_rows);
-    return row_pack(row) == stored ? STATUS_OK
-                                   : store_kv_put_u64(txn, SPACE_PERFORMED, text_view(n->name),
-                                                      text_view(name), row_pack(row));
+    return row_pack(row) == stored
+               ? STATUS_OK
+               : store_kv_put_u64(txn, SPACE_PERFORMED, text_view(network->name),
+                                  text_view(name), row_pack(row));
 }
 
 enum status
-standing_note(const struct network *n, struct store_txn *txn, const Hr__Report *report)
+standing_note(const struct network *network, struct store_txn *txn, const Hr__Report *report)
 {
     struct mark_probe probe = mark_probe_of(report, engine_now_ms() / 1000);
     for (size_t i = 0; i < report->n_items; i++) {
         const Hr__Item *item = report->items[i];
         const bool marked = item->n_marks + report->n_marks > 0;
         if (!mark_probe_set_item(&probe, item)) {
-            TRY(outside_task_note(n, txn, report, item));
+            TRY(outside_task_note(network, txn, report, item));
             continue;
         }
-        TRY(note_item(n, txn, report->institution, &probe, marked));
+        TRY(note_item(network, txn, report->institution, &probe, marked));
         const struct hr_item *whole =
-            decision_whole(policy_set_catalog(n->engine->policy), report, item);
+            decision_whole(policy_set_catalog(network->engine->policy), report, item);
         if (whole !=
             NULL) { /* A pack may list only the item that several rows form together. */
             snprintf(probe.code, sizeof probe.code, "%.*s", (int)whole->code.size,
                      whole->code.bytes);
-            TRY(note_item(n, txn, report->institution, &probe, marked));
+            TRY(note_item(network, txn, report->institution, &probe, marked));
         }
     }
     return STATUS_OK;
@@ -137,50 +139,50 @@ keep_current(struct items *items, int64_t now_s)
 }
 
 static enum status
-read_performed(const struct network *n, const struct mark_issuer_state *issuer,
+read_performed(const struct network *network, const struct mark_issuer_state *issuer,
                struct items *items)
 {
     char prefix[NAME_CHARS];
     struct store_txn *txn;
     snprintf(prefix, sizeof prefix, "%s ", issuer->institution);
-    TRY(store_begin_read(n->engine->store, &txn));
-    struct cursor c = cursor_under(txn, SPACE_PERFORMED, n->name, text_view(prefix));
+    TRY(store_begin_read(network->engine->store, &txn));
+    struct cursor cursor = cursor_under(txn, SPACE_PERFORMED, network->name, text_view(prefix));
     bool is_whole = true;
-    while (cursor_next(&c) && (is_whole = c.value.count == sizeof(uint64_t))) {
-        const struct row row = row_unpack(get_be64(c.value.bytes));
+    while (cursor_next(&cursor) && (is_whole = cursor.value.count == sizeof(uint64_t))) {
+        const struct row row = row_unpack(get_be64(cursor.value.bytes));
         const struct performed_item item = {
             .probe = {.at_s = (int64_t)row.day * DAY_S,
                       .detector_rows = row.detector_rows,
                       .names_device = row.device_day == row.day},
             .long_unmarked = row.unmarked_since != 0 &&
                              issuer->now_s / DAY_S > row.unmarked_since + SETTLED_DAYS};
-        items_add(items, view_from(c.name, strlen(prefix)), item);
+        items_add(items, view_from(cursor.name, strlen(prefix)), item);
     }
     store_abort(txn);
     keep_current(items, issuer->now_s);
-    return is_whole ? c.status : STATUS_CORRUPT;
+    return is_whole ? cursor.status : STATUS_CORRUPT;
 }
 
 static struct mark_issuer_state
-issuer_of(const struct network *n, const char *institution)
+issuer_of(const struct network *network, const char *institution)
 {
-    return (struct mark_issuer_state){n->charter, n->engine->policy, institution,
+    return (struct mark_issuer_state){network->charter, network->engine->policy, institution,
                                       engine_now_ms() / 1000};
 }
 
 static enum status
-remind_member(const struct network *n, const char *institution, json_t *list)
+remind_member(const struct network *network, const char *institution, json_t *list)
 {
-    const struct mark_issuer_state issuer = issuer_of(n, institution);
-    const Hr__MemberRow *m = charter_member(n->charter, institution);
-    if (m == NULL || !charter_is_member(m, issuer.now_s)) {
+    const struct mark_issuer_state issuer = issuer_of(network, institution);
+    const Hr__MemberRow *member = charter_member(network->charter, institution);
+    if (member == NULL || !charter_is_member(member, issuer.now_s)) {
         return STATUS_OK;
     }
     struct items items = {0};
-    enum status st = read_performed(n, &issuer, &items);
+    enum status st = read_performed(network, &issuer, &items);
     THEN(st, reminders_of_issuer(&issuer, items.at, items.count, list));
     free(items.at);
-    if (charter_has_role(m, "authority")) {
+    if (charter_has_role(member, "authority")) {
         THEN(st, reminders_of_authority(&issuer, list));
     }
     return st;
@@ -209,19 +211,20 @@ remind_of_backlog(const struct mark_issuer_state *issuer, json_t *backlog, json_
 }
 
 static void
-answer_standing(struct engine *e, const struct call *call, struct call_sink *sink)
+answer_standing(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
     json_auto_t *list = json_array();
     json_t *backlog = json_object_get(call->args, "backlog");
     struct items published = {0};
     enum status st = STATUS_OK;
-    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+    for (const struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
         const struct mark_issuer_state issuer =
-            issuer_of(n, acting_institution(n, acting_member(call)));
-        if (charter_member(n->charter, issuer.institution) != NULL) {
-            THEN(st, read_performed(n, &issuer, &published));
+            issuer_of(network, acting_institution(network, acting_member(call)));
+        if (charter_member(network->charter, issuer.institution) != NULL) {
+            THEN(st, read_performed(network, &issuer, &published));
             THEN(st, backlog != NULL ? remind_of_backlog(&issuer, backlog, list)
-                                     : remind_member(n, issuer.institution, list));
+                                     : remind_member(network, issuer.institution, list));
         }
     }
     free(published.at);
@@ -238,66 +241,67 @@ answer_standing(struct engine *e, const struct call *call, struct call_sink *sin
 /* Raise a warning for a reminder.  Urgent ones are flagged as advice, because scripts rely on
  * the exit code of `todo`. */
 static void
-warn(json_t *status, const json_t *r)
+warn(json_t *status, const json_t *row)
 {
     char about[2 * NAME_CHARS];
-    snprintf(about, sizeof about, "%s/%s/%s/%s", json_text(r, "institution"),
-             json_text(r, "pack"), json_text(r, "what"), json_text(r, "cause"));
-    struct warning w = {WARNING_SOON, "mark", .about = about, .command = "huren help todo",
-                        .advice = true};
-    if (json_says(r, "level", "watch")) {
-        w = (struct warning){WARNING_WATCH, .kind = "reminder"};
-    } else if (text_begins(text_view(json_text(r, "what")), "rounds_")) {
-        w = (struct warning){json_says(r, "level", "now") ? WARNING_NOW : WARNING_SOON,
-                             "rounds", .about = json_text(r, "pack"),
-                             .command = "huren network quality TABLE", .advice = true};
+    snprintf(about, sizeof about, "%s/%s/%s/%s", json_text(row, "institution"),
+             json_text(row, "pack"), json_text(row, "what"), json_text(row, "cause"));
+    struct warning warning = {WARNING_SOON, "mark", .about = about,
+                              .command = "huren help todo", .advice = true};
+    if (json_says(row, "level", "watch")) {
+        warning = (struct warning){WARNING_WATCH, .kind = "reminder"};
+    } else if (text_begins(text_view(json_text(row, "what")), "rounds_")) {
+        warning = (struct warning){json_says(row, "level", "now") ? WARNING_NOW : WARNING_SOON,
+                                   "rounds", .about = json_text(row, "pack"),
+                                   .command = "huren network quality TABLE", .advice = true};
     }
-    warning_raise(status, w, "%s", json_text(r, words_english() ? "en" : "zh"));
+    warning_raise(status, warning, "%s", json_text(row, words_english() ? "en" : "zh"));
 }
 
 static void
-warn_of_former_members(const struct network *n, json_t *status)
+warn_of_former_members(const struct network *network, json_t *status)
 {
-    for (size_t i = 0; i < charter_member_count(n->charter); i++) {
-        const Hr__MemberRow *m = charter_member_at(n->charter, i);
-        if (!listing_outlasts_membership(n->charter, m, engine_now_ms() / 1000)) {
+    for (size_t i = 0; i < charter_member_count(network->charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(network->charter, i);
+        if (!listing_outlasts_membership(network->charter, member, engine_now_ms() / 1000)) {
             continue;
         }
 
         char command[WARNING_COMMAND_CHARS];
-        snprintf(command, sizeof command, "huren network remove %s", m->institution);
-        const struct warning w = {WARNING_SOON, "former_member", .about = m->institution,
-                                  .command = command, .advice = true};
-        warning_raise(status, w,
+        snprintf(command, sizeof command, "huren network remove %s", member->institution);
+        const struct warning warning = {WARNING_SOON, "former_member",
+                                        .about = member->institution, .command = command,
+                                        .advice = true};
+        warning_raise(status, warning,
                       _("%s has left the network, but the rules may still oblige the others to "
                         "recognize its results. End its listing."),
-                      m->name);
+                      member->name);
     }
 }
 
 static void
-on_network_status(struct network *n, json_t *o)
+on_network_status(struct network *network, json_t *status)
 {
     json_t *list = json_array();
     const Hr__MemberRow *clinic;
-    enum status st = remind_member(n, n->engine->institution, list);
-    for (size_t place = 0; (clinic = acting_next_clinic(n, &place)) != NULL;) {
-        if (charter_hosts_at(n->charter, n->engine->institution, clinic->institution,
-                             engine_now_ms() / 1000)) {
-            THEN(st, remind_member(n, clinic->institution, list));
+    enum status st = remind_member(network, network->engine->institution, list);
+    for (size_t place = 0; (clinic = acting_next_clinic(network, &place)) != NULL;) {
+        if (charter_hosts_at(network->charter, network->engine->institution,
+                             clinic->institution, engine_now_ms() / 1000)) {
+            THEN(st, remind_member(network, clinic->institution, list));
         }
     }
-    THEN(st, quality_task_raise(n, o));
+    THEN(st, quality_task_raise(network, status));
     if (st != STATUS_OK) {
-        warning_unreadable(o, _("recognition marks"));
+        warning_unreadable(status, _("recognition marks"));
     }
     JSON_EACH (reminder, list) {
-        warn(o, reminder);
+        warn(status, reminder);
     }
-    if (network_is_authority(n)) {
-        warn_of_former_members(n, o);
+    if (network_is_authority(network)) {
+        warn_of_former_members(network, status);
     }
-    json_object_set_new(o, "reminders", list);
+    json_object_set_new(status, "reminders", list);
 }
 
 static const struct part_call calls[] = {

@@ -11,7 +11,7 @@
 #include "proto/report.h"
 
 /* Note the items of a report that was published with its marks. */
-MUST_USE enum status standing_note(const struct network *n, struct store_txn *txn,
+MUST_USE enum status standing_note(const struct network *network, struct store_txn *txn,
                                    const Hr__Report *report);
 
 #endif

@@ -16,36 +16,37 @@ enum { ERROR_CHARS = 256 };
 /* ---- the rules ---- */
 
 static bool
-is_check(const struct lines *l, const char *names)
+is_check(const struct lines *lines, const char *names)
 {
-    return hr_text_is(l->fields[0], "check") &&
-           text_is_any(rule_view(l->fields[CHECK_NAME]), names);
+    return hr_text_is(lines->fields[0], "check") &&
+           text_is_any(rule_view(lines->fields[CHECK_NAME]), names);
 }
 
 static bool
-is_inherited(const struct lines *l)
+is_inherited(const struct lines *lines)
 {
-    return l->number > 1 &&
-           !text_is_any(rule_view(l->fields[0]),
+    return lines->number > 1 &&
+           !text_is_any(rule_view(lines->fields[0]),
                         "pack|territory|list|condition|row|mark|print|footnote") &&
            !is_check(
-               l, "issuer_territory|receiver_territory|item_listed|full_force|window|marked");
+               lines,
+               "issuer_territory|receiver_territory|item_listed|full_force|window|marked");
 }
 
 static void
-put_field(struct pack_text *out, struct view rest, const struct derivation *d)
+put_field(struct pack_text *out, struct view rest, const struct derivation *derivation)
 {
     struct page field = {0};
     while (rest.count > 0) {
         size_t taken;
         if (text_begins(rest, "{document}")) {
-            page_put(&field, "%s", d->document);
+            page_put(&field, "%s", derivation->document);
             /* Drop the rest of the citation, because the document's clauses are unknown. */
             taken = rest.count;
         } else if ((taken = text_begins_any(rest, "{territory}")) > 0) {
-            page_put(&field, "%s", d->territory);
+            page_put(&field, "%s", derivation->territory);
         } else if ((taken = text_begins_any(rest, "{mark}")) > 0) {
-            page_put(&field, "%s", d->mark);
+            page_put(&field, "%s", derivation->mark);
         } else {
             page_put(&field, "%c", rest.bytes[0]);
             taken = 1;
@@ -57,56 +58,56 @@ put_field(struct pack_text *out, struct view rest, const struct derivation *d)
 }
 
 static void
-put_line(struct pack_text *out, const struct lines *l, const struct derivation *d)
+put_line(struct pack_text *out, const struct lines *lines, const struct derivation *derivation)
 {
-    for (size_t i = 0; i < l->field_count; i++) {
-        put_field(out, rule_view(l->fields[i]), d);
+    for (size_t i = 0; i < lines->field_count; i++) {
+        put_field(out, rule_view(lines->fields[i]), derivation);
     }
     pack_text_end_line(out, 0);
 }
 
 static bool
-next_rule(struct lines *l)
+next_rule(struct lines *lines)
 {
-    return hr_lines_next(l) && !hr_text_is(l->fields[0], "end");
+    return hr_lines_next(lines) && !hr_text_is(lines->fields[0], "end");
 }
 
 static void
-put_rules(const struct policy_set *set, const struct derivation *d,
+put_rules(const struct policy_set *set, const struct derivation *derivation,
           const struct pack_text *template, struct pack_text *out)
 {
-    const struct hr_pack *parent = policy_set_pack(set, d->parent);
+    const struct hr_pack *parent = policy_set_pack(set, derivation->parent);
     char version[16];
     int32_t highest = 0;
     for (size_t i = 0; i < policy_set_count(set); i++) {
         const struct hr_pack *other = policy_set_pack(set, i);
-        if (hr_text_is(hr_pack_id(other), d->id) &&
+        if (hr_text_is(hr_pack_id(other), derivation->id) &&
             hr_decimal(hr_pack_version(other)) > highest) {
             highest = hr_decimal(hr_pack_version(other));
         }
     }
     snprintf(version, sizeof version, "%d", (int)highest + 1);
-    struct lines l;
-    for (hr_lines_begin(&l, template->bytes, template->size); next_rule(&l);) {
-        if (hr_text_is(l.fields[0], "pack")) {
-            l.fields[PACK_ID] = rule_text(d->id);
-            l.fields[PACK_VERSION] = rule_text(version);
-            l.fields[PACK_PARENT] = hr_pack_id(parent);
+    struct lines lines;
+    for (hr_lines_begin(&lines, template->bytes, template->size); next_rule(&lines);) {
+        if (hr_text_is(lines.fields[0], "pack")) {
+            lines.fields[PACK_ID] = rule_text(derivation->id);
+            lines.fields[PACK_VERSION] = rule_text(version);
+            lines.fields[PACK_PARENT] = hr_pack_id(parent);
         }
         /* Leave unlisted items to the parent pack.  A verdict of "may" here would outrank the
          * parent's "barred". */
-        if (parent != NULL && is_check(&l, "item_listed")) {
-            l.fields[CHECK_IF_FALSE] = rule_text("no_rule");
+        if (parent != NULL && is_check(&lines, "item_listed")) {
+            lines.fields[CHECK_IF_FALSE] = rule_text("no_rule");
         }
-        if (parent == NULL || !is_inherited(&l)) {
-            put_line(out, &l, d);
+        if (parent == NULL || !is_inherited(&lines)) {
+            put_line(out, &lines, derivation);
         }
     }
-    const struct hr_text inherited = policy_set_text(set, d->parent);
-    for (hr_lines_begin(&l, inherited.bytes, inherited.size);
-         parent != NULL && next_rule(&l);) {
-        if (is_inherited(&l)) {
-            put_line(out, &l, d);
+    const struct hr_text inherited = policy_set_text(set, derivation->parent);
+    for (hr_lines_begin(&lines, inherited.bytes, inherited.size);
+         parent != NULL && next_rule(&lines);) {
+        if (is_inherited(&lines)) {
+            put_line(out, &lines, derivation);
         }
     }
     pack_text_finish(out);
@@ -118,23 +119,24 @@ put_rules(const struct policy_set *set, const struct derivation *d,
  * list. */
 static void
 move_input(json_t *vector, size_t number, const struct hr_pack *from,
-           const struct derivation *d)
+           const struct derivation *derivation)
 {
     static const char *const parties[] = {"issuer", "receiver"};
     json_t *input = json_object_get(vector, "input");
-    json_set_text(input, "pack", d->id);
+    json_set_text(input, "pack", derivation->id);
     for (size_t i = 0; i < 2; i++) {
         json_t *party = json_object_get(input, parties[i]);
         if (jurisdiction_digits(from, json_text(party, "territory")) > 0) {
             char code[] = "000000";
-            memcpy(code, d->territory, strnlen(d->territory, sizeof code - 1));
+            memcpy(code, derivation->territory,
+                   strnlen(derivation->territory, sizeof code - 1));
             json_set_text(party, "territory", code);
         }
     }
     const json_t *checks = json_object_get(json_object_get(vector, "expect"), "checks");
     if (json_says(checks, "marked", "true")) {
         json_object_set_new(json_object_get(input, "result"), "marks",
-                            json_pack("[s]", d->mark));
+                            json_pack("[s]", derivation->mark));
     }
     if (!hr_pack_reads_annex(from)) {
         static const int limits[] = {365, 90, 30, 7};
@@ -161,15 +163,15 @@ put_vector(struct page *out, json_t *vector, const struct hr_pack *pack,
 }
 
 static enum status
-put_vectors(const struct policy_set *set, const struct derivation *d,
+put_vectors(const struct policy_set *set, const struct derivation *derivation,
             const struct hr_pack *pack, struct page *out)
 {
     /* Without a parent, borrow the test vectors of Hunan's pack, which have item lists and
      * limits.  An older version of a parent has no vectors, so use those of its current
      * version. */
     const struct hr_text id =
-        d->parent == SIZE_MAX ? rule_text("hunan-2025") : hr_pack_parent(pack);
-    size_t from = d->parent;
+        derivation->parent == SIZE_MAX ? rule_text("hunan-2025") : hr_pack_parent(pack);
+    size_t from = derivation->parent;
     for (size_t i = 0; i < policy_set_count(set) && policy_set_vectors(set, from).count == 0;
          i++) {
         from = hr_text_equal(hr_pack_id(policy_set_pack(set, i)), id) ? i : from;
@@ -180,14 +182,14 @@ put_vectors(const struct policy_set *set, const struct derivation *d,
         json_auto_t *vector = NULL;
         TRY(policy_json_parse((const char *)line.bytes, line.count, &vector, error,
                               sizeof error));
-        move_input(vector, number, policy_set_pack(set, from), d);
+        move_input(vector, number, policy_set_pack(set, from), derivation);
         TRY(put_vector(out, vector, pack, policy_set_catalog(set)));
     }
     return STATUS_OK;
 }
 
 enum status
-pack_derive(const struct policy_set *set, const struct derivation *d, uint8_t **file,
+pack_derive(const struct policy_set *set, const struct derivation *derivation, uint8_t **file,
             size_t *file_bytes)
 {
     const struct pack_sources sources = {
@@ -199,13 +201,13 @@ pack_derive(const struct policy_set *set, const struct derivation *d, uint8_t **
     enum status st =
         pack_build(&sources, policy_set_catalog(set), &template, error, sizeof error);
     if (st == STATUS_OK) {
-        put_rules(set, d, &template.text, &built.text);
+        put_rules(set, derivation, &template.text, &built.text);
         const size_t bytes = hr_pack_memory_bytes(built.text.bytes, built.text.size);
         built.memory = xmalloc(bytes);
         built.pack = hr_pack_load(built.text.bytes, built.text.size, built.memory, bytes, NULL);
         st = built.pack == NULL ? STATUS_MALFORMED : STATUS_OK;
     }
-    THEN(st, put_vectors(set, d, built.pack, &vectors));
+    THEN(st, put_vectors(set, derivation, built.pack, &vectors));
     THEN(st, pack_built_file(
                  &built, (struct view){(const uint8_t *)vectors.bytes, vectors.size}, &parts));
     THEN(st, pack_file_encode(&parts, NULL, file, file_bytes));

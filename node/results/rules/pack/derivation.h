@@ -14,7 +14,8 @@ struct derivation {
 
 /* Write the pack's file (file.h), with a version that the set lacks.  The caller frees *file.
  * STATUS_MALFORMED: the parent is not one that a pack can be derived from. */
-MUST_USE enum status pack_derive(const struct policy_set *set, const struct derivation *d,
-                                 uint8_t **file, size_t *file_bytes);
+MUST_USE enum status pack_derive(const struct policy_set *set,
+                                 const struct derivation *derivation, uint8_t **file,
+                                 size_t *file_bytes);
 
 #endif

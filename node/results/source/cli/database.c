@@ -11,13 +11,13 @@ enum { SAMPLE_BYTES = 16 * 1024 * 1024, SURVEY_BYTES = 4 * SAMPLE_BYTES, SURVEY_
 json_t *
 database_drivers(struct cli *cli)
 {
-    struct database d;
+    struct database database;
     json_t *names = json_array();
-    const bool listed = database_open(&d, cli, NULL);
-    for (size_t i = 0; listed && i < d.row.count; i++) {
-        (void)json_array_append_new(names, json_string(wire_text(&d.row, i)));
+    const bool listed = database_open(&database, cli, NULL);
+    for (size_t i = 0; listed && i < database.row.count; i++) {
+        (void)json_array_append_new(names, json_string(wire_text(&database.row, i)));
     }
-    database_close(&d);
+    database_close(&database);
     return names;
 }
 
@@ -72,46 +72,46 @@ database_take_arguments(struct cli *cli, json_t *settings, const char *connectio
 }
 
 static bool
-read_sample(struct database *d, size_t rows, size_t bytes, struct rows *out)
+read_sample(struct database *database, size_t rows, size_t bytes, struct rows *out)
 {
     json_auto_t *scale = json_object();
-    const bool ordered = d->statement.changed != NULL;
+    const bool ordered = database->statement.changed != NULL;
     char pattern[120], limit[24] = "";
-    if (text_has_any(text_view(d->product), "PostgreSQL|MariaDB|MySQL|SQLite")) {
+    if (text_has_any(text_view(database->product), "PostgreSQL|MariaDB|MySQL|SQLite")) {
         snprintf(limit, sizeof limit, " LIMIT %zu", rows);
     }
-    if (ordered && !database_find_scale(d, scale)) {
+    if (ordered && !database_find_scale(database, scale)) {
         return false;
     }
     snprintf(pattern, sizeof pattern, "SELECT * FROM $q%s%s",
              json_has_text(scale, "example") ? " WHERE t.$c IS NOT NULL ORDER BY t.$c DESC"
                                              : "",
              limit);
-    d->samples = limit[0] == '\0' && rows == WIRE_SAMPLE_ROWS;
-    if (!database_query(d, pattern, (struct span){0})) {
+    database->samples = limit[0] == '\0' && rows == WIRE_SAMPLE_ROWS;
+    if (!database_query(database, pattern, (struct span){0})) {
         return false;
     }
-    const enum status st = rows_begin(out, d->headings.texts, d->headings.count);
+    const enum status st = rows_begin(out, database->headings.texts, database->headings.count);
     if (st != STATUS_OK) {
-        return cli_fail(d->cli, "%s", status_text(st));
+        return cli_fail(database->cli, "%s", status_text(st));
     }
-    while (out->count < rows && out->used < bytes && database_next(d) &&
-           database_keep_row(d, out)) {
+    while (out->count < rows && out->used < bytes && database_next(database) &&
+           database_keep_row(database, out)) {
     }
-    return !d->failed;
+    return !database->failed;
 }
 
 bool
 database_sample(struct cli *cli, json_t *settings, struct rows *out)
 {
-    struct database d;
+    struct database database;
     (void)json_object_del(settings, "encoding");
-    const bool good = database_open(&d, cli, settings) &&
-                      read_sample(&d, WIRE_SAMPLE_ROWS, SAMPLE_BYTES, out);
+    const bool good = database_open(&database, cli, settings) &&
+                      read_sample(&database, WIRE_SAMPLE_ROWS, SAMPLE_BYTES, out);
     if (good) {
-        database_decode(&d, out, settings);
+        database_decode(&database, out, settings);
     }
-    database_close(&d);
+    database_close(&database);
     return good;
 }
 
@@ -119,14 +119,15 @@ bool
 database_survey(struct cli *cli, json_t *settings, bool has_files, struct rows *out,
                 bool *complete)
 {
-    struct database d;
+    struct database database;
     const size_t rows = has_files ? WIRE_SAMPLE_ROWS : SURVEY_ROWS;
-    bool good = database_open(&d, cli, settings) && read_sample(&d, rows, SURVEY_BYTES, out);
+    bool good = database_open(&database, cli, settings) &&
+                read_sample(&database, rows, SURVEY_BYTES, out);
     *complete = out->count < rows && out->used < SURVEY_BYTES;
     if (good) {
-        database_decode(&d, out, settings);
+        database_decode(&database, out, settings);
     }
-    database_close(&d);
+    database_close(&database);
     return good;
 }
 

@@ -30,25 +30,25 @@ struct database {
 };
 
 /* Connect, and find the columns of the query.  If `settings` is NULL, read the names of the
- * installed drivers into d->row instead.  Call database_close even after a failure. */
-MUST_USE bool database_open(struct database *d, struct cli *cli, const json_t *settings);
-void database_close(struct database *d);
+ * installed drivers into database->row instead.  Call database_close even after a failure. */
+MUST_USE bool database_open(struct database *database, struct cli *cli, const json_t *settings);
+void database_close(struct database *database);
 
 /* Expand `pattern` with sql_expand and execute it.  Unread rows of the previous query are
  * discarded. */
-MUST_USE bool database_query(struct database *d, const char *pattern, struct span span);
+MUST_USE bool database_query(struct database *database, const char *pattern, struct span span);
 /* Read the next row.  False: the result has ended, or `failed` is set. */
-MUST_USE bool database_next(struct database *d);
+MUST_USE bool database_next(struct database *database);
 /* Convert `rows` to UTF-8 from the "encoding" in `known`.  If `known` has none, take it from
  * the settings or else detect it in the rows, and store it in `known`. */
-void database_decode(const struct database *d, struct rows *rows, json_t *known);
+void database_decode(const struct database *database, struct rows *rows, json_t *known);
 /* Append the current row, undecoded, to `rows`.  A table without headings first gets those of
  * the result set. */
-MUST_USE bool database_keep_row(struct database *d, struct rows *rows);
+MUST_USE bool database_keep_row(struct database *database, struct rows *rows);
 
-/* Set d->statement.scale from the change column's "type" and "example" value in `known`.  If
- * `known` has no example, query the database for both.  While the column has no value, succeed
- * without setting the scale. */
-MUST_USE bool database_find_scale(struct database *d, json_t *known);
+/* Set database->statement.scale from the change column's "type" and "example" value in `known`.
+ * If `known` has no example, query the database for both.  While the column has no value,
+ * succeed without setting the scale. */
+MUST_USE bool database_find_scale(struct database *database, json_t *known);
 
 #endif

@@ -214,8 +214,8 @@ source_delete(struct cli *cli, const char *name)
     if (removals == NULL || profiles_read(cli->home, &all, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    const struct profile *p = profiles_find(&all, text_view(name));
-    const bool is_database = p != NULL && p->kind == PROFILE_DATABASE;
+    const struct profile *profile = profiles_find(&all, text_view(name));
+    const bool is_database = profile != NULL && profile->kind == PROFILE_DATABASE;
     profiles_free(&all);
     const enum status st = profiles_write(cli->home, name, NULL, error);
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {

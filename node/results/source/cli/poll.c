@@ -34,11 +34,11 @@ static struct slot *
 slot_of(struct slot slots[SLOTS], const char *name)
 {
     struct slot *unused = NULL;
-    for (struct slot *s = slots; s < slots + SLOTS; s++) {
-        if (s->child > 0 && strcmp(s->name, name) == 0) {
-            return s;
+    for (struct slot *slot = slots; slot < slots + SLOTS; slot++) {
+        if (slot->child > 0 && strcmp(slot->name, name) == 0) {
+            return slot;
         }
-        unused = s->child <= 0 && !s->wanted ? s : unused;
+        unused = slot->child <= 0 && !slot->wanted ? slot : unused;
     }
     assert(unused != NULL);
     *unused = (struct slot){0};
@@ -72,21 +72,21 @@ load_sources(const char *home, struct slot slots[SLOTS])
  * duration, or doubles after a failure, within PAUSE_MS_MIN and PAUSE_MS_MAX.  It is skipped if
  * the profiles were reloaded meanwhile. */
 static void
-reap(struct cli *cli, struct slot *s, int64_t now_ms)
+reap(struct cli *cli, struct slot *slot, int64_t now_ms)
 {
     int status;
-    if (s->child <= 0 || waitpid(s->child, &status, WNOHANG) != s->child) {
+    if (slot->child <= 0 || waitpid(slot->child, &status, WNOHANG) != slot->child) {
         return;
     }
     const bool failed = !WIFEXITED(status) || WEXITSTATUS(status) == CLI_TROUBLE;
-    if (failed && s->wanted) {
-        run_note_death(cli, s->name);
+    if (failed && slot->wanted) {
+        run_note_death(cli, slot->name);
     }
-    s->child = 0;
-    s->pause_ms = failed ? 2 * s->pause_ms : 20 * (now_ms - s->began_ms);
-    s->pause_ms = s->pause_ms < PAUSE_MS_MIN ? PAUSE_MS_MIN : s->pause_ms;
-    s->pause_ms = s->pause_ms > PAUSE_MS_MAX ? PAUSE_MS_MAX : s->pause_ms;
-    s->next_ms = s->next_ms == 0 ? 0 : now_ms + s->pause_ms;
+    slot->child = 0;
+    slot->pause_ms = failed ? 2 * slot->pause_ms : 20 * (now_ms - slot->began_ms);
+    slot->pause_ms = slot->pause_ms < PAUSE_MS_MIN ? PAUSE_MS_MIN : slot->pause_ms;
+    slot->pause_ms = slot->pause_ms > PAUSE_MS_MAX ? PAUSE_MS_MAX : slot->pause_ms;
+    slot->next_ms = slot->next_ms == 0 ? 0 : now_ms + slot->pause_ms;
 }
 
 int
@@ -104,12 +104,12 @@ source_poll(struct cli *cli, int argc, char **argv)
         const int64_t now_ms = net_time_ms();
         struct slot *due = NULL;
         size_t running = 0;
-        for (struct slot *s = slots; s < slots + SLOTS; s++) {
-            reap(cli, s, now_ms);
-            running += s->child > 0;
-            if (s->wanted && s->child <= 0 &&
-                s->next_ms <= (due == NULL ? now_ms : due->next_ms)) {
-                due = s;
+        for (struct slot *slot = slots; slot < slots + SLOTS; slot++) {
+            reap(cli, slot, now_ms);
+            running += slot->child > 0;
+            if (slot->wanted && slot->child <= 0 &&
+                slot->next_ms <= (due == NULL ? now_ms : due->next_ms)) {
+                due = slot;
             }
         }
         if (due != NULL && running < RUNNING_MAX) {

@@ -11,48 +11,48 @@
 
 /* Write a row, with one line for each of its columns. */
 static void
-put_row(struct page *p, const json_t *row)
+put_row(struct page *page, const json_t *row)
 {
     const json_t *columns = json_object_get(row, "columns");
-    page_put(p, "\v%lld\t%s\t", json_number(row, "number"), json_text(row, "label"));
+    page_put(page, "\v%lld\t%s\t", json_number(row, "number"), json_text(row, "label"));
     JSON_EACH (column, columns) {
-        page_put(p, "%s", column_at > 0 ? "\n\v\t\t" : "");
-        page_put_foreign(p, json_text(column, "heading"));
-        page_put(p, "\t");
+        page_put(page, "%s", column_at > 0 ? "\n\v\t\t" : "");
+        page_put_foreign(page, json_text(column, "heading"));
+        page_put(page, "\t");
         JSON_EACH (example, json_object_get(column, "examples")) {
-            page_put(p, "[");
-            page_put_foreign(p, json_string_value(example));
-            page_put(p, "] ");
+            page_put(page, "[");
+            page_put_foreign(page, json_string_value(example));
+            page_put(page, "] ");
         }
     }
 
     if (json_array_size(columns) == 0) {
-        page_put(p, "%s\t", json_has_text(row, "constant") ? _("(constant)") : _("(none)"));
-        page_put_foreign(p, json_text(row, "constant"));
-        page_put(p, "%s", json_has_text(row, "constant") ? " " : "");
+        page_put(page, "%s\t", json_has_text(row, "constant") ? _("(constant)") : _("(none)"));
+        page_put_foreign(page, json_text(row, "constant"));
+        page_put(page, "%s", json_has_text(row, "constant") ? " " : "");
     }
     JSON_EACH (heading, json_object_get(row, "suggested")) {
-        page_put(p, "%s", heading_at == 0 ? _("suggested, but not read: ") : ", ");
-        page_put_foreign(p, json_string_value(heading));
+        page_put(page, "%s", heading_at == 0 ? _("suggested, but not read: ") : ", ");
+        page_put_foreign(page, json_string_value(heading));
     }
-    page_put(p, "\n");
+    page_put(page, "\n");
 }
 
 void
 prompt_print_meanings(struct cli *cli, const json_t *trial)
 {
-    struct page p = {0};
+    struct page page = {0};
     JSON_EACH (row, json_object_get(trial, "meanings")) {
         if (row_at == 0) {
-            page_put(&p, "%s\n",
+            page_put(&page, "%s\n",
                      _("Check which column holds each meaning. Physicians do not see a meaning "
                        "that has none:"));
         }
-        put_row(&p, row);
+        put_row(&page, row);
     }
 
-    if (p.size > 0) {
-        short_form_print(cli->out, &p);
+    if (page.size > 0) {
+        short_form_print(cli->out, &page);
     }
 }
 
@@ -184,18 +184,18 @@ prompt_agrees(struct cli *cli, const char *question)
 /* Add the columns that `list` names to `headings`.  Commas separate them, unless the rest of
  * the list is one heading. */
 static bool
-read_headings(struct cli *cli, struct profile *p, struct view list, json_t *headings)
+read_headings(struct cli *cli, struct profile *profile, struct view list, json_t *headings)
 {
     while (list.count > 0) {
         const size_t count =
-            profile_column(p, list) != NULL ? list.count : span_before_any(list, ",|，");
-        const struct profile_column *c =
-            source_column(cli, p, text_trim((struct view){list.bytes, count}));
-        if (c == NULL) {
+            profile_column(profile, list) != NULL ? list.count : span_before_any(list, ",|，");
+        const struct profile_column *column =
+            source_column(cli, profile, text_trim((struct view){list.bytes, count}));
+        if (column == NULL) {
             return false;
         }
 
-        json_array_append_new(headings, json_string(c->heading));
+        json_array_append_new(headings, json_string(column->heading));
         list = view_from(list, count);
         list = text_trim(view_from(list, text_begins_any(list, ",|，")));
     }
@@ -205,16 +205,17 @@ read_headings(struct cli *cli, struct profile *p, struct view list, json_t *head
 /* Return the changes (meaning_table_change) that give a row the columns of `list`, or NULL
  * after an error. */
 static json_t *
-read_row(struct cli *cli, struct profile *p, const json_t *row, struct view list)
+read_row(struct cli *cli, struct profile *profile, const json_t *row, struct view list)
 {
     json_auto_t *headings = json_array();
-    const bool is_none = text_is_any(list, "-|none|无") && profile_column(p, list) == NULL;
+    const bool is_none =
+        text_is_any(list, "-|none|无") && profile_column(profile, list) == NULL;
     if (is_none && json_flag(row, "adds") &&
         json_array_size(json_object_get(row, "columns")) > 0) {
         (void)cli_fail(cli, "this row only gains columns; to stop reading one, type HEADING=-");
         return NULL;
     }
-    if (!is_none && !read_headings(cli, p, list, headings)) {
+    if (!is_none && !read_headings(cli, profile, list, headings)) {
         return NULL;
     }
 
@@ -226,34 +227,34 @@ read_row(struct cli *cli, struct profile *p, const json_t *row, struct view list
 /* Apply an answer in the form of --means or --column, or TEXT=routine or TEXT=warning.  A
  * heading may contain a colon too. */
 static bool
-apply_answer(struct cli *cli, struct profile *p, const char *text)
+apply_answer(struct cli *cli, struct profile *profile, const char *text)
 {
     const size_t verdict = text_ends_any(text_view(text), "=routine|=warning");
     if (verdict > 0) {
         char *subject = xstrndup(text, strlen(text) - verdict);
         const bool is_routine = text_ends_any(text_view(text), "=routine") > 0;
         const bool is_accepted =
-            source_answer(cli, p, is_routine ? ANSWER_ROUTINE : ANSWER_WARNING, subject);
+            source_answer(cli, profile, is_routine ? ANSWER_ROUTINE : ANSWER_WARNING, subject);
         free(subject);
         return is_accepted;
     }
 
     const struct view field = {(const uint8_t *)text, strcspn(text, ":")};
-    return source_answer(cli, p, field_find(field) == FIELD_OPEN ? ANSWER_COLUMN : ANSWER_MEANS,
-                         text);
+    return source_answer(cli, profile,
+                         field_find(field) == FIELD_OPEN ? ANSWER_COLUMN : ANSWER_MEANS, text);
 }
 
 /* Return what a reply changes: an object for a row of the table, or the text of another answer.
  * Return NULL after an error. */
 static json_t *
-read_change(struct cli *cli, struct profile *p, const json_t *trial, const char *reply)
+read_change(struct cli *cli, struct profile *profile, const json_t *trial, const char *reply)
 {
     char *rest;
     const long long number = strtoll(reply, &rest, 10);
     const struct view list = text_trim(text_view(rest));
     JSON_EACH (row, json_object_get(trial, "meanings")) {
         if (json_number(row, "number") == number && list.count < strlen(rest)) {
-            return read_row(cli, p, row, list);
+            return read_row(cli, profile, row, list);
         }
     }
 
@@ -261,11 +262,11 @@ read_change(struct cli *cli, struct profile *p, const json_t *trial, const char 
         (void)cli_fail(cli, "type y, n, or the number of a row, a blank and a column");
         return NULL;
     }
-    return apply_answer(cli, p, reply) ? json_string(reply) : NULL;
+    return apply_answer(cli, profile, reply) ? json_string(reply) : NULL;
 }
 
 enum prompt_reply
-prompt_ask(struct cli *cli, struct profile *p, const json_t *trial, json_t *typed)
+prompt_ask(struct cli *cli, struct profile *profile, const json_t *trial, json_t *typed)
 {
     if (json_array_size(typed) == 0 &&
         json_array_size(json_object_get(trial, "meanings")) > 0) {
@@ -289,7 +290,7 @@ prompt_ask(struct cli *cli, struct profile *p, const json_t *trial, json_t *type
             return confirms ? PROMPT_CONFIRMED : PROMPT_DECLINED;
         }
 
-        json_t *change = is_yes(reply) ? NULL : read_change(cli, p, trial, reply);
+        json_t *change = is_yes(reply) ? NULL : read_change(cli, profile, trial, reply);
         json_auto_t *line = json_string_nocheck(reply);
         free(reply);
         if (change != NULL) {
@@ -312,13 +313,13 @@ prompt_print_typed(struct cli *cli, const json_t *typed)
 }
 
 bool
-prompt_replay(struct cli *cli, struct profile *p, const json_t *typed)
+prompt_replay(struct cli *cli, struct profile *profile, const json_t *typed)
 {
     JSON_EACH (answer, typed) {
         const json_t *change = json_object_get(answer, "change");
         if (json_is_object(change)) {
-            meaning_table_apply(p, change);
-        } else if (!apply_answer(cli, p, json_string_value(change))) {
+            meaning_table_apply(profile, change);
+        } else if (!apply_answer(cli, profile, json_string_value(change))) {
             return false;
         }
     }

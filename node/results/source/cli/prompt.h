@@ -21,13 +21,13 @@ enum prompt_reply { PROMPT_DECLINED, PROMPT_CONFIRMED, PROMPT_CHANGED };
 
 /* List what is open, and ask whether to save the profile that `trial` describes.  This needs a
  * terminal.
- * After PROMPT_CHANGED, the array `typed` has one more change, and the caller must replace `p`
- * with a new proposal. */
-enum prompt_reply prompt_ask(struct cli *cli, struct profile *p, const json_t *trial,
+ * After PROMPT_CHANGED, the array `typed` has one more change, and the caller must replace
+ * `profile` with a new proposal. */
+enum prompt_reply prompt_ask(struct cli *cli, struct profile *profile, const json_t *trial,
                              json_t *typed);
 
 /* Apply the changes in `typed` to a new proposal, in their order. */
-MUST_USE bool prompt_replay(struct cli *cli, struct profile *p, const json_t *typed);
+MUST_USE bool prompt_replay(struct cli *cli, struct profile *profile, const json_t *typed);
 /* Print the lines in `typed`, if any, so that the operator can enter them again. */
 void prompt_print_typed(struct cli *cli, const json_t *typed);
 

@@ -72,22 +72,22 @@ source_list(struct cli *cli, int argc, char **argv)
         if (json_has_text(network, "sources_error")) {
             return cli_error(cli, CLI_TROUBLE, "%s", json_text(network, "sources_error"));
         }
-        JSON_EACH (s, json_object_get(network, "sources")) {
+        JSON_EACH (source, json_object_get(network, "sources")) {
             count++;
             if (cli->json) {
-                cli_answer(cli, s);
+                cli_answer(cli, source);
                 continue;
             }
             cli_print(
                 cli,
                 "%s, last %d days: %lld read = %lld published + %lld waiting + %lld refused\n",
-                json_text(s, "name"), SOURCE_DAYS, json_number(s, "read"),
-                json_number(s, "published"), json_number(s, "waiting"),
-                json_number(s, "refused"));
-            show_details(cli, json_text(s, "name"), s);
-            if (json_has_text(s, "encoding")) {
+                json_text(source, "name"), SOURCE_DAYS, json_number(source, "read"),
+                json_number(source, "published"), json_number(source, "waiting"),
+                json_number(source, "refused"));
+            show_details(cli, json_text(source, "name"), source);
+            if (json_has_text(source, "encoding")) {
                 cli_print(cli, "The database's texts are read as %s.\n",
-                          json_text(s, "encoding"));
+                          json_text(source, "encoding"));
             }
         }
     }
@@ -98,57 +98,59 @@ source_list(struct cli *cli, int argc, char **argv)
 }
 
 static int
-show_run(const struct run *r, const json_t *state)
+show_run(const struct run *run, const json_t *state)
 {
-    json_auto_t *described = state_describe(state, false, r->now_s);
+    json_auto_t *described = state_describe(state, false, run->now_s);
     json_auto_t *source = json_printable(described);
     json_t *notices = json_object_get(source, "notices");
-    if (r->cli->json) {
-        json_t *o = json_pack("{s:s,s:O}", "source", r->profile->name, "notices", notices);
-        json_set_number(o, "published", r->published);
-        json_set_number(o, "corrected", r->corrected);
-        json_set_number(o, "withdrawn", r->withdrawn);
-        json_set_number(o, "unchanged", r->unchanged);
-        json_set_number(o, "waiting", r->waiting);
-        json_set_number(o, "refused", r->refused);
-        cli_answer_new(r->cli, o);
+    if (run->cli->json) {
+        json_t *object =
+            json_pack("{s:s,s:O}", "source", run->profile->name, "notices", notices);
+        json_set_number(object, "published", run->published);
+        json_set_number(object, "corrected", run->corrected);
+        json_set_number(object, "withdrawn", run->withdrawn);
+        json_set_number(object, "unchanged", run->unchanged);
+        json_set_number(object, "waiting", run->waiting);
+        json_set_number(object, "refused", run->refused);
+        cli_answer_new(run->cli, object);
     } else {
-        cli_print(r->cli,
+        cli_print(run->cli,
                   "%zu published, %zu corrected, %zu withdrawn, %zu unchanged, %zu waiting, "
                   "%zu refused\n",
-                  r->published, r->corrected, r->withdrawn, r->unchanged, r->waiting,
-                  r->refused);
-        show_details(r->cli, r->profile->name, source);
+                  run->published, run->corrected, run->withdrawn, run->unchanged, run->waiting,
+                  run->refused);
+        show_details(run->cli, run->profile->name, source);
     }
-    const bool left_out = json_number(r->poll, "left_out_at") == r->now_s;
-    return r->refused > 0 || left_out || json_array_size(notices) > 0 ? CLI_NO : CLI_YES;
+    const bool left_out = json_number(run->poll, "left_out_at") == run->now_s;
+    return run->refused > 0 || left_out || json_array_size(notices) > 0 ? CLI_NO : CLI_YES;
 }
 
 /* ---- running ---- */
 
 static int
-read_folder(struct run *r)
+read_folder(struct run *run)
 {
-    const char *folder = json_text(r->profile->settings, "folder");
+    const char *folder = json_text(run->profile->settings, "folder");
     char done[FILE_PATH_CHARS_MAX];
     snprintf(done, sizeof done, "%s/done", folder);
     if ((mkdir(done, 0700) != 0 && errno != EEXIST) || access(folder, R_OK | W_OK) != 0) {
-        r->fails_for_good = errno == ENOENT || errno == EACCES || errno == ENOTDIR;
-        return cli_error(r->cli, CLI_TROUBLE, "the folder %s cannot be read and written: %s",
+        run->fails_for_good = errno == ENOENT || errno == EACCES || errno == ENOTDIR;
+        return cli_error(run->cli, CLI_TROUBLE, "the folder %s cannot be read and written: %s",
                          folder, strerror(errno));
     }
-    const char *argv[] = {"import", "--sender", r->profile->name, "--done", done, folder, NULL};
+    const char *argv[] = {"import", "--sender", run->profile->name, "--done", done,
+                          folder,   NULL};
     /* With this many files that cannot be imported, the folder counts as unreadable. */
     enum { STAYING_MAX = 10 };
-    struct folder_watch *watch = &r->watch;
-    snprintf(watch->marks, sizeof watch->marks, "%s/polling", r->cli->home);
-    const int code = import_watched(r->cli, 6, (char **)(uintptr_t)argv, watch);
-    json_set_number(r->poll, "staying", watch->staying + watch->passed_over);
+    struct folder_watch *watch = &run->watch;
+    snprintf(watch->marks, sizeof watch->marks, "%s/polling", run->cli->home);
+    const int code = import_watched(run->cli, 6, (char **)(uintptr_t)argv, watch);
+    json_set_number(run->poll, "staying", watch->staying + watch->passed_over);
     watch->is_read = watch->is_read && watch->staying < STAYING_MAX;
     /* The last error becomes the source's notice.  End with one that quotes no file name, since
      * that could identify a patient. */
     if (code == CLI_TROUBLE && !watch->is_read) {
-        (void)cli_error(r->cli, code, "some files stay in %s; huren source run says why",
+        (void)cli_error(run->cli, code, "some files stay in %s; huren source run says why",
                         folder);
     }
     return code;
@@ -157,7 +159,7 @@ read_folder(struct run *r)
 /* Store the last line of `errors` as the reason why the source is broken.  A scheduled run also
  * logs it, but only at the start of an outage. */
 static void
-note_failure(struct run *r, const char *source, struct view errors)
+note_failure(struct run *run, const char *source, struct view errors)
 {
     struct view last = text_view(status_text(STATUS_IO));
     char text[700], line[800];
@@ -165,21 +167,21 @@ note_failure(struct run *r, const char *source, struct view errors)
         last = one.count > 0 ? one : last;
     }
     text_show(last, text, sizeof text);
-    json_set_text(r->poll, "error", text);
-    json_set_flag(r->poll, "lasting", r->fails_for_good);
-    if (json_number(r->poll, "broken_since") == 0) {
-        json_set_number(r->poll, "broken_since", r->now_s);
+    json_set_text(run->poll, "error", text);
+    json_set_flag(run->poll, "lasting", run->fails_for_good);
+    if (json_number(run->poll, "broken_since") == 0) {
+        json_set_number(run->poll, "broken_since", run->now_s);
         snprintf(line, sizeof line, "%s: %s", source, text);
-        if (r->scheduled) {
+        if (run->scheduled) {
             output_log(LOG_LEVEL_WARNING, line);
         }
     }
 }
 
 static int
-read_source(struct run *r)
+read_source(struct run *run)
 {
-    struct cli *cli = r->cli, collecting = *cli;
+    struct cli *cli = run->cli, collecting = *cli;
     char *errors = NULL;
     size_t bytes = 0;
     collecting.bare = true;
@@ -187,28 +189,28 @@ read_source(struct run *r)
     if (collecting.err == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
-    r->cli = &collecting;
+    run->cli = &collecting;
     int code;
-    if (r->profile->kind == PROFILE_DATABASE) {
-        if (!r->scheduled) {
+    if (run->profile->kind == PROFILE_DATABASE) {
+        if (!run->scheduled) {
             progress_begin();
         }
-        code = run_database(r) ? CLI_YES : CLI_TROUBLE;
+        code = run_database(run) ? CLI_YES : CLI_TROUBLE;
         progress_end();
     } else {
-        code = read_folder(r);
+        code = read_folder(run);
     }
-    r->cli = cli;
+    run->cli = cli;
     (void)fclose(collecting.err);
     struct view rest = text_view(errors == NULL ? "" : errors), line;
-    if (code == CLI_TROUBLE && !r->watch.is_read) {
-        note_failure(r, r->profile->name, rest);
+    if (code == CLI_TROUBLE && !run->watch.is_read) {
+        note_failure(run, run->profile->name, rest);
     } else {
-        json_set_number(r->poll, "broken_since", 0);
-        json_set_flag(r->poll, "lasting", false);
-        json_set_number(r->poll, "polled", r->now_s);
+        json_set_number(run->poll, "broken_since", 0);
+        json_set_flag(run->poll, "lasting", false);
+        json_set_number(run->poll, "polled", run->now_s);
     }
-    while (!r->scheduled && text_next_line(&rest, &line)) {
+    while (!run->scheduled && text_next_line(&rest, &line)) {
         char text[SOURCE_NOTICE_CHARS];
         text_show(line, text, sizeof text);
         (void)cli_error(cli, code, "%s", text);
@@ -218,59 +220,62 @@ read_source(struct run *r)
 }
 
 /* In a scheduled run, apply a pending request from source_read_now.  Always remove "wish",
- * "wished" and "approved" from r->poll, so that saving it cannot overwrite values that are set
- * during this run. */
+ * "wished" and "approved" from run->poll, so that saving it cannot overwrite values that are
+ * set during this run. */
 static void
-take_wish(struct run *r)
+take_wish(struct run *run)
 {
-    if (r->scheduled && json_number(r->poll, "wished") != json_number(r->poll, "granted")) {
-        r->withdraw = json_says(r->poll, "wish", "withdraw");
-        r->keep = json_says(r->poll, "wish", "keep");
-        json_set_number(r->poll, "granted", json_number(r->poll, "wished"));
-        json_set_number(r->poll, "compare_at", 0);
-        json_set_number(r->poll, "retried", 0);
-        json_set_number(r->poll, "rest_until", 0);
+    if (run->scheduled &&
+        json_number(run->poll, "wished") != json_number(run->poll, "granted")) {
+        run->withdraw = json_says(run->poll, "wish", "withdraw");
+        run->keep = json_says(run->poll, "wish", "keep");
+        json_set_number(run->poll, "granted", json_number(run->poll, "wished"));
+        json_set_number(run->poll, "compare_at", 0);
+        json_set_number(run->poll, "retried", 0);
+        json_set_number(run->poll, "rest_until", 0);
         /* The operator's request restarts the backoff, and permits a login at once. */
-        json_set_number(r->poll, "refused_logins", json_number(r->poll, "refused_logins") > 0);
+        json_set_number(run->poll, "refused_logins",
+                        json_number(run->poll, "refused_logins") > 0);
     }
-    r->approved = (size_t)json_number(r->poll, "approved");
-    (void)json_object_del(r->poll, "approved");
-    (void)json_object_del(r->poll, "wish");
-    (void)json_object_del(r->poll, "wished");
+    run->approved = (size_t)json_number(run->poll, "approved");
+    (void)json_object_del(run->poll, "approved");
+    (void)json_object_del(run->poll, "wish");
+    (void)json_object_del(run->poll, "wished");
 }
 
 static int
-run_locked(struct run *r)
+run_locked(struct run *run)
 {
     json_auto_t *nothing = json_object();
-    json_auto_t *before = run_state(r->cli, r->profile->name, nothing);
+    json_auto_t *before = run_state(run->cli, run->profile->name, nothing);
     if (before == NULL) {
         return CLI_TROUBLE;
     }
-    r->poll = json_object_get(before, "poll");
-    r->networks = json_object_get(before, "networks");
-    r->now_s = time(NULL);
-    take_wish(r);
-    if (r->profile->kind == PROFILE_DATABASE && !run_may_connect(r)) {
+    run->poll = json_object_get(before, "poll");
+    run->networks = json_object_get(before, "networks");
+    run->now_s = time(NULL);
+    take_wish(run);
+    if (run->profile->kind == PROFILE_DATABASE && !run_may_connect(run)) {
         return CLI_YES;
     }
-    int code = read_source(r);
-    json_auto_t *after = run_state(r->cli, r->profile->name, r->poll);
+    int code = read_source(run);
+    json_auto_t *after = run_state(run->cli, run->profile->name, run->poll);
     if (after == NULL) {
         return CLI_TROUBLE;
     }
     /* Retry a skipped file only now that the state is saved, because the file may crash the
      * process again. */
-    if (r->watch.passed_over > 0) {
-        r->watch.retries = true;
-        const int again = read_source(r);
+    if (run->watch.passed_over > 0) {
+        run->watch.retries = true;
+        const int again = read_source(run);
         code = again > code ? again : code;
     }
-    if (r->scheduled && r->watch.is_read) {
+    if (run->scheduled && run->watch.is_read) {
         /* Report success, or the poller would treat one bad file as a failed run. */
         return CLI_YES;
     }
-    return code == CLI_YES && r->profile->kind == PROFILE_DATABASE ? show_run(r, after) : code;
+    return code == CLI_YES && run->profile->kind == PROFILE_DATABASE ? show_run(run, after)
+                                                                     : code;
 }
 
 /* Wait for the source's lock, which keeps an older reading from overwriting a newer one.  The
@@ -306,10 +311,10 @@ do_nothing(void)
 
 /* Make a scheduled run send its calls only to the daemon, and never open the store itself. */
 static void
-direct_calls(const struct run *r)
+direct_calls(const struct run *run)
 {
     static const struct caller_turns only_daemon = {.leave = do_nothing, .enter = do_nothing};
-    if (r->scheduled) {
+    if (run->scheduled) {
         caller_take_turns(&only_daemon);
     }
 }
@@ -318,12 +323,12 @@ void
 run_note_death(struct cli *cli, const char *source)
 {
     json_auto_t *poll = json_object();
-    struct run r = {.cli = cli, .scheduled = true, .poll = poll, .now_s = time(NULL)};
-    direct_calls(&r);
+    struct run run = {.cli = cli, .scheduled = true, .poll = poll, .now_s = time(NULL)};
+    direct_calls(&run);
     json_auto_t *state = run_state(cli, source, poll);
     if (state != NULL && json_number(json_object_get(state, "poll"), "broken_since") == 0) {
         note_failure(
-            &r, source,
+            &run, source,
             text_view(_("the process that reads it died, perhaps for lack of memory")));
         json_decref(run_state(cli, source, poll));
     }
@@ -332,22 +337,22 @@ run_note_death(struct cli *cli, const char *source)
 int
 source_run(struct cli *cli, int argc, char **argv)
 {
-    struct run r = {.cli = cli};
-    const struct cli_option options[] = {{"--all", .flag = &r.all},
-                                         {"--quick", .flag = &r.quick},
-                                         {"--withdraw", .flag = &r.withdraw},
-                                         {"--keep", .flag = &r.keep},
-                                         {"--scheduled", .flag = &r.scheduled},
+    struct run run = {.cli = cli};
+    const struct cli_option options[] = {{"--all", .flag = &run.all},
+                                         {"--quick", .flag = &run.quick},
+                                         {"--withdraw", .flag = &run.withdraw},
+                                         {"--keep", .flag = &run.keep},
+                                         {"--scheduled", .flag = &run.scheduled},
                                          {0}};
     if (!cli_operands(cli, options, &argc, argv, 1, 1,
                       N_("name one source; huren source list shows them"))) {
         return CLI_TROUBLE;
     }
-    if (r.withdraw + r.keep + r.quick > 1 || (r.quick && r.all)) {
+    if (run.withdraw + run.keep + run.quick > 1 || (run.quick && run.all)) {
         return cli_error(cli, CLI_TROUBLE,
                          "--withdraw excludes --keep, and --quick excludes all other options");
     }
-    direct_calls(&r);
+    direct_calls(&run);
     const int lock = lock_source(cli, argv[1]);
     if (lock < 0) {
         return CLI_TROUBLE;
@@ -356,16 +361,16 @@ source_run(struct cli *cli, int argc, char **argv)
     char error[FILE_ERROR_CHARS];
     int code = CLI_TROUBLE;
     const enum status st = profiles_read(cli->home, &all, error);
-    r.profile = profiles_find(&all, text_view(argv[1]));
+    run.profile = profiles_find(&all, text_view(argv[1]));
     if (st != STATUS_OK) {
         (void)cli_error(cli, code, "%s", error);
-    } else if (r.profile == NULL || !source_is_polled(r.profile)) {
+    } else if (run.profile == NULL || !source_is_polled(run.profile)) {
         (void)cli_error(
             cli, code,
             "%s is not a source with a database or a watched folder; see huren source list",
             argv[1]);
     } else {
-        code = run_locked(&r);
+        code = run_locked(&run);
     }
     profiles_free(&all);
     (void)close(lock);

@@ -76,55 +76,56 @@ void run_note_death(struct cli *cli, const char *source);
 
 /* Return whether the run may connect now.  A manual run always may.  A scheduled run observes
  * the pause that limits the database's load, and backs off after refused logins. */
-bool run_may_connect(struct run *r);
-MUST_USE bool run_database(struct run *r);
+bool run_may_connect(struct run *run);
+MUST_USE bool run_database(struct run *run);
 
 /* Check that the query still has the columns that the profile needs, and choose the key columns
  * that group its rows into reports. */
-MUST_USE bool run_find_keys(struct run *r);
+MUST_USE bool run_find_keys(struct run *run);
 /* Read and publish each report that has a row in the span. */
-MUST_USE bool run_read(struct run *r, struct span span);
-MUST_USE bool run_patients(struct run *r);
+MUST_USE bool run_read(struct run *run, struct span span);
+MUST_USE bool run_patients(struct run *run);
 /* Return a position (change column value) at least `seconds` before `position`, or 0 if none is
  * known. */
-int64_t run_before(const struct run *r, int64_t position, int64_t seconds);
+int64_t run_before(const struct run *run, int64_t position, int64_t seconds);
 /* Return the span that a poll reads: all after the stored cursor and, if the cursor moved
  * recently, an overlap before it for late commits. */
-struct span run_newest(const struct run *r);
+struct span run_newest(const struct run *run);
 
 /* Read from `read_from` to the end of `span`, and find the span's reports that the database no
  * longer has.  Withdraw them, keep them, or ask the operator. */
-MUST_USE bool run_compare(struct run *r, struct span span, int64_t read_from);
+MUST_USE bool run_compare(struct run *run, struct span span, int64_t read_from);
 /* Like run_read, but leave the counts of unchanged, waiting and refused reports as they are. */
-MUST_USE bool run_read_again(struct run *r, struct span span);
+MUST_USE bool run_read_again(struct run *run, struct span span);
 /* Lower span->to, if necessary, so that the span holds about 10,000 known reports at most. */
-MUST_USE bool run_slice(struct run *r, struct span *span);
+MUST_USE bool run_slice(struct run *run, struct span *span);
 
 /* Publish rows, which are sorted by their keys and hold only whole reports.
  * With `oversized`, refuse the report of each row as too large. */
-MUST_USE bool run_batch(struct run *r, const struct rows *rows, bool oversized);
+MUST_USE bool run_batch(struct run *run, const struct rows *rows, bool oversized);
 
-/* Direct the following run_call calls to the network at `index` in r->networks. */
-void run_enter_network(struct run *r, size_t index);
+/* Direct the following run_call calls to the network at `index` in run->networks. */
+void run_enter_network(struct run *run, size_t index);
 /* A copy of the blob with which the daemon answered run_call.  The caller frees `bytes`. */
 struct run_answer {
     void *bytes;
     size_t count;
 };
 /* Call the daemon about this source.  `answer` may be NULL if no blob is expected. */
-MUST_USE bool run_call(struct run *r, const char *command, const struct view *blobs,
+MUST_USE bool run_call(struct run *run, const char *command, const struct view *blobs,
                        size_t count, struct run_answer *answer);
 /* Merge `poll` into the stored state.  Returns the whole state, or NULL. */
 MUST_USE json_t *run_state(struct cli *cli, const char *source, json_t *poll);
 /* Return whether `st` is STATUS_OK, and print it as an error if not. */
-MUST_USE bool run_check(struct run *r, enum status st);
+MUST_USE bool run_check(struct run *run, enum status st);
 
-/* Set r->lost_files if the node has lost attachments and this source delivers attachments.
+/* Set run->lost_files if the node has lost attachments and this source delivers attachments.
  * After a new loss, reset the cursor so that all rows are read again; a scheduled run does so
  * only once the loss is two minutes old. */
-void run_find_lost_files(struct run *r);
+void run_find_lost_files(struct run *run);
 struct imported;
-/* Send the daemon each attachment of the report `n` that is listed in r->lost_files. */
-MUST_USE bool run_repair_files(struct run *r, const struct imported *n);
+/* Send the daemon each attachment of the report `imported` that is listed in run->lost_files.
+ */
+MUST_USE bool run_repair_files(struct run *run, const struct imported *imported);
 
 #endif

@@ -5,9 +5,9 @@
 #include "proto/memory.h"
 
 bool
-run_check(struct run *r, enum status st)
+run_check(struct run *run, enum status st)
 {
-    return st == STATUS_OK || cli_fail(r->cli, "%s", status_text(st));
+    return st == STATUS_OK || cli_fail(run->cli, "%s", status_text(st));
 }
 
 static void
@@ -20,26 +20,27 @@ keep_blob(void *ctx, const char *name, struct view blob)
 }
 
 void
-run_enter_network(struct run *r, size_t index)
+run_enter_network(struct run *run, size_t index)
 {
-    r->network = json_text(json_array_get(r->networks, index), "name");
+    run->network = json_text(json_array_get(run->networks, index), "name");
 }
 
 bool
-run_call(struct run *r, const char *command, const struct view *blobs, size_t count,
+run_call(struct run *run, const char *command, const struct view *blobs, size_t count,
          struct run_answer *answer)
 {
     json_auto_t *args =
-        json_pack("{s:s,s:b,s:b,s:I}", "source", r->profile->name, "retry", r->retry, "keep",
-                  r->keep, "hold_below", (json_int_t)r->hold_below);
-    json_set_text(args, "network", r->network);
-    json_set_number(args, "aged_until_day", r->aged_until_day);
-    (void)json_set_flag(args, "profile_changed", json_flag(r->poll, "profile_changed"));
+        json_pack("{s:s,s:b,s:b,s:I}", "source", run->profile->name, "retry", run->retry,
+                  "keep", run->keep, "hold_below", (json_int_t)run->hold_below);
+    json_set_text(args, "network", run->network);
+    json_set_number(args, "aged_until_day", run->aged_until_day);
+    (void)json_set_flag(args, "profile_changed", json_flag(run->poll, "profile_changed"));
     const struct call call = {
         .command = command, .args = args, .blobs = blobs, .blob_count = count};
     struct call_sink sink = {.ctx = answer, .blob = answer == NULL ? NULL : keep_blob};
-    return call_run_sink(r->cli, &call, &sink) == CLI_YES &&
-           run_check(r, answer == NULL || answer->bytes != NULL ? STATUS_OK : STATUS_NO_MEMORY);
+    return call_run_sink(run->cli, &call, &sink) == CLI_YES &&
+           run_check(run,
+                     answer == NULL || answer->bytes != NULL ? STATUS_OK : STATUS_NO_MEMORY);
 }
 
 json_t *

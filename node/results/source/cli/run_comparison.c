@@ -41,71 +41,73 @@ is_within(struct span span, const struct recent *report)
 }
 
 static bool
-was_seen(const struct run *r, uint64_t hash)
+was_seen(const struct run *run, uint64_t hash)
 {
-    return r->seen_count > 0 &&
-           bsearch(&hash, r->seen, r->seen_count, sizeof hash, list_order_u64) != NULL;
+    return run->seen_count > 0 &&
+           bsearch(&hash, run->seen, run->seen_count, sizeof hash, list_order_u64) != NULL;
 }
 
 static bool
-is_missing(const struct run *r, const struct comparison *c, const struct recent *report)
+is_missing(const struct run *run, const struct comparison *comparison,
+           const struct recent *report)
 {
-    return is_within(c->span, report) &&
-           !was_seen(r, get_be64(report->place + SIGHTING_PLACE_BYTES - 8)) &&
-           !(report->published && was_seen(r, report->group));
+    return is_within(comparison->span, report) &&
+           !was_seen(run, get_be64(report->place + SIGHTING_PLACE_BYTES - 8)) &&
+           !(report->published && was_seen(run, report->group));
 }
 
 static bool
-lost_rows(const struct run *r, const struct recent *report)
+lost_rows(const struct run *run, const struct recent *report)
 {
-    return was_seen(r, ~get_be64(report->place + SIGHTING_PLACE_BYTES - 8));
+    return was_seen(run, ~get_be64(report->place + SIGHTING_PLACE_BYTES - 8));
 }
 
 /* Return whether this run found a report of a later day with the same number and patient. */
 static bool
-is_replaced(const struct run *r, const struct recent *report)
+is_replaced(const struct run *run, const struct recent *report)
 {
     const uint64_t hash = get_be64(report->place + SIGHTING_PLACE_BYTES - 8);
-    return json_object_getn(r->replaced, (const char *)&hash, sizeof hash) != NULL;
+    return json_object_getn(run->replaced, (const char *)&hash, sizeof hash) != NULL;
 }
 
-/* Fill c->at with the register's reports in `span`, page by page, stopping once it has at least
- * `most`.  Also sort r->seen for was_seen. */
+/* Fill comparison->at with the register's reports in `span`, page by page, stopping once it has
+ * at least `most`.  Also sort run->seen for was_seen. */
 static bool
-list_reports(struct run *r, struct span span, size_t most, struct comparison *c)
+list_reports(struct run *run, struct span span, size_t most, struct comparison *comparison)
 {
     uint8_t place[SIGHTING_PLACE_BYTES] = {0};
     struct run_answer page = {0};
     bool good = true, within = true;
-    c->count = 0;
-    run_enter_network(r, c->network);
+    comparison->count = 0;
+    run_enter_network(run, comparison->network);
     put_be64(place, (uint64_t)span.from);
-    list_sort(r->seen, r->seen_count, sizeof *r->seen, list_order_u64);
+    list_sort(run->seen, run->seen_count, sizeof *run->seen, list_order_u64);
     do {
-        good = run_call(r, "source-recent", &(struct view){place, sizeof place}, 1, &page);
+        good = run_call(run, "source-recent", &(struct view){place, sizeof place}, 1, &page);
         const struct recent *list = page.bytes;
         const size_t count = page.count / sizeof *list;
-        list_grow(&c->at, &c->room, c->count + count + 1, sizeof *list);
+        list_grow(&comparison->at, &comparison->room, comparison->count + count + 1,
+                  sizeof *list);
         for (size_t i = 0; good && within && i < count; i++) {
             memcpy(place, list[i].place, sizeof place);
             within = is_within(span, &list[i]);
-            c->at[c->count] = list[i];
-            c->count += within;
+            comparison->at[comparison->count] = list[i];
+            comparison->count += within;
         }
-    } while (good && within && page.count > 0 && c->count < most);
+    } while (good && within && page.count > 0 && comparison->count < most);
     free(page.bytes);
     return good;
 }
 
 bool
-run_slice(struct run *r, struct span *span)
+run_slice(struct run *run, struct span *span)
 {
-    struct comparison c = {0};
-    const bool good = list_reports(r, *span, SLICE_REPORTS + 1, &c);
-    if (good && c.count > SLICE_REPORTS) {
-        span->to = position_of(&c.at[SLICE_REPORTS]) + 1;
+    struct comparison comparison = {0};
+    const bool good = list_reports(run, *span, SLICE_REPORTS + 1, &comparison);
+    if (good && comparison.count > SLICE_REPORTS) {
+        span->to = position_of(&comparison.at[SLICE_REPORTS]) + 1;
     }
-    free(c.at);
+    free(comparison.at);
     return good;
 }
 
@@ -115,37 +117,38 @@ run_slice(struct run *r, struct span *span)
  * are gone from the view.  A view may drop old rows by collection time or by change time, so
  * the earlier day is used. */
 static struct dated_report
-dated(const struct run *r, const struct comparison *c, const struct recent *report)
+dated(const struct run *run, const struct comparison *comparison, const struct recent *report)
 {
     const int64_t changed_day = report->first / DAY_S;
-    const bool changed_first = r->database.statement.scale.kind != SCALE_COUNTER &&
+    const bool changed_first = run->database.statement.scale.kind != SCALE_COUNTER &&
                                report->first != 0 && changed_day < report->day;
-    return (struct dated_report){changed_first ? changed_day : report->day, report->first,
-                                 report->published &&
-                                     (is_missing(r, c, report) || lost_rows(r, report))};
+    return (struct dated_report){
+        changed_first ? changed_day : report->day, report->first,
+        report->published && (is_missing(run, comparison, report) || lost_rows(run, report))};
 }
 
 static bool
-has_aged(const struct run *r, const struct comparison *c, const struct recent *report)
+has_aged(const struct run *run, const struct comparison *comparison,
+         const struct recent *report)
 {
-    const struct dated_report one = dated(r, c, report);
-    return one.gone && dated_order(&one, &c->edge) <= 0;
+    const struct dated_report one = dated(run, comparison, report);
+    return one.gone && dated_order(&one, &comparison->edge) <= 0;
 }
 
 static int64_t
-days_ago(const struct run *r, int64_t days)
+days_ago(const struct run *run, int64_t days)
 {
-    return r->local_s / DAY_S - days;
+    return run->local_s / DAY_S - days;
 }
 
 /* Return the lowest position of the reports that are gone from the view, and set *day to their
  * earliest day.  Both are INT64_MAX if none is gone. */
 static int64_t
-first_gone(const struct run *r, const struct comparison *c, int64_t *day)
+first_gone(const struct run *run, const struct comparison *comparison, int64_t *day)
 {
     int64_t first = *day = INT64_MAX;
-    for (size_t i = 0; i < c->count; i++) {
-        const struct dated_report one = dated(r, c, &c->at[i]);
+    for (size_t i = 0; i < comparison->count; i++) {
+        const struct dated_report one = dated(run, comparison, &comparison->at[i]);
         if (one.gone) {
             first = one.position < first ? one.position : first;
             *day = one.day < *day ? one.day : *day;
@@ -155,34 +158,36 @@ first_gone(const struct run *r, const struct comparison *c, int64_t *day)
 }
 
 bool
-run_read_again(struct run *r, struct span span)
+run_read_again(struct run *run, struct span span)
 {
-    const size_t unchanged = r->unchanged, waiting = r->waiting, refused = r->refused;
-    const bool good = run_read(r, span);
-    r->unchanged = unchanged;
-    r->waiting = waiting;
-    r->refused = refused;
+    const size_t unchanged = run->unchanged, waiting = run->waiting, refused = run->refused;
+    const bool good = run_read(run, span);
+    run->unchanged = unchanged;
+    run->waiting = waiting;
+    run->refused = refused;
     return good;
 }
 
 /* Extend the comparison back to a week before the oldest report that is gone.  That week shows
  * whether the report aged out of the view. */
 static bool
-widen(struct run *r, struct comparison *c)
+widen(struct run *run, struct comparison *comparison)
 {
-    while (list_reports(r, (struct span){0}, SIZE_MAX, c)) {
+    while (list_reports(run, (struct span){0}, SIZE_MAX, comparison)) {
         int64_t day;
         size_t i = 0;
-        (void)first_gone(r, c, &day);
-        while (i < c->count && dated(r, c, &c->at[i]).day < day - SOURCE_DAYS) {
+        (void)first_gone(run, comparison, &day);
+        while (i < comparison->count &&
+               dated(run, comparison, &comparison->at[i]).day < day - SOURCE_DAYS) {
             i++;
         }
-        if (i == c->count || position_of(&c->at[i]) >= c->span.from) {
+        if (i == comparison->count ||
+            position_of(&comparison->at[i]) >= comparison->span.from) {
             return true;
         }
-        const struct span earlier = {position_of(&c->at[i]), c->span.from};
-        c->span.from = earlier.from;
-        if (!run_read_again(r, earlier)) {
+        const struct span earlier = {position_of(&comparison->at[i]), comparison->span.from};
+        comparison->span.from = earlier.from;
+        if (!run_read_again(run, earlier)) {
             break;
         }
     }
@@ -192,73 +197,73 @@ widen(struct run *r, struct comparison *c)
 /* Return whether the missing reports up to `edge` can be taken to have aged out of the view,
  * without asking the operator.  The more recent `edge` is, the more evidence is needed. */
 static bool
-is_credible(const struct run *r, const struct dated_report *oldest,
+is_credible(const struct run *run, const struct dated_report *oldest,
             const struct dated_report *edge)
 {
-    if (json_flag(r->poll, "short_view") || edge->day <= days_ago(r, VIEW_DAYS_USUAL)) {
+    if (json_flag(run->poll, "short_view") || edge->day <= days_ago(run, VIEW_DAYS_USUAL)) {
         return true;
     }
-    int64_t lead = json_number(r->poll, "aged");
+    int64_t lead = json_number(run->poll, "aged");
     for (const struct dated_report *one = oldest; one <= edge; one++) {
         lead += one->gone ? 1 : -1;
     }
-    return lead > 0 && edge->day <= days_ago(r, VIEW_DAYS_SHORT);
+    return lead > 0 && edge->day <= days_ago(run, VIEW_DAYS_SHORT);
 }
 
 static void
-find_edge(struct run *r, struct comparison *c)
+find_edge(struct run *run, struct comparison *comparison)
 {
-    struct dated_report *all = xcalloc(c->count + 1, sizeof *all);
+    struct dated_report *all = xcalloc(comparison->count + 1, sizeof *all);
     /* The view may drop old rows if reports aged out before, or one is gone without a
      * replacement. */
-    bool may_roll = json_number(r->poll, "aged") > 0;
+    bool may_roll = json_number(run->poll, "aged") > 0;
     size_t count = 0;
-    for (size_t i = 0; i < c->count; i++) {
-        all[count] = dated(r, c, &c->at[i]);
-        may_roll = may_roll || (all[count].gone && !is_replaced(r, &c->at[i]));
-        count += c->at[i].published;
+    for (size_t i = 0; i < comparison->count; i++) {
+        all[count] = dated(run, comparison, &comparison->at[i]);
+        may_roll = may_roll || (all[count].gone && !is_replaced(run, &comparison->at[i]));
+        count += comparison->at[i].published;
     }
-    const size_t aged = (size_t)json_number(r->poll, "aged");
+    const size_t aged = (size_t)json_number(run->poll, "aged");
     const struct dated_report *edge =
-        may_roll ? view_edge(all, count, aged, days_ago(r, VIEW_DAYS_MIN)) : NULL;
-    if (edge != NULL && is_credible(r, all, edge)) {
-        c->edge = *edge;
+        may_roll ? view_edge(all, count, aged, days_ago(run, VIEW_DAYS_MIN)) : NULL;
+    if (edge != NULL && is_credible(run, all, edge)) {
+        comparison->edge = *edge;
     } else if (edge != NULL) {
         int64_t day;
-        const int64_t recent = run_before(r, r->cursor, (int64_t)VIEW_DAYS_MIN * DAY_S);
-        c->short_view = first_gone(r, c, &day) <= recent || recent == 0 ||
-                        day <= days_ago(r, VIEW_DAYS_SHORT);
+        const int64_t recent = run_before(run, run->cursor, (int64_t)VIEW_DAYS_MIN * DAY_S);
+        comparison->short_view = first_gone(run, comparison, &day) <= recent || recent == 0 ||
+                                 day <= days_ago(run, VIEW_DAYS_SHORT);
     }
     free(all);
 }
 
 static bool
-find_missing(struct run *r, struct comparison *c)
+find_missing(struct run *run, struct comparison *comparison)
 {
     int64_t day;
     /* A held-back report keeps its old position in the register, which may lie outside the
      * span.  So list all reports if any was held back. */
-    const struct span listed = r->held > 0 ? (struct span){0} : c->span;
-    if (!list_reports(r, listed, SIZE_MAX, c)) {
+    const struct span listed = run->held > 0 ? (struct span){0} : comparison->span;
+    if (!list_reports(run, listed, SIZE_MAX, comparison)) {
         return false;
     }
-    const int64_t first = first_gone(r, c, &day);
+    const int64_t first = first_gone(run, comparison, &day);
     if (first == INT64_MAX) {
         return true;
     }
-    const bool may_have_aged = day <= days_ago(r, VIEW_DAYS_MIN);
-    if (may_have_aged && !widen(r, c)) {
+    const bool may_have_aged = day <= days_ago(run, VIEW_DAYS_MIN);
+    if (may_have_aged && !widen(run, comparison)) {
         return false;
     }
     /* Read again before treating a report as gone.  It may have been rewritten during the first
      * read, or have lost only its recent rows. */
-    const int64_t from = first_gone(r, c, &day);
+    const int64_t from = first_gone(run, comparison, &day);
     const bool good =
-        (from == INT64_MAX || run_read_again(r, (struct span){from, c->span.to})) &&
-        (c->span.to == 0 || run_read_again(r, run_newest(r))) &&
-        list_reports(r, may_have_aged ? (struct span){0} : listed, SIZE_MAX, c);
+        (from == INT64_MAX || run_read_again(run, (struct span){from, comparison->span.to})) &&
+        (comparison->span.to == 0 || run_read_again(run, run_newest(run))) &&
+        list_reports(run, may_have_aged ? (struct span){0} : listed, SIZE_MAX, comparison);
     if (good && may_have_aged) {
-        find_edge(r, c);
+        find_edge(run, comparison);
     }
     return good;
 }
@@ -268,142 +273,146 @@ find_missing(struct run *r, struct comparison *c)
 /* Return whether a missing report counts as corrected, so that the operator need not be asked:
  * it has a successor, and the view is not suspected of being short. */
 static bool
-is_corrected(const struct run *r, const struct comparison *c, const struct recent *report)
+is_corrected(const struct run *run, const struct comparison *comparison,
+             const struct recent *report)
 {
-    return is_replaced(r, report) && !c->short_view;
+    return is_replaced(run, report) && !comparison->short_view;
 }
 
 static bool
-release_held(struct run *r, const struct comparison *c, size_t held)
+release_held(struct run *run, const struct comparison *comparison, size_t held)
 {
-    r->hold_below = 0;
-    r->aged_until_day = c->edge.day;
-    r->unchanged -= held <= r->unchanged && !r->keep ? held : 0;
+    run->hold_below = 0;
+    run->aged_until_day = comparison->edge.day;
+    run->unchanged -= held <= run->unchanged && !run->keep ? held : 0;
     const bool good =
-        r->held == 0 ||
-        run_read_again(r, (struct span){json_number(r->poll, "held_from"), c->span.to});
-    json_set_flag(r->poll, "holds", !good);
+        run->held == 0 || run_read_again(run, (struct span){json_number(run->poll, "held_from"),
+                                                            comparison->span.to});
+    json_set_flag(run->poll, "holds", !good);
     return good;
 }
 
 /* Report missing reports to "source-vanish".  With `deleted`, send those that did not age out
  * and await no decision.  Otherwise send those that aged out, which stay published. */
 static bool
-send_missing(struct run *r, const struct comparison *c, bool deleted)
+send_missing(struct run *run, const struct comparison *comparison, bool deleted)
 {
     struct view keys[RUN_CALL_BLOBS];
-    const bool answer = r->keep;
+    const bool answer = run->keep;
     bool good = true;
-    r->keep = answer || !deleted;
-    run_enter_network(r, c->network);
-    for (size_t i = 0, used = 0; good && i < c->count; i++) {
-        const struct recent *report = &c->at[i];
-        const bool undecided =
-            deleted && c->asks && report->published && !is_corrected(r, c, report);
-        if (is_missing(r, c, report) && deleted != has_aged(r, c, report) && !undecided) {
+    run->keep = answer || !deleted;
+    run_enter_network(run, comparison->network);
+    for (size_t i = 0, used = 0; good && i < comparison->count; i++) {
+        const struct recent *report = &comparison->at[i];
+        const bool undecided = deleted && comparison->asks && report->published &&
+                               !is_corrected(run, comparison, report);
+        if (is_missing(run, comparison, report) &&
+            deleted != has_aged(run, comparison, report) && !undecided) {
             keys[used++] = (struct view){report->place + 8, SIGHTING_KEY_BYTES};
         }
-        if (used == RUN_CALL_BLOBS || (used > 0 && i + 1 == c->count)) {
-            good = run_call(r, "source-vanish", keys, used, NULL);
+        if (used == RUN_CALL_BLOBS || (used > 0 && i + 1 == comparison->count)) {
+            good = run_call(run, "source-vanish", keys, used, NULL);
             used = 0;
         }
     }
-    r->keep = answer;
+    run->keep = answer;
     return good;
 }
 
 /* Return the comparison of the network in which the most reports are gone.  It decides for all
  * networks, so the operator is asked only once. */
 static struct comparison *
-choose_judge(const struct run *r, struct comparison *all)
+choose_judge(const struct run *run, struct comparison *all)
 {
     struct comparison *judge = all;
     size_t most = 0;
-    for (struct comparison *c = all; c < all + json_array_size(r->networks); c++) {
+    for (struct comparison *comparison = all; comparison < all + json_array_size(run->networks);
+         comparison++) {
         size_t gone = 0;
-        for (size_t i = 0; i < c->count; i++) {
-            gone += dated(r, c, &c->at[i]).gone;
+        for (size_t i = 0; i < comparison->count; i++) {
+            gone += dated(run, comparison, &comparison->at[i]).gone;
         }
         if (gone > most) {
             most = gone;
-            judge = c;
+            judge = comparison;
         }
     }
     return judge;
 }
 
 static bool
-settle_missing(struct run *r, struct comparison *all)
+settle_missing(struct run *run, struct comparison *all)
 {
-    struct comparison *c = choose_judge(r, all);
+    struct comparison *comparison = choose_judge(run, all);
     size_t compared = 0, aged = 0, deleted = 0, held = 0;
-    int64_t oldest = r->cursor;
-    for (size_t i = 0; i < c->count; i++) {
-        const struct recent *report = &c->at[i];
-        compared += report->published && is_within(c->span, report);
-        if (has_aged(r, c, report)) {
+    int64_t oldest = run->cursor;
+    for (size_t i = 0; i < comparison->count; i++) {
+        const struct recent *report = &comparison->at[i];
+        compared += report->published && is_within(comparison->span, report);
+        if (has_aged(run, comparison, report)) {
             aged++;
-        } else if (lost_rows(r, report)) {
+        } else if (lost_rows(run, report)) {
             held++;
-        } else if (report->published && is_missing(r, c, report) &&
-                   !is_corrected(r, c, report)) {
+        } else if (report->published && is_missing(run, comparison, report) &&
+                   !is_corrected(run, comparison, report)) {
             oldest = deleted++ == 0 ? position_of(report) : oldest;
         }
     }
     /* In a scheduled run, the operator's answer is void if more reports are affected now than
      * the question stated. */
-    const size_t asked = (size_t)json_number(r->poll, "vanished"), affected = deleted + held;
-    const bool answered = (r->withdraw || r->keep) && (affected <= asked || !r->scheduled);
+    const size_t asked = (size_t)json_number(run->poll, "vanished"), affected = deleted + held;
+    const bool answered =
+        (run->withdraw || run->keep) && (affected <= asked || !run->scheduled);
     const bool is_approved =
-        json_flag(r->poll, "profile_changed") && affected > 0 && affected <= r->approved;
-    c->asks =
-        !answered && !is_approved && (sighting_are_many(affected, compared) || c->short_view);
-    r->keep = r->keep && answered;
-    for (struct comparison *one = all; one < all + json_array_size(r->networks); one++) {
-        one->edge = c->edge;
-        one->short_view = c->short_view;
-        one->asks = c->asks;
-        if (!send_missing(r, one, false) || !send_missing(r, one, true)) {
+        json_flag(run->poll, "profile_changed") && affected > 0 && affected <= run->approved;
+    comparison->asks = !answered && !is_approved &&
+                       (sighting_are_many(affected, compared) || comparison->short_view);
+    run->keep = run->keep && answered;
+    for (struct comparison *one = all; one < all + json_array_size(run->networks); one++) {
+        one->edge = comparison->edge;
+        one->short_view = comparison->short_view;
+        one->asks = comparison->asks;
+        if (!send_missing(run, one, false) || !send_missing(run, one, true)) {
             return false;
         }
     }
-    if (!c->asks && !release_held(r, c, held)) {
+    if (!comparison->asks && !release_held(run, comparison, held)) {
         return false;
     }
-    if (r->keep && c->short_view) {
-        json_set_flag(r->poll, "short_view", true);
+    if (run->keep && comparison->short_view) {
+        json_set_flag(run->poll, "short_view", true);
     }
-    r->withdrawn += c->asks || r->keep ? 0 : deleted;
-    json_set_number(r->poll, "aged",
-                    (size_t)json_number(r->poll, "aged") + aged + (r->keep ? deleted : 0));
-    json_set_number(r->poll, "vanished", c->asks ? affected : 0);
-    json_set_number(r->poll, "vanished_from", oldest);
-    if (!c->asks || asked == 0) {
-        json_set_number(r->poll, "vanished_since", c->asks ? r->now_s : 0);
-        json_set_number(r->poll, "asked_at_cursor", r->cursor);
+    run->withdrawn += comparison->asks || run->keep ? 0 : deleted;
+    json_set_number(run->poll, "aged",
+                    (size_t)json_number(run->poll, "aged") + aged + (run->keep ? deleted : 0));
+    json_set_number(run->poll, "vanished", comparison->asks ? affected : 0);
+    json_set_number(run->poll, "vanished_from", oldest);
+    if (!comparison->asks || asked == 0) {
+        json_set_number(run->poll, "vanished_since", comparison->asks ? run->now_s : 0);
+        json_set_number(run->poll, "asked_at_cursor", run->cursor);
     }
     return true;
 }
 
 bool
-run_compare(struct run *r, struct span span, int64_t read_from)
+run_compare(struct run *run, struct span span, int64_t read_from)
 {
     struct comparison all[CONFIG_NETWORKS_MAX] = {0};
-    const size_t networks = json_array_size(r->networks);
+    const size_t networks = json_array_size(run->networks);
     assert(networks <= CONFIG_NETWORKS_MAX);
-    r->held = r->seen_count = 0;
-    r->aged_until_day = 0;
-    r->undated = (struct undated){0};
-    bool good = run_read(r, (struct span){read_from, span.to});
+    run->held = run->seen_count = 0;
+    run->aged_until_day = 0;
+    run->undated = (struct undated){0};
+    bool good = run_read(run, (struct span){read_from, span.to});
     if (good && read_from == 0) {
-        json_set_number(r->poll, "undated", r->undated.skipped);
-        json_set_number(r->poll, "undated_unclear", r->undated.unclear);
+        json_set_number(run->poll, "undated", run->undated.skipped);
+        json_set_number(run->poll, "undated_unclear", run->undated.unclear);
     }
     for (size_t k = 0; good && k < networks; k++) {
         all[k] = (struct comparison){.network = k, .span = span};
-        good = find_missing(r, &all[k]);
+        good = find_missing(run, &all[k]);
     }
-    good = good && settle_missing(r, all);
+    good = good && settle_missing(run, all);
     for (size_t k = 0; k < networks; k++) {
         free(all[k].at);
     }

@@ -32,129 +32,131 @@ lower(int64_t a, int64_t b)
 }
 
 static bool
-is_undecided(const struct run *r)
+is_undecided(const struct run *run)
 {
-    return json_number(r->poll, "vanished") > 0 || json_flag(r->poll, "holds");
+    return json_number(run->poll, "vanished") > 0 || json_flag(run->poll, "holds");
 }
 
 /* Compare the rows without a change time, which incremental polls miss.  While vanished or
  * held-back reports await a decision, only read these rows. */
 static bool
-compare_undated(struct run *r)
+compare_undated(struct run *run)
 {
     const struct span undated = {0, 1};
-    r->hold_below = INT64_MAX;
+    run->hold_below = INT64_MAX;
     /* The operator's decision does not extend to the undated rows. */
-    r->withdraw = r->keep = false;
-    return is_undecided(r) ? run_read(r, undated) : run_compare(r, undated, 0);
+    run->withdraw = run->keep = false;
+    return is_undecided(run) ? run_read(run, undated) : run_compare(run, undated, 0);
 }
 
 /* Record this run's database time under `kind`, and return a pause `share` times as long.  The
  * shorter of the last two runs counts, so that neither the first load nor one blocked query
  * delays results for hours. */
 static int64_t
-pause_s(struct run *r, const char *kind, int64_t share)
+pause_s(struct run *run, const char *kind, int64_t share)
 {
-    const int64_t busy_ms = lower(r->database.busy_ms, json_number(r->poll, kind));
-    json_set_number(r->poll, kind, r->database.busy_ms);
+    const int64_t busy_ms = lower(run->database.busy_ms, json_number(run->poll, kind));
+    json_set_number(run->poll, kind, run->database.busy_ms);
     return share * busy_ms / 1000;
 }
 
 static bool
-poll_changes(struct run *r)
+poll_changes(struct run *run)
 {
-    const bool good = run_read(r, run_newest(r));
-    if (good && r->scheduled) {
-        json_set_number(r->poll, "rest_until",
-                        time(NULL) + lower(HOUR_S, pause_s(r, "poll_ms", POLL_SHARE)));
+    const bool good = run_read(run, run_newest(run));
+    if (good && run->scheduled) {
+        json_set_number(run->poll, "rest_until",
+                        time(NULL) + lower(HOUR_S, pause_s(run, "poll_ms", POLL_SHARE)));
     }
     return good;
 }
 
 static bool
-compare(struct run *r)
+compare(struct run *run)
 {
-    const int64_t waiting_from = json_number(r->poll, "waiting_from");
-    int64_t from = r->all ? 0 : lower(r->replaced_from, run_before(r, r->cursor, COMPARED_S));
-    if (json_number(r->poll, "vanished") > 0) {
-        from = lower(from, json_number(r->poll, "vanished_from"));
+    const int64_t waiting_from = json_number(run->poll, "waiting_from");
+    int64_t from =
+        run->all ? 0 : lower(run->replaced_from, run_before(run, run->cursor, COMPARED_S));
+    if (json_number(run->poll, "vanished") > 0) {
+        from = lower(from, json_number(run->poll, "vanished_from"));
     }
     int64_t read_from =
-        json_flag(r->poll, "holds") ? lower(from, json_number(r->poll, "held_from")) : from;
-    r->retry = !r->scheduled || llabs(r->now_s - json_number(r->poll, "retried")) >= DAY_S;
-    if (r->retry && waiting_from != 0) {
-        const int64_t oldest = run_before(r, r->cursor, RETRIED_S);
+        json_flag(run->poll, "holds") ? lower(from, json_number(run->poll, "held_from")) : from;
+    run->retry =
+        !run->scheduled || llabs(run->now_s - json_number(run->poll, "retried")) >= DAY_S;
+    if (run->retry && waiting_from != 0) {
+        const int64_t oldest = run_before(run, run->cursor, RETRIED_S);
         read_from = lower(read_from, waiting_from > oldest ? waiting_from : oldest);
     }
-    const bool wants_patients =
-        json_has_text(r->profile->settings, "patient_query") && (r->retry || waiting_from != 0);
-    if ((wants_patients && !run_patients(r)) ||
-        !run_compare(r, (struct span){from, 0}, read_from) ||
-        (from > 0 && !compare_undated(r))) {
+    const bool wants_patients = json_has_text(run->profile->settings, "patient_query") &&
+                                (run->retry || waiting_from != 0);
+    if ((wants_patients && !run_patients(run)) ||
+        !run_compare(run, (struct span){from, 0}, read_from) ||
+        (from > 0 && !compare_undated(run))) {
         return false;
     }
-    if (json_flag(r->poll, "profile_changed") && json_number(r->poll, "vanished") == 0) {
-        json_set_flag(r->poll, "profile_changed", false);
-        if (r->approved > 0) {
-            json_set_number(r->poll, "approved", 0);
+    if (json_flag(run->poll, "profile_changed") && json_number(run->poll, "vanished") == 0) {
+        json_set_flag(run->poll, "profile_changed", false);
+        if (run->approved > 0) {
+            json_set_number(run->poll, "approved", 0);
         }
     }
-    if (r->patient_rows > 0 && r->patients == 0) {
-        return cli_fail(r->cli,
+    if (run->patient_rows > 0 && run->patients == 0) {
+        return cli_fail(run->cli,
                         "the patient query gives no patient; name its columns patient_id and "
                         "resident_card");
     }
-    if (r->retry) {
-        json_set_number(r->poll, "retried", r->now_s);
-        json_set_number(r->poll, "waiting_from", r->waiting_from);
+    if (run->retry) {
+        json_set_number(run->poll, "retried", run->now_s);
+        json_set_number(run->poll, "waiting_from", run->waiting_from);
     }
     /* Schedule the next comparison so as to limit both the node's load and the database's. */
-    const int64_t end_s = time(NULL), own_s = lower(HOUR_S, 50 * (end_s - r->now_s + 1));
-    const int64_t shared_s = lower(DAY_S, pause_s(r, "comparison_ms", COMPARISON_SHARE));
-    json_set_number(r->poll, "compare_at", end_s + (own_s > shared_s ? own_s : shared_s));
-    json_set_number(r->poll, "compared", r->now_s);
+    const int64_t end_s = time(NULL), own_s = lower(HOUR_S, 50 * (end_s - run->now_s + 1));
+    const int64_t shared_s = lower(DAY_S, pause_s(run, "comparison_ms", COMPARISON_SHARE));
+    json_set_number(run->poll, "compare_at", end_s + (own_s > shared_s ? own_s : shared_s));
+    json_set_number(run->poll, "compared", run->now_s);
     return true;
 }
 
 /* Return whether tonight's sweep of older reports has time left, after renewing its budget if a
  * new night has begun.  A node that was off at night catches up when it starts. */
 static bool
-sweep_is_due(struct run *r)
+sweep_is_due(struct run *run)
 {
-    const int64_t night = (r->local_s - NIGHT_BEGINS_S) / DAY_S;
-    if (json_number(r->poll, "night") != night) {
-        json_set_number(r->poll, "night", night);
-        json_set_number(r->poll, "night_ends", r->now_s + NIGHT_S);
-        const int64_t debt_ms = lower(0, json_number(r->poll, "night_ms"));
-        json_set_number(r->poll, "night_ms", debt_ms + (int64_t)DAY_S * 1000 / SWEEP_SHARE);
+    const int64_t night = (run->local_s - NIGHT_BEGINS_S) / DAY_S;
+    if (json_number(run->poll, "night") != night) {
+        json_set_number(run->poll, "night", night);
+        json_set_number(run->poll, "night_ends", run->now_s + NIGHT_S);
+        const int64_t debt_ms = lower(0, json_number(run->poll, "night_ms"));
+        json_set_number(run->poll, "night_ms", debt_ms + (int64_t)DAY_S * 1000 / SWEEP_SHARE);
     }
-    return r->now_s < json_number(r->poll, "night_ends") &&
-           json_number(r->poll, "night_ms") > 0;
+    return run->now_s < json_number(run->poll, "night_ends") &&
+           json_number(run->poll, "night_ms") > 0;
 }
 
 /* Compare the next slice of the older reports. */
 static bool
-sweep(struct run *r)
+sweep(struct run *run)
 {
-    const int64_t end = run_before(r, r->cursor, COMPARED_S);
-    struct span span = {json_number(r->poll, "sweep_from"), end};
+    const int64_t end = run_before(run, run->cursor, COMPARED_S);
+    struct span span = {json_number(run->poll, "sweep_from"), end};
     if (span.from == 0) {
         span.from = 1; /* Skip position 0, the undated rows, which regular comparisons cover. */
-        json_set_number(r->poll, "sweep_began", r->now_s);
+        json_set_number(run->poll, "sweep_began", run->now_s);
     }
-    r->hold_below = INT64_MAX;
+    run->hold_below = INT64_MAX;
     /* The operator's decision does not extend to the swept reports. */
-    r->withdraw = r->keep = false;
-    r->database.busy_ms = 0;
+    run->withdraw = run->keep = false;
+    run->database.busy_ms = 0;
     const bool good =
-        span.from >= end || (run_slice(r, &span) && run_compare(r, span, span.from));
-    json_set_number(r->poll, "night_ms",
-                    json_number(r->poll, "night_ms") - r->database.busy_ms);
+        span.from >= end || (run_slice(run, &span) && run_compare(run, span, span.from));
+    json_set_number(run->poll, "night_ms",
+                    json_number(run->poll, "night_ms") - run->database.busy_ms);
     if (good) {
-        json_set_number(r->poll, "sweep_from", span.to < end ? span.to : 0);
+        json_set_number(run->poll, "sweep_from", span.to < end ? span.to : 0);
     }
-    if (good && span.to >= end && r->scheduled) {
-        json_set_number(r->poll, "night_ends", 0);
+    if (good && span.to >= end && run->scheduled) {
+        json_set_number(run->poll, "night_ends", 0);
     }
     return good;
 }
@@ -162,24 +164,24 @@ sweep(struct run *r)
 /* If the profile has changed, reset the polling state so that all rows are read again, since
  * each may now mean something else. */
 static void
-follow_profile(struct run *r)
+follow_profile(struct run *run)
 {
-    json_auto_t *stored = profile_encode(r->profile);
+    json_auto_t *stored = profile_encode(run->profile);
     char *text = json_dumps(stored, JSON_COMPACT | JSON_SORT_KEYS);
     const json_int_t checksum = (json_int_t)crc32_z(0, (const Bytef *)text, strlen(text));
     free(text);
-    if (checksum != json_number(r->poll, "profile")) {
-        json_set_flag(r->poll, "profile_changed", json_number(r->poll, "profile") != 0);
-        json_set_number(r->poll, "profile", checksum);
-        json_set_number(r->poll, "cursor", 0);
-        json_set_number(r->poll, "compare_at", 0);
-        json_set_number(r->poll, "retried", 0);
-        json_set_text(r->poll, "example", "");
-        json_set_text(r->poll, "encoding", "");
-        json_set_number(r->poll, "sweep_from", 0);
-        json_set_number(r->poll, "rest_until", 0);
-        json_set_number(r->poll, "refused_logins", 0);
-        (void)json_array_clear(json_object_get(r->poll, "marks"));
+    if (checksum != json_number(run->poll, "profile")) {
+        json_set_flag(run->poll, "profile_changed", json_number(run->poll, "profile") != 0);
+        json_set_number(run->poll, "profile", checksum);
+        json_set_number(run->poll, "cursor", 0);
+        json_set_number(run->poll, "compare_at", 0);
+        json_set_number(run->poll, "retried", 0);
+        json_set_text(run->poll, "example", "");
+        json_set_text(run->poll, "encoding", "");
+        json_set_number(run->poll, "sweep_from", 0);
+        json_set_number(run->poll, "rest_until", 0);
+        json_set_number(run->poll, "refused_logins", 0);
+        (void)json_array_clear(json_object_get(run->poll, "marks"));
     }
 }
 
@@ -187,152 +189,154 @@ follow_profile(struct run *r)
  * network is ready.  For a network that has just begun to get new results, rewind to the
  * start. */
 static void
-follow_network(struct run *r, const json_t *network)
+follow_network(struct run *run, const json_t *network)
 {
     const bool is_ready = json_flag(network, "ready");
     char resume[NETWORK_CHARS_MAX + 16], fed[sizeof resume];
     snprintf(resume, sizeof resume, "resume %s", json_text(network, "name"));
     snprintf(fed, sizeof fed, "fed %s", json_text(network, "name"));
-    const bool is_newly_fed = json_flag(network, "fed") && !json_flag(r->poll, fed);
-    const bool is_behind = is_newly_fed || !json_is_null(json_object_get(r->poll, resume));
-    int64_t from = is_newly_fed ? 0 : json_number(r->poll, "cursor");
+    const bool is_newly_fed = json_flag(network, "fed") && !json_flag(run->poll, fed);
+    const bool is_behind = is_newly_fed || !json_is_null(json_object_get(run->poll, resume));
+    int64_t from = is_newly_fed ? 0 : json_number(run->poll, "cursor");
     if (is_behind) {
-        from = lower(from, json_number(r->poll, resume));
+        from = lower(from, json_number(run->poll, resume));
     }
-    json_set_flag(r->poll, fed, json_flag(network, "fed"));
-    json_object_set_new(r->poll, resume, is_ready ? json_null() : json_integer(from));
+    json_set_flag(run->poll, fed, json_flag(network, "fed"));
+    json_object_set_new(run->poll, resume, is_ready ? json_null() : json_integer(from));
     if (is_ready && is_behind) {
-        json_set_number(r->poll, "cursor", from);
-        json_set_number(r->poll, "compare_at", 0);
-        json_set_number(r->poll, "retried", 0);
-        r->retry = true;
+        json_set_number(run->poll, "cursor", from);
+        json_set_number(run->poll, "compare_at", 0);
+        json_set_number(run->poll, "retried", 0);
+        run->retry = true;
     }
 }
 
-/* Remove the networks that cannot publish now from r->networks.  If none can, keep the first,
+/* Remove the networks that cannot publish now from run->networks.  If none can, keep the first,
  * so that its calls report the reason. */
 static void
-choose_networks(struct run *r)
+choose_networks(struct run *run)
 {
-    const size_t count = json_array_size(r->networks);
+    const size_t count = json_array_size(run->networks);
     for (size_t i = count; count > 1 && i-- > 0;) {
-        const json_t *network = json_array_get(r->networks, i);
-        follow_network(r, network);
-        if (!json_flag(network, "ready") && json_array_size(r->networks) > 1) {
-            (void)cli_error(r->cli, CLI_NO,
+        const json_t *network = json_array_get(run->networks, i);
+        follow_network(run, network);
+        if (!json_flag(network, "ready") && json_array_size(run->networks) > 1) {
+            (void)cli_error(run->cli, CLI_NO,
                             "%s cannot publish now, and gets these reports later",
                             json_text(network, "name"));
-            json_array_remove(r->networks, i);
+            json_array_remove(run->networks, i);
         }
     }
 }
 
 static void
-mark_cursor(struct run *r)
+mark_cursor(struct run *run)
 {
-    if (r->database.statement.scale.kind != SCALE_COUNTER ||
-        json_number(r->poll, "cursor") == 0) {
+    if (run->database.statement.scale.kind != SCALE_COUNTER ||
+        json_number(run->poll, "cursor") == 0) {
         return;
     }
-    cursor_mark(json_array_in(r->poll, "marks"), json_number(r->poll, "moved"),
-                json_number(r->poll, "cursor"));
+    cursor_mark(json_array_in(run->poll, "marks"), json_number(run->poll, "moved"),
+                json_number(run->poll, "cursor"));
 }
 
 /* Publish the deferred reports, first running a comparison if their earlier versions lie before
  * `compared_from`.  That is where this run's comparison began, or INT64_MAX. */
 static bool
-publish_deferred(struct run *r, int64_t compared_from)
+publish_deferred(struct run *run, int64_t compared_from)
 {
-    const size_t unchanged = r->unchanged;
-    const bool good = r->replaced_from >= compared_from || compare(r);
-    r->unchanged = unchanged;
-    r->defers = false;
-    return good && (r->deferred_from == INT64_MAX ||
-                    run_read_again(r, (struct span){r->deferred_from, 0}));
+    const size_t unchanged = run->unchanged;
+    const bool good = run->replaced_from >= compared_from || compare(run);
+    run->unchanged = unchanged;
+    run->defers = false;
+    return good && (run->deferred_from == INT64_MAX ||
+                    run_read_again(run, (struct span){run->deferred_from, 0}));
 }
 
 static bool
-read_changes(struct run *r)
+read_changes(struct run *run)
 {
-    run_find_lost_files(r);
-    const int kind = (int)r->database.statement.scale.kind;
-    r->local_s = r->now_s + (int64_t)importer_zone(r->cli->home) * 60;
-    const int64_t clock_s = kind == SCALE_UNIX ? r->now_s : r->local_s;
-    r->horizon = kind == SCALE_COUNTER ? INT64_MAX : clock_s + 60;
-    r->cursor = json_number(r->poll, "cursor");
+    run_find_lost_files(run);
+    const int kind = (int)run->database.statement.scale.kind;
+    run->local_s = run->now_s + (int64_t)importer_zone(run->cli->home) * 60;
+    const int64_t clock_s = kind == SCALE_UNIX ? run->now_s : run->local_s;
+    run->horizon = kind == SCALE_COUNTER ? INT64_MAX : clock_s + 60;
+    run->cursor = json_number(run->poll, "cursor");
     /* While the operator is being asked about vanished reports, hold back only the changes made
      * before the question. */
-    const bool has_asked = json_number(r->poll, "vanished") > 0;
-    r->hold_below = has_asked ? json_number(r->poll, "asked_at_cursor") + 1 : INT64_MAX;
-    const bool clock_went_back = r->now_s < json_number(r->poll, "compared");
-    const bool compares = !r->quick && (!r->scheduled || clock_went_back ||
-                                        r->now_s >= json_number(r->poll, "compare_at"));
-    const bool reads_all = r->all || r->cursor == 0;
-    const int64_t from = r->all ? 0 : run_before(r, r->cursor, COMPARED_S);
-    r->defers = r->cursor != 0;
-    r->replaced = json_object();
-    r->replaced_from = r->deferred_from = INT64_MAX;
-    bool good = compares ? compare(r) : !json_has_text(r->poll, "example") || poll_changes(r);
-    good = good && publish_deferred(r, compares ? from : INT64_MAX);
-    mark_cursor(r);
-    const bool sweeps = good && !r->quick && !reads_all && !is_undecided(r) &&
-                        (!r->scheduled || sweep_is_due(r));
+    const bool has_asked = json_number(run->poll, "vanished") > 0;
+    run->hold_below = has_asked ? json_number(run->poll, "asked_at_cursor") + 1 : INT64_MAX;
+    const bool clock_went_back = run->now_s < json_number(run->poll, "compared");
+    const bool compares = !run->quick && (!run->scheduled || clock_went_back ||
+                                          run->now_s >= json_number(run->poll, "compare_at"));
+    const bool reads_all = run->all || run->cursor == 0;
+    const int64_t from = run->all ? 0 : run_before(run, run->cursor, COMPARED_S);
+    run->defers = run->cursor != 0;
+    run->replaced = json_object();
+    run->replaced_from = run->deferred_from = INT64_MAX;
+    bool good =
+        compares ? compare(run) : !json_has_text(run->poll, "example") || poll_changes(run);
+    good = good && publish_deferred(run, compares ? from : INT64_MAX);
+    mark_cursor(run);
+    const bool sweeps = good && !run->quick && !reads_all && !is_undecided(run) &&
+                        (!run->scheduled || sweep_is_due(run));
     /* Defer again, because a sweep that finds a report missing also reads the newest rows. */
-    r->defers = true;
-    r->replaced_from = r->deferred_from = INT64_MAX;
-    return sweeps ? sweep(r) && publish_deferred(r, INT64_MAX) : good;
+    run->defers = true;
+    run->replaced_from = run->deferred_from = INT64_MAX;
+    return sweeps ? sweep(run) && publish_deferred(run, INT64_MAX) : good;
 }
 
 /* Return whether the backoff after refused logins permits another attempt.  A server that is
  * starting may refuse a correct password.  Five attempts in all stay below the ten at which
  * Oracle locks an account. */
 static bool
-may_log_in(const struct run *r)
+may_log_in(const struct run *run)
 {
     static const int64_t pauses_min[] = {0, 0, 15, 120, 1440};
-    const size_t refused = (size_t)json_number(r->poll, "refused_logins");
+    const size_t refused = (size_t)json_number(run->poll, "refused_logins");
     return refused < sizeof pauses_min / sizeof *pauses_min &&
-           llabs(r->now_s - json_number(r->poll, "refused_at")) >= 60 * pauses_min[refused];
+           llabs(run->now_s - json_number(run->poll, "refused_at")) >= 60 * pauses_min[refused];
 }
 
 bool
-run_may_connect(struct run *r)
+run_may_connect(struct run *run)
 {
-    if (!r->scheduled) {
+    if (!run->scheduled) {
         return true;
     }
-    follow_profile(r);
-    const int64_t rest_s = json_number(r->poll, "rest_until") - r->now_s;
-    return may_log_in(r) && (rest_s <= 0 || rest_s > HOUR_S);
+    follow_profile(run);
+    const int64_t rest_s = json_number(run->poll, "rest_until") - run->now_s;
+    return may_log_in(run) && (rest_s <= 0 || rest_s > HOUR_S);
 }
 
 static bool
-log_in(struct run *r)
+log_in(struct run *run)
 {
-    struct database *d = &r->database;
-    const bool good = database_open(d, r->cli, r->profile->settings);
-    const int64_t refused =
-        d->logged_in ? 0 : json_number(r->poll, "refused_logins") + d->login_refused;
-    json_set_number(r->poll, "refused_logins", refused);
-    if (d->login_refused) {
-        json_set_number(r->poll, "refused_at", r->now_s);
+    struct database *database = &run->database;
+    const bool good = database_open(database, run->cli, run->profile->settings);
+    const int64_t refused = database->logged_in ? 0
+                                                : json_number(run->poll, "refused_logins") +
+                                                      database->login_refused;
+    json_set_number(run->poll, "refused_logins", refused);
+    if (database->login_refused) {
+        json_set_number(run->poll, "refused_at", run->now_s);
     }
     return good;
 }
 
 bool
-run_database(struct run *r)
+run_database(struct run *run)
 {
-    struct database *d = &r->database;
-    follow_profile(r);
-    choose_networks(r);
-    const bool good =
-        log_in(r) && run_find_keys(r) && database_find_scale(d, r->poll) && read_changes(r);
-    r->fails_for_good = r->fails_for_good || d->fails_for_good;
-    json_decref(r->lost_files);
-    json_decref(r->replaced);
-    r->lost_files = r->replaced = NULL;
-    database_close(d);
-    free(r->seen);
+    struct database *database = &run->database;
+    follow_profile(run);
+    choose_networks(run);
+    const bool good = log_in(run) && run_find_keys(run) &&
+                      database_find_scale(database, run->poll) && read_changes(run);
+    run->fails_for_good = run->fails_for_good || database->fails_for_good;
+    json_decref(run->lost_files);
+    json_decref(run->replaced);
+    run->lost_files = run->replaced = NULL;
+    database_close(database);
+    free(run->seen);
     return good;
 }

@@ -12,9 +12,9 @@
 enum { BACKUP_FIRST_S = 120 };
 
 void
-run_find_lost_files(struct run *r)
+run_find_lost_files(struct run *run)
 {
-    json_auto_t *list = missing_load(r->cli->home);
+    json_auto_t *list = missing_load(run->cli->home);
     int64_t newest_s = 0;
     for (void *at = json_object_iter(list); at != NULL; at = json_object_iter_next(list, at)) {
         const json_t *row = json_object_iter_value(at);
@@ -22,37 +22,39 @@ run_find_lost_files(struct run *r)
             newest_s = json_number(row, "since");
         }
     }
-    if (newest_s == 0 || !profile_has_field(r->profile, COLUMN_ATTACHMENT)) {
+    if (newest_s == 0 || !profile_has_field(run->profile, COLUMN_ATTACHMENT)) {
         return;
     }
-    r->lost_files = json_incref(list);
-    const bool is_new = newest_s > json_number(r->poll, "files_lost");
-    if (is_new && (!r->scheduled || r->now_s - newest_s >= BACKUP_FIRST_S)) {
-        json_set_number(r->poll, "files_lost", newest_s);
-        json_set_number(r->poll, "cursor", 0);
+    run->lost_files = json_incref(list);
+    const bool is_new = newest_s > json_number(run->poll, "files_lost");
+    if (is_new && (!run->scheduled || run->now_s - newest_s >= BACKUP_FIRST_S)) {
+        json_set_number(run->poll, "files_lost", newest_s);
+        json_set_number(run->poll, "cursor", 0);
     }
 }
 
 bool
-run_repair_files(struct run *r, const struct imported *n)
+run_repair_files(struct run *run, const struct imported *imported)
 {
     char error[CONFIG_ERROR_CHARS], name[ATTACHMENT_HASH_CHARS];
     struct config *config = NULL;
-    if (r->lost_files == NULL || n->report->n_attachments == 0 || n->files == NULL) {
+    if (run->lost_files == NULL || imported->report->n_attachments == 0 ||
+        imported->files == NULL) {
         return true;
     }
-    bool good = run_check(r, config_read(r->cli->home, &config, error, sizeof error));
-    for (size_t i = 0; good && i < n->report->n_attachments; i++) {
+    bool good = run_check(run, config_read(run->cli->home, &config, error, sizeof error));
+    for (size_t i = 0; good && i < imported->report->n_attachments; i++) {
         for (size_t k = 0; good && k < config->network_count; k++) {
-            attachment_name(config->networks[k].name, n->report->attachments[i]->sha256, name);
+            attachment_name(config->networks[k].name, imported->report->attachments[i]->sha256,
+                            name);
             const stored_file file = stored_attachment(name);
-            if (json_object_get(r->lost_files, file.name) != NULL) {
-                r->network = config->networks[k].name;
-                good = run_call(r, "attachment-repair", &n->files[i], 1, NULL);
+            if (json_object_get(run->lost_files, file.name) != NULL) {
+                run->network = config->networks[k].name;
+                good = run_call(run, "attachment-repair", &imported->files[i], 1, NULL);
             }
         }
     }
-    r->network = NULL;
+    run->network = NULL;
     config_free(config);
     return good;
 }

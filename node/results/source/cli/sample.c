@@ -19,22 +19,22 @@
 enum { WAITING_BYTES_MAX = 16 * 1024 * 1024 };
 
 void
-sample_free(struct sample *s)
+sample_free(struct sample *sample)
 {
-    rows_free(&s->rows);
-    free(s->text);
+    rows_free(&sample->rows);
+    free(sample->text);
 
-    *s = (struct sample){0};
+    *sample = (struct sample){0};
 }
 
 static void
-add_messages(struct sample *s, struct view text)
+add_messages(struct sample *sample, struct view text)
 {
-    uint8_t *longer = xrealloc(s->text, s->text_bytes + text.count + 1);
-    memcpy(longer + s->text_bytes, text.bytes, text.count);
-    s->text = longer;
-    s->text_bytes += text.count;
-    s->text[s->text_bytes++] = '\r';
+    uint8_t *longer = xrealloc(sample->text, sample->text_bytes + text.count + 1);
+    memcpy(longer + sample->text_bytes, text.bytes, text.count);
+    sample->text = longer;
+    sample->text_bytes += text.count;
+    sample->text[sample->text_bytes++] = '\r';
 }
 
 static enum status
@@ -104,19 +104,20 @@ sample_of_path(struct cli *cli, const char *path, struct sample *out)
 }
 
 bool
-sample_flatten(struct cli *cli, struct sample *s, const struct profile *p, int code)
+sample_flatten(struct cli *cli, struct sample *sample, const struct profile *profile, int code)
 {
     char error[PAYLOAD_ERROR_CHARS];
     struct rows rows = {0};
-    if (s->kind != PROFILE_DOCUMENT || s->text == NULL) {
+    if (sample->kind != PROFILE_DOCUMENT || sample->text == NULL) {
         return true;
     }
-    if (document_read((struct view){s->text, s->text_bytes}, p, &rows, error) != STATUS_OK) {
+    if (document_read((struct view){sample->text, sample->text_bytes}, profile, &rows, error) !=
+        STATUS_OK) {
         (void)cli_error(cli, code, "%s", error);
         return false;
     }
-    rows_free(&s->rows);
-    s->rows = rows;
+    rows_free(&sample->rows);
+    sample->rows = rows;
     return true;
 }
 
@@ -130,13 +131,13 @@ struct gathering {
 /* Return whether a row has a code or column that the profile does not cover, or cannot be
  * mapped to fields at all. */
 static bool
-raises_question(const struct profile *p, const struct rows *rows)
+raises_question(const struct profile *profile, const struct rows *rows)
 {
     struct view headings[CSV_COLUMNS_MAX] = {{0}}, cells[CSV_COLUMNS_MAX] = {{0}};
     for (size_t i = 0; i < rows->width; i++) {
         headings[i] = text_view(rows_heading(rows, i));
     }
-    struct layout *layout = layout_new(p, NULL, headings, rows->width);
+    struct layout *layout = layout_new(profile, NULL, headings, rows->width);
     bool asks = false;
     for (size_t row = 0; !asks && row < rows->count; row++) {
         for (size_t i = 0; i < rows->width; i++) {
@@ -154,29 +155,29 @@ raises_question(const struct profile *p, const struct rows *rows)
 static bool
 gather(void *user, const char *file, struct view raw)
 {
-    struct gathering *g = user;
+    struct gathering *gathering = user;
     char error[SHEET_PLACE_CHARS];
-    const char *sender = g->importer->sender;
+    const char *sender = gathering->importer->sender;
     sender = sender != NULL ? sender : importer_sender(file);
     const struct source_names names = tally_names(sender, raw);
     bool named = false;
     for (size_t i = 0; i < names.count; i++) {
-        named = named || text_is(names.at[i], g->profile->name);
+        named = named || text_is(names.at[i], gathering->profile->name);
     }
     enum status st = STATUS_OK;
-    if (g->sample->kind == PROFILE_MESSAGES) {
-        if (hl7_is_likely(raw) && named && g->sample->text_bytes < WAITING_BYTES_MAX) {
-            add_messages(g->sample, raw);
+    if (gathering->sample->kind == PROFILE_MESSAGES) {
+        if (hl7_is_likely(raw) && named && gathering->sample->text_bytes < WAITING_BYTES_MAX) {
+            add_messages(gathering->sample, raw);
         }
     } else if (named && !hl7_is_likely(raw) && !document_is(raw)) {
         struct rows record = {0};
         st = sample_add_table(&record, file, raw, error);
-        if (st == STATUS_OK && raises_question(g->profile, &record)) {
-            st = sample_add_table(&g->sample->rows, file, raw, error);
+        if (st == STATUS_OK && raises_question(gathering->profile, &record)) {
+            st = sample_add_table(&gathering->sample->rows, file, raw, error);
         }
         rows_free(&record);
     }
-    g->short_of_memory = g->short_of_memory || st == STATUS_NO_MEMORY;
+    gathering->short_of_memory = gathering->short_of_memory || st == STATUS_NO_MEMORY;
     return false;
 }
 
@@ -188,16 +189,17 @@ sample_of_waiting(struct cli *cli, const char *source, struct sample *out)
     if (profiles_read(cli->home, &all, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
-    const struct profile *p = profiles_find(&all, text_view(source));
-    if (p == NULL) {
+    const struct profile *profile = profiles_find(&all, text_view(source));
+    if (profile == NULL) {
         profiles_free(&all);
         return cli_fail(cli, "the source %s is new, so it needs a sample file or --database",
                         source);
     }
-    out->kind = p->kind;
-    struct gathering g = {importer_open(cli, NULL), p, out, false};
-    const bool good = importer_retry(g.importer, false, gather, &g) && !g.short_of_memory;
-    importer_close(g.importer);
+    out->kind = profile->kind;
+    struct gathering gathering = {importer_open(cli, NULL), profile, out, false};
+    const bool good = importer_retry(gathering.importer, false, gather, &gathering) &&
+                      !gathering.short_of_memory;
+    importer_close(gathering.importer);
     profiles_free(&all);
     if (!good && !cli->said) {
         (void)cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
@@ -206,40 +208,40 @@ sample_of_waiting(struct cli *cli, const char *source, struct sample *out)
 }
 
 static enum status
-add_to_backlog(void *backlog, const struct imported *n)
+add_to_backlog(void *backlog, const struct imported *imported)
 {
-    if (n->action == IMPORT_PUBLISH || n->unnamed) {
-        backlog_add(backlog, n->report, time(NULL));
+    if (imported->action == IMPORT_PUBLISH || imported->unnamed) {
+        backlog_add(backlog, imported->report, time(NULL));
     }
     return STATUS_OK;
 }
 
 static enum status
-ignore_problem(void *user, const struct problem *p)
+ignore_problem(void *user, const struct problem *problem)
 {
     (void)user;
-    (void)p;
+    (void)problem;
     return STATUS_OK;
 }
 
 json_t *
-source_backlog(struct cli *cli, const struct profile *p, const struct sample *sample)
+source_backlog(struct cli *cli, const struct profile *profile, const struct sample *sample)
 {
     struct ingest in;
     struct import_counts counts;
-    struct profiles only = {{profile_copy(p)}, 1};
+    struct profiles only = {{profile_copy(profile)}, 1};
     json_t *backlog = json_object();
     uint8_t *csv = NULL;
     size_t count = sample->text_bytes;
     const bool is_new = ingest_begin(&in, cli, INGEST_REQUEST) &&
-                        profiles_find(in.options.profiles, text_view(p->name)) == NULL;
+                        profiles_find(in.options.profiles, text_view(profile->name)) == NULL;
     if (is_new && only.at[0] != NULL) {
         if (sample->rows.count > 0) {
             csv = rows_csv(&sample->rows, &count);
         }
         profile_close_columns(only.at[0]);
         in.options.profiles = &only;
-        in.options.sender = p->name;
+        in.options.sender = profile->name;
         /* Map tests by their names, as saving the profile will. */
         in.options.match_names = true;
         (void)!import_bytes(

@@ -55,9 +55,9 @@ source_check_folder(struct cli *cli, json_t *settings)
         realpath(cli->home, home) == NULL) {
         return cli_fail(cli, "Give the full path of a folder that exists on this node.");
     }
-    const size_t n = strlen(home);
+    const size_t length = strlen(home);
     const bool inside =
-        strncmp(folder, home, n) == 0 && (folder[n] == '/' || folder[n] == '\0');
+        strncmp(folder, home, length) == 0 && (folder[length] == '/' || folder[length] == '\0');
     if (inside || json_set_text(settings, "folder", folder) != 0) {
         return cli_fail(cli, "Choose a readable folder outside the data directory.");
     }
@@ -78,16 +78,16 @@ is_name(const char *name)
 /* Propose the issuing institution of a new source.  A clinic that adds a source is its issuer.
  * On a node that hosts clinics, a column may name the issuer instead. */
 static enum status
-propose_issuer(struct profile *p, const struct import_options *o)
+propose_issuer(struct profile *profile, const struct import_options *options)
 {
-    if (issuer_acting_clinic(o) != NULL) {
-        return profile_set_constant(p, FIELD_INSTITUTION, issuer_acting_clinic(o));
+    if (issuer_acting_clinic(options) != NULL) {
+        return profile_set_constant(profile, FIELD_INSTITUTION, issuer_acting_clinic(options));
     }
-    for (size_t i = 0; issuer_hosts_clinics(o) && i < p->column_count &&
-                       !profile_has_field(p, FIELD_INSTITUTION);
+    for (size_t i = 0; issuer_hosts_clinics(options) && i < profile->column_count &&
+                       !profile_has_field(profile, FIELD_INSTITUTION);
          i++) {
-        if (issuer_is_heading(text_view(p->columns[i].heading))) {
-            p->columns[i].field = FIELD_INSTITUTION;
+        if (issuer_is_heading(text_view(profile->columns[i].heading))) {
+            profile->columns[i].field = FIELD_INSTITUTION;
         }
     }
     return STATUS_OK;
@@ -97,7 +97,7 @@ struct profile *
 source_propose(struct cli *cli, const char *name, const struct sample *sample)
 {
     struct ingest in;
-    struct profile *p = NULL;
+    struct profile *profile = NULL;
     if (!is_name(name)) {
         (void)cli_error(cli, CLI_TROUBLE,
                         "name the source with up to 20 Chinese characters or 60 letters, "
@@ -113,24 +113,24 @@ source_propose(struct cli *cli, const char *name, const struct sample *sample)
             ingest_end(&in);
             return NULL;
         }
-        p = old != NULL ? profile_copy(old) : profile_new(name, sample->kind);
-        if (p != NULL && p->kind != sample->kind) {
-            p->kind = sample->kind;
-            json_object_clear(p->settings);
+        profile = old != NULL ? profile_copy(old) : profile_new(name, sample->kind);
+        if (profile != NULL && profile->kind != sample->kind) {
+            profile->kind = sample->kind;
+            json_object_clear(profile->settings);
         }
-        enum status st = p == NULL ? STATUS_NO_MEMORY : STATUS_OK;
-        THEN(st, proposal_make(p, codemap_names(in.options.map), &sample->rows));
-        if (old == NULL && p != NULL) {
-            p->numbers = NUMBERS_OPEN;
-            THEN(st, propose_issuer(p, &in.options));
+        enum status st = profile == NULL ? STATUS_NO_MEMORY : STATUS_OK;
+        THEN(st, proposal_make(profile, codemap_names(in.options.map), &sample->rows));
+        if (old == NULL && profile != NULL) {
+            profile->numbers = NUMBERS_OPEN;
+            THEN(st, propose_issuer(profile, &in.options));
         }
         if (!succeeded(cli, st)) {
-            profile_free(p);
-            p = NULL;
+            profile_free(profile);
+            profile = NULL;
         }
     }
     ingest_end(&in);
-    return p;
+    return profile;
 }
 
 /* ---- answers ---- */
@@ -160,19 +160,19 @@ read_field(struct cli *cli, struct view name)
 
 /* Count the columns that `heading` names, and set *at to the last of them. */
 static size_t
-match_heading(const struct profile *p, struct view heading, size_t *at)
+match_heading(const struct profile *profile, struct view heading, size_t *at)
 {
     size_t matches = 0;
-    for (size_t i = 0; i < p->column_count; i++) {
-        const char *path = p->columns[i].heading;
-        const size_t n = strlen(path);
+    for (size_t i = 0; i < profile->column_count; i++) {
+        const char *path = profile->columns[i].heading;
+        const size_t length = strlen(path);
         if (text_is_nocase(heading, path)) {
             *at = i;
             return 1;
         }
-        if (p->kind == PROFILE_DOCUMENT && n > heading.count &&
-            path[n - heading.count - 1] == '/' &&
-            text_is_nocase(heading, path + n - heading.count)) {
+        if (profile->kind == PROFILE_DOCUMENT && length > heading.count &&
+            path[length - heading.count - 1] == '/' &&
+            text_is_nocase(heading, path + length - heading.count)) {
             matches++;
             *at = i;
         }
@@ -181,37 +181,37 @@ match_heading(const struct profile *p, struct view heading, size_t *at)
 }
 
 struct profile_column *
-source_column(struct cli *cli, struct profile *p, struct view heading)
+source_column(struct cli *cli, struct profile *profile, struct view heading)
 {
     size_t at = 0;
-    if (match_heading(p, heading, &at) != 1) {
+    if (match_heading(profile, heading, &at) != 1) {
         (void)cli_fail(cli,
                        "'%.*s' does not name one column of the sample; write the heading as "
                        "the proposal lists it",
                        (int)heading.count, (const char *)heading.bytes);
         return NULL;
     }
-    return &p->columns[at];
+    return &profile->columns[at];
 }
 
 /* Assign `field` to the column `heading`.  A document's column need not be in the sample. */
 static bool
-answer_column(struct cli *cli, struct profile *p, struct view heading, size_t field)
+answer_column(struct cli *cli, struct profile *profile, struct view heading, size_t field)
 {
     size_t at = 0;
-    if (p->kind == PROFILE_DOCUMENT && match_heading(p, heading, &at) == 0) {
-        if (!succeeded(cli, profile_set_column(p, heading, field))) {
+    if (profile->kind == PROFILE_DOCUMENT && match_heading(profile, heading, &at) == 0) {
+        if (!succeeded(cli, profile_set_column(profile, heading, field))) {
             return false;
         }
-        p->columns[p->column_count - 1].event = heading_event(heading);
+        profile->columns[profile->column_count - 1].event = heading_event(heading);
         return true;
     }
 
-    struct profile_column *c = source_column(cli, p, heading);
-    if (c != NULL) {
-        meaning_table_settle(p, c, field);
+    struct profile_column *column = source_column(cli, profile, heading);
+    if (column != NULL) {
+        meaning_table_settle(profile, column, field);
     }
-    return c != NULL;
+    return column != NULL;
 }
 
 static bool
@@ -234,7 +234,7 @@ accepted(struct cli *cli, size_t field, enum status st)
 }
 
 bool
-source_answer_note(struct cli *cli, struct profile *p, const char *note, bool routine)
+source_answer_note(struct cli *cli, struct profile *profile, const char *note, bool routine)
 {
     for (struct view rest = text_view(note), line; text_next_line(&rest, &line);) {
         if (routine && !remark_is_harmless(line) && remark_is_warning(line)) {
@@ -242,7 +242,7 @@ source_answer_note(struct cli *cli, struct profile *p, const char *note, bool ro
                 cli, "a note that questions the specimen or the result cannot be routine: %s",
                 note);
         }
-        if (!succeeded(cli, profile_set_note(p, line, routine))) {
+        if (!succeeded(cli, profile_set_note(profile, line, routine))) {
             return false;
         }
     }
@@ -278,7 +278,7 @@ answer_text(struct cli *cli, struct profile *profile, const char *text, bool rou
 }
 
 static bool
-answer_meaning(struct cli *cli, struct profile *p, size_t field, struct view text,
+answer_meaning(struct cli *cli, struct profile *profile, size_t field, struct view text,
                const char *meaning)
 {
     char *wording = xstrndup((const char *)text.bytes, text.count);
@@ -290,15 +290,16 @@ answer_meaning(struct cli *cli, struct profile *p, size_t field, struct view tex
                         "a text that reports a finding cannot mean a negative result: %.*s",
                         (int)text.count, (const char *)text.bytes);
     }
-    return accepted(cli, field, profile_set_meaning(p, field, text, meaning));
+    return accepted(cli, field, profile_set_meaning(profile, field, text, meaning));
 }
 
 bool
-source_answer(struct cli *cli, struct profile *p, enum source_answer kind, const char *text)
+source_answer(struct cli *cli, struct profile *profile, enum source_answer kind,
+              const char *text)
 {
     static const char *const forms[] = {"HEADING=FIELD", "FIELD=TEXT", "FIELD:TEXT=MEANING"};
     if (kind == ANSWER_ROUTINE || kind == ANSWER_WARNING) {
-        return answer_text(cli, p, text, kind == ANSWER_ROUTINE);
+        return answer_text(cli, profile, text, kind == ANSWER_ROUTINE);
     }
     const char *equals = kind == ANSWER_CONSTANT ? strchr(text, '=') : strrchr(text, '=');
     const char *first_end = kind == ANSWER_MEANS ? strchr(text, ':') : equals;
@@ -311,23 +312,23 @@ source_answer(struct cli *cli, struct profile *p, enum source_answer kind, const
         return false;
     }
     if (kind == ANSWER_COLUMN) {
-        return answer_column(cli, p, first, field);
+        return answer_column(cli, profile, first, field);
     }
     if (kind == ANSWER_CONSTANT) {
-        return accepted(cli, field, profile_set_constant(p, field, equals + 1));
+        return accepted(cli, field, profile_set_constant(profile, field, equals + 1));
     }
-    return answer_meaning(cli, p, field, between(first_end + 1, equals), equals + 1);
+    return answer_meaning(cli, profile, field, between(first_end + 1, equals), equals + 1);
 }
 
 /* ---- trying, saving and importing ---- */
 
-/* Return the headings of the columns that `saved` has and `p` lacks. */
+/* Return the headings of the columns that `saved` has and `profile` lacks. */
 static json_t *
-dropped_columns(const struct profile *saved, const struct profile *p)
+dropped_columns(const struct profile *saved, const struct profile *profile)
 {
     json_t *dropped = json_array();
     for (size_t i = 0; saved != NULL && i < saved->column_count; i++) {
-        if (profile_column(p, text_view(saved->columns[i].heading)) == NULL) {
+        if (profile_column(profile, text_view(saved->columns[i].heading)) == NULL) {
             (void)json_array_append_new(dropped, json_string(saved->columns[i].heading));
         }
     }
@@ -353,7 +354,7 @@ copy_text(const struct sample *sample)
 
 /* Count or repair what an earlier profile has misread in the sample and its other files. */
 static bool
-repair_sample(struct cli *cli, const struct profile *p, const struct sample *sample,
+repair_sample(struct cli *cli, const struct profile *profile, const struct sample *sample,
               enum repair_mode mode, struct repair_counts *counts)
 {
     struct ingest in;
@@ -364,12 +365,12 @@ repair_sample(struct cli *cli, const struct profile *p, const struct sample *sam
     for (size_t i = 1, bytes = 0; good && i < count; i++) {
         struct sample other = {0};
         good = sample_of_path(cli, sample->other_files[i - 1], &other) &&
-               sample_flatten(cli, &other, p, CLI_TROUBLE);
+               sample_flatten(cli, &other, profile, CLI_TROUBLE);
         if (good) {
             texts[i] = copy_text(&other);
         }
         bytes += texts[i].text.count;
-        if (good && (other.kind != p->kind || bytes > SHEET_BYTES_MAX)) {
+        if (good && (other.kind != profile->kind || bytes > SHEET_BYTES_MAX)) {
             (void)cli_error(cli, CLI_TROUBLE,
                             "%s: further files must be of the sample's kind, and have at most "
                             "128 MiB together",
@@ -379,8 +380,8 @@ repair_sample(struct cli *cli, const struct profile *p, const struct sample *sam
         sample_free(&other);
     }
     if (good) {
-        in.importer->sender = p->name;
-        good = repair_texts(in.importer, &in.options, p, texts, count, mode, counts);
+        in.importer->sender = profile->name;
+        good = repair_texts(in.importer, &in.options, profile, texts, count, mode, counts);
     }
     ingest_end(&in);
     for (size_t i = 0; i < count; i++) {
@@ -439,7 +440,7 @@ count_known_patients(struct importer *im, json_t *trial)
 }
 
 json_t *
-source_try(struct cli *cli, const struct profile *p, const struct sample *sample)
+source_try(struct cli *cli, const struct profile *profile, const struct sample *sample)
 {
     struct ingest in;
     json_t *description = NULL;
@@ -454,13 +455,14 @@ source_try(struct cli *cli, const struct profile *p, const struct sample *sample
         if (!is_whole) {
             csv = rows_csv(&sample->rows, &count);
         }
-        description = trial_run(&in.options, p, &sample->rows,
+        description = trial_run(&in.options, profile, &sample->rows,
                                 (struct view){csv != NULL ? csv : sample->text, count},
                                 sample->file == NULL ? "" : sample->file);
         count_known_patients(in.importer, description);
         (void)json_object_set_new(
             description, "dropped",
-            dropped_columns(profiles_find(in.options.profiles, text_view(p->name)), p));
+            dropped_columns(profiles_find(in.options.profiles, text_view(profile->name)),
+                            profile));
         (void)succeeded(cli, description == NULL ? STATUS_NO_MEMORY : STATUS_OK);
     }
     ingest_end(&in);
@@ -487,19 +489,20 @@ offer_recent_wordings(struct cli *cli, const struct profile *profile, json_t *tr
 }
 
 json_t *
-source_describe(struct cli *cli, const struct profile *p, const struct sample *sample)
+source_describe(struct cli *cli, const struct profile *profile, const struct sample *sample)
 {
     struct repair_counts counts;
     struct sample view = {.kind = PROFILE_DATABASE};
     bool complete = false;
-    json_auto_t *trial = source_try(cli, p, sample);
+    json_auto_t *trial = source_try(cli, profile, sample);
     bool good = trial != NULL;
-    if (good && p->kind == PROFILE_DATABASE && json_array_size(p->earlier) > 0) {
-        good = database_survey(cli, p->settings, profile_has_field(p, COLUMN_ATTACHMENT),
-                               &view.rows, &complete);
+    if (good && profile->kind == PROFILE_DATABASE && json_array_size(profile->earlier) > 0) {
+        good = database_survey(cli, profile->settings,
+                               profile_has_field(profile, COLUMN_ATTACHMENT), &view.rows,
+                               &complete);
         sample = &view;
     }
-    good = good && repair_sample(cli, p, sample, REPAIR_PREVIEW, &counts);
+    good = good && repair_sample(cli, profile, sample, REPAIR_PREVIEW, &counts);
     sample_free(&view);
     if (!good) {
         return NULL;
@@ -507,25 +510,26 @@ source_describe(struct cli *cli, const struct profile *p, const struct sample *s
     json_t *changes =
         json_pack("{s:b,s:i,s:i,s:b,s:b}", "complete", complete, "corrects",
                   (int)counts.corrects, "withdraws", (int)counts.withdraws, "many",
-                  counts.are_many, "repairs", json_array_size(p->earlier) > 0);
+                  counts.are_many, "repairs", json_array_size(profile->earlier) > 0);
     json_object_set_new(trial, "changes", changes);
-    offer_recent_wordings(cli, p, trial);
+    offer_recent_wordings(cli, profile, trial);
     return json_incref(trial);
 }
 
 bool
-source_judge(struct cli *cli, struct profile *p, const struct sample *sample)
+source_judge(struct cli *cli, struct profile *profile, const struct sample *sample)
 {
     struct ingest in;
-    json_auto_t *trial = source_try(cli, p, sample);
+    json_auto_t *trial = source_try(cli, profile, sample);
     if (trial == NULL) {
         return false;
     }
     const bool good =
         ingest_begin(&in, cli, INGEST_REQUEST) &&
-        succeeded(cli, doubts_raise(p, codemap_names(in.options.map), &sample->rows,
+        succeeded(cli, doubts_raise(profile, codemap_names(in.options.map), &sample->rows,
                                     json_object_get(trial, "tests"))) &&
-        repair_remember(in.importer, profiles_find(in.options.profiles, text_view(p->name)), p,
+        repair_remember(in.importer,
+                        profiles_find(in.options.profiles, text_view(profile->name)), profile,
                         in.options.now_s);
     ingest_end(&in);
     return good;
@@ -534,11 +538,11 @@ source_judge(struct cli *cli, struct profile *p, const struct sample *sample)
 /* Return whether a column has a blocking doubt, in which case the trial's list of tests rests
  * on provisional answers. */
 static bool
-is_provisional(const struct profile *p)
+is_provisional(const struct profile *profile)
 {
     bool any = false;
-    for (size_t i = 0; i < p->column_count; i++) {
-        any = any || profile_doubt_blocks(p, &p->columns[i]);
+    for (size_t i = 0; i < profile->column_count; i++) {
+        any = any || profile_doubt_blocks(profile, &profile->columns[i]);
     }
     return any;
 }
@@ -584,39 +588,41 @@ approve_changes(struct cli *cli, const char *source, const json_t *changes)
 }
 
 bool
-source_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
+source_confirm(struct cli *cli, struct profile *profile, const struct sample *sample,
                const json_t *trial, bool seen)
 {
     char error[FILE_ERROR_CHARS];
     const char *gaps[PROPOSAL_GAPS_MAX];
-    if (proposal_gaps(p, gaps) > 0) {
+    if (proposal_gaps(profile, gaps) > 0) {
         return cli_fail(cli, "the profile was not saved: %s", gaps[0]);
     }
-    if (!is_provisional(p) && !map_tests(cli, p->name, trial)) {
+    if (!is_provisional(profile) && !map_tests(cli, profile->name, trial)) {
         return false;
     }
-    if (p->kind == PROFILE_DATABASE) {
-        json_array_clear(p->earlier);
-        if (seen && !approve_changes(cli, p->name, json_object_get(trial, "changes"))) {
+    if (profile->kind == PROFILE_DATABASE) {
+        json_array_clear(profile->earlier);
+        if (seen && !approve_changes(cli, profile->name, json_object_get(trial, "changes"))) {
             return false;
         }
     }
-    profile_close_columns(p);
-    p->own_numbers = p->own_numbers || json_has_text(p->settings, "patient_query");
-    if (profiles_write(cli->home, p->name, p, error) != STATUS_OK) {
+    profile_close_columns(profile);
+    profile->own_numbers =
+        profile->own_numbers || json_has_text(profile->settings, "patient_query");
+    if (profiles_write(cli->home, profile->name, profile, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
     struct repair_counts counts;
-    if (!repair_sample(cli, p, sample, seen ? REPAIR_CONFIRMED : REPAIR_GUARDED, &counts)) {
+    if (!repair_sample(cli, profile, sample, seen ? REPAIR_CONFIRMED : REPAIR_GUARDED,
+                       &counts)) {
         return cli_fail(cli,
                         "the profile is saved, but its reports are not yet repaired; confirm "
                         "it again with the same files");
     }
-    if (p->kind != PROFILE_DATABASE && counts.published > 0) {
+    if (profile->kind != PROFILE_DATABASE && counts.published > 0) {
         json_auto_t *poll = json_pack("{s:i}", "undecided",
                                       counts.are_many && !seen ? (int)counts.withdraws : 0);
         /* Store the number of undecided withdrawals, about which the daemon warns. */
-        json_decref(run_state(cli, p->name, poll));
+        json_decref(run_state(cli, profile->name, poll));
     }
-    return import_retry_source(cli, p->name, sample->file);
+    return import_retry_source(cli, profile->name, sample->file);
 }

@@ -31,11 +31,12 @@ MUST_USE bool sample_of_file(struct cli *cli, const char *name, struct view file
 MUST_USE bool sample_of_path(struct cli *cli, const char *path, struct sample *out);
 /* Make a sample of the quarantined records of an existing source.  It may have no rows. */
 MUST_USE bool sample_of_waiting(struct cli *cli, const char *source, struct sample *out);
-/* Rebuild the rows of a document sample with the profile `p`, as the import will.  Other
+/* Rebuild the rows of a document sample with the profile `profile`, as the import will.  Other
  * samples are left alone.  On failure, keep the old rows and print an error with the exit code
  * `code`. */
-bool sample_flatten(struct cli *cli, struct sample *s, const struct profile *p, int code);
-void sample_free(struct sample *s);
+bool sample_flatten(struct cli *cli, struct sample *sample, const struct profile *profile,
+                    int code);
+void sample_free(struct sample *sample);
 
 /* Set *settings to a new reference to the stored source's settings, or to NULL if no source has
  * this name. */
@@ -51,7 +52,8 @@ MUST_USE struct profile *source_propose(struct cli *cli, const char *name,
 
 /* Return the one column that `heading` names, or NULL after an error.  A document's column may
  * be named by the end of its path. */
-struct profile_column *source_column(struct cli *cli, struct profile *p, struct view heading);
+struct profile_column *source_column(struct cli *cli, struct profile *profile,
+                                     struct view heading);
 
 enum source_answer {
     ANSWER_COLUMN,   /* The answer has the form HEADING=FIELD. */
@@ -60,15 +62,16 @@ enum source_answer {
     ANSWER_ROUTINE,  /* The answer is the text of a routine note or wording. */
     ANSWER_WARNING   /* The answer is the text of a note or wording that warns. */
 };
-MUST_USE bool source_answer(struct cli *cli, struct profile *p, enum source_answer kind,
+MUST_USE bool source_answer(struct cli *cli, struct profile *profile, enum source_answer kind,
                             const char *text);
 /* Answer for a note alone, even if the same text could be a wording (source/wordings.h). */
-MUST_USE bool source_answer_note(struct cli *cli, struct profile *p, const char *note,
+MUST_USE bool source_answer_note(struct cli *cli, struct profile *profile, const char *note,
                                  bool routine);
 
 /* Try the profile on the sample, and raise a question about each column that makes the reports
  * look wrong.  Call this once, after the last source_answer. */
-MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct sample *sample);
+MUST_USE bool source_judge(struct cli *cli, struct profile *profile,
+                           const struct sample *sample);
 
 /* Try the profile on the sample, and store nothing.  NULL: an error.  The main members are:
  *
@@ -92,24 +95,24 @@ MUST_USE bool source_judge(struct cli *cli, struct profile *p, const struct samp
  *               findings, impression, results [{name, value, unit, reference, flags, note,
  *               and if they apply organism, critical}]}]
  */
-MUST_USE json_t *source_describe(struct cli *cli, const struct profile *p,
+MUST_USE json_t *source_describe(struct cli *cli, const struct profile *profile,
                                  const struct sample *sample);
 
 /* Like source_describe, but without recent wordings, and without the member `changes`, which
  * may take long to count. */
-MUST_USE json_t *source_try(struct cli *cli, const struct profile *p,
+MUST_USE json_t *source_try(struct cli *cli, const struct profile *profile,
                             const struct sample *sample);
 
 /* Collect the sample's results with backlog_add (rules/cli/backlog.h).  The returned object is
  * empty if the source already exists. */
-MUST_USE json_t *source_backlog(struct cli *cli, const struct profile *p,
+MUST_USE json_t *source_backlog(struct cli *cli, const struct profile *profile,
                                 const struct sample *sample);
 
 /* Save the profile after profile_close_columns, add the tests of `trial` to the code map unless
  * a doubt blocks the profile, and retry the source's waiting rows.  From the sample, only
  * reports that an earlier profile misread are published.  A mass withdrawal is held back unless
  * the operator has `seen` the trial's changes. */
-MUST_USE bool source_confirm(struct cli *cli, struct profile *p, const struct sample *sample,
-                             const json_t *trial, bool seen);
+MUST_USE bool source_confirm(struct cli *cli, struct profile *profile,
+                             const struct sample *sample, const json_t *trial, bool seen);
 
 #endif

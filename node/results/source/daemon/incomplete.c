@@ -39,18 +39,18 @@ struct resend_search {
 extern const struct part engine_incomplete_part;
 
 static struct incomplete_log *
-state_of(const struct network *n)
+state_of(const struct network *network)
 {
-    return network_state(n, &engine_incomplete_part);
+    return network_state(network, &engine_incomplete_part);
 }
 
 static bool
-note_recent(void *ctx, const struct ledger_entry *e)
+note_recent(void *ctx, const struct ledger_entry *entry)
 {
     struct resend_search *search = ctx;
     struct label label;
-    search->found = label_open(search->network->ledger_key, &e->sealed,
-                               (struct view){e->label, e->label_count}, &label) &&
+    search->found = label_open(search->network->ledger_key, &entry->sealed,
+                               (struct view){entry->label, entry->label_count}, &label) &&
                     (int64_t)label.day + RESEND_DAYS >= engine_now_ms() / 1000 / 86400;
     return !search->found;
 }
@@ -59,62 +59,67 @@ note_recent(void *ctx, const struct ledger_entry *e)
  * Until the laboratory resends, reports that reached no member may also be missing without a
  * trace. */
 static bool
-awaits_resend(const struct network *n, struct store_txn *txn)
+awaits_resend(const struct network *network, struct store_txn *txn)
 {
-    struct resend_search search = {.network = n};
+    struct resend_search search = {.network = network};
     bool cut;
-    return returned_each_waiting(txn, n->name, RETURNED_LOOKED_AT_MAX, note_recent, &search,
-                                 &cut) != STATUS_OK ||
+    return returned_each_waiting(txn, network->name, RETURNED_LOOKED_AT_MAX, note_recent,
+                                 &search, &cut) != STATUS_OK ||
            search.found;
 }
 
 bool
-engine_lacks_results(struct network *n, struct store_txn *txn)
+engine_lacks_results(struct network *network, struct store_txn *txn)
 {
-    const enum signgate_state gate = signgate_state(gossip_gate(n->gossip), n->pub.origin);
-    struct incomplete_log *state = state_of(n);
+    const enum signgate_state gate =
+        signgate_state(gossip_gate(network->gossip), network->pub.origin);
+    struct incomplete_log *state = state_of(network);
     struct store_log log;
     uint64_t first;
     const bool is_stopped = gate != SIGNGATE_OPEN && gate != SIGNGATE_WAITING;
-    if (is_stopped || returned_pending(txn, n->name, &first) != STATUS_OK || first != NO_LEAF) {
+    if (is_stopped || returned_pending(txn, network->name, &first) != STATUS_OK ||
+        first != NO_LEAF) {
         state->resent = false;
         return true;
     }
-    if (settings_admit(txn, n->name, NULL) != STATUS_OK || outbox_has_reports(n, txn)) {
+    if (settings_admit(txn, network->name, NULL) != STATUS_OK ||
+        outbox_has_reports(network, txn)) {
         return true;
     }
     /* After every start, signing waits for the witnesses.  Results are hidden only if the log
      * has unsigned entries. */
     const bool has_unsigned = gate == SIGNGATE_WAITING &&
-                              store_log_get(txn, n->pub.id, &log) == STATUS_OK &&
-                              log.size > n->pub.signed_size;
+                              store_log_get(txn, network->pub.id, &log) == STATUS_OK &&
+                              log.size > network->pub.signed_size;
     const int64_t began_ms = net_time_ms();
     if (!state->resent && began_ms >= state->search_after_ms) {
-        state->resent = !awaits_resend(n, txn);
+        state->resent = !awaits_resend(network, txn);
         state->search_after_ms = began_ms + SEARCH_SHARE * (net_time_ms() - began_ms);
     }
-    return has_unsigned || !state->resent || !linked_pub(n->charter, text_view(n->pub.origin));
+    return has_unsigned || !state->resent ||
+           !linked_pub(network->charter, text_view(network->pub.origin));
 }
 
 static enum status
-find_stopped_feeds(const struct network *n, struct store_txn *txn, struct gaps *gaps)
+find_stopped_feeds(const struct network *network, struct store_txn *txn, struct gaps *gaps)
 {
     struct feed all[FEEDS_MAX];
     size_t count = 0;
     enum status st = STATUS_OK;
-    while (st == STATUS_OK && count < FEEDS_MAX && n->engine->up_s > 0) {
-        st = feeds_next(txn, n->name, count == 0 ? NULL : all[count - 1].name, &all[count]);
+    while (st == STATUS_OK && count < FEEDS_MAX && network->engine->up_s > 0) {
+        st = feeds_next(txn, network->name, count == 0 ? NULL : all[count - 1].name,
+                        &all[count]);
         count += st == STATUS_OK;
     }
     for (size_t i = 0; i < count; i++) {
-        if (!feed_is_silent(&all[i], n->engine->up_s, engine_now_ms() / 1000)) {
+        if (!feed_is_silent(&all[i], network->engine->up_s, engine_now_ms() / 1000)) {
             continue;
         }
-        const char *clinic = sources_clinic_of(n, all[i].name);
+        const char *clinic = sources_clinic_of(network, all[i].name);
         bool retired = false;
         for (size_t k = 0; !retired && k < count; k++) {
             retired = feed_is_successor(&all[k], &all[i]) &&
-                      strcmp(sources_clinic_of(n, all[k].name), clinic) == 0;
+                      strcmp(sources_clinic_of(network, all[k].name), clinic) == 0;
         }
         if (!retired) {
             gaps_add(gaps, clinic, (struct gap){.since_s = (int64_t)all[i].last * FEED_STEP_S});
@@ -126,25 +131,26 @@ find_stopped_feeds(const struct network *n, struct store_txn *txn, struct gaps *
 /* Collect this node's gaps from missing log blocks, polled sources, silent feeds and the
  * backlog of waiting reports. */
 static enum status
-find_gaps(struct network *n, struct store_txn *txn, struct gaps *gaps)
+find_gaps(struct network *network, struct store_txn *txn, struct gaps *gaps)
 {
     struct store_log log;
-    gaps_add(gaps, "", (struct gap){.since_s = missing_block_since_s(n->engine, n->pub.id)});
-    TRY(sources_find_gaps(n, txn, gaps));
-    TRY(find_stopped_feeds(n, txn, gaps));
-    TRY(store_log_get(txn, n->pub.id, &log));
-    return backlog_find_gaps(txn, n->name, log.size, engine_now_ms() / 1000, gaps);
+    gaps_add(gaps, "",
+             (struct gap){.since_s = missing_block_since_s(network->engine, network->pub.id)});
+    TRY(sources_find_gaps(network, txn, gaps));
+    TRY(find_stopped_feeds(network, txn, gaps));
+    TRY(store_log_get(txn, network->pub.id, &log));
+    return backlog_find_gaps(txn, network->name, log.size, engine_now_ms() / 1000, gaps);
 }
 
 const struct gaps *
-engine_own_gaps(struct network *n, struct store_txn *txn, bool fresh)
+engine_own_gaps(struct network *network, struct store_txn *txn, bool fresh)
 {
     enum { PAUSE_MS_MAX = 10000 };
-    struct incomplete_log *state = state_of(n);
+    struct incomplete_log *state = state_of(network);
     const int64_t began_ms = net_time_ms();
-    if (n->current_key != NULL && (fresh || began_ms >= state->gaps_after_ms)) {
+    if (network->current_key != NULL && (fresh || began_ms >= state->gaps_after_ms)) {
         struct gaps gaps = {0};
-        if (find_gaps(n, txn, &gaps) == STATUS_OK) {
+        if (find_gaps(network, txn, &gaps) == STATUS_OK) {
             state->gaps = gaps;
         }
         const int64_t pause_ms = REPEAT_MS / 2 + SEARCH_SHARE * (net_time_ms() - began_ms);
@@ -154,65 +160,65 @@ engine_own_gaps(struct network *n, struct store_txn *txn, bool fresh)
 }
 
 static void
-tell_peers(struct network *n, bool lacks, const struct gaps *gaps)
+tell_peers(struct network *network, bool lacks, const struct gaps *gaps)
 {
     uint8_t bytes[ORIGIN_CHARS_MAX + 16 + GAPS_MAX * (INSTITUTION_CHARS_MAX + 24)];
     struct gaps_message list;
     Hr__HeadTell notice;
     hr__head_tell__init(&notice);
-    notice.origin = n->pub.origin;
+    notice.origin = network->pub.origin;
     /* Release 0.5.0 knows only STATUS_NOT_YET, which also stops peers from preselecting
      * results. */
     notice.status = lacks || gaps->at[0].unreadable ? STATUS_NOT_YET : STATUS_UNAVAILABLE;
     notice.gaps = list.list;
     notice.n_gaps = gaps_encode(gaps, &list);
-    if (!lacks && notice.n_gaps == 0 && !state_of(n)->told_gaps) {
+    if (!lacks && notice.n_gaps == 0 && !state_of(network)->told_gaps) {
         return;
     }
     /* Remember that gaps were announced, so that one more notice is sent when they end. */
-    state_of(n)->told_gaps = notice.n_gaps > 0;
+    state_of(network)->told_gaps = notice.n_gaps > 0;
     const struct view message = {bytes, hr__head_tell__pack(&notice, bytes)};
-    for (size_t i = 0; i < gossip_peer_count(n->gossip); i++) {
+    for (size_t i = 0; i < gossip_peer_count(network->gossip); i++) {
         struct gossip_peer_state peer;
-        gossip_peer_get(n->gossip, i, &peer);
+        gossip_peer_get(network->gossip, i, &peer);
         if (peer.session < BUNDLE_SESSION_FIRST) {
-            (void)!net_send(n->engine->net, peer.session, 0, FRAME_HEAD, true, message,
+            (void)!net_send(network->engine->net, peer.session, 0, FRAME_HEAD, true, message,
                             (struct view){0});
         }
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (struct network *n = e->networks; e->daemon && n < e->networks + e->network_count;
-         n++) {
+    for (struct network *network = engine->networks;
+         engine->daemon && network < engine->networks + engine->network_count; network++) {
         struct store_txn *txn;
-        if (n->gossip == NULL || n->current_key == NULL ||
-            !timer_every(&state_of(n)->checked_ms, now_ms, REPEAT_MS) ||
-            store_begin_read(e->store, &txn) != STATUS_OK) {
+        if (network->gossip == NULL || network->current_key == NULL ||
+            !timer_every(&state_of(network)->checked_ms, now_ms, REPEAT_MS) ||
+            store_begin_read(engine->store, &txn) != STATUS_OK) {
             continue;
         }
-        const bool lacks = engine_lacks_results(n, txn);
-        const struct gaps *gaps = engine_own_gaps(n, txn, false);
+        const bool lacks = engine_lacks_results(network, txn);
+        const struct gaps *gaps = engine_own_gaps(network, txn, false);
         store_abort(txn);
-        tell_peers(n, lacks, gaps);
+        tell_peers(network, lacks, gaps);
     }
 }
 
 static void
-on_peer(struct network *n, const struct net_event *ev)
+on_peer(struct network *network, const struct net_event *ev)
 {
     if (ev->type == NET_UP) {
-        state_of(n)->checked_ms = 0;
+        state_of(network)->checked_ms = 0;
     }
 }
 
 static void
-on_changed(struct network *n, unsigned what)
+on_changed(struct network *network, unsigned what)
 {
     if ((what & CHANGED_GATE) != 0) {
-        *state_of(n) = (struct incomplete_log){0};
+        *state_of(network) = (struct incomplete_log){0};
     }
 }
 

@@ -17,48 +17,51 @@
 #include "node/results/publish/numbers.h"
 
 static enum status
-find_patient(struct publisher *p, const Hr__Report *report, const json_t *list, json_t *found)
+find_patient(struct publisher *publisher, const Hr__Report *report, const json_t *list,
+             json_t *found)
 {
     const char *numbers[LEDGER_NUMBERS_MAX];
-    struct publish_message m = {.report = report, .numbers = numbers};
+    struct publish_message message = {.report = report, .numbers = numbers};
     struct named named;
     JSON_EACH (number, list) {
-        if (m.number_count < LEDGER_NUMBERS_MAX && json_is_string(number)) {
-            numbers[m.number_count++] = json_string_value(number);
+        if (message.number_count < LEDGER_NUMBERS_MAX && json_is_string(number)) {
+            numbers[message.number_count++] = json_string_value(number);
         }
     }
     report->patient->n_identifiers = 0;
-    TRY(publisher_patient(p, &m, named.ids, &named.count));
+    TRY(publisher_patient(publisher, &message, named.ids, &named.count));
     json_array_append_new(found, json_pack("{s:b}", "named", named.count > 0));
     return STATUS_OK;
 }
 
 static enum status
-find_entries(const struct rpc *r, struct network *n, struct store_txn *txn,
+find_entries(const struct rpc *rpc, struct network *network, struct store_txn *txn,
              const Hr__Report *report, json_t *found)
 {
-    struct publisher *p;
+    struct publisher *publisher;
     struct ledger_row row;
     struct named named;
     enum admission admission;
-    const char *member = r->member;
-    if (member[0] == '\0' && strcmp(report->institution, r->engine->institution) != 0) {
+    const char *member = rpc->member;
+    if (member[0] == '\0' && strcmp(report->institution, rpc->engine->institution) != 0) {
         member = report->institution;
     }
-    TRY(strlen(member) > INSTITUTION_CHARS_MAX ? STATUS_MALFORMED
-                                               : engine_publisher_for(n, member, txn, &p));
+    TRY(strlen(member) > INSTITUTION_CHARS_MAX
+            ? STATUS_MALFORMED
+            : engine_publisher_for(network, member, txn, &publisher));
     const json_t *numbers =
-        json_array_get(json_object_get(r->args, "numbers"), json_array_size(found));
+        json_array_get(json_object_get(rpc->args, "numbers"), json_array_size(found));
     if (numbers != NULL && report->patient != NULL) {
-        return find_patient(p, report, numbers, found);
+        return find_patient(publisher, report, numbers, found);
     }
-    TRY(misread_find(p, report, 0, &row));
+    TRY(misread_find(publisher, report, 0, &row));
     named.count = publish_identifiers(report, named.ids);
     if (named.count == 0 && report->patient != NULL && report->patient->n_identifiers == 1) {
-        p->numbers[0] = numbers_own(p->context, report->patient->identifiers[0]->value);
-        p->number_count = 1;
+        publisher->numbers[0] =
+            numbers_own(publisher->context, report->patient->identifiers[0]->value);
+        publisher->number_count = 1;
     }
-    TRY(admit(p, &(struct publish_message){.report = report}, &named, named.count == 0,
+    TRY(admit(publisher, &(struct publish_message){.report = report}, &named, named.count == 0,
               &admission));
     json_t *facts =
         json_pack("{s:b,s:b,s:o*}", "erased", admission == ADMIT_ERASED, "held", row.held,
@@ -68,52 +71,54 @@ find_entries(const struct rpc *r, struct network *n, struct store_txn *txn,
 }
 
 static enum status
-search_networks(const struct rpc *r, struct store_txn *txn, const Hr__Report *report,
+search_networks(const struct rpc *rpc, struct store_txn *txn, const Hr__Report *report,
                 json_t *found)
 {
-    struct engine *e = r->engine;
+    struct engine *engine = rpc->engine;
     const size_t at = json_array_size(found);
-    TRY(find_entries(r, r->network, txn, report, found));
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
+    TRY(find_entries(rpc, rpc->network, txn, report, found));
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
         const json_t *facts = json_array_get(found, at);
         const bool is_known = json_object_get(facts, "leaf") != NULL ||
                               json_flag(facts, "named") || json_flag(facts, "erased");
-        if (!is_known && n != r->network && n->current_key != NULL &&
-            publishing_in(n)->rebuilt == STATUS_OK) {
+        if (!is_known && network != rpc->network && network->current_key != NULL &&
+            publishing_in(network)->rebuilt == STATUS_OK) {
             json_array_remove(found, at);
-            TRY(find_entries(r, n, txn, report, found));
-            json_set_text(json_array_get(found, at), "network", n->name);
+            TRY(find_entries(rpc, network, txn, report, found));
+            json_set_text(json_array_get(found, at), "network", network->name);
         }
     }
     return STATUS_OK;
 }
 
 static enum status
-admit_call(struct rpc *r, struct store_txn *txn)
+admit_call(struct rpc *rpc, struct store_txn *txn)
 {
     (void)txn;
-    r->network = targets_lead(r->engine, r->args);
-    r->bytes = 1024 * (r->call->blob_count + 16);
+    rpc->network = targets_lead(rpc->engine, rpc->args);
+    rpc->bytes = 1024 * (rpc->call->blob_count + 16);
     /* Succeed without an answer if there is no network key yet, since a source may be set up
      * before the node can publish. */
-    return r->network == NULL || r->network->current_key == NULL ? rpc_end(r, 0) : STATUS_OK;
+    return rpc->network == NULL || rpc->network->current_key == NULL ? rpc_end(rpc, 0)
+                                                                     : STATUS_OK;
 }
 
 static enum status
-write_call(struct rpc *r, struct store_txn *txn)
+write_call(struct rpc *rpc, struct store_txn *txn)
 {
-    struct publisher *p;
-    TRY(r->network->current_key == NULL ? STATUS_UNAVAILABLE
-                                        : engine_publisher(r->network, txn, &p));
-    json_t *answer = json_pack("{s:I,s:[]}", "size", (json_int_t)p->next, "found");
-    enum status st = targets_log_sizes(r->engine, txn, answer);
-    for (size_t i = 0; st == STATUS_OK && i < r->call->blob_count; i++) {
+    struct publisher *publisher;
+    TRY(rpc->network->current_key == NULL ? STATUS_UNAVAILABLE
+                                          : engine_publisher(rpc->network, txn, &publisher));
+    json_t *answer = json_pack("{s:I,s:[]}", "size", (json_int_t)publisher->next, "found");
+    enum status st = targets_log_sizes(rpc->engine, txn, answer);
+    for (size_t i = 0; st == STATUS_OK && i < rpc->call->blob_count; i++) {
         struct pb_box box;
-        st = pb_open(&box, &hr__report__descriptor, r->call->blobs[i], REPORT_BYTES_MAX);
-        THEN(st, search_networks(r, txn, box.message, json_object_get(answer, "found")));
+        st = pb_open(&box, &hr__report__descriptor, rpc->call->blobs[i], REPORT_BYTES_MAX);
+        THEN(st, search_networks(rpc, txn, box.message, json_object_get(answer, "found")));
         pb_close(&box);
     }
-    engine_answer(r->sink, answer);
+    engine_answer(rpc->sink, answer);
     return st;
 }
 

@@ -53,12 +53,12 @@ struct sources {
 extern const struct part engine_sources_part;
 
 static struct source_register
-register_of(const struct network *n, struct store_txn *txn, const char *source)
+register_of(const struct network *network, struct store_txn *txn, const char *source)
 {
     return (struct source_register){.txn = txn,
-                                    .network = n->name,
+                                    .network = network->name,
                                     .source = source,
-                                    .ledger_key = n->ledger_key,
+                                    .ledger_key = network->ledger_key,
                                     .now_s = engine_now_ms() / 1000};
 }
 
@@ -89,78 +89,83 @@ may_withdraw(const struct call *call)
 }
 
 static enum status
-write_blob(struct source_job *j, struct source_register *r, size_t i)
+write_blob(struct source_job *job, struct source_register *sources, size_t index)
 {
-    const struct call *call = &j->call;
-    struct sighting s;
-    if (is_call(call, "source-vanish") && call->blobs[i].count == SIGHTING_KEY_BYTES) {
-        return register_vanish(r, call->blobs[i].bytes, !json_flag(call->args, "keep"));
+    const struct call *call = &job->call;
+    struct sighting sighting;
+    if (is_call(call, "source-vanish") && call->blobs[index].count == SIGHTING_KEY_BYTES) {
+        return register_vanish(sources, call->blobs[index].bytes,
+                               !json_flag(call->args, "keep"));
     }
-    if (!sighting_decode(call->blobs[i], true, &s)) {
+    if (!sighting_decode(call->blobs[index], true, &sighting)) {
         return STATUS_MALFORMED;
     }
     if (is_call(call, "source-compare")) {
-        return register_compare(r, s, json_flag(call->args, "retry"), &j->compared[i]);
+        return register_compare(sources, sighting, json_flag(call->args, "retry"),
+                                &job->compared[index]);
     }
-    return is_call(call, "source-settle") ? register_settle(r, &s) : register_count(r, s);
+    return is_call(call, "source-settle") ? register_settle(sources, &sighting)
+                                          : register_count(sources, sighting);
 }
 
 static enum status
 write_call(struct store_txn *txn, void *ctx)
 {
-    struct source_job *j = ctx;
-    struct source_register r = register_of(j->network, txn, json_text(j->call.args, "source"));
-    j->paused = may_withdraw(&j->call) && !is_call(&j->call, "source-end") &&
-                settings_admit(txn, r.network, r.source) == STATUS_NOT_YET;
-    if (j->paused) {
+    struct source_job *job = ctx;
+    struct source_register sources =
+        register_of(job->network, txn, json_text(job->call.args, "source"));
+    job->paused = may_withdraw(&job->call) && !is_call(&job->call, "source-end") &&
+                  settings_admit(txn, sources.network, sources.source) == STATUS_NOT_YET;
+    if (job->paused) {
         return STATUS_NOT_YET;
     }
-    TRY(register_load(&r));
-    json_decref(j->state);
-    j->state = r.state;
-    r.profile_changed = json_flag(j->call.args, "profile_changed");
-    r.hold_below = json_number(j->call.args, "hold_below");
-    r.aged_until_day = json_number(j->call.args, "aged_until_day");
-    r.keeps_lost_rows = json_flag(j->call.args, "keep") && r.hold_below == 0;
-    if (may_withdraw(&j->call) || is_call(&j->call, "source-settle")) {
-        TRY(j->network->current_key == NULL ? STATUS_UNAVAILABLE
-                                            : engine_publisher(j->network, txn, &r.publisher));
+    TRY(register_load(&sources));
+    json_decref(job->state);
+    job->state = sources.state;
+    sources.profile_changed = json_flag(job->call.args, "profile_changed");
+    sources.hold_below = json_number(job->call.args, "hold_below");
+    sources.aged_until_day = json_number(job->call.args, "aged_until_day");
+    sources.keeps_lost_rows = json_flag(job->call.args, "keep") && sources.hold_below == 0;
+    if (may_withdraw(&job->call) || is_call(&job->call, "source-settle")) {
+        TRY(job->network->current_key == NULL
+                ? STATUS_UNAVAILABLE
+                : engine_publisher(job->network, txn, &sources.publisher));
     }
-    const uint64_t appended = r.publisher == NULL ? 0 : r.publisher->appended;
-    for (size_t i = 0; i < j->call.blob_count; i++) {
-        TRY(write_blob(j, &r, i));
+    const uint64_t appended = sources.publisher == NULL ? 0 : sources.publisher->appended;
+    for (size_t i = 0; i < job->call.blob_count; i++) {
+        TRY(write_blob(job, &sources, i));
     }
-    TRY(is_call(&j->call, "source-end") ? register_end_waiting(&r) : STATUS_OK);
-    j->withdrew = r.publisher != NULL && r.publisher->appended > appended;
-    if (r.has_news) {
-        TRY(feeds_note(txn, r.network, r.source, r.now_s));
+    TRY(is_call(&job->call, "source-end") ? register_end_waiting(&sources) : STATUS_OK);
+    job->withdrew = sources.publisher != NULL && sources.publisher->appended > appended;
+    if (sources.has_news) {
+        TRY(feeds_note(txn, sources.network, sources.source, sources.now_s));
     }
-    return register_save(&r);
+    return register_save(&sources);
 }
 
 static void
 call_done(void *ctx, enum status st)
 {
-    struct source_job *j = ctx;
-    struct call_sink *sink = j->sink;
+    struct source_job *job = ctx;
+    struct call_sink *sink = job->sink;
     char why[ENGINE_ROOM_CHARS];
     if (st != STATUS_OK) {
         engine_note(sink, CALL_NOT_STORED, "{s:s}", "why",
-                    j->paused ? settings_paused_text()
-                              : engine_why(j->network->engine, st, why));
-    } else if (is_call(&j->call, "source-compare")) {
+                    job->paused ? settings_paused_text()
+                                : engine_why(job->network->engine, st, why));
+    } else if (is_call(&job->call, "source-compare")) {
         sink->blob(sink->ctx, "compared",
-                   (struct view){(const uint8_t *)j->compared,
-                                 j->call.blob_count * sizeof *j->compared});
-    } else if (is_call(&j->call, "source-end")) {
-        json_auto_t *answer = json_pack("{s:b}", "withdrew", j->withdrew);
+                   (struct view){(const uint8_t *)job->compared,
+                                 job->call.blob_count * sizeof *job->compared});
+    } else if (is_call(&job->call, "source-end")) {
+        json_auto_t *answer = json_pack("{s:b}", "withdrew", job->withdrew);
         engine_json(sink, answer);
     }
-    if (st == STATUS_OK && j->withdrew) {
-        j->network->pub.dirty = true;
+    if (st == STATUS_OK && job->withdrew) {
+        job->network->pub.dirty = true;
     }
-    json_decref(j->state);
-    free(j);
+    json_decref(job->state);
+    free(job);
     sink->done(sink->ctx, st == STATUS_OK ? 0 : 2);
 }
 
@@ -178,44 +183,46 @@ names_source(const struct call *call, struct call_sink *sink)
  * clinic may post in the layout of a shared source, but that source's counts and notices belong
  * to the host. */
 static bool
-is_clinic_at_hosts_source(const struct network *n, const json_t *args)
+is_clinic_at_hosts_source(const struct network *network, const json_t *args)
 {
     char error[FILE_ERROR_CHARS];
     struct profiles all;
     if (!json_has_text(args, "token") || !json_has_text(args, "member")) {
         return false;
     }
-    const bool read = profiles_read(n->engine->path, &all, error) == STATUS_OK;
-    const struct profile *p =
+    const bool read = profiles_read(network->engine->path, &all, error) == STATUS_OK;
+    const struct profile *profile =
         read ? profiles_find(&all, text_view(json_text(args, "source"))) : NULL;
-    const char *owner = p == NULL ? NULL : p->constants[FIELD_INSTITUTION];
+    const char *owner = profile == NULL ? NULL : profile->constants[FIELD_INSTITUTION];
     const bool own = owner != NULL && json_says(args, "member", owner);
     profiles_free(&all);
     return !own;
 }
 
 static void
-on_write(struct network *n, const struct call *call, struct call_sink *sink)
+on_write(struct network *network, const struct call *call, struct call_sink *sink)
 {
-    if (is_clinic_at_hosts_source(n, call->args)) {
+    if (is_clinic_at_hosts_source(network, call->args)) {
         sink->done(sink->ctx, 0);
         return;
     }
-    if (!names_source(call, sink) || (may_withdraw(call) && !engine_may_publish(n, sink))) {
+    if (!names_source(call, sink) ||
+        (may_withdraw(call) && !engine_may_publish(network, sink))) {
         return;
     }
-    struct source_job *j = xcalloc(1, sizeof *j + call->blob_count * sizeof *j->compared);
-    j->network = n;
-    j->call = *call;
-    j->sink = sink;
-    engine_write(n->engine, &j->job, STORE_PUBLISH, 1024 * (call->blob_count + 16), write_call,
-                 call_done, j);
+    struct source_job *source_job =
+        xcalloc(1, sizeof *source_job + call->blob_count * sizeof *source_job->compared);
+    source_job->network = network;
+    source_job->call = *call;
+    source_job->sink = sink;
+    engine_write(network->engine, &source_job->job, STORE_PUBLISH,
+                 1024 * (call->blob_count + 16), write_call, call_done, source_job);
 }
 
 static void
-on_count(struct engine *e, const struct call *call, struct call_sink *sink)
+on_count(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    struct network *lead = targets_require_lead(e, call, sink);
+    struct network *lead = targets_require_lead(engine, call, sink);
     if (lead != NULL) {
         on_write(lead, call, sink);
     }
@@ -228,18 +235,20 @@ polled_s(const json_t *state)
 }
 
 static enum status
-write_state(struct rpc *r, struct store_txn *txn)
+write_state(struct rpc *rpc, struct store_txn *txn)
 {
-    struct engine *e = r->engine;
-    const struct network *lead = targets_require_lead(e, r->call, r->sink);
-    if (lead == NULL || !names_source(r->call, r->sink)) {
+    struct engine *engine = rpc->engine;
+    const struct network *lead = targets_require_lead(engine, rpc->call, rpc->sink);
+    if (lead == NULL || !names_source(rpc->call, rpc->sink)) {
         return STATUS_REFUSED;
     }
-    json_auto_t *change = json_pack("{s:O*}", "poll", json_object_get(r->args, "poll"));
+    json_auto_t *change = json_pack("{s:O*}", "poll", json_object_get(rpc->args, "poll"));
     json_auto_t *networks = json_array(), *latest = NULL;
-    for (size_t i = 0; i < e->network_count; i++) { /* Start with the lead network. */
-        struct network *n = &e->networks[((size_t)(lead - e->networks) + i) % e->network_count];
-        struct source_register source = register_of(n, txn, json_text(r->args, "source"));
+    for (size_t i = 0; i < engine->network_count; i++) { /* Start with the lead network. */
+        struct network *network =
+            &engine->networks[((size_t)(lead - engine->networks) + i) % engine->network_count];
+        struct source_register source =
+            register_of(network, txn, json_text(rpc->args, "source"));
         TRY(register_load(&source));
         json_auto_t *state = source.state;
         json_object_update_recursive(state, change);
@@ -249,45 +258,46 @@ write_state(struct rpc *r, struct store_txn *txn)
             latest = json_incref(state);
         }
         json_array_append_new(
-            networks, json_pack("{s:s,s:b,s:b}", "name", n->name, "fed",
-                                config_publishes_to(e->config, n->name), "ready",
-                                targets_is_open(n, txn) && !outbox_has_reports(n, txn)));
+            networks,
+            json_pack("{s:s,s:b,s:b}", "name", network->name, "fed",
+                      config_publishes_to(engine->config, network->name), "ready",
+                      targets_is_open(network, txn) && !outbox_has_reports(network, txn)));
     }
     json_object_set(latest, "networks", networks);
-    return rpc_answer(r, json_incref(latest));
+    return rpc_answer(rpc, json_incref(latest));
 }
 
 /* Handle "source-end".  If the network has no stand-ins to withdraw, succeed even if the node
  * cannot publish. */
 static void
-on_end(struct network *n, const struct call *call, struct call_sink *sink)
+on_end(struct network *network, const struct call *call, struct call_sink *sink)
 {
     struct store_txn *txn = NULL;
-    enum status st = store_begin_read(n->engine->store, &txn);
-    THEN(st, store_kv_any(txn, SPACE_STAND_INS, n->name));
+    enum status st = store_begin_read(network->engine->store, &txn);
+    THEN(st, store_kv_any(txn, SPACE_STAND_INS, network->name));
     store_abort(txn);
     if (st == STATUS_NOT_FOUND) {
         sink->done(sink->ctx, 0);
         return;
     }
-    on_write(n, call, sink);
+    on_write(network, call, sink);
 }
 
 static enum status
-list_orphans(struct rpc *r, struct store_txn *txn)
+list_orphans(struct rpc *rpc, struct store_txn *txn)
 {
     char error[FILE_ERROR_CHARS];
     struct profiles all = {0};
     json_t *orphans = json_object();
-    enum status st = profiles_read(r->engine->path, &all, error);
-    for (size_t i = 0; i < r->engine->network_count; i++) {
-        THEN(st, register_list_sources(txn, r->engine->networks[i].name, orphans));
+    enum status st = profiles_read(rpc->engine->path, &all, error);
+    for (size_t i = 0; i < rpc->engine->network_count; i++) {
+        THEN(st, register_list_sources(txn, rpc->engine->networks[i].name, orphans));
     }
     for (size_t i = 0; i < all.count; i++) {
         (void)json_object_del(orphans, all.at[i]->name);
     }
     profiles_free(&all);
-    engine_answer(r->sink, orphans);
+    engine_answer(rpc->sink, orphans);
     return st;
 }
 
@@ -299,34 +309,37 @@ struct dating {
 static bool
 take_day(void *ctx, uint32_t log, uint64_t leaf)
 {
-    struct dating *d = ctx;
+    struct dating *dating = ctx;
     struct ledger_row row;
-    const bool known = ledger_get(d->txn, log, leaf, &row) == STATUS_OK && row.day != 0;
-    d->day = known ? row.day : d->day;
+    const bool known = ledger_get(dating->txn, log, leaf, &row) == STATUS_OK && row.day != 0;
+    dating->day = known ? row.day : dating->day;
     return !known;
 }
 
 static enum status
-list_recent(struct source_register *r, struct view after, struct call_sink *sink)
+list_recent(struct source_register *sources, struct view after, struct call_sink *sink)
 {
     struct recent list[RECENT_AT_ONCE] = {0};
     uint8_t place[SIGHTING_PLACE_BYTES];
-    struct sighting s;
+    struct sighting sighting;
     size_t count = 0;
     enum status st = STATUS_OK;
     memcpy(place, after.bytes, sizeof place);
-    while (count < RECENT_AT_ONCE && (st = register_next(r, place, &s)) == STATUS_OK) {
-        const bool reached_log = s.counted.fate == FATE_PUBLISHED ||
-                                 s.counted.fate == FATE_IN_TRANSIT ||
-                                 fate_keeps_published(s.counted.fate);
-        struct dating dating = {r->txn, (s.reported_s != 0 ? s.reported_s : s.sent_s) / DAY_S};
+    while (count < RECENT_AT_ONCE &&
+           (st = register_next(sources, place, &sighting)) == STATUS_OK) {
+        const bool reached_log = sighting.counted.fate == FATE_PUBLISHED ||
+                                 sighting.counted.fate == FATE_IN_TRANSIT ||
+                                 fate_keeps_published(sighting.counted.fate);
+        struct dating dating = {
+            sources->txn,
+            (sighting.reported_s != 0 ? sighting.reported_s : sighting.sent_s) / DAY_S};
         uint8_t handle[HANDLE_BYTES];
-        TRY(claims_handle(r->txn, r->network, place + 8, handle));
-        TRY(store_index_find(r->txn, handle, take_day, &dating));
-        list[count] = (struct recent){.first = s.first,
+        TRY(claims_handle(sources->txn, sources->network, place + 8, handle));
+        TRY(store_index_find(sources->txn, handle, take_day, &dating));
+        list[count] = (struct recent){.first = sighting.first,
                                       .day = dating.day,
-                                      .group = s.group,
-                                      .published = reached_log && s.shape.count > 0};
+                                      .group = sighting.group,
+                                      .published = reached_log && sighting.shape.count > 0};
         memcpy(list[count++].place, place, sizeof place);
     }
     sink->blob(sink->ctx, "recent", (struct view){(const uint8_t *)list, count * sizeof *list});
@@ -334,55 +347,59 @@ list_recent(struct source_register *r, struct view after, struct call_sink *sink
 }
 
 static enum status
-on_recent(struct rpc *r, struct store_txn *txn)
+on_recent(struct rpc *rpc, struct store_txn *txn)
 {
-    if (!names_source(r->call, r->sink)) {
+    if (!names_source(rpc->call, rpc->sink)) {
         return STATUS_REFUSED;
     }
-    struct source_register sources = register_of(r->network, txn, json_text(r->args, "source"));
+    struct source_register sources =
+        register_of(rpc->network, txn, json_text(rpc->args, "source"));
     const bool has_place =
-        r->call->blob_count == 1 && r->call->blobs[0].count == SIGHTING_PLACE_BYTES;
-    return has_place ? list_recent(&sources, r->call->blobs[0], r->sink) : STATUS_MALFORMED;
+        rpc->call->blob_count == 1 && rpc->call->blobs[0].count == SIGHTING_PLACE_BYTES;
+    return has_place ? list_recent(&sources, rpc->call->blobs[0], rpc->sink) : STATUS_MALFORMED;
 }
 
 /* ---- status and worker ---- */
 
 static const struct profiles *
-current_profiles(const struct engine *e)
+current_profiles(const struct engine *engine)
 {
-    struct sources *s = engine_state(e, &engine_sources_part);
+    struct sources *sources = engine_state(engine, &engine_sources_part);
     char path[HOME_IO_PATH_CHARS];
-    if (home_io_path(e->path, PROFILES_FILE, path) == STATUS_OK &&
-        (file_changed(path, &s->seen) || s->error[0] != '\0' || !s->was_read)) {
-        s->was_read = true;
-        s->unreadable_s = s->error[0] == '\0' ? engine_now_ms() / 1000 : s->unreadable_s;
-        profiles_free(&s->profiles);
-        if (profiles_read(e->path, &s->profiles, s->error) == STATUS_OK) {
-            s->error[0] = '\0';
+    if (home_io_path(engine->path, PROFILES_FILE, path) == STATUS_OK &&
+        (file_changed(path, &sources->seen) || sources->error[0] != '\0' ||
+         !sources->was_read)) {
+        sources->was_read = true;
+        sources->unreadable_s =
+            sources->error[0] == '\0' ? engine_now_ms() / 1000 : sources->unreadable_s;
+        profiles_free(&sources->profiles);
+        if (profiles_read(engine->path, &sources->profiles, sources->error) == STATUS_OK) {
+            sources->error[0] = '\0';
         }
     }
-    return &s->profiles;
+    return &sources->profiles;
 }
 
 static enum status
-load_current(const struct engine *e, const struct profile *p, struct source_register *r)
+load_current(const struct engine *engine, const struct profile *profile,
+             struct source_register *sources)
 {
     /* No poll is overdue for this long after the clock jumps ahead, as on waking from sleep. */
     enum { CATCH_UP_MS = 90000 };
-    const struct sources *s = engine_state(e, &engine_sources_part);
-    TRY(register_load(r));
-    if (e->daemon && e->up_s != 0 && source_is_polled(p) &&
-        s->looked_ms > s->jumped_ms + CATCH_UP_MS) {
-        state_note_overdue(r->state, e->up_s, s->looked_s);
+    const struct sources *state = engine_state(engine, &engine_sources_part);
+    TRY(register_load(sources));
+    if (engine->daemon && engine->up_s != 0 && source_is_polled(profile) &&
+        state->looked_ms > state->jumped_ms + CATCH_UP_MS) {
+        state_note_overdue(sources->state, engine->up_s, state->looked_s);
     }
     return STATUS_OK;
 }
 
 const char *
-sources_clinic_of(const struct network *n, const char *name)
+sources_clinic_of(const struct network *network, const char *name)
 {
-    const struct sources *s = engine_state(n->engine, &engine_sources_part);
-    const struct profiles *all = &s->profiles;
+    const struct sources *sources = engine_state(network->engine, &engine_sources_part);
+    const struct profiles *all = &sources->profiles;
     const Hr__MemberRow *clinic;
     for (size_t i = 0; i < all->count; i++) {
         const char *owner = all->at[i]->constants[FIELD_INSTITUTION];
@@ -391,7 +408,7 @@ sources_clinic_of(const struct network *n, const char *name)
             break;
         }
     }
-    for (size_t place = 0; (clinic = acting_next_clinic(n, &place)) != NULL;) {
+    for (size_t place = 0; (clinic = acting_next_clinic(network, &place)) != NULL;) {
         if (strcmp(clinic->institution, name) == 0 || strcmp(clinic->name, name) == 0) {
             return clinic->institution;
         }
@@ -400,36 +417,37 @@ sources_clinic_of(const struct network *n, const char *name)
 }
 
 enum status
-sources_find_gaps(struct network *n, struct store_txn *txn, struct gaps *gaps)
+sources_find_gaps(struct network *network, struct store_txn *txn, struct gaps *gaps)
 {
-    const struct profiles *all = current_profiles(n->engine);
-    const struct sources *s = engine_state(n->engine, &engine_sources_part);
-    if (s->error[0] != '\0') {
-        gaps_add(gaps, "", (struct gap){s->unreadable_s, true});
+    const struct profiles *all = current_profiles(network->engine);
+    const struct sources *sources = engine_state(network->engine, &engine_sources_part);
+    if (sources->error[0] != '\0') {
+        gaps_add(gaps, "", (struct gap){sources->unreadable_s, true});
     }
     for (size_t i = 0; i < all->count; i++) {
-        const struct profile *p = all->at[i];
-        if (!source_is_polled(p)) {
+        const struct profile *profile = all->at[i];
+        if (!source_is_polled(profile)) {
             continue;
         }
-        struct source_register r = register_of(n, txn, p->name);
-        TRY(load_current(n->engine, p, &r));
-        const struct gap gap = state_gap(r.state, p->kind == PROFILE_DATABASE, r.now_s);
-        json_decref(r.state);
+        struct source_register source_register = register_of(network, txn, profile->name);
+        TRY(load_current(network->engine, profile, &source_register));
+        const struct gap gap = state_gap(
+            source_register.state, profile->kind == PROFILE_DATABASE, source_register.now_s);
+        json_decref(source_register.state);
         if (gap.since_s != 0) {
-            gaps_add(gaps, sources_clinic_of(n, p->name), gap);
+            gaps_add(gaps, sources_clinic_of(network, profile->name), gap);
         }
     }
     return STATUS_OK;
 }
 
 static const char *
-way_of(const struct profile *p)
+way_of(const struct profile *profile)
 {
-    if (source_is_polled(p)) {
-        return p->kind == PROFILE_DATABASE ? "database" : "folder";
+    if (source_is_polled(profile)) {
+        return profile->kind == PROFILE_DATABASE ? "database" : "folder";
     }
-    return p->kind == PROFILE_MESSAGES ? "messages" : "file";
+    return profile->kind == PROFILE_MESSAGES ? "messages" : "file";
 }
 
 static void
@@ -441,11 +459,11 @@ warn_of_notice(json_t *status, const char *source, const json_t *notice, int64_t
     }
     snprintf(kind, sizeof kind, "source_%s", json_text(notice, "kind"));
     source_notice_text(source, notice, text);
-    const struct warning w = {source_notice_is_alarm(notice, now_s) ? WARNING_SOON
-                                                                    : WARNING_WATCH,
-                              kind, .about = source, .since_s = json_number(notice, "since"),
-                              .command = "huren source list"};
-    warning_raise(status, w, "%s", text);
+    const struct warning warning = {
+        source_notice_is_alarm(notice, now_s) ? WARNING_SOON : WARNING_WATCH, kind,
+        .about = source, .since_s = json_number(notice, "since"),
+        .command = "huren source list"};
+    warning_raise(status, warning, "%s", text);
 }
 
 static struct warning
@@ -456,65 +474,68 @@ question_about(const char *source, const char *kind)
 }
 
 static void
-ask_open_questions(json_t *status, const struct profile *p, const json_t *state)
+ask_open_questions(json_t *status, const struct profile *profile, const json_t *state)
 {
     const json_int_t staying = json_number(json_object_get(state, "poll"), "staying");
-    if (staying > 0 && json_has_text(p->settings, "folder")) {
-        warning_raise(status, question_about(p->name, "source_files"),
+    if (staying > 0 && json_has_text(profile->settings, "folder")) {
+        warning_raise(status, question_about(profile->name, "source_files"),
                       _("The folder of the source %s has %lld files that could not be "
                         "imported. To see why, run: huren source run %s"),
-                      p->name, staying, shell_word(p->name).text);
+                      profile->name, staying, shell_word(profile->name).text);
     }
     const json_int_t undated = json_number(json_object_get(state, "poll"), "undated_unclear");
     if (undated > 0) {
         warning_raise(
             status,
-            (struct warning){WARNING_SOON, "source_undated", .about = p->name,
+            (struct warning){WARNING_SOON, "source_undated", .about = profile->name,
                              .command = "huren help database"},
             _("The source %s has rows without a change time or a known status (%lld), which "
               "are not read. Are they reviewed? If so, explain their status or give them a "
               "time in the query. If not, leave them out of the query."),
-            p->name, undated);
+            profile->name, undated);
     }
-    for (const struct profile_column *c = p->columns; c < p->columns + p->column_count; c++) {
-        if (c->field == FIELD_OPEN && c->doubt == DOUBT_CHANGED) {
-            warning_raise(status, question_about(p->name, "source_column"),
+    for (const struct profile_column *column = profile->columns;
+         column < profile->columns + profile->column_count; column++) {
+        if (column->field == FIELD_OPEN && column->doubt == DOUBT_CHANGED) {
+            warning_raise(status, question_about(profile->name, "source_column"),
                           _("The source %s has a new value in the column '%s', which is not "
                             "read, so such results are not preselected. Say what the column "
                             "means, or answer - if it does not matter: huren source add %s"),
-                          p->name, c->heading, p->name);
+                          profile->name, column->heading, profile->name);
             break;
         }
     }
-    if (p->numbers == NUMBERS_ASSUMED && profile_asks_numbers(p)) {
+    if (profile->numbers == NUMBERS_ASSUMED && profile_asks_numbers(profile)) {
         warning_raise(
             status,
-            (struct warning){WARNING_SOON, "source_numbers", .about = p->name,
+            (struct warning){WARNING_SOON, "source_numbers", .about = profile->name,
                              .command = "huren help source", .advice = true},
             _("The source %s has patient numbers but no names, and its numbers are taken for "
               "the hospital's. If it counts its own patients, import its patient table. "
               "Otherwise confirm: huren source add %s --hospital-numbers"),
-            p->name, p->name);
+            profile->name, profile->name);
     }
 }
 
 /* If no column is read as the critical flag, warn about an unread one that may be it.  The
  * heading is checked too, because profiles of earlier releases lack DOUBT_CRITICAL. */
 static void
-ask_about_critical(const struct profile *p, json_t *status)
+ask_about_critical(const struct profile *profile, json_t *status)
 {
-    if (profile_has_field(p, COLUMN_CRITICAL)) {
+    if (profile_has_field(profile, COLUMN_CRITICAL)) {
         return;
     }
-    for (const struct profile_column *c = p->columns; c < p->columns + p->column_count; c++) {
-        if (c->field >= FIELD_UNREAD && !c->declined &&
-            (c->doubt == DOUBT_CRITICAL || heading_may_flag_critical(text_view(c->heading)))) {
-            warning_raise(status, question_about(p->name, "source_critical"),
+    for (const struct profile_column *column = profile->columns;
+         column < profile->columns + profile->column_count; column++) {
+        if (column->field >= FIELD_UNREAD && !column->declined &&
+            (column->doubt == DOUBT_CRITICAL ||
+             heading_may_flag_critical(text_view(column->heading)))) {
+            warning_raise(status, question_about(profile->name, "source_critical"),
                           _("The column '%s' of the source %s may flag critical results, but "
                             "it is not read, so it alerts no physician. Answer critical, or - "
                             "if it is no such flag: huren source add %s --column %s=critical"),
-                          c->heading, p->name, shell_word(p->name).text,
-                          shell_word(c->heading).text);
+                          column->heading, profile->name, shell_word(profile->name).text,
+                          shell_word(column->heading).text);
             return;
         }
     }
@@ -523,14 +544,15 @@ ask_about_critical(const struct profile *p, json_t *status)
 /* Return whether a column other than an MIC (minimum inhibitory concentration) is read as the
  * value.  In a document, only the siblings of the column `of` count. */
 static bool
-list_has_value(const struct profile *p, const struct profile_column *of)
+list_has_value(const struct profile *profile, const struct profile_column *of)
 {
-    const char *slash = p->kind == PROFILE_DOCUMENT ? strrchr(of->heading, '/') : NULL;
+    const char *slash = profile->kind == PROFILE_DOCUMENT ? strrchr(of->heading, '/') : NULL;
     const size_t path = slash == NULL ? 0 : (size_t)(slash - of->heading) + 1;
-    for (const struct profile_column *c = p->columns; c < p->columns + p->column_count; c++) {
-        if (c->field == COLUMN_VALUE && strncmp(c->heading, of->heading, path) == 0 &&
-            (path == 0 || strchr(c->heading + path, '/') == NULL) &&
-            !heading_names_concentration(text_view(c->heading))) {
+    for (const struct profile_column *column = profile->columns;
+         column < profile->columns + profile->column_count; column++) {
+        if (column->field == COLUMN_VALUE && strncmp(column->heading, of->heading, path) == 0 &&
+            (path == 0 || strchr(column->heading + path, '/') == NULL) &&
+            !heading_names_concentration(text_view(column->heading))) {
             return true;
         }
     }
@@ -540,42 +562,43 @@ list_has_value(const struct profile *p, const struct profile_column *of)
 /* Warn about an unread column that may hold MICs or culture results.  Earlier releases saved
  * profiles without asking about such columns. */
 static void
-ask_about_values(const struct profile *p, json_t *status)
+ask_about_values(const struct profile *profile, json_t *status)
 {
     const uint64_t subjects = IDEA(TEST) | IDEA(ITEM) | IDEA(ORGANISM) | IDEA(UNKNOWN);
-    const bool has_cultures = profile_has_field(p, FIELD_ORGANISM);
-    for (const struct profile_column *c = p->columns; c < p->columns + p->column_count; c++) {
-        const struct view heading = text_view(c->heading);
-        if (c->field < FIELD_UNREAD || c->declined) {
+    const bool has_cultures = profile_has_field(profile, FIELD_ORGANISM);
+    for (const struct profile_column *column = profile->columns;
+         column < profile->columns + profile->column_count; column++) {
+        const struct view heading = text_view(column->heading);
+        if (column->field < FIELD_UNREAD || column->declined) {
             continue;
         }
         if (heading_names_concentration(heading) ||
-            (has_cultures && !list_has_value(p, c) &&
+            (has_cultures && !list_has_value(profile, column) &&
              !text_has_any(heading, vocabulary_inhibition_zone) &&
              (heading_ideas(heading) & ~subjects) == IDEA(RESULT))) {
-            warning_raise(status, question_about(p->name, "source_values"),
+            warning_raise(status, question_about(profile->name, "source_values"),
                           _("The column '%s' of the source %s may hold MICs or the results of "
                             "cultures, but it is not read. Answer value, or - if it holds "
                             "neither: huren source add %s --column %s=value"),
-                          c->heading, p->name, shell_word(p->name).text,
-                          shell_word(c->heading).text);
+                          column->heading, profile->name, shell_word(profile->name).text,
+                          shell_word(column->heading).text);
             return;
         }
     }
 }
 
 static void
-ask_about_flags(const struct profile *p, json_t *status)
+ask_about_flags(const struct profile *profile, json_t *status)
 {
-    const char *flag = json_object_iter_key(json_object_iter(p->guessed_flags));
+    const char *flag = json_object_iter_key(json_object_iter(profile->guessed_flags));
     if (flag != NULL) {
-        const char *side = json_text(p->guessed_flags, flag);
-        warning_raise(status, question_about(p->name, "source_flags"),
+        const char *side = json_text(profile->guessed_flags, flag);
+        warning_raise(status, question_about(profile->name, "source_flags"),
                       _("The source %s reads the flag %s as %s, which an earlier release may "
                         "have guessed. Answer %s, or %s%s if the flag marks a critical value: "
                         "huren source add %s --means flags:%s=%s"),
-                      p->name, flag, side, side, side, side, shell_word(p->name).text,
-                      shell_word(flag).text, side);
+                      profile->name, flag, side, side, side, side,
+                      shell_word(profile->name).text, shell_word(flag).text, side);
     }
 }
 
@@ -612,93 +635,96 @@ list_wordings(struct rpc *call, struct store_txn *txn)
     return rpc_answer(call, json_pack("{s:O}", "wordings", all));
 }
 
-/* Add the sources and their warnings to the network's status `o`.  This must run after the part
- * that sets "feeds" in `o`. */
+/* Add the sources and their warnings to the network's status `json`.  This must run after the
+ * part that sets "feeds" in `json`. */
 static void
-on_network_status(struct network *n, json_t *o)
+on_network_status(struct network *network, json_t *json)
 {
-    const struct profiles *all = current_profiles(n->engine);
-    const struct sources *s = engine_state(n->engine, &engine_sources_part);
+    const struct profiles *all = current_profiles(network->engine);
+    const struct sources *sources = engine_state(network->engine, &engine_sources_part);
     struct store_txn *txn = NULL;
-    enum status st = store_begin_read(n->engine->store, &txn);
+    enum status st = store_begin_read(network->engine->store, &txn);
     json_t *list = json_array();
-    const bool is_lead = n == targets_lead(n->engine, NULL);
+    const bool is_lead = network == targets_lead(network->engine, NULL);
     for (size_t i = 0; st == STATUS_OK && i < all->count; i++) {
         if (!is_lead && source_is_polled(all->at[i])) {
             continue; /* A polled source is listed only under the lead network. */
         }
-        struct source_register r = register_of(n, txn, all->at[i]->name);
+        struct source_register source_register = register_of(network, txn, all->at[i]->name);
         bool silent = false;
-        JSON_EACH (feed, json_object_get(o, "feeds")) {
-            silent =
-                silent || (json_says(feed, "sender", r.source) && json_flag(feed, "silent"));
+        JSON_EACH (feed, json_object_get(json, "feeds")) {
+            silent = silent || (json_says(feed, "sender", source_register.source) &&
+                                json_flag(feed, "silent"));
         }
-        st = load_current(n->engine, all->at[i], &r);
-        json_t *one = state_describe(r.state, silent, r.now_s);
+        st = load_current(network->engine, all->at[i], &source_register);
+        json_t *one = state_describe(source_register.state, silent, source_register.now_s);
         JSON_EACH (notice, json_object_get(one, "notices")) {
-            warn_of_notice(o, r.source, notice, r.now_s);
+            warn_of_notice(json, source_register.source, notice, source_register.now_s);
         }
-        const json_int_t undecided = json_number(json_object_get(r.state, "poll"), "undecided");
+        const json_int_t undecided =
+            json_number(json_object_get(source_register.state, "poll"), "undecided");
         if (undecided > 0 && json_array_size(all->at[i]->earlier) > 0) {
             warning_raise(
-                o, question_about(r.source, "source_withdrawals"),
+                json, question_about(source_register.source, "source_withdrawals"),
                 _("The changed profile of %s would withdraw %lld reports, which other "
                   "hospitals still see. Name the same files again, and confirm or "
                   "undo the change."),
-                r.source, undecided);
+                source_register.source, undecided);
         }
-        json_object_set_new(one, "wordings", wordings_unanswered(r.state, all->at[i], r.now_s));
-        ask_about_wordings(r.source, json_object_get(one, "wordings"), o);
-        ask_about_flags(all->at[i], o);
-        ask_about_critical(all->at[i], o);
-        ask_about_values(all->at[i], o);
-        ask_open_questions(o, all->at[i], r.state);
-        json_set_text(one, "name", r.source);
+        json_object_set_new(
+            one, "wordings",
+            wordings_unanswered(source_register.state, all->at[i], source_register.now_s));
+        ask_about_wordings(source_register.source, json_object_get(one, "wordings"), json);
+        ask_about_flags(all->at[i], json);
+        ask_about_critical(all->at[i], json);
+        ask_about_values(all->at[i], json);
+        ask_open_questions(json, all->at[i], source_register.state);
+        json_set_text(one, "name", source_register.source);
         if (all->at[i]->constants[FIELD_INSTITUTION] != NULL) {
             json_set_text(one, "member", all->at[i]->constants[FIELD_INSTITUTION]);
         }
         json_set_text(one, "way", way_of(all->at[i]));
         (void)json_array_append_new(list, one);
-        json_decref(r.state);
+        json_decref(source_register.state);
     }
     store_abort(txn);
-    (void)json_object_set_new(o, "sources", list);
-    json_set_flag(o, "fed", config_publishes_to(n->engine->config, n->name));
-    const char *error = st == STATUS_OK ? s->error : status_text(st);
-    json_set_text(o, "sources_error", error);
+    (void)json_object_set_new(json, "sources", list);
+    json_set_flag(json, "fed", config_publishes_to(network->engine->config, network->name));
+    const char *error = st == STATUS_OK ? sources->error : status_text(st);
+    json_set_text(json, "sources_error", error);
     if (error[0] != '\0') {
-        warning_unreadable(o, error);
+        warning_unreadable(json, error);
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct sources *s = engine_state(e, &engine_sources_part);
-    if (e->daemon && timer_every(&s->looked_ms, now_ms, LOOK_MS)) {
-        const struct profiles *all = current_profiles(e);
+    struct sources *sources = engine_state(engine, &engine_sources_part);
+    if (engine->daemon && timer_every(&sources->looked_ms, now_ms, LOOK_MS)) {
+        const struct profiles *all = current_profiles(engine);
         const int64_t now_s = engine_now_ms() / 1000;
-        s->jumped_ms = now_s > s->looked_s + 600 ? now_ms : s->jumped_ms;
-        s->looked_s = now_s;
-        s->any_polled = false;
+        sources->jumped_ms = now_s > sources->looked_s + 600 ? now_ms : sources->jumped_ms;
+        sources->looked_s = now_s;
+        sources->any_polled = false;
         for (size_t i = 0; i < all->count; i++) {
-            s->any_polled = s->any_polled || source_is_polled(all->at[i]);
+            sources->any_polled = sources->any_polled || source_is_polled(all->at[i]);
         }
     }
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    const struct sources *s = engine_state(e, &engine_sources_part);
-    return s->any_polled;
+    const struct sources *sources = engine_state(engine, &engine_sources_part);
+    return sources->any_polled;
 }
 
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    struct sources *s = engine_state(e, &engine_sources_part);
-    profiles_free(&s->profiles);
+    struct sources *sources = engine_state(engine, &engine_sources_part);
+    profiles_free(&sources->profiles);
 }
 
 static const struct part_call calls[] = {

@@ -37,38 +37,38 @@ struct odbc {
 };
 
 static bool
-is_product(const struct odbc *o, const char *names)
+is_product(const struct odbc *odbc, const char *names)
 {
-    return text_has_any(text_view(o->product), names);
+    return text_has_any(text_view(odbc->product), names);
 }
 
 /* Append a heading or message to the answer, converted to UTF-8.  Data cells are sent undecoded
  * instead. */
 static void
-add_text(struct odbc *o, struct view text)
+add_text(struct odbc *odbc, struct view text)
 {
-    wire_add(&o->answer, cell_decode(text, "", o->scratch));
+    wire_add(&odbc->answer, cell_decode(text, "", odbc->scratch));
 }
 
 static bool
-fail_as(struct odbc *o, enum wire_kind kind, const char *sentence)
+fail_as(struct odbc *odbc, enum wire_kind kind, const char *sentence)
 {
-    o->answer.used = 0;
-    add_text(o, text_view(sentence));
-    (void)!wire_write(&o->answer, kind, o->out);
+    odbc->answer.used = 0;
+    add_text(odbc, text_view(sentence));
+    (void)!wire_write(&odbc->answer, kind, odbc->out);
     return false;
 }
 
 static bool
-fail(struct odbc *o, const char *sentence)
+fail(struct odbc *odbc, const char *sentence)
 {
-    return fail_as(o, WIRE_ERROR, sentence);
+    return fail_as(odbc, WIRE_ERROR, sentence);
 }
 
 /* Did the server refuse the account or its password?  Many drivers do not use SQLSTATE 28000.
  */
 static bool
-is_login_refused(struct odbc *o)
+is_login_refused(struct odbc *odbc)
 {
     enum {
         SQL_SERVER_LOGIN = 18456,
@@ -81,9 +81,9 @@ is_login_refused(struct odbc *o)
     SQLINTEGER code = 0;
     SQLSMALLINT length;
     bool refused = false;
-    for (SQLSMALLINT i = 1;
-         SQL_SUCCEEDED(o->SQLGetDiagRec(SQL_HANDLE_DBC, o->connection, i, (SQLCHAR *)state,
-                                        &code, (SQLCHAR *)message, sizeof message, &length));
+    for (SQLSMALLINT i = 1; SQL_SUCCEEDED(
+             odbc->SQLGetDiagRec(SQL_HANDLE_DBC, odbc->connection, i, (SQLCHAR *)state, &code,
+                                 (SQLCHAR *)message, sizeof message, &length));
          i++) {
         if (code == SQL_SERVER_NO_DATABASE) {
             return false; /* SQL Server also fails logins while the database starts. */
@@ -91,7 +91,7 @@ is_login_refused(struct odbc *o)
         refused = refused || strncmp(state, "28", 2) == 0 || code == SQL_SERVER_LOGIN ||
                   code == DAMENG_LOGIN ||
                   (code >= SQL_SERVER_LOCKED && code <= SQL_SERVER_EXPIRED) ||
-                  text_has_any(cell_decode(text_view(message), "", o->scratch),
+                  text_has_any(cell_decode(text_view(message), "", odbc->scratch),
                                "authentication failed|认证失败|ORA-01017|ORA-28000|ORA-28001");
     }
     return refused;
@@ -120,14 +120,14 @@ loader_error(const char *message)
 /* Send the driver's error to the parent, and return false.  Data errors (SQLSTATE class 22) get
  * a generic text, because the driver's would quote the value. */
 static bool
-fail_as_driver(struct odbc *o, SQLSMALLINT kind, SQLHANDLE handle)
+fail_as_driver(struct odbc *odbc, SQLSMALLINT kind, SQLHANDLE handle)
 {
     char state[6] = "", message[1024] = "", sentence[1100];
     SQLINTEGER code;
     SQLSMALLINT length;
-    (void)o->SQLGetDiagRec(kind, handle, 1, (SQLCHAR *)state, &code, (SQLCHAR *)message,
-                           sizeof message, &length);
-    const bool logs_in = kind == SQL_HANDLE_DBC && o->statement == NULL;
+    (void)odbc->SQLGetDiagRec(kind, handle, 1, (SQLCHAR *)state, &code, (SQLCHAR *)message,
+                              sizeof message, &length);
+    const bool logs_in = kind == SQL_HANDLE_DBC && odbc->statement == NULL;
     /* loader_error loads the library that a message names, so give it only the driver manager's
      * messages, and never a server's. */
     const bool from_manager = logs_in && strcmp(state, "01000") == 0 &&
@@ -136,113 +136,124 @@ fail_as_driver(struct odbc *o, SQLSMALLINT kind, SQLHANDLE handle)
     if (loader != NULL) {
         snprintf(sentence, sizeof sentence,
                  _("the driver cannot be loaded: %.800s (huren help database)"), loader);
-        return fail(o, sentence);
+        return fail(odbc, sentence);
     }
     const bool about_data = strncmp(state, "22", 2) == 0;
     snprintf(sentence, sizeof sentence, "%s (SQLSTATE %s)",
              about_data ? _("the query cannot convert or compute a value") : message, state);
-    return fail_as(o, logs_in && is_login_refused(o) ? WIRE_REFUSED : WIRE_ERROR, sentence);
+    return fail_as(odbc, logs_in && is_login_refused(odbc) ? WIRE_REFUSED : WIRE_ERROR,
+                   sentence);
 }
 
 static bool
-load(struct odbc *o)
+load(struct odbc *odbc)
 {
     void *library = dlopen("libodbc.so.2", RTLD_NOW | RTLD_GLOBAL);
     bool found = library != NULL;
-#define FIND(name) found = found && (*(void **)&o->name = dlsym(library, #name)) != NULL;
+#define FIND(name) found = found && (*(void **)&odbc->name = dlsym(library, #name)) != NULL;
     FUNCTIONS(FIND)
-    if (!found || !SQL_SUCCEEDED(o->SQLAllocHandle(SQL_HANDLE_ENV, NULL, &o->environment))) {
+    if (!found ||
+        !SQL_SUCCEEDED(odbc->SQLAllocHandle(SQL_HANDLE_ENV, NULL, &odbc->environment))) {
         char sentence[1100];
         const char *why = dlerror();
         snprintf(sentence, sizeof sentence,
                  _("unixODBC cannot be loaded: %.800s; install it if it is missing (huren help "
                    "database)"),
                  why != NULL ? why : status_text(STATUS_NO_MEMORY));
-        return fail(o, sentence);
+        return fail(odbc, sentence);
     }
-    (void)o->SQLSetEnvAttr(o->environment, SQL_ATTR_ODBC_VERSION, (SQLPOINTER)SQL_OV_ODBC3, 0);
+    (void)odbc->SQLSetEnvAttr(odbc->environment, SQL_ATTR_ODBC_VERSION,
+                              (SQLPOINTER)SQL_OV_ODBC3, 0);
     return true;
 }
 
 static bool
-list_drivers(struct odbc *o)
+list_drivers(struct odbc *odbc)
 {
     char name[NAME_BYTES];
     SQLCHAR attributes[4096];
     SQLSMALLINT length;
-    while (SQL_SUCCEEDED(o->SQLDrivers(o->environment, SQL_FETCH_NEXT, (SQLCHAR *)name,
-                                       sizeof name, &length, attributes, sizeof attributes,
-                                       &length))) {
-        add_text(o, text_view(name));
+    while (SQL_SUCCEEDED(odbc->SQLDrivers(odbc->environment, SQL_FETCH_NEXT, (SQLCHAR *)name,
+                                          sizeof name, &length, attributes, sizeof attributes,
+                                          &length))) {
+        add_text(odbc, text_view(name));
     }
-    return wire_write(&o->answer, WIRE_ROW, o->out);
+    return wire_write(&odbc->answer, WIRE_ROW, odbc->out);
 }
 
 static bool
-execute(struct odbc *o, const char *sql)
+execute(struct odbc *odbc, const char *sql)
 {
-    (void)o->SQLFreeStmt(o->statement, SQL_CLOSE);
-    const SQLRETURN code = o->SQLExecDirect(o->statement, (SQLCHAR *)(uintptr_t)sql, SQL_NTS);
+    (void)odbc->SQLFreeStmt(odbc->statement, SQL_CLOSE);
+    const SQLRETURN code =
+        odbc->SQLExecDirect(odbc->statement, (SQLCHAR *)(uintptr_t)sql, SQL_NTS);
     return SQL_SUCCEEDED(code) || code == SQL_NO_DATA ||
-           fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
+           fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
 }
 
 /* Apply the session settings for this kind of server.  ODBC's read-only mode is only a hint, so
  * the session is also made read-only in SQL where that is possible. */
 static bool
-prepare_session(struct odbc *o, const char *zone)
+prepare_session(struct odbc *odbc, const char *zone)
 {
     char sql[80];
-    if (is_product(o, "PostgreSQL")) {
+    if (is_product(odbc, "PostgreSQL")) {
         snprintf(sql, sizeof sql, "SET TIME ZONE '%.20s'", zone);
-        return execute(o, "SET default_transaction_read_only = on") && execute(o, sql);
+        return execute(odbc, "SET default_transaction_read_only = on") && execute(odbc, sql);
     }
-    if (is_product(o, "MariaDB|MySQL")) {
+    if (is_product(odbc, "MariaDB|MySQL")) {
         /* Invert the sign: the POSIX zone LOC-08:00 is +08:00 in SQL. */
         snprintf(sql, sizeof sql, "SET time_zone = '%c%.5s'",
                  strchr(zone, '-') != NULL ? '+' : '-', zone + strcspn(zone, "0123456789"));
         /* MySQL before 5.6.5 lacks this statement, and skips it inside the versioned
          * comment. */
-        return execute(o, sql) && execute(o, "/*!50605 SET SESSION TRANSACTION READ ONLY */");
+        return execute(odbc, sql) &&
+               execute(odbc, "/*!50605 SET SESSION TRANSACTION READ ONLY */");
     }
     /* Limit the size of texts, because FreeTDS holds a whole row in memory. */
-    if (is_product(o, "SQL Server")) {
+    if (is_product(odbc, "SQL Server")) {
         snprintf(sql, sizeof sql, "SET TEXTSIZE %d", 2 * CSV_CELL_BYTES_MAX);
-        return execute(o, sql);
+        return execute(odbc, sql);
     }
-    return !is_product(o, "SQLite") || execute(o, "PRAGMA query_only = 1");
+    return !is_product(odbc, "SQLite") || execute(odbc, "PRAGMA query_only = 1");
 }
 
 static bool
-log_in(struct odbc *o, const char *connection, const char *zone)
+log_in(struct odbc *odbc, const char *connection, const char *zone)
 {
     char quote[8] = "";
     SQLSMALLINT length;
     (void)setenv("TZ", zone, 1); /* drivers convert times with a zone to local time */
     tzset();
-    if (!SQL_SUCCEEDED(o->SQLAllocHandle(SQL_HANDLE_DBC, o->environment, &o->connection))) {
-        return fail_as_driver(o, SQL_HANDLE_ENV, o->environment);
+    if (!SQL_SUCCEEDED(
+            odbc->SQLAllocHandle(SQL_HANDLE_DBC, odbc->environment, &odbc->connection))) {
+        return fail_as_driver(odbc, SQL_HANDLE_ENV, odbc->environment);
     }
-    (void)o->SQLSetConnectAttr(o->connection, SQL_ATTR_LOGIN_TIMEOUT, (SQLPOINTER)LOGIN_S, 0);
-    if (!SQL_SUCCEEDED(o->SQLDriverConnect(o->connection, NULL,
-                                           (SQLCHAR *)(uintptr_t)connection, SQL_NTS, NULL, 0,
-                                           &length, SQL_DRIVER_NOPROMPT)) ||
-        !SQL_SUCCEEDED(o->SQLAllocHandle(SQL_HANDLE_STMT, o->connection, &o->statement))) {
-        return fail_as_driver(o, SQL_HANDLE_DBC, o->connection);
+    (void)odbc->SQLSetConnectAttr(odbc->connection, SQL_ATTR_LOGIN_TIMEOUT, (SQLPOINTER)LOGIN_S,
+                                  0);
+    if (!SQL_SUCCEEDED(odbc->SQLDriverConnect(odbc->connection, NULL,
+                                              (SQLCHAR *)(uintptr_t)connection, SQL_NTS, NULL,
+                                              0, &length, SQL_DRIVER_NOPROMPT)) ||
+        !SQL_SUCCEEDED(
+            odbc->SQLAllocHandle(SQL_HANDLE_STMT, odbc->connection, &odbc->statement))) {
+        return fail_as_driver(odbc, SQL_HANDLE_DBC, odbc->connection);
     }
-    (void)o->SQLGetInfo(o->connection, SQL_DBMS_NAME, o->product, sizeof o->product, &length);
-    (void)o->SQLGetInfo(o->connection, SQL_DRIVER_NAME, o->driver, sizeof o->driver, &length);
-    (void)o->SQLGetInfo(o->connection, SQL_IDENTIFIER_QUOTE_CHAR, quote, sizeof quote, &length);
-    if (!prepare_session(o, zone)) {
+    (void)odbc->SQLGetInfo(odbc->connection, SQL_DBMS_NAME, odbc->product, sizeof odbc->product,
+                           &length);
+    (void)odbc->SQLGetInfo(odbc->connection, SQL_DRIVER_NAME, odbc->driver, sizeof odbc->driver,
+                           &length);
+    (void)odbc->SQLGetInfo(odbc->connection, SQL_IDENTIFIER_QUOTE_CHAR, quote, sizeof quote,
+                           &length);
+    if (!prepare_session(odbc, zone)) {
         return false;
     }
-    (void)o->SQLSetConnectAttr(o->connection, SQL_ATTR_ACCESS_MODE,
-                               (SQLPOINTER)SQL_MODE_READ_ONLY, 0);
-    (void)o->SQLSetConnectAttr(o->connection, SQL_ATTR_AUTOCOMMIT,
-                               (SQLPOINTER)SQL_AUTOCOMMIT_OFF, 0);
-    add_text(o, text_view(o->product));
-    add_text(o, text_view(quote));
-    return wire_write(&o->answer, WIRE_ROW, o->out);
+    (void)odbc->SQLSetConnectAttr(odbc->connection, SQL_ATTR_ACCESS_MODE,
+                                  (SQLPOINTER)SQL_MODE_READ_ONLY, 0);
+    (void)odbc->SQLSetConnectAttr(odbc->connection, SQL_ATTR_AUTOCOMMIT,
+                                  (SQLPOINTER)SQL_AUTOCOMMIT_OFF, 0);
+    add_text(odbc, text_view(odbc->product));
+    add_text(odbc, text_view(quote));
+    return wire_write(&odbc->answer, WIRE_ROW, odbc->out);
 }
 
 static bool
@@ -272,79 +283,82 @@ type_name(SQLSMALLINT type)
 }
 
 static bool
-describe(struct odbc *o)
+describe(struct odbc *odbc)
 {
-    if (!SQL_SUCCEEDED(o->SQLNumResultCols(o->statement, &o->width))) {
-        return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
+    if (!SQL_SUCCEEDED(odbc->SQLNumResultCols(odbc->statement, &odbc->width))) {
+        return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
     }
-    if (o->width > CSV_COLUMNS_MAX) {
-        return fail(o, _("the query has too many columns; select only those that are needed"));
+    if (odbc->width > CSV_COLUMNS_MAX) {
+        return fail(odbc,
+                    _("the query has too many columns; select only those that are needed"));
     }
-    for (SQLSMALLINT i = 0; i < o->width; i++) {
+    for (SQLSMALLINT i = 0; i < odbc->width; i++) {
         char name[NAME_BYTES] = "";
         SQLSMALLINT length, digits, nullable;
         SQLULEN size;
-        if (!SQL_SUCCEEDED(o->SQLDescribeCol(o->statement, (SQLUSMALLINT)(i + 1),
-                                             (SQLCHAR *)name, sizeof name, &length,
-                                             &o->types[i], &size, &digits, &nullable))) {
-            return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
+        if (!SQL_SUCCEEDED(odbc->SQLDescribeCol(odbc->statement, (SQLUSMALLINT)(i + 1),
+                                                (SQLCHAR *)name, sizeof name, &length,
+                                                &odbc->types[i], &size, &digits, &nullable))) {
+            return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
         }
         /* Fetch these floats as text: Oracle's are decimal, SQLite's may hold words, and
          * MySQL's FLOAT(5,2) has fixed digits. */
-        const bool prints_well = is_product(o, "Oracle|SQLite") ||
-                                 (is_product(o, "MariaDB|MySQL") && digits > 0 && digits < 15);
-        o->is_float[i] = is_approximate(o->types[i]) && !prints_well;
+        const bool prints_well =
+            is_product(odbc, "Oracle|SQLite") ||
+            (is_product(odbc, "MariaDB|MySQL") && digits > 0 && digits < 15);
+        odbc->is_float[i] = is_approximate(odbc->types[i]) && !prints_well;
         /* Microsoft's driver converts a long text in pieces, and splits GBK's characters. */
-        o->is_raw[i] = text_has_nocase(text_view(o->driver), "msodbcsql") &&
-                       (o->types[i] == SQL_VARCHAR || o->types[i] == SQL_LONGVARCHAR) &&
-                       (size == 0 || size >= CHUNK_BYTES);
-        o->is_attachment[i] = text_is_any(text_view(name), "attachment|报告附件");
-        add_text(o, text_view(name));
+        odbc->is_raw[i] =
+            text_has_nocase(text_view(odbc->driver), "msodbcsql") &&
+            (odbc->types[i] == SQL_VARCHAR || odbc->types[i] == SQL_LONGVARCHAR) &&
+            (size == 0 || size >= CHUNK_BYTES);
+        odbc->is_attachment[i] = text_is_any(text_view(name), "attachment|报告附件");
+        add_text(odbc, text_view(name));
     }
-    const bool written = wire_write(&o->answer, WIRE_ROW, o->out);
-    for (SQLSMALLINT i = 0; i < o->width; i++) {
-        add_text(o, text_view(type_name(o->types[i])));
+    const bool written = wire_write(&odbc->answer, WIRE_ROW, odbc->out);
+    for (SQLSMALLINT i = 0; i < odbc->width; i++) {
+        add_text(odbc, text_view(type_name(odbc->types[i])));
     }
-    return written && wire_write(&o->answer, WIRE_ROW, o->out);
+    return written && wire_write(&odbc->answer, WIRE_ROW, odbc->out);
 }
 
-/* Append `count` bytes of o->cell to the answer.  A cell that would overfill the record is cut
- * to at most REPORT_BYTES_MAX + 1 bytes, which is still too large for a report. */
+/* Append `count` bytes of odbc->cell to the answer.  A cell that would overfill the record is
+ * cut to at most REPORT_BYTES_MAX + 1 bytes, which is still too large for a report. */
 static void
-add_bytes(struct odbc *o, size_t count)
+add_bytes(struct odbc *odbc, size_t count)
 {
-    const bool fits = o->answer.used + count <= 2 * (size_t)CSV_CELL_BYTES_MAX;
-    wire_add(&o->answer,
-             (struct view){o->cell,
+    const bool fits = odbc->answer.used + count <= 2 * (size_t)CSV_CELL_BYTES_MAX;
+    wire_add(&odbc->answer,
+             (struct view){odbc->cell,
                            fits || count <= REPORT_BYTES_MAX ? count : REPORT_BYTES_MAX + 1});
 }
 
 static bool
-add_float(struct odbc *o, SQLSMALLINT column)
+add_float(struct odbc *odbc, SQLSMALLINT column)
 {
     char text[CELL_NUMBER_CHARS] = "";
     double value = 0;
     SQLLEN count = 0;
-    if (!SQL_SUCCEEDED(o->SQLGetData(o->statement, (SQLUSMALLINT)(column + 1), SQL_C_DOUBLE,
-                                     &value, sizeof value, &count))) {
-        return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
+    if (!SQL_SUCCEEDED(odbc->SQLGetData(odbc->statement, (SQLUSMALLINT)(column + 1),
+                                        SQL_C_DOUBLE, &value, sizeof value, &count))) {
+        return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
     }
     if (count != SQL_NULL_DATA) {
-        cell_of_number(value, o->types[column] == SQL_REAL, text);
+        cell_of_number(value, odbc->types[column] == SQL_REAL, text);
     }
-    wire_add(&o->answer, text_view(text));
+    wire_add(&odbc->answer, text_view(text));
     return true;
 }
 
 /* Fetch up to `room` bytes of a cell without conversion. */
 static bool
-fetch_bytes(struct odbc *o, SQLSMALLINT column, uint8_t *bytes, SQLLEN room, size_t *used)
+fetch_bytes(struct odbc *odbc, SQLSMALLINT column, uint8_t *bytes, SQLLEN room, size_t *used)
 {
     SQLLEN count = 0;
-    const SQLRETURN code = o->SQLGetData(o->statement, (SQLUSMALLINT)(column + 1), SQL_C_BINARY,
-                                         bytes, room, &count);
+    const SQLRETURN code = odbc->SQLGetData(odbc->statement, (SQLUSMALLINT)(column + 1),
+                                            SQL_C_BINARY, bytes, room, &count);
     if (code != SQL_NO_DATA && !SQL_SUCCEEDED(code)) {
-        return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
+        return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
     }
     if (code == SQL_NO_DATA || count == SQL_NULL_DATA) {
         count = 0;
@@ -358,14 +372,15 @@ fetch_bytes(struct odbc *o, SQLSMALLINT column, uint8_t *bytes, SQLLEN room, siz
 /* Append a binary cell to the answer in Base64.  An oversized file is cut to one byte above the
  * limit, so that it is still refused later. */
 static bool
-add_file(struct odbc *o, SQLSMALLINT column)
+add_file(struct odbc *odbc, SQLSMALLINT column)
 {
     size_t count = 0;
-    if (!fetch_bytes(o, column, o->scratch, ATTACHMENT_BYTES_MAX + 1, &count)) {
+    if (!fetch_bytes(odbc, column, odbc->scratch, ATTACHMENT_BYTES_MAX + 1, &count)) {
         return false;
     }
-    add_bytes(o, strlen(sodium_bin2base64((char *)o->cell, sizeof o->cell, o->scratch, count,
-                                          sodium_base64_VARIANT_ORIGINAL)));
+    add_bytes(odbc,
+              strlen(sodium_bin2base64((char *)odbc->cell, sizeof odbc->cell, odbc->scratch,
+                                       count, sodium_base64_VARIANT_ORIGINAL)));
     return true;
 }
 
@@ -407,174 +422,179 @@ chunk_length(const uint8_t *chunk, size_t room)
 }
 
 /* Append a cell of the current row to the answer.  Binary columns other than the attachment
- * read as empty.  A text that overflows o->cell is cut, which is safe because no report may be
- * that large. */
+ * read as empty.  A text that overflows odbc->cell is cut, which is safe because no report may
+ * be that large. */
 static bool
-add_cell(struct odbc *o, SQLSMALLINT column)
+add_cell(struct odbc *odbc, SQLSMALLINT column)
 {
     static_assert(CSV_CELL_BYTES_MAX - CHUNK_BYTES > REPORT_BYTES_MAX, "a cut cell is refused");
     size_t used = 0;
-    bool more = !is_binary(o->types[column]);
-    if (!more && o->is_attachment[column]) {
-        return add_file(o, column);
+    bool more = !is_binary(odbc->types[column]);
+    if (!more && odbc->is_attachment[column]) {
+        return add_file(odbc, column);
     }
-    if (o->is_raw[column]) {
-        return add_raw_text(o, column);
+    if (odbc->is_raw[column]) {
+        return add_raw_text(odbc, column);
     }
-    while (more && used + CHUNK_BYTES <= sizeof o->cell) {
+    while (more && used + CHUNK_BYTES <= sizeof odbc->cell) {
         /* Fetch ever larger chunks, because some drivers scan the whole text for each chunk. */
-        const size_t wanted = CHUNK_BYTES + 8 * used, rest = sizeof o->cell - used;
+        const size_t wanted = CHUNK_BYTES + 8 * used, rest = sizeof odbc->cell - used;
         const SQLLEN room = (SQLLEN)(wanted < rest ? wanted : rest);
         SQLLEN left = 0;
-        memset(o->cell + used, 0, (size_t)room);
-        o->cell[used + 1] = UNWRITTEN;
-        const SQLRETURN code = o->SQLGetData(o->statement, (SQLUSMALLINT)(column + 1),
-                                             SQL_C_CHAR, o->cell + used, room, &left);
+        memset(odbc->cell + used, 0, (size_t)room);
+        odbc->cell[used + 1] = UNWRITTEN;
+        const SQLRETURN code = odbc->SQLGetData(odbc->statement, (SQLUSMALLINT)(column + 1),
+                                                SQL_C_CHAR, odbc->cell + used, room, &left);
         if (code != SQL_NO_DATA && !SQL_SUCCEEDED(code)) {
-            return fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
+            return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
         }
         /* FreeTDS never delivers a last half character, but keeps announcing it.  The mark
          * tells such a fetch from one that brings NULs. */
-        const bool brought_nothing = o->cell[used] == 0 && o->cell[used + 1] == UNWRITTEN;
+        const bool brought_nothing = odbc->cell[used] == 0 && odbc->cell[used + 1] == UNWRITTEN;
         if (code == SQL_NO_DATA || left == SQL_NULL_DATA || brought_nothing) {
             break;
         }
         more = left < 0 || left >= room;
-        used += more ? chunk_length(o->cell + used, (size_t)room) : (size_t)left;
+        used += more ? chunk_length(odbc->cell + used, (size_t)room) : (size_t)left;
     }
-    if (is_approximate(o->types[column]) &&
-        text_has_any((struct view){o->cell, used}, "e-|e+")) {
-        char *text = (char *)o->cell, *end;
+    if (is_approximate(odbc->types[column]) &&
+        text_has_any((struct view){odbc->cell, used}, "e-|e+")) {
+        char *text = (char *)odbc->cell, *end;
         const double value = strtod(text, &end);
         if (end == text + used) {
             cell_of_number(value, false, text);
             used = strlen(text);
         }
     }
-    add_bytes(o, used);
+    add_bytes(odbc, used);
     return true;
 }
 
 /* Begin a statement about the rows of `sql`, which it knows as huren_rows(c0, c1, ...). */
 static void
-put_numbered_columns(const struct odbc *o, const char *sql, struct page *p)
+put_numbered_columns(const struct odbc *odbc, const char *sql, struct page *page)
 {
-    page_put(p, "SELECT * FROM (WITH huren_rows(");
-    for (int i = 0; i < o->width; i++) {
-        page_put(p, "%sc%d", i > 0 ? "," : "", i);
+    page_put(page, "SELECT * FROM (WITH huren_rows(");
+    for (int i = 0; i < odbc->width; i++) {
+        page_put(page, "%sc%d", i > 0 ? "," : "", i);
     }
-    page_put(p, ") AS (%s\n) SELECT ", sql);
+    page_put(page, ") AS (%s\n) SELECT ", sql);
 }
 
 /* Ask SQLite whether a text in the rows of `sql` contains a NUL. */
 static bool
-probe_for_nul(struct odbc *o, const char *sql)
+probe_for_nul(struct odbc *odbc, const char *sql)
 {
-    struct page p = {0};
-    put_numbered_columns(o, sql, &p);
-    page_put(&p, "1 FROM huren_rows WHERE 0");
-    for (int i = 0; i < o->width; i++) {
-        page_put(&p, " OR typeof(c%d) = 'text' AND instr(c%d, char(0))", i, i);
+    struct page page = {0};
+    put_numbered_columns(odbc, sql, &page);
+    page_put(&page, "1 FROM huren_rows WHERE 0");
+    for (int i = 0; i < odbc->width; i++) {
+        page_put(&page, " OR typeof(c%d) = 'text' AND instr(c%d, char(0))", i, i);
     }
-    page_put(&p, " LIMIT 1)");
+    page_put(&page, " LIMIT 1)");
 
-    if (o->probe == NULL) {
-        (void)o->SQLAllocHandle(SQL_HANDLE_STMT, o->connection, &o->probe);
+    if (odbc->probe == NULL) {
+        (void)odbc->SQLAllocHandle(SQL_HANDLE_STMT, odbc->connection, &odbc->probe);
     }
-    const bool found = SQL_SUCCEEDED(o->SQLExecDirect(o->probe, (SQLCHAR *)p.bytes, SQL_NTS)) &&
-                       SQL_SUCCEEDED(o->SQLFetch(o->probe));
-    (void)o->SQLFreeStmt(o->probe, SQL_CLOSE);
-    free(p.bytes);
+    const bool found =
+        SQL_SUCCEEDED(odbc->SQLExecDirect(odbc->probe, (SQLCHAR *)page.bytes, SQL_NTS)) &&
+        SQL_SUCCEEDED(odbc->SQLFetch(odbc->probe));
+    (void)odbc->SQLFreeStmt(odbc->probe, SQL_CLOSE);
+    free(page.bytes);
     return found;
 }
 
 /* SQLite's driver ends a text at its first NUL, and so does SQLite's replace().  Run the query
  * again with a blank for each NUL, which is replaced while the text is quoted as JSON. */
 static bool
-execute_without_nul(struct odbc *o, const char *sql)
+execute_without_nul(struct odbc *odbc, const char *sql)
 {
-    struct page p = {0};
-    put_numbered_columns(o, sql, &p);
-    for (int i = 0; i < o->width; i++) {
-        page_put(&p,
+    struct page page = {0};
+    put_numbered_columns(odbc, sql, &page);
+    for (int i = 0; i < odbc->width; i++) {
+        page_put(&page,
                  "%sCASE WHEN typeof(c%d) = 'text' AND instr(c%d, char(0)) THEN "
                  "json_extract(replace(json_quote(c%d), '\\u0000', ' '), '$') ELSE c%d END",
                  i > 0 ? "," : "", i, i, i, i);
     }
-    page_put(&p, " FROM huren_rows)");
+    page_put(&page, " FROM huren_rows)");
 
-    const bool executed = execute(o, p.bytes);
-    free(p.bytes);
+    const bool executed = execute(odbc, page.bytes);
+    free(page.bytes);
     return executed;
 }
 
 static bool
-query(struct odbc *o, const char *sql)
+query(struct odbc *odbc, const char *sql)
 {
-    if (!execute(o, sql) || !describe(o)) {
+    if (!execute(odbc, sql) || !describe(odbc)) {
         return false;
     }
-    if (is_product(o, "SQLite") && probe_for_nul(o, sql) && !execute_without_nul(o, sql)) {
+    if (is_product(odbc, "SQLite") && probe_for_nul(odbc, sql) &&
+        !execute_without_nul(odbc, sql)) {
         return false;
     }
-    for (SQLRETURN code; (code = o->SQLFetch(o->statement)) != SQL_NO_DATA;) {
-        bool good = SQL_SUCCEEDED(code) || fail_as_driver(o, SQL_HANDLE_STMT, o->statement);
-        for (SQLSMALLINT i = 0; good && i < o->width; i++) {
-            good = o->is_float[i] ? add_float(o, i) : add_cell(o, i);
+    for (SQLRETURN code; (code = odbc->SQLFetch(odbc->statement)) != SQL_NO_DATA;) {
+        bool good =
+            SQL_SUCCEEDED(code) || fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
+        for (SQLSMALLINT i = 0; good && i < odbc->width; i++) {
+            good = odbc->is_float[i] ? add_float(odbc, i) : add_cell(odbc, i);
         }
-        if (!good || !wire_write(&o->answer, WIRE_ROW, o->out)) {
+        if (!good || !wire_write(&odbc->answer, WIRE_ROW, odbc->out)) {
             return false;
         }
     }
     /* End the transaction.  This also detects a lost connection that the driver reported as the
      * end of the rows. */
-    (void)o->SQLFreeStmt(o->statement, SQL_CLOSE);
-    if (!SQL_SUCCEEDED(o->SQLEndTran(SQL_HANDLE_DBC, o->connection, SQL_ROLLBACK))) {
-        return fail_as_driver(o, SQL_HANDLE_DBC, o->connection);
+    (void)odbc->SQLFreeStmt(odbc->statement, SQL_CLOSE);
+    if (!SQL_SUCCEEDED(odbc->SQLEndTran(SQL_HANDLE_DBC, odbc->connection, SQL_ROLLBACK))) {
+        return fail_as_driver(odbc, SQL_HANDLE_DBC, odbc->connection);
     }
-    return wire_write(&o->answer, WIRE_END, o->out);
+    return wire_write(&odbc->answer, WIRE_END, odbc->out);
 }
 
 static bool
-limit_rows(struct odbc *o)
+limit_rows(struct odbc *odbc)
 {
     char sql[40];
-    (void)o->SQLSetStmtAttr(o->statement, SQL_ATTR_MAX_ROWS, (SQLPOINTER)WIRE_SAMPLE_ROWS, 0);
+    (void)odbc->SQLSetStmtAttr(odbc->statement, SQL_ATTR_MAX_ROWS, (SQLPOINTER)WIRE_SAMPLE_ROWS,
+                               0);
     snprintf(sql, sizeof sql, "SET ROWCOUNT %d",
              WIRE_SAMPLE_ROWS); /* FreeTDS ignores SQL_ATTR_MAX_ROWS. */
-    return !is_product(o, "SQL Server") || execute(o, sql);
+    return !is_product(odbc, "SQL Server") || execute(odbc, sql);
 }
 
 static bool
-answer(struct odbc *o, const struct wire *request)
+answer(struct odbc *odbc, const struct wire *request)
 {
-    if (o->environment == NULL && !load(o)) {
+    if (odbc->environment == NULL && !load(odbc)) {
         return false;
     }
     if (request->kind == WIRE_CONNECT) {
-        return log_in(o, wire_text(request, 0), wire_text(request, 1));
+        return log_in(odbc, wire_text(request, 0), wire_text(request, 1));
     }
     if (request->kind == WIRE_SAMPLE) {
-        return limit_rows(o) && query(o, wire_text(request, 0));
+        return limit_rows(odbc) && query(odbc, wire_text(request, 0));
     }
-    return request->kind == WIRE_QUERY ? query(o, wire_text(request, 0)) : list_drivers(o);
+    return request->kind == WIRE_QUERY ? query(odbc, wire_text(request, 0))
+                                       : list_drivers(odbc);
 }
 
 void
 odbc_serve(FILE *in, FILE *out)
 {
-    static struct odbc o;
+    static struct odbc odbc;
     static struct wire request;
-    o.out = out;
+    odbc.out = out;
     /* Drivers choose their output encoding by the locale and these environment variables. */
     (void)setenv("LC_ALL", "C.UTF-8", 1);
     (void)setenv("NLS_LANG", "AMERICAN_AMERICA.AL32UTF8", 0);
     (void)setlocale(LC_CTYPE, "");
     for (bool good = true; good && wire_read(&request, in);) {
-        good = answer(&o, &request);
+        good = answer(&odbc, &request);
         good = fflush(out) == 0 && good;
     }
-    if (o.statement != NULL) {
-        (void)o.SQLDisconnect(o.connection);
+    if (odbc.statement != NULL) {
+        (void)odbc.SQLDisconnect(odbc.connection);
     }
 }

@@ -137,26 +137,26 @@ sql_hide_password(const json_t *settings, char *text)
 /* ---- the change column ---- */
 
 int64_t
-scale_position(const struct scale *s, const char *value)
+scale_position(const struct scale *scale, const char *value)
 {
-    struct civil t;
+    struct civil civil;
     int64_t position = 0;
-    if (s->kind == SCALE_UNIX || s->kind == SCALE_COUNTER) {
-        position = strtoll(value, NULL, 10) / s->per_second;
-    } else if (civil_parse(text_trim(text_view(value)), &t) == STATUS_OK) {
-        t.has_offset = false;
-        position = civil_unix_ms(&t, 0) / 1000;
+    if (scale->kind == SCALE_UNIX || scale->kind == SCALE_COUNTER) {
+        position = strtoll(value, NULL, 10) / scale->per_second;
+    } else if (civil_parse(text_trim(text_view(value)), &civil) == STATUS_OK) {
+        civil.has_offset = false;
+        position = civil_unix_ms(&civil, 0) / 1000;
     }
     return position > 0 && position < INT64_MAX ? position : 0;
 }
 
 /* Format a position as a value of the change column.  Dates and times follow the layout of
- * s->example. */
+ * scale->example. */
 static void
-scale_write(const struct scale *s, int64_t position, char out[SQL_LITERAL_CHARS])
+scale_write(const struct scale *scale, int64_t position, char out[SQL_LITERAL_CHARS])
 {
-    if (s->kind == SCALE_UNIX || s->kind == SCALE_COUNTER) {
-        snprintf(out, SQL_LITERAL_CHARS, "%" PRId64, position * s->per_second);
+    if (scale->kind == SCALE_UNIX || scale->kind == SCALE_COUNTER) {
+        snprintf(out, SQL_LITERAL_CHARS, "%" PRId64, position * scale->per_second);
         return;
     }
     const struct civil day = civil_from_days((int32_t)(position / DAY_S));
@@ -167,14 +167,14 @@ scale_write(const struct scale *s, int64_t position, char out[SQL_LITERAL_CHARS]
     const char *next = digits;
     /* Keep the example's zone offset, because SQL Server reads a time without one as UTC. */
     bool in_offset = false;
-    for (const char *c = s->example; *c != '\0'; c++) {
-        in_offset |= *next == '\0' && text_begins_any(text_view(c), "+|-| +| -") > 0;
+    for (const char *at = scale->example; *at != '\0'; at++) {
+        in_offset |= *next == '\0' && text_begins_any(text_view(at), "+|-| +| -") > 0;
         if (*next != '\0') {
-            *out++ = *(isdigit((unsigned char)*c) ? next++ : c);
-        } else if (s->kind == SCALE_DIGITS) {
+            *out++ = *(isdigit((unsigned char)*at) ? next++ : at);
+        } else if (scale->kind == SCALE_DIGITS) {
             *out++ = '0';
         } else if (in_offset) {
-            *out++ = *c;
+            *out++ = *at;
         }
     }
     *out = '\0';
@@ -208,50 +208,53 @@ scale_detect(const char *type, const char *example, struct scale *out)
 }
 
 int64_t
-scale_middle(const struct scale *s, int64_t least, int64_t most)
+scale_middle(const struct scale *scale, int64_t least, int64_t most)
 {
     char text[SQL_LITERAL_CHARS];
-    scale_write(s, least + (most - least) / 2, text);
-    const int64_t middle = scale_position(s, text);
+    scale_write(scale, least + (most - least) / 2, text);
+    const int64_t middle = scale_position(scale, text);
     return middle > least ? middle : most;
 }
 
 /* ---- statements ---- */
 
 static void
-put_column(struct page *out, const struct statement *s, const char *before, const char *heading)
+put_column(struct page *out, const struct statement *statement, const char *before,
+           const char *heading)
 {
     page_put(out, "%s", before);
-    put_quoted(out, s->quote, heading, s->quote);
+    put_quoted(out, statement->quote, heading, statement->quote);
 }
 
 static void
-put_bound(struct page *out, const struct statement *s, const char *comparison, int64_t position)
+put_bound(struct page *out, const struct statement *statement, const char *comparison,
+          int64_t position)
 {
     char text[SQL_LITERAL_CHARS];
     if (position <= 0) {
         return;
     }
-    scale_write(&s->scale, position, text);
+    scale_write(&statement->scale, position, text);
     /* If the column's format (minutes or days) rounded the upper bound down, make the bound
      * inclusive. */
-    if (comparison[0] == '<' && scale_position(&s->scale, text) < position) {
+    if (comparison[0] == '<' && scale_position(&statement->scale, text) < position) {
         comparison = "<=";
     }
-    put_column(out, s, " AND t.", s->changed);
-    if (s->scale.kind == SCALE_TIMESTAMP) {
+    put_column(out, statement, " AND t.", statement->changed);
+    if (statement->scale.kind == SCALE_TIMESTAMP) {
         page_put(out, " %s {ts '%s'}", comparison, text);
     } else {
-        page_put(out, s->scale.kind == SCALE_TEXT ? " %s '%s'" : " %s %s", comparison, text);
+        page_put(out, statement->scale.kind == SCALE_TEXT ? " %s '%s'" : " %s %s", comparison,
+                 text);
     }
 }
 
 static void
-put_oversized(struct page *out, const struct statement *s, bool files)
+put_oversized(struct page *out, const struct statement *statement, bool files)
 {
     page_put(out, "(%s > %d", files ? "0" : "COUNT(*)", SQL_REPORT_ROWS_MAX);
-    for (size_t i = 0; i < s->long_count; i++) {
-        if (s->long_columns[i].is_file == files) {
+    for (size_t i = 0; i < statement->long_count; i++) {
+        if (statement->long_columns[i].is_file == files) {
             page_put(out, " OR MAX(t.huren_%zu) > %d OR SUM(t.huren_%zu) > %d", i,
                      CSV_CELL_BYTES_MAX, i, SQL_COLUMN_BYTES_MAX);
         }
@@ -260,92 +263,93 @@ put_oversized(struct page *out, const struct statement *s, bool files)
 }
 
 static void
-put_without_files(struct page *out, const struct statement *s)
+put_without_files(struct page *out, const struct statement *statement)
 {
-    for (size_t i = 0; i < s->width; i++) {
-        const char *heading = (const char *)s->headings[i].bytes;
+    for (size_t i = 0; i < statement->width; i++) {
+        const char *heading = (const char *)statement->headings[i].bytes;
         bool is_file = false;
-        for (size_t k = 0; k < s->long_count; k++) {
-            is_file = is_file ||
-                      (s->long_columns[k].is_file && s->long_columns[k].heading == heading);
+        for (size_t k = 0; k < statement->long_count; k++) {
+            is_file = is_file || (statement->long_columns[k].is_file &&
+                                  statement->long_columns[k].heading == heading);
         }
         page_put(out, "%s", i == 0 ? "" : ", ");
-        put_column(out, s, is_file ? "'" ATTACHMENTS_TOO_LARGE "' AS " : "t.", heading);
+        put_column(out, statement, is_file ? "'" ATTACHMENTS_TOO_LARGE "' AS " : "t.", heading);
     }
 }
 
 static void
-put_mark(struct page *out, const struct statement *s, char mark, struct span span)
+put_mark(struct page *out, const struct statement *statement, char mark, struct span span)
 {
     if (mark == 'q') {
-        struct view query = text_trim(text_view(s->query));
+        struct view query = text_trim(text_view(statement->query));
         query.count -= text_ends_any(query, ";");
         /* The line break ends any SQL comment on the query's last line. */
         page_put(out, text_has_any(query, " |\n|\t") ? "(%.*s\n) t" : "%.*s t",
                  (int)query.count, (const char *)query.bytes);
     } else if (mark == 'c' || mark == '1') {
-        put_column(out, s, "", mark == 'c' ? s->changed : s->keys[0]);
+        put_column(out, statement, "", mark == 'c' ? statement->changed : statement->keys[0]);
     } else if (mark == 'o' || mark == 'f') {
-        put_oversized(out, s, mark == 'f');
+        put_oversized(out, statement, mark == 'f');
     } else if (mark == 'n') {
-        put_without_files(out, s);
+        put_without_files(out, statement);
     } else if (mark == 's') {
         if (span.from == 0) {
-            put_column(out, s, "(t.", s->changed);
+            put_column(out, statement, "(t.", statement->changed);
             page_put(out, " IS NULL OR ");
         }
-        put_column(out, s, "t.", s->changed);
+        put_column(out, statement, "t.", statement->changed);
         page_put(out, " IS NOT NULL");
-        put_bound(out, s, ">=", span.from);
-        put_bound(out, s, "<", span.to);
+        put_bound(out, statement, ">=", span.from);
+        put_bound(out, statement, "<", span.to);
         page_put(out, "%s", span.from == 0 ? ")" : "");
     }
-    for (size_t i = 0; mark == 'k' && i < s->key_count; i++) {
-        put_column(out, s, i == 0 ? "t." : ", t.", s->keys[i]);
+    for (size_t i = 0; mark == 'k' && i < statement->key_count; i++) {
+        put_column(out, statement, i == 0 ? "t." : ", t.", statement->keys[i]);
     }
-    for (size_t i = 1; mark == 'j' && i < s->key_count; i++) {
-        put_column(out, s, " AND (t.", s->keys[i]);
-        put_column(out, s, " = c.", s->keys[i]);
-        put_column(out, s, " OR t.", s->keys[i]);
-        put_column(out, s, " IS NULL AND c.", s->keys[i]);
+    for (size_t i = 1; mark == 'j' && i < statement->key_count; i++) {
+        put_column(out, statement, " AND (t.", statement->keys[i]);
+        put_column(out, statement, " = c.", statement->keys[i]);
+        put_column(out, statement, " OR t.", statement->keys[i]);
+        put_column(out, statement, " IS NULL AND c.", statement->keys[i]);
         page_put(out, " IS NULL)");
     }
 }
 
 static void
-put_measured(struct page *out, const struct statement *s, struct span span)
+put_measured(struct page *out, const struct statement *statement, struct span span)
 {
-    put_column(out, s, "(SELECT t.", s->changed);
-    for (size_t i = 0; i < s->key_count; i++) {
-        if (strcmp(s->keys[i], s->changed) != 0) {
-            put_column(out, s, ", t.", s->keys[i]);
+    put_column(out, statement, "(SELECT t.", statement->changed);
+    for (size_t i = 0; i < statement->key_count; i++) {
+        if (strcmp(statement->keys[i], statement->changed) != 0) {
+            put_column(out, statement, ", t.", statement->keys[i]);
         }
     }
-    for (size_t i = 0; i < s->long_count; i++) {
-        put_column(out, s, ", COALESCE(LENGTH(t.", s->long_columns[i].heading);
-        page_put(out, "%s), 0) AS huren_%zu", s->long_columns[i].cast ? "::text" : "", i);
+    for (size_t i = 0; i < statement->long_count; i++) {
+        put_column(out, statement, ", COALESCE(LENGTH(t.", statement->long_columns[i].heading);
+        page_put(out, "%s), 0) AS huren_%zu", statement->long_columns[i].cast ? "::text" : "",
+                 i);
     }
     page_put(out, " FROM ");
-    put_mark(out, s, 'q', span);
+    put_mark(out, statement, 'q', span);
     page_put(out, " WHERE ");
-    put_mark(out, s, 's', span);
+    put_mark(out, statement, 's', span);
     /* Without a LIMIT, SQLite flattens this subquery into the outer query, and then loads every
      * attachment. */
-    page_put(out, "%s", s->sqlite ? " LIMIT -1) t" : ") t");
+    page_put(out, "%s", statement->sqlite ? " LIMIT -1) t" : ") t");
 }
 
 char *
-sql_expand(const struct statement *s, const char *pattern, struct span span)
+sql_expand(const struct statement *statement, const char *pattern, struct span span)
 {
     struct page text = {0}, *out = &text;
-    for (const char *c = pattern; *c != '\0'; c++) {
-        if (c[0] == '$' && c[1] == 'm') {
-            put_measured(out, s, span);
-            c++;
-        } else if (*c == '$') {
-            put_mark(out, s, *++c, span);
+    for (const char *at = pattern; *at != '\0'; at++) {
+        if (at[0] == '$' && at[1] == 'm') {
+            put_measured(out, statement, span);
+            at++;
+        } else if (*at == '$') {
+            put_mark(out, statement, *++at, span);
         } else {
-            page_put(out, "%c", *c);
+            page_put(out, "%c", *at);
         }
     }
     return page_take(out);

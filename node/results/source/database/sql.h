@@ -32,7 +32,7 @@ struct scale {
 MUST_USE bool scale_detect(const char *type, const char *example, struct scale *out);
 /* Convert a value of the change column to a position.  Return 0 if it does not fit the
  * scale. */
-int64_t scale_position(const struct scale *s, const char *value);
+int64_t scale_position(const struct scale *scale, const char *value);
 
 struct statement {
     const char *query;   /* a SELECT, or the name of a view */
@@ -60,7 +60,7 @@ struct span {
     int64_t from, to;
 };
 /* Return a position near the middle of (least, most] that the change column can represent. */
-int64_t scale_middle(const struct scale *s, int64_t least, int64_t most);
+int64_t scale_middle(const struct scale *scale, int64_t least, int64_t most);
 
 /* Build SQL from `pattern` by expanding these placeholders:
  *   $q  the operator's query, as the table t
@@ -73,6 +73,7 @@ int64_t scale_middle(const struct scale *s, int64_t least, int64_t most);
  *   $o  the condition that a group of $m has too many rows or too much text for a report
  *   $f  the condition that the files of a group of $m are too large
  *   $n  all columns, with ATTACHMENTS_TOO_LARGE in place of the files */
-MUST_USE char *sql_expand(const struct statement *s, const char *pattern, struct span span);
+MUST_USE char *sql_expand(const struct statement *statement, const char *pattern,
+                          struct span span);
 
 #endif

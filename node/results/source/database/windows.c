@@ -46,14 +46,14 @@ cursor_before(const json_t *marks, int64_t position, int64_t seconds)
 int
 dated_order(const void *a, const void *b)
 {
-    const struct dated_report *x = a, *y = b;
-    if (x->day != y->day) {
-        return x->day < y->day ? -1 : 1;
+    const struct dated_report *one = a, *other = b;
+    if (one->day != other->day) {
+        return one->day < other->day ? -1 : 1;
     }
-    if (x->position != y->position) {
-        return x->position < y->position ? -1 : 1;
+    if (one->position != other->position) {
+        return one->position < other->position ? -1 : 1;
     }
-    return x->gone - y->gone;
+    return one->gone - other->gone;
 }
 
 const struct dated_report *

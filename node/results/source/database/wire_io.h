@@ -34,11 +34,11 @@ struct wire {
 };
 
 /* Add a text.  Zero bytes in it become blanks. */
-void wire_add(struct wire *w, struct view text);
+void wire_add(struct wire *wire, struct view text);
 /* Write the record and empty it. */
-MUST_USE bool wire_write(struct wire *w, enum wire_kind kind, FILE *out);
-MUST_USE bool wire_read(struct wire *w, FILE *in);
+MUST_USE bool wire_write(struct wire *wire, enum wire_kind kind, FILE *out);
+MUST_USE bool wire_read(struct wire *wire, FILE *in);
 /* Return the record's text at `index`, or "" if there is none. */
-const char *wire_text(const struct wire *w, size_t index);
+const char *wire_text(const struct wire *wire, size_t index);
 
 #endif

@@ -84,17 +84,17 @@ field_of(const struct profile *profile, const char *heading)
 }
 
 static unsigned
-roles_of(const struct flattening *f, const struct column *column)
+roles_of(const struct flattening *flattening, const struct column *column)
 {
     struct view name = text_view(column->name);
-    struct view field = text_view(field_of(f->profile, column->heading));
+    struct view field = text_view(field_of(flattening->profile, column->heading));
     unsigned roles = 0;
     for (size_t i = 0; i < sizeof field_roles / sizeof *field_roles; i++) {
         if (text_is_any(field, field_roles[i].fields)) {
             roles |= field_roles[i].role;
         }
     }
-    if (f->profile == NULL && text_ends_any(name, "id|no|号") > 0) {
+    if (flattening->profile == NULL && text_ends_any(name, "id|no|号") > 0) {
         roles |= ROLE_KEY;
     }
     /* Generic names are not join keys: they mean something different in each element. */
@@ -105,30 +105,31 @@ roles_of(const struct flattening *f, const struct column *column)
 }
 
 static enum status
-find_column(struct flattening *f, const char *heading, size_t *number)
+find_column(struct flattening *flattening, const char *heading, size_t *number)
 {
-    if (json_object_get(f->numbers, heading) == NULL) {
-        if (f->column_count == CSV_COLUMNS_MAX) {
+    if (json_object_get(flattening->numbers, heading) == NULL) {
+        if (flattening->column_count == CSV_COLUMNS_MAX) {
             return STATUS_TOO_BIG;
         }
-        if (json_set_number(f->numbers, heading, f->column_count) != 0) {
+        if (json_set_number(flattening->numbers, heading, flattening->column_count) != 0) {
             return STATUS_NO_MEMORY;
         }
-        struct column *column = &f->columns[f->column_count++];
-        column->heading = json_object_iter_key(json_object_iter_at(f->numbers, heading));
+        struct column *column = &flattening->columns[flattening->column_count++];
+        column->heading =
+            json_object_iter_key(json_object_iter_at(flattening->numbers, heading));
         const char *slash = strrchr(column->heading, '/');
         column->name = slash == NULL ? column->heading : slash + 1;
-        column->roles = roles_of(f, column);
-        column->read = strcmp(field_of(f->profile, heading), "-") != 0;
+        column->roles = roles_of(flattening, column);
+        column->read = strcmp(field_of(flattening->profile, heading), "-") != 0;
     }
-    *number = (size_t)json_number(f->numbers, heading);
+    *number = (size_t)json_number(flattening->numbers, heading);
     return STATUS_OK;
 }
 
 static enum status
-add_row(struct flattening *f, struct list *list)
+add_row(struct flattening *flattening, struct list *list)
 {
-    struct row *row = report_alloc(f->arena, sizeof *row);
+    struct row *row = report_alloc(flattening->arena, sizeof *row);
     if (row == NULL) {
         return STATUS_TOO_BIG;
     }
@@ -139,10 +140,10 @@ add_row(struct flattening *f, struct list *list)
 }
 
 static enum status
-add_cell(struct flattening *f, struct list *list, struct row *row, size_t column,
+add_cell(struct flattening *flattening, struct list *list, struct row *row, size_t column,
          const char *text)
 {
-    struct cell *cell = report_alloc(f->arena, sizeof *cell);
+    struct cell *cell = report_alloc(flattening->arena, sizeof *cell);
     if (cell == NULL) {
         return STATUS_TOO_BIG;
     }
@@ -150,9 +151,10 @@ add_cell(struct flattening *f, struct list *list, struct row *row, size_t column
     *(row->last == NULL ? &row->first : &row->last->next) = cell;
     row->last = cell;
     list->cells++;
-    list->roles |= f->columns[column].roles;
-    if ((f->columns[column].roles & (ROLE_VALUE | ROLE_FLAG)) != 0) {
-        const char *meaning = profile_meaning(f->profile, COLUMN_FLAGS, text_view(text));
+    list->roles |= flattening->columns[column].roles;
+    if ((flattening->columns[column].roles & (ROLE_VALUE | ROLE_FLAG)) != 0) {
+        const char *meaning =
+            profile_meaning(flattening->profile, COLUMN_FLAGS, text_view(text));
         if (reading_is_susceptibility(text_view(meaning != NULL ? meaning : text))) {
             list->roles |= ROLE_RATING | ROLE_VALUE;
         }
@@ -162,13 +164,13 @@ add_cell(struct flattening *f, struct list *list, struct row *row, size_t column
 
 /* Copy the cells of `from` to the row `to` of `list`, except those with a role in `without`. */
 static enum status
-copy_cells(struct flattening *f, struct list *list, struct row *to, const struct row *from,
-           unsigned without)
+copy_cells(struct flattening *flattening, struct list *list, struct row *to,
+           const struct row *from, unsigned without)
 {
     assert(to != from);
     for (const struct cell *cell = from->first; cell != NULL; cell = cell->next) {
-        if ((f->columns[cell->column].roles & without) == 0) {
-            TRY(add_cell(f, list, to, cell->column, cell->text));
+        if ((flattening->columns[cell->column].roles & without) == 0) {
+            TRY(add_cell(flattening, list, to, cell->column, cell->text));
         }
     }
     return STATUS_OK;
@@ -199,10 +201,10 @@ struct keys {
 };
 
 static const char *
-text_named(const struct flattening *f, const struct row *row, const char *name)
+text_named(const struct flattening *flattening, const struct row *row, const char *name)
 {
     for (const struct cell *cell = row->first; cell != NULL; cell = cell->next) {
-        if (strcasecmp(f->columns[cell->column].name, name) == 0) {
+        if (strcasecmp(flattening->columns[cell->column].name, name) == 0) {
             return cell->text;
         }
     }
@@ -212,15 +214,15 @@ text_named(const struct flattening *f, const struct row *row, const char *name)
 /* Add to `keys` the name of each key column of `row` for which `other` has a cell of the same
  * name. */
 static void
-add_shared_keys(const struct flattening *f, const struct row *row, const struct row *other,
-                struct keys *keys)
+add_shared_keys(const struct flattening *flattening, const struct row *row,
+                const struct row *other, struct keys *keys)
 {
     bool tried[CSV_COLUMNS_MAX] = {false};
     for (const struct cell *cell = row->first; cell != NULL && keys->count < KEYS_MAX;
          cell = cell->next) {
-        const struct column *column = &f->columns[cell->column];
+        const struct column *column = &flattening->columns[cell->column];
         bool is_new_key = (column->roles & ROLE_KEY) != 0 && !tried[cell->column];
-        if (is_new_key && text_named(f, other, column->name)[0] != '\0') {
+        if (is_new_key && text_named(flattening, other, column->name)[0] != '\0') {
             keys->names[keys->count++] = column->name;
         }
         tried[cell->column] = true;
@@ -228,13 +230,13 @@ add_shared_keys(const struct flattening *f, const struct row *row, const struct 
 }
 
 static enum status
-write_key(const struct flattening *f, const struct row *row, const struct keys *keys,
+write_key(const struct flattening *flattening, const struct row *row, const struct keys *keys,
           char key[KEY_CHARS])
 {
     size_t used = 0;
     for (size_t i = 0; i < keys->count && used < KEY_CHARS; i++) {
         used += (size_t)snprintf(key + used, KEY_CHARS - used, "%s\n",
-                                 text_named(f, row, keys->names[i]));
+                                 text_named(flattening, row, keys->names[i]));
     }
     return used < KEY_CHARS ? STATUS_OK : STATUS_TOO_BIG;
 }
@@ -242,37 +244,38 @@ write_key(const struct flattening *f, const struct row *row, const struct keys *
 /* Copy into each result the cells of the rows of `side` with the same keys, and empty `side`.
  * Unmatched rows are appended to `results`, because they may withdraw a report. */
 static enum status
-join(struct flattening *f, struct list *results, struct list *side, const struct keys *keys)
+join(struct flattening *flattening, struct list *results, struct list *side,
+     const struct keys *keys)
 {
     struct partner {
         struct row row;
         bool matched;
-    } *partners = report_alloc(f->arena, side->count * sizeof *partners);
+    } *partners = report_alloc(flattening->arena, side->count * sizeof *partners);
     json_auto_t *places = json_object();
     char key[KEY_CHARS];
     if (partners == NULL) {
         return STATUS_TOO_BIG;
     }
     for (const struct row *row = side->first; row != NULL; row = row->next) {
-        TRY(write_key(f, row, keys, key));
+        TRY(write_key(flattening, row, keys, key));
         if (json_object_get(places, key) == NULL &&
             json_set_number(places, key, json_object_size(places)) != 0) {
             return STATUS_NO_MEMORY;
         }
-        TRY(copy_cells(f, side, &partners[json_number(places, key)].row, row, 0));
+        TRY(copy_cells(flattening, side, &partners[json_number(places, key)].row, row, 0));
     }
     for (struct row *row = results->first; row != NULL; row = row->next) {
-        TRY(write_key(f, row, keys, key));
+        TRY(write_key(flattening, row, keys, key));
         if (json_object_get(places, key) != NULL) {
             struct partner *partner = &partners[json_number(places, key)];
             partner->matched = true;
-            TRY(copy_cells(f, results, row, &partner->row, 0));
+            TRY(copy_cells(flattening, results, row, &partner->row, 0));
         }
     }
     for (size_t i = 0; i < json_object_size(places); i++) {
         if (!partners[i].matched) {
-            TRY(add_row(f, results));
-            TRY(copy_cells(f, results, results->last, &partners[i].row, 0));
+            TRY(add_row(flattening, results));
+            TRY(copy_cells(flattening, results, results->last, &partners[i].row, 0));
         }
     }
     *side = (struct list){0};
@@ -282,7 +285,8 @@ join(struct flattening *f, struct list *results, struct list *side, const struct
 /* Join each list of records that shares a key with the results.  One join can bring the key for
  * another: results name their report, and the report names its patient. */
 static enum status
-join_lists(struct flattening *f, struct list *results, struct list *lists, size_t count)
+join_lists(struct flattening *flattening, struct list *results, struct list *lists,
+           size_t count)
 {
     for (bool joined = results->count > 0; joined;) {
         joined = false;
@@ -290,11 +294,11 @@ join_lists(struct flattening *f, struct list *results, struct list *lists, size_
             struct keys keys = {.count = 0};
             bool is_record = lists[i].cells > lists[i].count;
             if (is_record) {
-                add_shared_keys(f, lists[i].first, results->first, &keys);
-                add_shared_keys(f, results->first, lists[i].first, &keys);
+                add_shared_keys(flattening, lists[i].first, results->first, &keys);
+                add_shared_keys(flattening, results->first, lists[i].first, &keys);
             }
             if (keys.count > 0) {
-                TRY(join(f, results, &lists[i], &keys));
+                TRY(join(flattening, results, &lists[i], &keys));
                 joined = true;
             }
         }
@@ -314,26 +318,28 @@ holds_results(const struct list *list)
  * add the organism's cells to the row.  Return STATUS_NOT_FOUND if a row has no match or
  * several. */
 static enum status
-match_organisms(struct flattening *f, struct list *list, const struct list *organisms,
+match_organisms(struct flattening *flattening, struct list *list, const struct list *organisms,
                 const struct keys *keys, bool copies)
 {
-    const struct row **rows = report_alloc(f->arena, (organisms->count + 1) * sizeof *rows);
+    const struct row **rows =
+        report_alloc(flattening->arena, (organisms->count + 1) * sizeof *rows);
     json_auto_t *places = json_object();
     char key[KEY_CHARS];
     size_t count = 0;
     TRY(rows == NULL ? STATUS_TOO_BIG : STATUS_OK);
     for (const struct row *row = organisms->first; row != NULL; row = row->next) {
-        TRY(write_key(f, row, keys, key));
+        TRY(write_key(flattening, row, keys, key));
         rows[++count] = row;
         json_set_number(places, key, json_object_get(places, key) == NULL ? count : 0);
     }
     for (struct row *row = list->first; row != NULL; row = row->next) {
-        TRY(write_key(f, row, keys, key));
+        TRY(write_key(flattening, row, keys, key));
         const struct row *organism = rows[json_number(places, key)];
         TRY(organism == NULL ? STATUS_NOT_FOUND : STATUS_OK);
-        for (const struct cell *c = organism->first; copies && c != NULL; c = c->next) {
-            if ((f->columns[c->column].roles & ROLE_ORGANISM) != 0) {
-                TRY(add_cell(f, list, row, c->column, c->text));
+        for (const struct cell *cell = organism->first; copies && cell != NULL;
+             cell = cell->next) {
+            if ((flattening->columns[cell->column].roles & ROLE_ORGANISM) != 0) {
+                TRY(add_cell(flattening, list, row, cell->column, cell->text));
             }
         }
     }
@@ -344,18 +350,21 @@ match_organisms(struct flattening *f, struct list *list, const struct list *orga
  * filled, and its name must suggest an organism, a number or a code.  Unless the name suggests
  * an organism, what may be mere row numbers is rejected, since those match by chance. */
 static bool
-may_name_organisms(const struct flattening *f, const struct list *drugs, const char *name)
+may_name_organisms(const struct flattening *flattening, const struct list *drugs,
+                   const char *name)
 {
     const uint64_t ideas = heading_ideas(text_view(name));
     bool repeats = false;
     for (const struct row *row = drugs->first; row != NULL; row = row->next) {
-        const char *text = text_named(f, row, name);
+        const char *text = text_named(flattening, row, name);
         if (text[0] == '\0') {
             return false;
         }
-        repeats |= row->next != NULL && strcmp(text, text_named(f, row->next, name)) == 0;
+        repeats |=
+            row->next != NULL && strcmp(text, text_named(flattening, row->next, name)) == 0;
     }
-    const bool is_number = text_is_decimal(text_view(text_named(f, drugs->first, name)));
+    const bool is_number =
+        text_is_decimal(text_view(text_named(flattening, drugs->first, name)));
     const bool may_count_rows =
         !repeats || ideas == IDEA(NUMBER) || (ideas & IDEA(CLERICAL)) != 0;
     return (ideas & IDEA(ORGANISM)) != 0 ||
@@ -367,7 +376,7 @@ may_name_organisms(const struct flattening *f, const struct list *drugs, const c
  * a shared column links them.  Unlinked drugs are left to the importer
  * (import/qualifiers.c). */
 static enum status
-join_organisms(struct flattening *f, struct list *lists, size_t count)
+join_organisms(struct flattening *flattening, struct list *lists, size_t count)
 {
     struct list *organisms = NULL, *drugs = NULL;
     for (struct list *list = lists; list < lists + count; list++) {
@@ -379,19 +388,20 @@ join_organisms(struct flattening *f, struct list *lists, size_t count)
         return STATUS_OK;
     }
     struct keys keys = {.count = 0};
-    add_shared_keys(f, organisms->first, (drugs != NULL ? drugs : organisms)->first, &keys);
-    const enum status alone = match_organisms(f, organisms, organisms, &keys, false);
+    add_shared_keys(flattening, organisms->first, (drugs != NULL ? drugs : organisms)->first,
+                    &keys);
+    const enum status alone = match_organisms(flattening, organisms, organisms, &keys, false);
     organisms->roles |= alone == STATUS_OK ? 0 : ROLE_RESULT;
     if (drugs == NULL || !holds_results(organisms) || keys.count++ == KEYS_MAX) {
         return none_is_fine(alone);
     }
-    for (const struct cell *c = drugs->first->first; c != NULL; c = c->next) {
-        const struct column *column = &f->columns[c->column];
+    for (const struct cell *cell = drugs->first->first; cell != NULL; cell = cell->next) {
+        const struct column *column = &flattening->columns[cell->column];
         keys.names[keys.count - 1] = column->name;
         if ((column->roles & (ROLE_VALUE | ROLE_DETAIL)) == 0 &&
-            may_name_organisms(f, drugs, column->name) &&
-            match_organisms(f, drugs, organisms, &keys, false) == STATUS_OK) {
-            return match_organisms(f, drugs, organisms, &keys, true);
+            may_name_organisms(flattening, drugs, column->name) &&
+            match_organisms(flattening, drugs, organisms, &keys, false) == STATUS_OK) {
+            return match_organisms(flattening, drugs, organisms, &keys, true);
         }
     }
     return STATUS_OK;
@@ -428,21 +438,21 @@ take_results(struct list *lists, size_t count)
 
 /* Add the rows of one element to `out`, given the lists of its children. */
 static enum status
-combine(struct flattening *f, struct list *lists, size_t count, struct list *out)
+combine(struct flattening *flattening, struct list *lists, size_t count, struct list *out)
 {
-    TRY(join_organisms(f, lists, count));
+    TRY(join_organisms(flattening, lists, count));
     struct list results = take_results(lists, count), shared = {0};
-    TRY(join_lists(f, &results, lists, count));
-    TRY(add_row(f, &shared));
+    TRY(join_lists(flattening, &results, lists, count));
+    TRY(add_row(flattening, &shared));
     for (size_t i = 0; i < count; i++) {
         for (const struct row *row = lists[i].first; row != NULL; row = row->next) {
-            TRY(copy_cells(f, &shared, shared.first, row, 0));
+            TRY(copy_cells(flattening, &shared, shared.first, row, 0));
         }
     }
     /* An element, such as a culture, may be a result itself and also contain results. */
     bool is_result = holds_results(&shared) && holds_results(&results);
     for (struct row *row = results.first; row != NULL; row = row->next) {
-        TRY(copy_cells(f, &results, row, shared.first,
+        TRY(copy_cells(flattening, &results, row, shared.first,
                        is_result ? ROLE_RESULT | ROLE_DETAIL : 0));
     }
     if (is_result || (results.count == 0 && shared.cells > 0)) {
@@ -452,16 +462,17 @@ combine(struct flattening *f, struct list *lists, size_t count, struct list *out
     return STATUS_OK;
 }
 
-static enum status add_rows(struct flattening *f, json_t *value, const char *path,
+static enum status add_rows(struct flattening *flattening, json_t *value, const char *path,
                             struct list *out);
 
 static enum status
-add_rows_of_object(struct flattening *f, json_t *object, const char *path, struct list *out)
+add_rows_of_object(struct flattening *flattening, json_t *object, const char *path,
+                   struct list *out)
 {
     const char *name;
     json_t *member;
     if (json_object_size(object) == 1 && (member = json_object_get(object, "")) != NULL) {
-        return add_rows(f, member, path, out);
+        return add_rows(flattening, member, path, out);
     }
     struct list *lists = xcalloc(json_object_size(object) + 1, sizeof *lists);
     enum status st = STATUS_OK;
@@ -472,62 +483,63 @@ add_rows_of_object(struct flattening *f, json_t *object, const char *path, struc
         const char *slash = path[0] != '\0' && name[0] != '\0' ? "/" : "";
         size_t length = (size_t)snprintf(heading, sizeof heading, "%s%s%s", path, slash, name);
         THEN(st, length < sizeof heading ? STATUS_OK : STATUS_TOO_BIG);
-        THEN(st, add_rows(f, member, heading, &lists[count++]));
+        THEN(st, add_rows(flattening, member, heading, &lists[count++]));
     }
-    THEN(st, combine(f, lists, count, out));
+    THEN(st, combine(flattening, lists, count, out));
     free(lists);
     return st;
 }
 
 static enum status
-add_rows(struct flattening *f, json_t *value, const char *path, struct list *out)
+add_rows(struct flattening *flattening, json_t *value, const char *path, struct list *out)
 {
     if (json_is_object(value)) {
-        return add_rows_of_object(f, value, path, out);
+        return add_rows_of_object(flattening, value, path, out);
     }
     if (json_is_array(value)) {
         for (size_t i = 0; i < json_array_size(value); i++) {
-            TRY(add_rows(f, json_array_get(value, i), path, out));
+            TRY(add_rows(flattening, json_array_get(value, i), path, out));
         }
         return STATUS_OK;
     }
     assert(json_is_string(value));
     size_t column;
-    TRY(find_column(f, path, &column));
+    TRY(find_column(flattening, path, &column));
     if (json_string_length(value) == 0) {
         return STATUS_OK;
     }
-    TRY(add_row(f, out));
+    TRY(add_row(flattening, out));
     /* Documents often embed the report as a PDF file, which must not be repeated in every row.
      */
     enum { UNREAD_BYTES_MAX = 16 * 1024 };
     bool is_attachment =
-        !f->columns[column].read && json_string_length(value) > UNREAD_BYTES_MAX;
-    return add_cell(f, out, out->last, column, is_attachment ? "…" : json_string_value(value));
+        !flattening->columns[column].read && json_string_length(value) > UNREAD_BYTES_MAX;
+    return add_cell(flattening, out, out->last, column,
+                    is_attachment ? "…" : json_string_value(value));
 }
 
 /* ---- the table ---- */
 
 static enum status
-append_row(struct flattening *f, struct rows *table, const struct row *row)
+append_row(struct flattening *flattening, struct rows *table, const struct row *row)
 {
     const char *texts[CSV_COLUMNS_MAX] = {NULL};
     for (const struct cell *cell = row->first; cell != NULL; cell = cell->next) {
-        const struct column *column = &f->columns[cell->column];
+        const struct column *column = &flattening->columns[cell->column];
         const char *before = texts[cell->column];
         if (before == NULL || strcmp(before, cell->text) == 0) {
             texts[cell->column] = cell->text;
             continue;
         }
         if ((column->roles & ROLE_SINGLE) != 0) {
-            snprintf(f->error, PAYLOAD_ERROR_CHARS,
+            snprintf(flattening->error, PAYLOAD_ERROR_CHARS,
                      _("%s has several values for one result; send one report in each "
                        "document, or repeat the report number in each result"),
                      column->heading);
             return STATUS_MALFORMED;
         }
         size_t bytes = strlen(before) + strlen(cell->text) + 2;
-        char *lines = report_alloc(f->arena, bytes);
+        char *lines = report_alloc(flattening->arena, bytes);
         if (lines == NULL) {
             return STATUS_TOO_BIG;
         }
@@ -535,7 +547,7 @@ append_row(struct flattening *f, struct rows *table, const struct row *row)
         texts[cell->column] = lines;
     }
     struct view cells[CSV_COLUMNS_MAX];
-    for (size_t i = 0; i < f->column_count; i++) {
+    for (size_t i = 0; i < flattening->column_count; i++) {
         cells[i] = text_view(texts[i] == NULL ? "" : texts[i]);
     }
     TRY(rows_add(table, cells));
@@ -544,21 +556,21 @@ append_row(struct flattening *f, struct rows *table, const struct row *row)
 }
 
 static enum status
-fill_table(struct flattening *f, json_t *documents, struct rows *table)
+fill_table(struct flattening *flattening, json_t *documents, struct rows *table)
 {
     struct list rows = {0};
     struct view headings[CSV_COLUMNS_MAX];
-    TRY(add_rows(f, documents, "", &rows));
-    if (f->column_count == 0) {
-        snprintf(f->error, PAYLOAD_ERROR_CHARS, _("the document is empty"));
+    TRY(add_rows(flattening, documents, "", &rows));
+    if (flattening->column_count == 0) {
+        snprintf(flattening->error, PAYLOAD_ERROR_CHARS, _("the document is empty"));
         return STATUS_MALFORMED;
     }
-    for (size_t i = 0; i < f->column_count; i++) {
-        headings[i] = text_view(f->columns[i].heading);
+    for (size_t i = 0; i < flattening->column_count; i++) {
+        headings[i] = text_view(flattening->columns[i].heading);
     }
-    TRY(rows_begin(table, headings, f->column_count));
+    TRY(rows_begin(table, headings, flattening->column_count));
     for (const struct row *row = rows.first; row != NULL; row = row->next) {
-        TRY(append_row(f, table, row));
+        TRY(append_row(flattening, table, row));
     }
     return STATUS_OK;
 }
@@ -569,12 +581,12 @@ flatten_document(struct view text, const struct profile *profile, struct rows *o
 {
     json_auto_t *documents = NULL, *numbers = json_object();
     TRY(payload_read(text, &documents, error));
-    struct flattening f = {.profile = profile,
-                           .arena = report_arena_new(FLATTEN_BYTES_MAX),
-                           .numbers = numbers,
-                           .error = error};
-    enum status st = fill_table(&f, documents, out);
-    report_arena_free(f.arena);
+    struct flattening flattening = {.profile = profile,
+                                    .arena = report_arena_new(FLATTEN_BYTES_MAX),
+                                    .numbers = numbers,
+                                    .error = error};
+    enum status st = fill_table(&flattening, documents, out);
+    report_arena_free(flattening.arena);
     if (st == STATUS_TOO_BIG) {
         snprintf(error, PAYLOAD_ERROR_CHARS,
                  _("as a table the document exceeds %d columns, %d bytes in a heading, 16 MiB "

@@ -128,12 +128,14 @@ add_element(json_t *parent, const struct tree *element, unsigned depth, char *er
                                                    "field|column|col|cell|param|property");
     json_t *object = json_object();
     TRY(add_member(parent, generic ? label : element->name, object));
-    for (const struct tree_attribute *a = element->attributes; a->name != NULL; a++) {
-        if (a->qualified || (generic && strcmp(a->name, "name") == 0)) {
+    for (const struct tree_attribute *attribute = element->attributes; attribute->name != NULL;
+         attribute++) {
+        if (attribute->qualified || (generic && strcmp(attribute->name, "name") == 0)) {
             continue;
         }
-        bool is_content = generic && strcmp(a->name, "value") == 0;
-        TRY(add_text(object, is_content ? "" : a->name, a->value, depth, error));
+        bool is_content = generic && strcmp(attribute->name, "value") == 0;
+        TRY(add_text(object, is_content ? "" : attribute->name, attribute->value, depth,
+                     error));
     }
     if (is_formatted_text(element)) {
         return add_formatted(object, element);
@@ -176,28 +178,28 @@ add_soap_body(json_t *model, const struct tree *body, unsigned depth, char *erro
 static bool
 take_xml(void *user, const struct tree *root)
 {
-    struct reading *r = user;
+    struct reading *reading = user;
     const struct tree *body = tree_child(root, "Body", NULL);
     json_t *model = json_object();
-    json_array_append_new(r->documents, model);
+    json_array_append_new(reading->documents, model);
     if (strcmp(root->name, "Envelope") == 0 && body != NULL) {
-        r->status = add_soap_body(model, body, r->depth, r->error);
+        reading->status = add_soap_body(model, body, reading->depth, reading->error);
     } else {
-        r->status = add_element(model, root, r->depth, r->error);
+        reading->status = add_element(model, root, reading->depth, reading->error);
     }
-    return r->status == STATUS_OK;
+    return reading->status == STATUS_OK;
 }
 
 static enum status
-read_xml(struct reading *r, struct view text)
+read_xml(struct reading *reading, struct view text)
 {
-    const struct tree_sink sink = {NULL, take_xml, r};
+    const struct tree_sink sink = {NULL, take_xml, reading};
     const char *why = NULL;
     size_t line = 0;
     enum status st = tree_read(text, &sink, &why, &line);
-    TRY(r->status);
+    TRY(reading->status);
     if (st != STATUS_OK && why != NULL) {
-        snprintf(r->error, PAYLOAD_ERROR_CHARS, _("line %zu: %s"), line, why);
+        snprintf(reading->error, PAYLOAD_ERROR_CHARS, _("line %zu: %s"), line, why);
     }
     return st;
 }
@@ -256,16 +258,16 @@ add_json(json_t *parent, const char *name, json_t *value, unsigned depth, char *
 }
 
 static enum status
-read_json(struct reading *r, struct view text)
+read_json(struct reading *reading, struct view text)
 {
     if (text_begins(text, "\"")) { /* Some web services serialize their answer twice. */
         json_auto_t *quoted =
             json_loadb((const char *)text.bytes, text.count, JSON_DECODE_ANY, NULL);
         if (quoted != NULL) {
             json_t *inner = NULL;
-            TRY(read_text(text_view(json_string_value(quoted)), r->depth + 1, &inner,
-                          r->error));
-            json_array_append_new(r->documents, inner);
+            TRY(read_text(text_view(json_string_value(quoted)), reading->depth + 1, &inner,
+                          reading->error));
+            json_array_append_new(reading->documents, inner);
             return STATUS_OK;
         }
     }
@@ -273,16 +275,16 @@ read_json(struct reading *r, struct view text)
         json_auto_t *value = NULL;
         enum status st = resources_parse(text, &at, &value, &line);
         if (st == STATUS_MALFORMED) {
-            snprintf(r->error, PAYLOAD_ERROR_CHARS, _("line %zu: this is no JSON"), line);
+            snprintf(reading->error, PAYLOAD_ERROR_CHARS, _("line %zu: this is no JSON"), line);
         } else if (st == STATUS_TOO_BIG) {
-            snprintf(r->error, PAYLOAD_ERROR_CHARS, "%s", resources_limits());
+            snprintf(reading->error, PAYLOAD_ERROR_CHARS, "%s", resources_limits());
         }
         if (st != STATUS_OK || value == NULL) {
             return st;
         }
         json_t *model = json_object();
-        json_array_append_new(r->documents, model);
-        TRY(add_json(model, "", value, r->depth, r->error));
+        json_array_append_new(reading->documents, model);
+        TRY(add_json(model, "", value, reading->depth, reading->error));
     }
 }
 
@@ -291,9 +293,9 @@ read_text(struct view text, unsigned depth, json_t **documents, char *error)
 {
     TRY(check_depth(depth, error));
     json_auto_t *list = json_array();
-    struct reading r = {.documents = list, .depth = depth, .error = error};
+    struct reading reading = {.documents = list, .depth = depth, .error = error};
     text = text_trim(text);
-    TRY(text_begins(text, "<") ? read_xml(&r, text) : read_json(&r, text));
+    TRY(text_begins(text, "<") ? read_xml(&reading, text) : read_json(&reading, text));
     *documents = json_incref(list);
     return STATUS_OK;
 }

@@ -26,20 +26,22 @@ struct judge {
     struct evidence at[CSV_COLUMNS_MAX];
 };
 
-#define EACH_EVIDENCE(e, j)                                                                    \
-    for (const struct evidence *(e) = (j)->at; (e) < (j)->at + (j)->count; (e)++)
+#define EACH_EVIDENCE(one, judge)                                                              \
+    for (const struct evidence *(one) = (judge)->at; (one) < (judge)->at + (judge)->count;     \
+         (one)++)
 
 static inline struct view
-cell(const struct judge *j, size_t row, const struct evidence *e)
+cell(const struct judge *judge, size_t row, const struct evidence *evidence)
 {
-    return e == NULL ? text_view("") : shapes_cell(j->rows, row, e->place);
+    return evidence == NULL ? text_view("") : shapes_cell(judge->rows, row, evidence->place);
 }
 
 static inline bool
-departs_from(const struct judge *j, const struct evidence *e, struct view usual)
+departs_from(const struct judge *judge, const struct evidence *evidence, struct view usual)
 {
-    for (size_t row = 0; row < j->rows->count; row++) {
-        if (cell(j, row, e).count > 0 && !view_equal(cell(j, row, e), usual)) {
+    for (size_t row = 0; row < judge->rows->count; row++) {
+        if (cell(judge, row, evidence).count > 0 &&
+            !view_equal(cell(judge, row, evidence), usual)) {
             return true;
         }
     }
@@ -47,10 +49,10 @@ departs_from(const struct judge *j, const struct evidence *e, struct view usual)
 }
 
 static inline bool
-has_cell(const struct judge *j, const struct evidence *e, bool (*fits)(struct view))
+has_cell(const struct judge *judge, const struct evidence *evidence, bool (*fits)(struct view))
 {
-    for (size_t row = 0; e != NULL && row < j->rows->count; row++) {
-        if (fits(cell(j, row, e))) {
+    for (size_t row = 0; evidence != NULL && row < judge->rows->count; row++) {
+        if (fits(cell(judge, row, evidence))) {
             return true;
         }
     }
@@ -59,18 +61,19 @@ has_cell(const struct judge *j, const struct evidence *e, bool (*fits)(struct vi
 
 /* The field that a column has, or would have if its suggestion were accepted. */
 static inline size_t
-field_of(const struct evidence *e)
+field_of(const struct evidence *evidence)
 {
-    return e->column->field == FIELD_OPEN ? e->column->suggestion : e->column->field;
+    return evidence->column->field == FIELD_OPEN ? evidence->column->suggestion
+                                                 : evidence->column->field;
 }
 
 static inline const struct evidence *
-holder(const struct judge *j, size_t field)
+holder(const struct judge *judge, size_t field)
 {
-    EACH_EVIDENCE(e, j)
+    EACH_EVIDENCE(evidence, judge)
     {
-        if (field_of(e) == field) {
-            return e;
+        if (field_of(evidence) == field) {
+            return evidence;
         }
     }
     return NULL;
@@ -79,32 +82,32 @@ holder(const struct judge *j, size_t field)
 /* Return whether the column has neither a field nor a suggested one, and was not settled by an
  * answer or by the saved profile. */
 static inline bool
-is_spare(const struct evidence *e)
+is_spare(const struct evidence *evidence)
 {
-    return !e->column->settled && field_of(e) >= FIELD_UNREAD;
+    return !evidence->column->settled && field_of(evidence) >= FIELD_UNREAD;
 }
 
 static inline void
-ask(const struct evidence *e, size_t suggestion, enum column_doubt doubt)
+ask(const struct evidence *evidence, size_t suggestion, enum column_doubt doubt)
 {
-    if (e == NULL || e->column->settled) {
+    if (evidence == NULL || evidence->column->settled) {
         return;
     }
     /* A column that is already open with this suggestion keeps its doubt, unless the new one is
      * DOUBT_NAMES. */
-    if (e->column->field != FIELD_OPEN || e->column->suggestion != suggestion ||
+    if (evidence->column->field != FIELD_OPEN || evidence->column->suggestion != suggestion ||
         doubt == DOUBT_NAMES) {
-        e->column->doubt = doubt;
+        evidence->column->doubt = doubt;
     }
-    e->column->field = FIELD_OPEN;
-    e->column->suggestion = suggestion;
+    evidence->column->field = FIELD_OPEN;
+    evidence->column->suggestion = suggestion;
 }
 
 static inline bool
-is_free_text(const struct evidence *e)
+is_free_text(const struct evidence *evidence)
 {
-    return is_spare(e) && (e->shapes & SHAPE_PROSE) != 0 &&
-           !omissions_excludes(text_view(e->column->heading));
+    return is_spare(evidence) && (evidence->shapes & SHAPE_PROSE) != 0 &&
+           !omissions_excludes(text_view(evidence->column->heading));
 }
 
 static inline bool
@@ -113,10 +116,10 @@ is_growth_verdict(struct view text)
     return isolate_is_named(text) || text_has_any(text, "生长|无菌|未检出|阴性|阳性|growth");
 }
 
-void judge_names(const struct judge *j);
-void judge_units(const struct judge *j);
-void judge_interval(const struct judge *j);
-void judge_texts(const struct judge *j);
-void judge_cultures(const struct judge *j);
+void judge_names(const struct judge *judge);
+void judge_units(const struct judge *judge);
+void judge_interval(const struct judge *judge);
+void judge_texts(const struct judge *judge);
+void judge_cultures(const struct judge *judge);
 
 #endif

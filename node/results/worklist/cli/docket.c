@@ -12,73 +12,75 @@ enum { CALL_ENTRIES = 16 };
 /* ---- loading and storing ---- */
 
 static json_t *
-list_for(const struct docket *d, const json_t *entry)
+list_for(const struct docket *docket, const json_t *entry)
 {
     if (!json_flag(entry, "published")) {
-        return d->entries;
+        return docket->entries;
     }
-    if (d->now_ms - worklist_changed_ms(entry) > WORKLIST_DAYS * INT64_C(86400000) &&
+    if (docket->now_ms - worklist_changed_ms(entry) > WORKLIST_DAYS * INT64_C(86400000) &&
         !json_flag(entry, "resend")) {
-        return d->changed;
+        return docket->changed;
     }
     const bool is_gone = json_flag(entry, "gone") && !json_flag(entry, "missing");
-    return json_flag(entry, "withdrawn") || is_gone ? d->withdrawn : d->entries;
+    return json_flag(entry, "withdrawn") || is_gone ? docket->withdrawn : docket->entries;
 }
 
 enum status
-docket_open(struct docket *d, struct cli *cli, const char *network)
+docket_open(struct docket *docket, struct cli *cli, const char *network)
 {
     struct timespec now;
     json_auto_t *args = json_pack("{s:s*}", "network", network);
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    *d = (struct docket){.cli = cli,
-                         .network = network,
-                         .now_ms = now.tv_sec * 1000 + now.tv_nsec / 1000000,
-                         .entries = json_array(),
-                         .withdrawn = json_array(),
-                         .changed = json_array()};
-    if (!ingest_begin(&d->in, cli, INGEST_REQUEST) ||
-        importer_call(d->in.importer, "worklist", args, NULL, 0) != CLI_YES) {
+    *docket = (struct docket){.cli = cli,
+                              .network = network,
+                              .now_ms = now.tv_sec * 1000 + now.tv_nsec / 1000000,
+                              .entries = json_array(),
+                              .withdrawn = json_array(),
+                              .changed = json_array()};
+    if (!ingest_begin(&docket->in, cli, INGEST_REQUEST) ||
+        importer_call(docket->in.importer, "worklist", args, NULL, 0) != CLI_YES) {
         return STATUS_UNAVAILABLE;
     }
     size_t i;
     json_t *entry;
-    json_array_foreach(d->in.importer->answers, i, entry)
+    json_array_foreach(docket->in.importer->answers, i, entry)
     {
-        json_t *list = list_for(d, entry);
-        json_set_flag(entry, "deleted", list == d->changed);
+        json_t *list = list_for(docket, entry);
+        json_set_flag(entry, "deleted", list == docket->changed);
         json_array_append(list, entry);
     }
     return STATUS_OK;
 }
 
 enum status
-docket_flush(struct docket *d)
+docket_flush(struct docket *docket)
 {
-    return importer_flush(d->in.importer) ? STATUS_OK : STATUS_UNAVAILABLE;
+    return importer_flush(docket->in.importer) ? STATUS_OK : STATUS_UNAVAILABLE;
 }
 
 int
-docket_close(struct docket *d, enum status st)
+docket_close(struct docket *docket, enum status st)
 {
-    THEN(st, docket_flush(d));
-    for (size_t at = 0; st == STATUS_OK && at < json_array_size(d->changed);) {
-        json_auto_t *args = json_pack("{s:s*,s:[]}", "network", d->network, "entries");
-        for (size_t n = 0; n < CALL_ENTRIES && at < json_array_size(d->changed); n++, at++) {
-            json_array_append(json_object_get(args, "entries"), json_array_get(d->changed, at));
+    THEN(st, docket_flush(docket));
+    for (size_t at = 0; st == STATUS_OK && at < json_array_size(docket->changed);) {
+        json_auto_t *args = json_pack("{s:s*,s:[]}", "network", docket->network, "entries");
+        for (size_t n = 0; n < CALL_ENTRIES && at < json_array_size(docket->changed);
+             n++, at++) {
+            json_array_append(json_object_get(args, "entries"),
+                              json_array_get(docket->changed, at));
         }
-        THEN(st, importer_call(d->in.importer, "worklist-put", args, NULL, 0) == CLI_YES
+        THEN(st, importer_call(docket->in.importer, "worklist-put", args, NULL, 0) == CLI_YES
                      ? STATUS_OK
                      : STATUS_UNAVAILABLE);
     }
-    json_decref(d->entries);
-    json_decref(d->withdrawn);
-    json_decref(d->changed);
-    ingest_end(&d->in);
-    if (st == STATUS_OK && d->erased > 0) {
+    json_decref(docket->entries);
+    json_decref(docket->withdrawn);
+    json_decref(docket->changed);
+    ingest_end(&docket->in);
+    if (st == STATUS_OK && docket->erased > 0) {
         fputs(_("Reports of a patient whose data were erased have been left out. All other "
                 "reports are saved."),
-              d->cli->err);
+              docket->cli->err);
         return CLI_NO;
     }
     if (st == STATUS_OK) {
@@ -90,41 +92,43 @@ docket_close(struct docket *d, enum status st)
 /* ---- sending ---- */
 
 static enum status
-mark_published(void *user, const struct imported *n)
+mark_published(void *user, const struct imported *imported)
 {
-    const struct docket *d = user;
-    struct imported draft = *n;
+    const struct docket *docket = user;
+    struct imported draft = *imported;
     /* Announce no stand-in for a draft that the clinic's doctor has not reviewed yet. */
     draft.may_stand_in = false;
-    return importer_pending(d->in.importer, &draft, false);
+    return importer_pending(docket->in.importer, &draft, false);
 }
 
 enum status
-docket_announce(struct docket *d, json_t *entry)
+docket_announce(struct docket *docket, json_t *entry)
 {
-    return worklist_review(&d->in.options, entry, mark_published, d);
+    return worklist_review(&docket->in.options, entry, mark_published, docket);
 }
 
 static void
 note_outcome(void *user, const struct record_result *result)
 {
     json_t *entry = user;
-    const enum record_outcome o = result->outcome;
-    const bool is_gone = o == RECORD_WITHDRAWN || o == RECORD_WAITS || o == RECORD_UNSAID;
-    const bool is_taken = (is_gone || o == RECORD_PUBLISHED || o == RECORD_CORRECTED ||
-                           o == RECORD_REPEAT || o == RECORD_QUEUED) &&
-                          !json_flag(entry, "declined");
+    const enum record_outcome outcome = result->outcome;
+    const bool is_gone =
+        outcome == RECORD_WITHDRAWN || outcome == RECORD_WAITS || outcome == RECORD_UNSAID;
+    const bool is_taken =
+        (is_gone || outcome == RECORD_PUBLISHED || outcome == RECORD_CORRECTED ||
+         outcome == RECORD_REPEAT || outcome == RECORD_QUEUED) &&
+        !json_flag(entry, "declined");
     (void)json_set_flag(entry, "published", is_taken);
     (void)json_set_flag(entry, "declined", !is_taken);
     (void)json_set_flag(entry, "issued", is_taken || json_flag(entry, "issued"));
     json_set_stated(entry, "said", result->reason);
-    (void)json_set_text(entry, "outcome", record_outcome_name(o));
+    (void)json_set_text(entry, "outcome", record_outcome_name(outcome));
     if (is_taken) {
         (void)json_object_del(entry, "previous");
     }
 
     const bool is_logged = !json_has_text(entry, "rows");
-    (void)json_set_flag(entry, "deleted", o == RECORD_ERASED || (is_logged && !is_taken));
+    (void)json_set_flag(entry, "deleted", outcome == RECORD_ERASED || (is_logged && !is_taken));
     if (is_taken && json_flag(json_object_get(entry, "view"), "withdraws")) {
         (void)json_set_flag(entry, "withdrawn", true);
         /* An earlier release knows no withdrawn entries, and deletes this one as expired. */
@@ -135,10 +139,10 @@ note_outcome(void *user, const struct record_result *result)
 /* Publish a report without its raw rows, so that nothing is quarantined: a failed entry stays
  * on the page.  The sending time puts corrections in order. */
 static enum status
-send_report(void *user, const struct imported *n)
+send_report(void *user, const struct imported *imported)
 {
     struct importer *importer = user;
-    struct imported sent = *n;
+    struct imported sent = *imported;
     sent.raw = text_view("");
     sent.sent_s = json_number(importer->user, "sent");
     if (json_flag(importer->user, "misfiled")) {
@@ -164,16 +168,16 @@ set_mode(struct importer *importer, bool follows)
 }
 
 enum status
-docket_send(struct docket *d, json_t *entry, bool follows)
+docket_send(struct docket *docket, json_t *entry, bool follows)
 {
     (void)json_object_del(entry, "declined");
-    TRY(set_mode(d->in.importer, follows));
-    importer_tell(d->in.importer, note_outcome, entry);
-    return worklist_review(&d->in.options, entry, send_report, d->in.importer);
+    TRY(set_mode(docket->in.importer, follows));
+    importer_tell(docket->in.importer, note_outcome, entry);
+    return worklist_review(&docket->in.options, entry, send_report, docket->in.importer);
 }
 
 enum status
-docket_send_again(struct docket *d, json_t *version)
+docket_send_again(struct docket *docket, json_t *version)
 {
     const bool has_time = json_number(version, "sent") != 0;
     json_set_flag(version, "issued", has_time && !json_flag(version, "first"));
@@ -182,17 +186,17 @@ docket_send_again(struct docket *d, json_t *version)
     }
 
     /* Not even a report that followed a withdrawal may undo a later one. */
-    TRY(docket_send(d, version, false));
-    return docket_flush(d);
+    TRY(docket_send(docket, version, false));
+    return docket_flush(docket);
 }
 
 enum status
-docket_refill(struct docket *d, json_t *entry)
+docket_refill(struct docket *docket, json_t *entry)
 {
     if (!json_flag(entry, "missing") || !json_flag(entry, "published") ||
         json_flag(entry, "withdrawn")) {
         return STATUS_OK;
     }
     json_auto_t *version = json_copy(entry);
-    return docket_send_again(d, version);
+    return docket_send_again(docket, version);
 }

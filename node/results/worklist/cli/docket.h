@@ -17,28 +17,28 @@ struct docket {
 };
 
 /* Load the entries of cli->member.  Call docket_close in either case. */
-MUST_USE enum status docket_open(struct docket *d, struct cli *cli, const char *network);
+MUST_USE enum status docket_open(struct docket *docket, struct cli *cli, const char *network);
 
 /* Send the reports that wait in the importer, so that their entries get their outcomes. */
-MUST_USE enum status docket_flush(struct docket *d);
+MUST_USE enum status docket_flush(struct docket *docket);
 
 /* Store the changed entries if `st` is STATUS_OK, free the docket, and return the exit code.
  * For STATUS_REFUSED, the caller has already printed a message. */
-int docket_close(struct docket *d, enum status st);
+int docket_close(struct docket *docket, enum status st);
 
 /* Send the entry's report as its members say.  When the importer is flushed, the entry gets the
  * outcome.  With `follows`, the report may take the place of a withdrawn one. */
-MUST_USE enum status docket_send(struct docket *d, json_t *entry, bool follows);
+MUST_USE enum status docket_send(struct docket *docket, json_t *entry, bool follows);
 
 /* Send a copy of a published entry in the form in which it was published, so that it corrects
  * nothing.  The copy gets the outcome. */
-MUST_USE enum status docket_send_again(struct docket *d, json_t *version);
+MUST_USE enum status docket_send_again(struct docket *docket, json_t *version);
 
 /* Resend a published entry if a restore has lost its current version.  That may be the same
  * report, which the node had published again to mark a dispute.  Else nothing changes. */
-MUST_USE enum status docket_refill(struct docket *d, json_t *entry);
+MUST_USE enum status docket_refill(struct docket *docket, json_t *entry);
 
 /* Tell other hospitals not to rely on the published version of this corrected draft. */
-MUST_USE enum status docket_announce(struct docket *d, json_t *entry);
+MUST_USE enum status docket_announce(struct docket *docket, json_t *entry);
 
 #endif

@@ -7,32 +7,32 @@
 /* While a correction waits on the page, the log has the previous version, marked as doubtful.
  */
 static enum status
-resend_draft(struct docket *d, json_t *entry)
+resend_draft(struct docket *docket, json_t *entry)
 {
     json_auto_t *previous = json_copy(json_object_get(entry, "previous"));
     const bool is_lost = previous != NULL && json_flag(entry, "missing");
-    TRY(is_lost ? docket_send_again(d, previous) : STATUS_OK);
-    return json_flag(entry, "issued") ? docket_announce(d, entry) : STATUS_OK;
+    TRY(is_lost ? docket_send_again(docket, previous) : STATUS_OK);
+    return json_flag(entry, "issued") ? docket_announce(docket, entry) : STATUS_OK;
 }
 
 static enum status
-resend(struct docket *d, json_t *entry)
+resend(struct docket *docket, json_t *entry)
 {
     if (!json_flag(entry, "resend")) {
-        return docket_refill(d, entry);
+        return docket_refill(docket, entry);
     }
     if (!json_flag(entry, "published")) {
-        return resend_draft(d, entry);
+        return resend_draft(docket, entry);
     }
 
     json_auto_t *version = json_copy(entry);
-    TRY(docket_send_again(d, version));
+    TRY(docket_send_again(docket, version));
 
     /* A report that the node declines goes back to the clerk. */
     const bool was_replaced = json_says(version, "outcome", record_outcome_name(RECORD_PAST));
     if (json_flag(version, "declined") && !was_replaced && !json_flag(entry, "withdrawn")) {
         json_set_flag(version, "issued", true);
-        json_array_append(d->changed, version);
+        json_array_append(docket->changed, version);
     }
     return STATUS_OK;
 }
@@ -40,18 +40,18 @@ resend(struct docket *d, json_t *entry)
 static int
 resend_member(struct cli *cli, const char *network)
 {
-    struct docket d;
-    enum status st = docket_open(&d, cli, network);
+    struct docket docket;
+    enum status st = docket_open(&docket, cli, network);
 
     /* A withdrawal that has taken effect is left out, because it could hit its successor. */
-    for (size_t i = 0; i < json_array_size(d.withdrawn); i++) {
-        json_t *entry = json_array_get(d.withdrawn, i);
-        THEN(st, json_flag(entry, "gone") ? STATUS_OK : resend(&d, entry));
+    for (size_t i = 0; i < json_array_size(docket.withdrawn); i++) {
+        json_t *entry = json_array_get(docket.withdrawn, i);
+        THEN(st, json_flag(entry, "gone") ? STATUS_OK : resend(&docket, entry));
     }
-    for (size_t i = 0; i < json_array_size(d.entries); i++) {
-        THEN(st, resend(&d, json_array_get(d.entries, i)));
+    for (size_t i = 0; i < json_array_size(docket.entries); i++) {
+        THEN(st, resend(&docket, json_array_get(docket.entries, i)));
     }
-    return docket_close(&d, st);
+    return docket_close(&docket, st);
 }
 
 static void

@@ -4,9 +4,9 @@
 
 #include "node/results/publish/daemon/publishing.h"
 
-/* Erase the worklist entries that `x` selects, by the same rules as quarantined messages, and
- * add their number to *count. */
-MUST_USE enum status worklist_erase(const struct network *n, struct store_txn *txn,
-                                    const struct quarantine_erasure *x, uint64_t *count);
+/* Erase the worklist entries that `erasure` selects, by the same rules as quarantined messages,
+ * and add their number to *count. */
+MUST_USE enum status worklist_erase(const struct network *network, struct store_txn *txn,
+                                    const struct quarantine_erasure *erasure, uint64_t *count);
 
 #endif

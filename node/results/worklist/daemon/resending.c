@@ -22,72 +22,76 @@ struct resending {
 extern const struct part engine_resending_part;
 
 static bool
-waits(const struct network *n, struct store_txn *txn)
+waits(const struct network *network, struct store_txn *txn)
 {
     struct view value;
-    return store_kv_get(txn, SPACE_HOME, text_view(n->name), text_view(SAVED_RESEND_NAME),
+    return store_kv_get(txn, SPACE_HOME, text_view(network->name), text_view(SAVED_RESEND_NAME),
                         &value) == STATUS_OK;
 }
 
 static bool
-is_due(struct network *n, struct store_txn *txn)
+is_due(struct network *network, struct store_txn *txn)
 {
-    return waits(n, txn) && engine_can_publish(n) && engine_is_rebuilt(n, txn) &&
-           !outbox_has_request(n, txn);
+    return waits(network, txn) && engine_can_publish(network) &&
+           engine_is_rebuilt(network, txn) && !outbox_has_request(network, txn);
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    struct resending *s = engine_state(e, &engine_resending_part);
+    struct resending *resending = engine_state(engine, &engine_resending_part);
     struct store_txn *txn;
-    if (!e->daemon || s->is_over || !timer_every(&s->looked_ms, now_ms, LOOK_MS) ||
-        store_begin_read(e->store, &txn) != STATUS_OK) {
+    if (!engine->daemon || resending->is_over ||
+        !timer_every(&resending->looked_ms, now_ms, LOOK_MS) ||
+        store_begin_read(engine->store, &txn) != STATUS_OK) {
         return;
     }
 
-    *s = (struct resending){.looked_ms = s->looked_ms, .is_over = true};
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        s->is_over &= !waits(n, txn);
-        s->is_due |= is_due(n, txn);
+    *resending = (struct resending){.looked_ms = resending->looked_ms, .is_over = true};
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        resending->is_over &= !waits(network, txn);
+        resending->is_due |= is_due(network, txn);
     }
     store_abort(txn);
 }
 
 static bool
-has_work(const struct engine *e)
+has_work(const struct engine *engine)
 {
-    const struct resending *s = engine_state(e, &engine_resending_part);
-    return s->is_due;
+    const struct resending *resending = engine_state(engine, &engine_resending_part);
+    return resending->is_due;
 }
 
 static enum status
-list_due(struct rpc *r, struct store_txn *txn)
+list_due(struct rpc *rpc, struct store_txn *txn)
 {
-    struct engine *e = r->engine;
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (!is_due(n, txn)) {
+    struct engine *engine = rpc->engine;
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        if (!is_due(network, txn)) {
             continue;
         }
 
         json_t *members = json_object();
-        struct cursor c = cursor_under(txn, SPACE_WORKLIST, n->name, text_view(""));
-        while (cursor_next(&c)) {
-            const uint8_t *slash = memchr(c.name.bytes, '/', c.name.count);
+        struct cursor cursor = cursor_under(txn, SPACE_WORKLIST, network->name, text_view(""));
+        while (cursor_next(&cursor)) {
+            const uint8_t *slash = memchr(cursor.name.bytes, '/', cursor.name.count);
             assert(slash != NULL);
-            json_object_setn_new(members, (const char *)c.name.bytes,
-                                 (size_t)(slash - c.name.bytes), json_true());
+            json_object_setn_new(members, (const char *)cursor.name.bytes,
+                                 (size_t)(slash - cursor.name.bytes), json_true());
         }
-        engine_answer(r->sink, json_pack("{s:s,s:o}", "network", n->name, "members", members));
-        TRY(c.status);
+        engine_answer(rpc->sink,
+                      json_pack("{s:s,s:o}", "network", network->name, "members", members));
+        TRY(cursor.status);
     }
     return STATUS_OK;
 }
 
 static enum status
-write_done(struct rpc *r, struct store_txn *txn)
+write_done(struct rpc *rpc, struct store_txn *txn)
 {
-    return none_is_fine(store_kv_drop(txn, SPACE_HOME, text_view(r->network->name),
+    return none_is_fine(store_kv_drop(txn, SPACE_HOME, text_view(rpc->network->name),
                                       text_view(SAVED_RESEND_NAME)));
 }
 

@@ -22,11 +22,11 @@ struct correction_walk {
     struct recall_row use;
 };
 bool correction_walk_next(const struct lookup_run *run, struct store_txn *txn,
-                          struct correction_walk *w);
+                          struct correction_walk *walk);
 
-/* Return the version whose place `c` takes, or NULL. */
+/* Return the version whose place `candidate` takes, or NULL. */
 const struct candidate *correction_predecessor(const struct candidates *found,
-                                               const struct candidate *c);
+                                               const struct candidate *candidate);
 
 /* Limit an automatic look-up to the recalled reports that its member used, and to their later
  * versions.  No physician has asked for the patient's other reports. */
@@ -42,10 +42,10 @@ Hr__Answer__Result__Change correction_stated(const struct lookup_leaf *leaf,
 
 /* Set `change`, `recalled` and `decided_before` of a result.  If its value is unchanged, also
  * clear `correction`, and preselect it if only the correction prevented that. */
-void correction_answer_result(const struct lookup_run *run, const struct lookup_result *r,
-                              Hr__Answer__Result *o);
+void correction_answer_result(const struct lookup_run *run, const struct lookup_result *result,
+                              Hr__Answer__Result *other);
 /* List the corrections that matter to a logged decision on this patient, and that the user who
  * looks up has not acknowledged. */
-void correction_answer_list(const struct lookup_run *run, Hr__Answer__Lookup *a);
+void correction_answer_list(const struct lookup_run *run, Hr__Answer__Lookup *answer);
 
 #endif

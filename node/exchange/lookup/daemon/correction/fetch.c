@@ -48,20 +48,20 @@ struct correction_fetch {
 extern const struct part engine_correction_part;
 
 static struct correction_fetch *
-fetch_state_of(const struct network *n)
+fetch_state_of(const struct network *network)
 {
-    return network_state(n, &engine_correction_part);
+    return network_state(network, &engine_correction_part);
 }
 
 /* Schedule an early pass, after an event that may have made a corrected value available. */
 static void
-correction_fetch_soon(struct network *n)
+correction_fetch_soon(struct network *network)
 {
-    struct correction_fetch *f = fetch_state_of(n);
+    struct correction_fetch *fetch = fetch_state_of(network);
     int64_t soon_ms = net_time_ms() + PAUSE_MIN_MS;
-    f->again = true;
-    f->pause_ms = PAUSE_MIN_MS;
-    f->due_ms = f->due_ms < soon_ms ? f->due_ms : soon_ms;
+    fetch->again = true;
+    fetch->pause_ms = PAUSE_MIN_MS;
+    fetch->due_ms = fetch->due_ms < soon_ms ? fetch->due_ms : soon_ms;
 }
 
 /* ---- the look-up ---- */
@@ -70,20 +70,21 @@ correction_fetch_soon(struct network *n)
 static enum status
 note_tried(const struct lookup_run *run, struct store_txn *txn)
 {
-    const struct network *n = run->network;
-    struct correction_walk w = {0};
+    const struct network *network = run->network;
+    struct correction_walk walk = {0};
     enum status st = STATUS_OK;
-    while (st == STATUS_OK && correction_walk_next(run, txn, &w)) {
+    while (st == STATUS_OK && correction_walk_next(run, txn, &walk)) {
         struct pb_box box;
         pb_box_init(&box);
-        const struct correction c = correction_of(n, txn, &w.use, &box.arena);
-        const bool asked = lookup_item_place(run->lookup, w.use.item) != SIZE_MAX;
-        if (asked && c.open && c.kept->followed != NULL) {
-            Hr__Followed f = *c.kept->followed;
-            f.tries++;
-            f.tried_ms = run->at_ms;
-            f.print = f.state == CORRECTION_AWAITED ? c.version : f.print;
-            st = correction_put(n, txn, &w.use, &f);
+        const struct correction correction = correction_of(network, txn, &walk.use, &box.arena);
+        const bool asked = lookup_item_place(run->lookup, walk.use.item) != SIZE_MAX;
+        if (asked && correction.open && correction.kept->followed != NULL) {
+            Hr__Followed followed = *correction.kept->followed;
+            followed.tries++;
+            followed.tried_ms = run->at_ms;
+            followed.print =
+                followed.state == CORRECTION_AWAITED ? correction.version : followed.print;
+            st = correction_put(network, txn, &walk.use, &followed);
         }
         pb_close(&box);
     }
@@ -114,10 +115,10 @@ ignore_blob(void *ctx, const char *name, struct view bytes)
 static void
 lookup_done(void *ctx, int exit_code)
 {
-    struct correction_fetch *f = ctx;
+    struct correction_fetch *fetch = ctx;
     (void)exit_code; /* The next pass finds whatever is still unresolved. */
-    json_decref(f->args);
-    f->args = NULL;
+    json_decref(fetch->args);
+    fetch->args = NULL;
 }
 
 /* ---- what to look up ---- */
@@ -125,15 +126,17 @@ lookup_done(void *ctx, int exit_code)
 /* Return the leaf index of the newest version of a recalled report.  A report that was reissued
  * under a new network key continues in the entry after its withdrawal. */
 static uint64_t
-newest_version(const struct network *n, struct store_txn *txn, const struct recall_row *heard)
+newest_version(const struct network *network, struct store_txn *txn,
+               const struct recall_row *heard)
 {
     struct store_log log;
-    const uint64_t reissue = recall_reissued(txn, n->name, heard->origin, heard->leaf);
+    const uint64_t reissue = recall_reissued(txn, network->name, heard->origin, heard->leaf);
     uint64_t at = reissue != 0 ? reissue : heard->leaf, by, heard_ms, rest;
     uint8_t what;
     const bool copied = store_log_find(txn, text_view(heard->origin), &log) == STATUS_OK;
-    for (int i = 0; i < RECALL_VERSIONS_MAX && recall_known(txn, n->name, heard->origin, at,
-                                                            &by, &what, &heard_ms) == STATUS_OK;
+    for (int i = 0;
+         i < RECALL_VERSIONS_MAX && recall_known(txn, network->name, heard->origin, at, &by,
+                                                 &what, &heard_ms) == STATUS_OK;
          i++) {
         struct view entry;
         struct hash sealed;
@@ -167,24 +170,25 @@ enum reach { REACH_NOT, REACH_SUMMARY, REACH_ASKING, REACH_HERE };
 
 /* Return how the newest version of the recalled report can be obtained now. */
 static enum reach
-new_version_reach(struct network *n, struct store_txn *txn, const struct recall_row *heard)
+new_version_reach(struct network *network, struct store_txn *txn,
+                  const struct recall_row *heard)
 {
-    struct origin o;
+    struct origin origin;
     struct store_log log;
     struct charter_settings settings;
-    if (origin_parse(text_view(heard->origin), &o) != STATUS_OK) {
+    if (origin_parse(text_view(heard->origin), &origin) != STATUS_OK) {
         return REACH_NOT;
     }
 
-    charter_settings(n->charter, &settings);
-    const uint64_t by = newest_version(n, txn, heard);
+    charter_settings(network->charter, &settings);
+    const uint64_t by = newest_version(network, txn, heard);
     bool copied =
         store_log_find(txn, text_view(heard->origin), &log) == STATUS_OK && log.size > 0;
-    if (awaits_entry(txn, n->name, heard->origin, by)) {
+    if (awaits_entry(txn, network->name, heard->origin, by)) {
         return REACH_NOT;
     }
 
-    if (strcmp(o.institution, n->engine->institution) == 0) {
+    if (strcmp(origin.institution, network->engine->institution) == 0) {
         /* The issuer is on this node too, but may refuse, so the backoff applies. */
         return REACH_ASKING;
     }
@@ -192,47 +196,51 @@ new_version_reach(struct network *n, struct store_txn *txn, const struct recall_
         return REACH_HERE;
     }
     if (settings.replication == CHARTER_FULL ||
-        bundle_has_courier(txn, n->name, o.institution, engine_now_ms()) ||
-        (n->engine->daemon && engine_session(n, o.institution) != 0)) {
+        bundle_has_courier(txn, network->name, origin.institution, engine_now_ms()) ||
+        (network->engine->daemon && engine_session(network, origin.institution) != 0)) {
         return REACH_ASKING;
     }
-    return copied && n->engine->daemon && !settings.private_summaries ? REACH_SUMMARY
-                                                                      : REACH_NOT;
+    return copied && network->engine->daemon && !settings.private_summaries ? REACH_SUMMARY
+                                                                            : REACH_NOT;
 }
 
 /* Return whether it is time to retry.  The backoff starts at one second and doubles. */
 static bool
-is_retry_due(const Hr__Followed *f, uint64_t now_ms)
+is_retry_due(const Hr__Followed *followed, uint64_t now_ms)
 {
-    return f == NULL || f->tries == 0 ||
-           now_ms >= f->tried_ms + (UINT64_C(500) << (f->tries < 24 ? f->tries : 24));
+    return followed == NULL || followed->tries == 0 ||
+           now_ms >= followed->tried_ms +
+                         (UINT64_C(500) << (followed->tries < 24 ? followed->tries : 24));
 }
 
 /* Return whether an awaited version has had no look-up yet.  A first one is worthwhile even if
  * only the summary can be read, because that may say that the version is critical. */
 static bool
-is_untried(const struct correction *c)
+is_untried(const struct correction *correction)
 {
-    const Hr__Followed *f = c->kept->followed;
-    return c->state == CORRECTION_AWAITED && (f == NULL || f->print != c->version);
+    const Hr__Followed *followed = correction->kept->followed;
+    return correction->state == CORRECTION_AWAITED &&
+           (followed == NULL || followed->print != correction->version);
 }
 
 static void
-add_item(struct correction_fetch *f, const Hr__Kept *kept, const char *member, const char *item)
+add_item(struct correction_fetch *fetch, const Hr__Kept *kept, const char *member,
+         const char *item)
 {
-    const int order = f->args == NULL ? 0 : strcmp(member, json_text(f->args, "member"));
-    if (order > 0 || (f->stays && strcmp(member, f->member) <= 0)) {
+    const int order =
+        fetch->args == NULL ? 0 : strcmp(member, json_text(fetch->args, "member"));
+    if (order > 0 || (fetch->stays && strcmp(member, fetch->member) <= 0)) {
         return;
     }
     if (order < 0) {
-        json_decref(f->args);
-        f->args = NULL;
+        json_decref(fetch->args);
+        fetch->args = NULL;
     }
-    if (f->args == NULL) {
-        f->args = json_pack("{s:s,s:s,s:s,s:s,s:[]}", "member", member, "type", kept->type,
-                            "value", kept->value, "purpose", "treatment", "items");
+    if (fetch->args == NULL) {
+        fetch->args = json_pack("{s:s,s:s,s:s,s:s,s:[]}", "member", member, "type", kept->type,
+                                "value", kept->value, "purpose", "treatment", "items");
     }
-    json_t *items = json_object_get(f->args, "items");
+    json_t *items = json_object_get(fetch->args, "items");
     for (size_t i = 0; i < json_array_size(items); i++) {
         if (strcmp(json_string_value(json_array_get(items, i)), item) == 0) {
             return;
@@ -243,118 +251,122 @@ add_item(struct correction_fetch *f, const Hr__Kept *kept, const char *member, c
     }
 }
 
-/* Set f->args for a look-up if a used value of the recalled leaf f->heard is unresolved, and
- * its new version is here or a request for it is due. */
+/* Set fetch->args for a look-up if a used value of the recalled leaf fetch->heard is
+ * unresolved, and its new version is here or a request for it is due. */
 static void
-prepare_lookup(struct correction_fetch *f, struct store_txn *txn, uint64_t now_ms)
+prepare_lookup(struct correction_fetch *fetch, struct store_txn *txn, uint64_t now_ms)
 {
-    struct network *n = f->network;
-    struct recall_row use = recall_row_of(RECALL_USE, "", f->heard.origin, f->heard.leaf);
-    const bool may_ask = f->waiting == NULL || !n->engine->daemon;
+    struct network *network = fetch->network;
+    struct recall_row use =
+        recall_row_of(RECALL_USE, "", fetch->heard.origin, fetch->heard.leaf);
+    const bool may_ask = fetch->waiting == NULL || !network->engine->daemon;
     bool begun = false;
 
     /* Come back while the correcting entry is missing, because only that entry shows whether it
      * also replaces a version that was already compared. */
-    f->open = f->open || awaits_entry(txn, n->name, f->heard.origin, f->heard.by);
-    while (recall_row_next(txn, n->name, RECALL_LEAF, &use, &begun) == STATUS_OK) {
+    fetch->open =
+        fetch->open || awaits_entry(txn, network->name, fetch->heard.origin, fetch->heard.by);
+    while (recall_row_next(txn, network->name, RECALL_LEAF, &use, &begun) == STATUS_OK) {
         struct pb_box box;
         pb_box_init(&box);
-        const struct correction c = correction_of(n, txn, &use, &box.arena);
-        if (c.open && c.kept->value[0] != '\0' && use.item[0] != '\0') {
-            enum reach reach = new_version_reach(n, txn, &f->heard);
-            f->open = true;
+        const struct correction correction = correction_of(network, txn, &use, &box.arena);
+        if (correction.open && correction.kept->value[0] != '\0' && use.item[0] != '\0') {
+            enum reach reach = new_version_reach(network, txn, &fetch->heard);
+            fetch->open = true;
             const bool is_time =
-                (reach != REACH_NOT && is_untried(&c)) ||
-                (reach == REACH_ASKING && is_retry_due(c.kept->followed, now_ms));
+                (reach != REACH_NOT && is_untried(&correction)) ||
+                (reach == REACH_ASKING && is_retry_due(correction.kept->followed, now_ms));
             if (reach == REACH_HERE || (may_ask && is_time)) {
-                add_item(f, c.kept, use.who, use.item);
+                add_item(fetch, correction.kept, use.who, use.item);
             }
         }
         pb_close(&box);
     }
 
-    f->stays = f->args != NULL;
-    snprintf(f->member, sizeof f->member, "%s", json_text(f->args, "member"));
-    if (f->args != NULL) {
+    fetch->stays = fetch->args != NULL;
+    snprintf(fetch->member, sizeof fetch->member, "%s", json_text(fetch->args, "member"));
+    if (fetch->args != NULL) {
         /* Name the report, so that it is opened however many newer ones there are. */
-        json_object_set_new(
-            f->args, "report",
-            json_sprintf("%s/%" PRIu64, f->heard.origin, newest_version(n, txn, &f->heard)));
+        json_object_set_new(fetch->args, "report",
+                            json_sprintf("%s/%" PRIu64, fetch->heard.origin,
+                                         newest_version(network, txn, &fetch->heard)));
     }
 }
 
 static void
-rewind_pass(struct correction_fetch *f)
+rewind_pass(struct correction_fetch *fetch)
 {
-    f->begun = f->stays = f->open = f->again = false;
-    f->heard = recall_row_of(RECALL_HEARD, "", "", 0);
+    fetch->begun = fetch->stays = fetch->open = fetch->again = false;
+    fetch->heard = recall_row_of(RECALL_HEARD, "", "", 0);
 }
 
 static void
-end_pass(struct correction_fetch *f, int64_t now_ms)
+end_pass(struct correction_fetch *fetch, int64_t now_ms)
 {
-    f->due_ms = f->open || f->again ? now_ms + f->pause_ms : INT64_MAX;
-    f->pause_ms = f->pause_ms < PAUSE_MAX_MS ? 2 * f->pause_ms : f->pause_ms;
-    rewind_pass(f);
-    struct call_sink *sink = f->waiting;
-    f->waiting = NULL;
-    if (sink != NULL && f->waiting_args != NULL) {
-        engine_recall_list(f->network, f->waiting_args, sink);
+    fetch->due_ms = fetch->open || fetch->again ? now_ms + fetch->pause_ms : INT64_MAX;
+    fetch->pause_ms = fetch->pause_ms < PAUSE_MAX_MS ? 2 * fetch->pause_ms : fetch->pause_ms;
+    rewind_pass(fetch);
+    struct call_sink *sink = fetch->waiting;
+    fetch->waiting = NULL;
+    if (sink != NULL && fetch->waiting_args != NULL) {
+        engine_recall_list(fetch->network, fetch->waiting_args, sink);
     } else if (sink != NULL) {
         sink->done(sink->ctx, 0);
     }
 }
 
 static void
-advance_pass(struct correction_fetch *f, int64_t now_ms)
+advance_pass(struct correction_fetch *fetch, int64_t now_ms)
 {
-    struct network *n = f->network;
+    struct network *network = fetch->network;
     struct store_txn *txn;
     uint64_t wall_ms = (uint64_t)engine_now_ms();
-    enum status st = store_begin_read(n->engine->store, &txn);
+    enum status st = store_begin_read(network->engine->store, &txn);
     if (st == STATUS_OK) {
-        for (int i = 0; st == STATUS_OK && f->args == NULL && i < ROWS_AT_ONCE; i++) {
-            if (!f->stays) {
-                st = recall_row_next(txn, n->name, RECALL_ALL, &f->heard, &f->begun);
+        for (int i = 0; st == STATUS_OK && fetch->args == NULL && i < ROWS_AT_ONCE; i++) {
+            if (!fetch->stays) {
+                st = recall_row_next(txn, network->name, RECALL_ALL, &fetch->heard,
+                                     &fetch->begun);
             }
-            if (st == STATUS_OK && (f->stays || f->heard.at_ms + GIVE_UP_MS > wall_ms)) {
-                prepare_lookup(f, txn, wall_ms);
+            if (st == STATUS_OK &&
+                (fetch->stays || fetch->heard.at_ms + GIVE_UP_MS > wall_ms)) {
+                prepare_lookup(fetch, txn, wall_ms);
             }
         }
-        f->open = f->open || store_archive_status(txn) != STATUS_OK;
+        fetch->open = fetch->open || store_archive_status(txn) != STATUS_OK;
         store_abort(txn);
     }
 
-    if (f->args != NULL) {
-        const struct call call = {.command = "lookup", .args = f->args};
-        engine_lookup_start(n, &call, &f->sink, write_findings);
+    if (fetch->args != NULL) {
+        const struct call call = {.command = "lookup", .args = fetch->args};
+        engine_lookup_start(network, &call, &fetch->sink, write_findings);
     } else if (st != STATUS_OK) {
-        f->open = f->open || st != STATUS_NOT_FOUND;
-        end_pass(f, now_ms);
+        fetch->open = fetch->open || st != STATUS_NOT_FOUND;
+        end_pass(fetch, now_ms);
     }
 }
 
 /* The call `recall`.  Without a daemon nothing runs in the background, so it first fetches
  * the new values that can be had without the network. */
 static void
-recall_call(struct network *n, const struct call *call, struct call_sink *sink)
+recall_call(struct network *network, const struct call *call, struct call_sink *sink)
 {
-    struct correction_fetch *f = fetch_state_of(n);
+    struct correction_fetch *fetch = fetch_state_of(network);
     if (json_says(call->args, "what", "overdue") && json_has_text(call->args, "member")) {
         engine_fail(sink, CALL_OPTION, "{s:s,s:s}", "option", "--member", "why",
                     _("only the host can do this, because it concerns the whole node"));
     } else if (json_says(call->args, "what", "overdue")) {
-        engine_recall_audit(n, call->args, sink);
-    } else if (n->engine->daemon || f->network == NULL || f->waiting != NULL ||
-               n->charter == NULL) {
-        engine_recall_list(n, call->args, sink);
+        engine_recall_audit(network, call->args, sink);
+    } else if (network->engine->daemon || fetch->network == NULL || fetch->waiting != NULL ||
+               network->charter == NULL) {
+        engine_recall_list(network, call->args, sink);
     } else {
-        f->waiting_args = call->args;
-        f->waiting = sink;
-        f->due_ms = 0;
+        fetch->waiting_args = call->args;
+        fetch->waiting = sink;
+        fetch->due_ms = 0;
         /* Usually the pass ends in this loop, without starting a look-up. */
-        while (f->waiting != NULL && f->args == NULL) {
-            advance_pass(f, net_time_ms());
+        while (fetch->waiting != NULL && fetch->args == NULL) {
+            advance_pass(fetch, net_time_ms());
         }
     }
 }
@@ -362,91 +374,94 @@ recall_call(struct network *n, const struct call *call, struct call_sink *sink)
 /* The call `recall-compare` ends when the new versions that are already here have been compared
  * with the values that were used.  Without a daemon it also asks for the missing ones. */
 static void
-compare_call(struct network *n, const struct call *call, struct call_sink *sink)
+compare_call(struct network *network, const struct call *call, struct call_sink *sink)
 {
-    struct correction_fetch *f = fetch_state_of(n);
+    struct correction_fetch *fetch = fetch_state_of(network);
     (void)call;
-    if (f->network == NULL || f->waiting != NULL || n->charter == NULL) {
+    if (fetch->network == NULL || fetch->waiting != NULL || network->charter == NULL) {
         sink->done(sink->ctx, 0);
         return;
     }
-    rewind_pass(f);
-    f->waiting_args = NULL;
-    f->waiting = sink;
-    f->due_ms = 0;
+    rewind_pass(fetch);
+    fetch->waiting_args = NULL;
+    fetch->waiting = sink;
+    fetch->due_ms = 0;
     /* Start the next pass soon, because it makes the requests that this pass skips. */
-    f->pause_ms = PAUSE_MIN_MS;
+    fetch->pause_ms = PAUSE_MIN_MS;
 }
 
 /* ---- hooks of engine_correction_part ---- */
 
 static int64_t
-due_ms(const struct network *n)
+due_ms(const struct network *network)
 {
-    const struct correction_fetch *f = fetch_state_of(n);
-    bool runs = f->network != NULL && f->args == NULL && n->charter != NULL &&
-                (n->engine->daemon || f->waiting != NULL);
-    return runs ? f->due_ms : INT64_MAX;
+    const struct correction_fetch *fetch = fetch_state_of(network);
+    bool runs = fetch->network != NULL && fetch->args == NULL && network->charter != NULL &&
+                (network->engine->daemon || fetch->waiting != NULL);
+    return runs ? fetch->due_ms : INT64_MAX;
 }
 
 static enum status
-on_open(struct network *n, struct store_txn *txn)
+on_open(struct network *network, struct store_txn *txn)
 {
-    struct correction_fetch *f = fetch_state_of(n);
+    struct correction_fetch *fetch = fetch_state_of(network);
     (void)txn;
-    *f = (struct correction_fetch){
-        .network = n,
+    *fetch = (struct correction_fetch){
+        .network = network,
         .pause_ms = PAUSE_MIN_MS,
         .heard = recall_row_of(RECALL_HEARD, "", "", 0),
-        .sink = {f, ignore_json, ignore_json, ignore_blob, lookup_done}};
+        .sink = {fetch, ignore_json, ignore_json, ignore_blob, lookup_done}};
     return STATUS_OK;
 }
 
 /* No look-up is running here, because the engine closes the look-ups before this part. */
 static void
-on_close(struct engine *e)
+on_close(struct engine *engine)
 {
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (fetch_state_of(n)->waiting != NULL) {
-            engine_fail(fetch_state_of(n)->waiting, CALL_ENDED, "{}");
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        if (fetch_state_of(network)->waiting != NULL) {
+            engine_fail(fetch_state_of(network)->waiting, CALL_ENDED, "{}");
         }
-        *fetch_state_of(n) = (struct correction_fetch){0};
+        *fetch_state_of(network) = (struct correction_fetch){0};
     }
 }
 
 static void
-on_peer(struct network *n, const struct net_event *ev)
+on_peer(struct network *network, const struct net_event *ev)
 {
-    if (ev->type == NET_UP && fetch_state_of(n)->due_ms != INT64_MAX) {
-        correction_fetch_soon(n);
+    if (ev->type == NET_UP && fetch_state_of(network)->due_ms != INT64_MAX) {
+        correction_fetch_soon(network);
     }
 }
 
 static void
-on_tick(struct engine *e, int64_t now_ms)
+on_tick(struct engine *engine, int64_t now_ms)
 {
-    for (struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        if (now_ms >= due_ms(n)) {
-            advance_pass(fetch_state_of(n), now_ms);
+    for (struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        if (now_ms >= due_ms(network)) {
+            advance_pass(fetch_state_of(network), now_ms);
         }
     }
 }
 
 static int64_t
-deadline_ms(const struct engine *e)
+deadline_ms(const struct engine *engine)
 {
     int64_t next = INT64_MAX;
-    for (const struct network *n = e->networks; n < e->networks + e->network_count; n++) {
-        next = due_ms(n) < next ? due_ms(n) : next;
+    for (const struct network *network = engine->networks;
+         network < engine->networks + engine->network_count; network++) {
+        next = due_ms(network) < next ? due_ms(network) : next;
     }
     return next;
 }
 
 static void
-on_changed(struct network *n, unsigned what)
+on_changed(struct network *network, unsigned what)
 {
     if ((what & CHANGED_RECALLS) != 0) {
-        correction_fetch_soon(n);
+        correction_fetch_soon(network);
     }
 }
 

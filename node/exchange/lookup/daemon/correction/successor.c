@@ -15,28 +15,30 @@
 
 /* Has a recall arrived that our copy of the log may not show yet? */
 static bool
-has_recall_arrived(const struct network *n, struct store_txn *txn, const struct candidate *c)
+has_recall_arrived(const struct network *network, struct store_txn *txn,
+                   const struct candidate *candidate)
 {
-    struct recall_row row = recall_row_of(RECALL_HEARD, "", c->origin, c->leaf);
-    return recall_row_get(txn, n->name, &row) == STATUS_OK;
+    struct recall_row row = recall_row_of(RECALL_HEARD, "", candidate->origin, candidate->leaf);
+    return recall_row_get(txn, network->name, &row) == STATUS_OK;
 }
 
 bool
 correction_walk_next(const struct lookup_run *run, struct store_txn *txn,
-                     struct correction_walk *w)
+                     struct correction_walk *walk)
 {
     const struct candidates *found = &run->lookup->candidates;
-    for (; w->at < found->count; w->at++, w->begun = false) {
-        const struct candidate *c = &found->at[w->at];
-        if (!w->begun) {
-            if (c->state != CANDIDATE_REPLACED && c->state != CANDIDATE_WITHDRAWN &&
-                !has_recall_arrived(run->network, txn, c)) {
+    for (; walk->at < found->count; walk->at++, walk->begun = false) {
+        const struct candidate *candidate = &found->at[walk->at];
+        if (!walk->begun) {
+            if (candidate->state != CANDIDATE_REPLACED &&
+                candidate->state != CANDIDATE_WITHDRAWN &&
+                !has_recall_arrived(run->network, txn, candidate)) {
                 continue;
             }
-            w->use = recall_row_of(RECALL_USE, "", c->origin, c->leaf);
+            walk->use = recall_row_of(RECALL_USE, "", candidate->origin, candidate->leaf);
         }
-        if (recall_next_use_by(txn, run->network->name, run->stated.member, &w->use,
-                               &w->begun) == STATUS_OK) {
+        if (recall_next_use_by(txn, run->network->name, run->stated.member, &walk->use,
+                               &walk->begun) == STATUS_OK) {
             return true;
         }
     }
@@ -99,22 +101,23 @@ fit_of(const struct fingerprint *now, const struct fingerprint *used)
 }
 
 static void
-search_rows(struct search *s, const struct lookup_leaf *leaf)
+search_rows(struct search *search, const struct lookup_leaf *leaf)
 {
     for (size_t i = 0; i < leaf->report->n_items; i++) {
-        const struct result r = {leaf->report, leaf->report->items[i]};
-        s->critical |= s->revised && rows_is_critical(s->run->lookup, leaf, r.item);
-        if (strcmp(r.item->code, s->use->item) != 0) {
+        const struct result result = {leaf->report, leaf->report->items[i]};
+        search->critical |=
+            search->revised && rows_is_critical(search->run->lookup, leaf, result.item);
+        if (strcmp(result.item->code, search->use->item) != 0) {
             continue;
         }
-        s->is_culture |= culture_is_finding(r.report, r.item);
-        const struct fingerprint now = fingerprint_of(&r);
-        enum fit fit = fit_of(&now, s->print);
-        s->rows++;
-        if (fit > s->fit) {
-            s->fit = fit;
-            s->leaf = leaf;
-            s->item = r.item;
+        search->is_culture |= culture_is_finding(result.report, result.item);
+        const struct fingerprint now = fingerprint_of(&result);
+        enum fit fit = fit_of(&now, search->print);
+        search->rows++;
+        if (fit > search->fit) {
+            search->fit = fit;
+            search->leaf = leaf;
+            search->item = result.item;
         }
     }
 }
@@ -122,73 +125,77 @@ search_rows(struct search *s, const struct lookup_leaf *leaf)
 /* Return whether a version was erased.  Include one that the look-up ignores because nobody
  * here used it, since it may be the correction. */
 static bool
-is_erased(const struct candidate *c)
+is_erased(const struct candidate *candidate)
 {
-    return c->state == CANDIDATE_ERASED || (c->state == CANDIDATE_IGNORED && c->unused);
+    return candidate->state == CANDIDATE_ERASED ||
+           (candidate->state == CANDIDATE_IGNORED && candidate->unused);
 }
 
 static bool
-has_only_moved(const struct search *s, const struct candidate *c)
+has_only_moved(const struct search *search, const struct candidate *candidate)
 {
-    struct recall_row heard = recall_row_of(RECALL_HEARD, "", c->origin, c->leaf);
-    return recall_row_get(s->txn, s->run->network->name, &heard) == STATUS_OK &&
+    struct recall_row heard =
+        recall_row_of(RECALL_HEARD, "", candidate->origin, candidate->leaf);
+    return recall_row_get(search->txn, search->run->network->name, &heard) == STATUS_OK &&
            recall_row_is_quiet(&heard);
 }
 
 static void
-note_recall(struct search *s, const struct candidate *c, bool is_recalled)
+note_recall(struct search *search, const struct candidate *candidate, bool is_recalled)
 {
-    s->recalled |= is_recalled;
-    s->revised |= is_recalled && !has_only_moved(s, c);
+    search->recalled |= is_recalled;
+    search->revised |= is_recalled && !has_only_moved(search, candidate);
 }
 
 static void
-search_version(struct search *s, const struct candidate *c)
+search_version(struct search *search, const struct candidate *candidate)
 {
-    const struct lookup *l = s->run->lookup;
-    const struct hr_item *item = policy_set_item(l->place.policy, s->use->item);
+    const struct lookup *lookup = search->run->lookup;
+    const struct hr_item *item = policy_set_item(lookup->place.policy, search->use->item);
     const struct lookup_leaf *leaf = NULL;
 
     /* After a new network key, a correction is a withdrawal and an entry under a new token. */
-    const bool changed_token = c->state == CANDIDATE_REPLACED &&
-                               candidates_at(&l->candidates, c->log, c->replaced_by) == NULL;
-    note_recall(s, c, c->state == CANDIDATE_WITHDRAWN || changed_token);
-    if (c->state == CANDIDATE_REPLACED || c->state == CANDIDATE_WITHDRAWN) {
+    const bool changed_token =
+        candidate->state == CANDIDATE_REPLACED &&
+        candidates_at(&lookup->candidates, candidate->log, candidate->replaced_by) == NULL;
+    note_recall(search, candidate, candidate->state == CANDIDATE_WITHDRAWN || changed_token);
+    if (candidate->state == CANDIDATE_REPLACED || candidate->state == CANDIDATE_WITHDRAWN) {
         return;
     }
 
-    bool heard = has_recall_arrived(s->run->network, s->txn, c);
-    const bool is_marked = !heard && !c->held && !c->brief_bad && c->brief.critical;
-    note_recall(s, c, heard);
-    s->critical |= is_marked;
-    if (c->correct && !c->confirms) {
-        s->correction = c;
+    bool heard = has_recall_arrived(search->run->network, search->txn, candidate);
+    const bool is_marked =
+        !heard && !candidate->held && !candidate->brief_bad && candidate->brief.critical;
+    note_recall(search, candidate, heard);
+    search->critical |= is_marked;
+    if (candidate->correct && !candidate->confirms) {
+        search->correction = candidate;
     }
 
-    for (size_t i = 0; i < l->leaf_count; i++) {
-        const struct candidate *one = &l->leaves[i].c;
-        if (one->leaf == c->leaf && strcmp(one->origin, c->origin) == 0) {
-            leaf = &l->leaves[i];
+    for (size_t i = 0; i < lookup->leaf_count; i++) {
+        const struct candidate *one = &lookup->leaves[i].c;
+        if (one->leaf == candidate->leaf && strcmp(one->origin, candidate->origin) == 0) {
+            leaf = &lookup->leaves[i];
         }
     }
     if (!heard && leaf != NULL && leaf->report != NULL) {
-        search_rows(s, leaf);
-    } else if (item == NULL || candidate_may_hold(c, item->number)) {
-        s->unread = true;
-        s->marked |= is_marked;
-        s->restricted =
-            s->restricted || is_erased(c) || (leaf != NULL && leaf->state == LOOKUP_HELD);
+        search_rows(search, leaf);
+    } else if (item == NULL || candidate_may_hold(candidate, item->number)) {
+        search->unread = true;
+        search->marked |= is_marked;
+        search->restricted = search->restricted || is_erased(candidate) ||
+                             (leaf != NULL && leaf->state == LOOKUP_HELD);
     }
 }
 
 const struct candidate *
-correction_predecessor(const struct candidates *found, const struct candidate *c)
+correction_predecessor(const struct candidates *found, const struct candidate *candidate)
 {
-    if (c->correct) {
-        return candidates_at(found, c->log, c->replaces);
+    if (candidate->correct) {
+        return candidates_at(found, candidate->log, candidate->replaces);
     }
-    if (c->follows > 0) {
-        return candidates_at(found, c->log, c->follows - 1);
+    if (candidate->follows > 0) {
+        return candidates_at(found, candidate->log, candidate->follows - 1);
     }
     return NULL;
 }
@@ -197,12 +204,12 @@ void
 correction_narrow(struct lookup_run *run, struct store_txn *txn)
 {
     struct candidates *found = &run->lookup->candidates;
-    struct correction_walk w = {0};
+    struct correction_walk walk = {0};
     for (size_t i = 0; i < found->count; i++) {
         found->at[i].unused = !choose_is_whole(run->lookup, &found->at[i]);
     }
-    while (correction_walk_next(run, txn, &w)) {
-        found->at[w.at].unused = false;
+    while (correction_walk_next(run, txn, &walk)) {
+        found->at[walk.at].unused = false;
     }
     /* One pass suffices, because each version comes after its predecessor in the list. */
     for (size_t i = 0; i < found->count; i++) {
@@ -216,19 +223,20 @@ correction_narrow(struct lookup_run *run, struct store_txn *txn)
 /* Has the report moved to an entry that the look-up did not find?  The recall may
  * arrive before the digest that lists the new token. */
 static bool
-awaits_successor(const struct search *s, const struct candidate *c)
+awaits_successor(const struct search *search, const struct candidate *candidate)
 {
-    const struct candidates *found = &s->run->lookup->candidates;
-    const char *network = s->run->network->name;
+    const struct candidates *found = &search->run->lookup->candidates;
+    const char *network = search->run->network->name;
     struct digest_cover cover;
     const bool digest_may_lag =
-        c->state == CANDIDATE_REPLACED &&
-        digest_covered(s->txn, network, text_view(c->origin), &cover) == STATUS_OK;
-    if (!has_only_moved(s, c) && !digest_may_lag) {
+        candidate->state == CANDIDATE_REPLACED &&
+        digest_covered(search->txn, network, text_view(candidate->origin), &cover) == STATUS_OK;
+    if (!has_only_moved(search, candidate) && !digest_may_lag) {
         return false;
     }
-    for (const struct candidate *next = c + 1; next < found->at + found->count; next++) {
-        if (correction_predecessor(found, next) == c) {
+    for (const struct candidate *next = candidate + 1; next < found->at + found->count;
+         next++) {
+        if (correction_predecessor(found, next) == candidate) {
             return false;
         }
     }
@@ -237,24 +245,28 @@ awaits_successor(const struct search *s, const struct candidate *c)
 
 /* Search the version `first` and all its successors, which follow it in the candidate list. */
 static enum status
-search_with_successors(struct search *s, const struct candidate *first)
+search_with_successors(struct search *search, const struct candidate *first)
 {
-    const struct candidates *found = &s->run->lookup->candidates;
+    const struct candidates *found = &search->run->lookup->candidates;
     bool *heir = xcalloc(found->count, sizeof *heir);
     enum status st = STATUS_OK;
-    for (const struct candidate *c = first;
-         st == STATUS_OK && c < found->at + found->count && c->log == first->log; c++) {
-        const struct candidate *before = correction_predecessor(found, c);
-        const bool is_valid = c->state != CANDIDATE_IGNORED || is_erased(c);
-        if (c == first || (before != NULL && heir[before - found->at] && is_valid)) {
-            heir[c - found->at] = true;
-            note_recall(s, c, c != first && c->correct && !c->confirms);
-            search_version(s, c);
-            s->unread = s->unread || awaits_successor(s, c);
-            if (c != first) {
-                unread_touch(s->run->network, c->origin, c->leaf);
-                st = recall_note_earlier(s->txn, s->run->network->name, c->origin, c->leaf,
-                                         before->leaf, c->correct && !c->confirms);
+    for (const struct candidate *candidate = first;
+         st == STATUS_OK && candidate < found->at + found->count &&
+         candidate->log == first->log;
+         candidate++) {
+        const struct candidate *before = correction_predecessor(found, candidate);
+        const bool is_valid = candidate->state != CANDIDATE_IGNORED || is_erased(candidate);
+        if (candidate == first || (before != NULL && heir[before - found->at] && is_valid)) {
+            heir[candidate - found->at] = true;
+            note_recall(search, candidate,
+                        candidate != first && candidate->correct && !candidate->confirms);
+            search_version(search, candidate);
+            search->unread = search->unread || awaits_successor(search, candidate);
+            if (candidate != first) {
+                unread_touch(search->run->network, candidate->origin, candidate->leaf);
+                st = recall_note_earlier(search->txn, search->run->network->name,
+                                         candidate->origin, candidate->leaf, before->leaf,
+                                         candidate->correct && !candidate->confirms);
             }
         }
     }
@@ -265,23 +277,24 @@ search_with_successors(struct search *s, const struct candidate *first)
 /* Earlier releases kept only the text of a used value.  Equal texts do not prove equal flags
  * and specimens, so the value counts as unchanged only if the issuer's log says so. */
 static enum correction_state
-compare_text(const struct search *s, const char *value)
+compare_text(const struct search *search, const char *value)
 {
-    const struct candidate *c = &s->leaf->c;
-    const char *before = s->kept->decided_value;
+    const struct candidate *candidate = &search->leaf->c;
+    const char *before = search->kept->decided_value;
     if (before[0] != '\0' && value[0] != '\0' && !fingerprint_same_text(before, value)) {
         return CORRECTION_CHANGED;
     }
-    bool only_republished = !c->correct && c->follows == s->use->leaf + 1 &&
-                            c->brief.status == BRIEF_FINAL && before[0] != '\0';
+    bool only_republished = !candidate->correct &&
+                            candidate->follows == search->use->leaf + 1 &&
+                            candidate->brief.status == BRIEF_FINAL && before[0] != '\0';
     if (only_republished) {
         return CORRECTION_UNCHANGED;
     }
-    bool corrects_used_version = c->correct && c->replaces == s->use->leaf;
+    bool corrects_used_version = candidate->correct && candidate->replaces == search->use->leaf;
     if (!corrects_used_version) {
         return CORRECTION_UNCOMPARED;
     }
-    Hr__Answer__Result__Change stated = correction_stated(s->leaf, s->item);
+    Hr__Answer__Result__Change stated = correction_stated(search->leaf, search->item);
     if (stated == HR__ANSWER__RESULT__CHANGE__unknown) {
         return CORRECTION_UNCOMPARED;
     }
@@ -292,76 +305,81 @@ compare_text(const struct search *s, const char *value)
 /* A new note on the whole report, such as "specimen hemolyzed", concerns every row, unless the
  * issuer's log names the rows that the correction is about. */
 static bool
-is_corrected_by_note(const struct search *s, const struct fingerprint *now)
+is_corrected_by_note(const struct search *search, const struct fingerprint *now)
 {
-    const Hr__Report *report = s->leaf->report;
-    bool is = memcmp(now->report_note, s->print->report_note, sizeof now->report_note) != 0 &&
-              !remark_is_routine(report->note, report->routine_remarks);
+    const Hr__Report *report = search->leaf->report;
+    bool is =
+        memcmp(now->report_note, search->print->report_note, sizeof now->report_note) != 0 &&
+        !remark_is_routine(report->note, report->routine_remarks);
     for (size_t i = 0; is && i < report->n_items; i++) {
-        is =
-            correction_stated(s->leaf, report->items[i]) != HR__ANSWER__RESULT__CHANGE__changed;
+        is = correction_stated(search->leaf, report->items[i]) !=
+             HR__ANSWER__RESULT__CHANGE__changed;
     }
     return is;
 }
 
-/* Store in `f` what became of the used value.  `value` is the buffer for f->value. */
+/* Store in `followed` what became of the used value.  `value` is the buffer for
+ * followed->value. */
 static void
-set_correction_state(const struct search *s, Hr__Followed *f,
+set_correction_state(const struct search *search, Hr__Followed *followed,
                      char value[CORRECTION_VALUE_CHARS])
 {
-    if (s->fit < FIT_ROW && s->unread) {
-        f->state = s->restricted ? CORRECTION_RESTRICTED : CORRECTION_AWAITED;
-        f->critical = s->marked && !s->restricted;
+    if (search->fit < FIT_ROW && search->unread) {
+        followed->state = search->restricted ? CORRECTION_RESTRICTED : CORRECTION_AWAITED;
+        followed->critical = search->marked && !search->restricted;
         return;
     }
 
     /* A culture's next version may report its growth under another item. */
-    if (s->fit == FIT_NONE && s->is_culture && s->correction != NULL) {
-        f->state = CORRECTION_CHANGED;
-        f->leaf = s->correction->leaf;
+    if (search->fit == FIT_NONE && search->is_culture && search->correction != NULL) {
+        followed->state = CORRECTION_CHANGED;
+        followed->leaf = search->correction->leaf;
         return;
     }
 
     /* Another row of a series that was merely published again is not the new value. */
-    const bool is_other_row = s->fit == FIT_ITEM && s->print != NULL && !s->leaf->c.correct &&
-                              s->leaf->c.brief.status != BRIEF_CORRECTED;
-    if (s->fit == FIT_NONE || (is_other_row && !s->is_culture)) {
-        f->state = CORRECTION_WITHDRAWN;
+    const bool is_other_row = search->fit == FIT_ITEM && search->print != NULL &&
+                              !search->leaf->c.correct &&
+                              search->leaf->c.brief.status != BRIEF_CORRECTED;
+    if (search->fit == FIT_NONE || (is_other_row && !search->is_culture)) {
+        followed->state = CORRECTION_WITHDRAWN;
         return;
     }
 
-    f->leaf = s->leaf->c.leaf;
-    const struct fingerprint now = fingerprint_of(&(struct result){s->leaf->report, s->item});
-    f->print = get_be64(now.content);
-    if (s->fit == FIT_ITEM && s->rows > 1) {
-        f->state = s->print == NULL ? CORRECTION_UNCOMPARED : CORRECTION_CHANGED;
+    followed->leaf = search->leaf->c.leaf;
+    const struct fingerprint now =
+        fingerprint_of(&(struct result){search->leaf->report, search->item});
+    followed->print = get_be64(now.content);
+    if (search->fit == FIT_ITEM && search->rows > 1) {
+        followed->state = search->print == NULL ? CORRECTION_UNCOMPARED : CORRECTION_CHANGED;
         return; /* Several rows have the item, and any of them may be the new value. */
     }
 
-    correction_value(s->item, value);
-    f->value = value;
-    f->critical = rows_is_critical(s->run->lookup, s->leaf, s->item);
-    if (s->print == NULL) {
-        f->state = compare_text(s, value);
-    } else if (s->fit == FIT_CONTENT && !is_corrected_by_note(s, &now)) {
-        f->state = CORRECTION_UNCHANGED;
+    correction_value(search->item, value);
+    followed->value = value;
+    followed->critical = rows_is_critical(search->run->lookup, search->leaf, search->item);
+    if (search->print == NULL) {
+        followed->state = compare_text(search, value);
+    } else if (search->fit == FIT_CONTENT && !is_corrected_by_note(search, &now)) {
+        followed->state = CORRECTION_UNCHANGED;
     } else {
-        f->state = CORRECTION_CHANGED;
+        followed->state = CORRECTION_CHANGED;
     }
 }
 
 /* Mark a revised culture as changed.  Only the issuer can compare the culture's other rows, and
  * it does not recall an unchanged culture. */
 static void
-mark_culture_changed(const struct search *s, Hr__Followed *f)
+mark_culture_changed(const struct search *search, Hr__Followed *followed)
 {
     static char none[] = "";
-    f->state = CORRECTION_CHANGED;
-    f->critical = s->critical;
+    followed->state = CORRECTION_CHANGED;
+    followed->critical = search->critical;
     /* Make the fingerprint differ for each version, even if the used row is unchanged. */
-    f->print ^= f->leaf;
-    if (s->rows > 1 || fingerprint_same_text(s->kept->decided_value, f->value)) {
-        f->value = none;
+    followed->print ^= followed->leaf;
+    if (search->rows > 1 ||
+        fingerprint_same_text(search->kept->decided_value, followed->value)) {
+        followed->value = none;
     }
 }
 
@@ -395,60 +413,62 @@ update_correction_of_use(const struct lookup_run *run, struct store_txn *txn,
         return STATUS_OK;
     }
 
-    struct search s = {.run = run, .txn = txn, .use = use, .kept = kept};
-    if (kept->decided_print.len == sizeof *s.print) {
-        s.print = (const struct fingerprint *)kept->decided_print.data;
+    struct search search = {.run = run, .txn = txn, .use = use, .kept = kept};
+    if (kept->decided_print.len == sizeof *search.print) {
+        search.print = (const struct fingerprint *)kept->decided_print.data;
     }
-    s.is_culture = culture_is_item(use->item);
-    s.revised = before != NULL && before->state == CORRECTION_CHANGED;
-    TRY(search_with_successors(&s, from));
-    if (!s.recalled) {
+    search.is_culture = culture_is_item(use->item);
+    search.revised = before != NULL && before->state == CORRECTION_CHANGED;
+    TRY(search_with_successors(&search, from));
+    if (!search.recalled) {
         return STATUS_OK;
     }
 
     char value[CORRECTION_VALUE_CHARS];
-    Hr__Followed f = HR__FOLLOWED__INIT;
-    set_correction_state(&s, &f, value);
-    if (s.is_culture && s.revised && correction_was_compared(f.state)) {
-        mark_culture_changed(&s, &f);
+    Hr__Followed followed = HR__FOLLOWED__INIT;
+    set_correction_state(&search, &followed, value);
+    if (search.is_culture && search.revised && correction_was_compared(followed.state)) {
+        mark_culture_changed(&search, &followed);
     }
     const uint64_t reissue = recall_reissued(txn, run->network->name, use->origin, use->leaf);
-    if (f.state == CORRECTION_WITHDRAWN &&
+    if (followed.state == CORRECTION_WITHDRAWN &&
         candidates_at(&run->lookup->candidates, used->log, reissue) != NULL) {
-        f.leaf = reissue;
+        followed.leaf = reissue;
     }
 
     char impression[IMPRESSION_BYTES];
-    const bool is_new = f.state == CORRECTION_CHANGED || f.state == CORRECTION_UNCOMPARED;
+    const bool is_new =
+        followed.state == CORRECTION_CHANGED || followed.state == CORRECTION_UNCOMPARED;
     /* Store no text of a restricted or sensitive report, because operators can read recalls. */
-    if (is_new && s.leaf != NULL && !s.leaf->c.held &&
-        rows_may_show(run->lookup, s.leaf, NULL)) {
-        f.impression = cut_impression(s.leaf->report, impression);
+    if (is_new && search.leaf != NULL && !search.leaf->c.held &&
+        rows_may_show(run->lookup, search.leaf, NULL)) {
+        followed.impression = cut_impression(search.leaf->report, impression);
     }
 
-    bool known = before != NULL && before->leaf == f.leaf &&
-                 ((before->state == f.state && before->critical == f.critical) ||
-                  (before->state == CORRECTION_RESTRICTED && f.state == CORRECTION_AWAITED));
+    bool known =
+        before != NULL && before->leaf == followed.leaf &&
+        ((before->state == followed.state && before->critical == followed.critical) ||
+         (before->state == CORRECTION_RESTRICTED && followed.state == CORRECTION_AWAITED));
     if (known) {
         return STATUS_OK;
     }
     unread_touch(run->network, use->origin, use->leaf);
-    return correction_put(run->network, txn, use, &f);
+    return correction_put(run->network, txn, use, &followed);
 }
 
 enum status
 correction_follow(struct lookup_run *run, struct store_txn *txn)
 {
-    struct correction_walk w = {0};
+    struct correction_walk walk = {0};
     enum status st = STATUS_OK;
-    while (st == STATUS_OK && correction_walk_next(run, txn, &w)) {
+    while (st == STATUS_OK && correction_walk_next(run, txn, &walk)) {
         struct pb_box box;
         const Hr__Kept *kept;
         pb_box_init(&box);
-        st = correction_texts(run->network, txn, &w.use, &box.arena, &kept);
+        st = correction_texts(run->network, txn, &walk.use, &box.arena, &kept);
         if (st == STATUS_OK && kept->erased == 0) {
-            st = update_correction_of_use(run, txn, &run->lookup->candidates.at[w.at], &w.use,
-                                          kept);
+            st = update_correction_of_use(run, txn, &run->lookup->candidates.at[walk.at],
+                                          &walk.use, kept);
         }
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
         pb_close(&box);

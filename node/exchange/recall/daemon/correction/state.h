@@ -38,25 +38,25 @@ struct correction {
 enum { RECALLED_AS_CORRECTED = 1, RECALLED_AS_WITHDRAWN }; /* `what` of a recall */
 
 /* Return what the physician chose after the decisions of a USE row, or OUTCOME_NONE. */
-unsigned correction_outcome(const struct network *n, struct store_txn *txn,
+unsigned correction_outcome(const struct network *network, struct store_txn *txn,
                             const struct recall_row *use);
 
 enum { CORRECTION_VALUE_CHARS = 64, CORRECTION_NAME_BYTES = 256 };
 
 /* Return the correction state of the value that a RECALL_USE row refers to.  The result's
  * strings are allocated in `memory`. */
-struct correction correction_of(const struct network *n, struct store_txn *txn,
+struct correction correction_of(const struct network *network, struct store_txn *txn,
                                 const struct recall_row *use, struct pb_arena *memory);
 /* Whether a physician who used the value has to be told of this correction. */
 static inline bool
-correction_matters(const struct correction *c)
+correction_matters(const struct correction *correction)
 {
-    return c->state > CORRECTION_UNCHANGED;
+    return correction->state > CORRECTION_UNCHANGED;
 }
 /* Like correction_matters, but also true for a reissued value if it is critical or the
  * physician has read of its withdrawal. */
-bool correction_is_news(const struct network *n, struct store_txn *txn,
-                        const struct recall_row *use, const struct correction *c);
+bool correction_is_news(const struct network *network, struct store_txn *txn,
+                        const struct recall_row *use, const struct correction *correction);
 /* Whether `state` means that this node has read the new version of the report. */
 static inline bool
 correction_was_compared(uint32_t state)
@@ -67,17 +67,17 @@ correction_was_compared(uint32_t state)
 const char *correction_name(enum correction_state state);
 
 /* Write the name of an item in the caller's language, or else its code.  Return `out`. */
-const char *correction_item_name(const struct network *n, const char *code,
+const char *correction_item_name(const struct network *network, const char *code,
                                  char out[CORRECTION_NAME_BYTES]);
 
 /* Return the clause that every notice of a misfiled report has, or "" for any other correction.
  * `code` is the used item; unless it is a laboratory test, the clause also speaks of images. */
-const char *correction_misfiled_words(const struct network *n, const struct correction *c,
-                                      const char *code);
+const char *correction_misfiled_words(const struct network *network,
+                                      const struct correction *correction, const char *code);
 
 /* Return the name and telephone number of the hospital that issued a used value, or its code if
  * the charter does not list it. */
-MUST_USE json_t *correction_contact(const struct network *n, struct store_txn *txn,
+MUST_USE json_t *correction_contact(const struct network *network, struct store_txn *txn,
                                     const struct recall_row *use);
 
 /* Write an item's value with its unit, or "" if that does not fit into `out`. */
@@ -86,8 +86,8 @@ void correction_value(const Hr__Item *item, char out[CORRECTION_VALUE_CHARS]);
 /* Return when `person` acknowledged the current state of the correction, in Unix ms, or 0 if
  * not yet.  If `person` is "", an acknowledgement counts if it is by the deciding physician or
  * names no person; if the decision names no physician, any counts. */
-uint64_t correction_read_ms(const struct network *n, struct store_txn *txn,
-                            const struct recall_row *use, const struct correction *c,
+uint64_t correction_read_ms(const struct network *network, struct store_txn *txn,
+                            const struct recall_row *use, const struct correction *correction,
                             const char *person);
 
 /* In the next three functions, the recall_row identifies a decision by its `exch_log` and
@@ -95,31 +95,31 @@ uint64_t correction_read_ms(const struct network *n, struct store_txn *txn,
 
 /* Whether the value that `decision` used has a correction that matters (correction_matters) and
  * is not acknowledged (correction_read_ms). */
-bool correction_is_unread(const struct network *n, struct store_txn *txn, const char *origin,
-                          uint64_t leaf, const struct recall_row *decision);
+bool correction_is_unread(const struct network *network, struct store_txn *txn,
+                          const char *origin, uint64_t leaf, const struct recall_row *decision);
 /* Record that `person` acknowledges the correction.  `read` is the decision's READ row, which
  * the caller is about to write.  If `seen` is not "", it lists the states that the person saw
  * (recall_seen_add), and any other state stays unread. */
-MUST_USE enum status correction_note_read(const struct network *n, struct store_txn *txn,
+MUST_USE enum status correction_note_read(const struct network *network, struct store_txn *txn,
                                           const char *origin, uint64_t leaf,
                                           struct recall_row *read, const char *person,
                                           const char *seen);
 /* Return why the decision's value can no longer be recognized, or CALL_REASON_COUNT if it still
  * can.  `value` gets the new value. */
-enum call_reason correction_refusal(const struct network *n, struct store_txn *txn,
+enum call_reason correction_refusal(const struct network *network, struct store_txn *txn,
                                     const char *origin, uint64_t leaf,
                                     const struct recall_row *decision,
                                     char value[CORRECTION_VALUE_CHARS]);
 
 /* Get the kept texts of a used or shown value, including its patient.  Returns STATUS_NOT_FOUND
  * if there are none. */
-MUST_USE enum status correction_texts(const struct network *n, struct store_txn *txn,
+MUST_USE enum status correction_texts(const struct network *network, struct store_txn *txn,
                                       const struct recall_row *use, struct pb_arena *memory,
                                       const Hr__Kept **out);
 /* Store `followed`, the result of following up a correction, in the use's kept texts.  Nothing
  * is stored if they are missing or erased, or have no room for a value that was only shown.  If
  * the state has changed, the caller must also call unread_touch. */
-MUST_USE enum status correction_put(const struct network *n, struct store_txn *txn,
+MUST_USE enum status correction_put(const struct network *network, struct store_txn *txn,
                                     const struct recall_row *use, const Hr__Followed *followed);
 
 #endif

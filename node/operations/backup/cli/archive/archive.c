@@ -57,37 +57,37 @@ struct survey {
 };
 
 static enum status
-survey_file(struct survey *s, struct store *store, const stored_file *file)
+survey_file(struct survey *survey, struct store *store, const stored_file *file)
 {
     char path[PATH_MAX];
-    enum status st = stored_check(store, s->home, file, path);
-    if (st == STATUS_IO && s->backup != NULL) {
-        TRY(backup_repair(store, s->home, s->backup, file, &st, s->error));
-        s->repaired += st == STATUS_OK;
+    enum status st = stored_check(store, survey->home, file, path);
+    if (st == STATUS_IO && survey->backup != NULL) {
+        TRY(backup_repair(store, survey->home, survey->backup, file, &st, survey->error));
+        survey->repaired += st == STATUS_OK;
     }
-    s->blocks += stored_is_block(file);
-    s->attachments += !stored_is_block(file);
+    survey->blocks += stored_is_block(file);
+    survey->attachments += !stored_is_block(file);
     progress_done(1);
     if (st != STATUS_IO) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
-    (void)missing_add(s->missing, file, time(NULL));
-    json_array_append_new(s->damaged, json_string(file->name));
+    (void)missing_add(survey->missing, file, time(NULL));
+    json_array_append_new(survey->damaged, json_string(file->name));
     return STATUS_OK;
 }
 
 static enum status
-survey_store(struct survey *s)
+survey_store(struct survey *survey)
 {
     stored_file file = {0};
     struct store *store;
-    TRY(backup_open_store(s->home, &store, s->error));
+    TRY(backup_open_store(survey->home, &store, survey->error));
     enum status st = STATUS_OK, next = STATUS_OK;
     while (st == STATUS_OK && (next = stored_next(store, &file)) == STATUS_OK) {
-        st = survey_file(s, store, &file);
+        st = survey_file(survey, store, &file);
     }
     store_close(store);
-    missing_report(s->home, s->missing);
+    missing_report(survey->home, survey->missing);
     TRY(st);
     return next == STATUS_NOT_FOUND ? STATUS_OK : next;
 }
@@ -98,49 +98,49 @@ static int
 repair_listed(struct cli *cli)
 {
     json_auto_t *list = missing_load(cli->home), *damaged = json_array();
-    struct survey s = {.home = cli->home, .damaged = damaged, .missing = list};
-    struct backup_history h;
+    struct survey survey = {.home = cli->home, .damaged = damaged, .missing = list};
+    struct backup_history history;
     struct store *store;
-    backup_history_read(cli->home, &h);
-    const char *const backups[] = {h.target, h.folder};
-    if (backup_open_store(cli->home, &store, s.error) != STATUS_OK) {
-        return cli_error(cli, CLI_TROUBLE, "%s", s.error);
+    backup_history_read(cli->home, &history);
+    const char *const backups[] = {history.target, history.folder};
+    if (backup_open_store(cli->home, &store, survey.error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", survey.error);
     }
     bool failed = false;
     for (size_t i = 0; i < sizeof backups / sizeof *backups; i++) {
-        s.backup = backups[i];
-        for (void *at = json_object_iter(list); at != NULL && s.backup[0] != '\0';
+        survey.backup = backups[i];
+        for (void *at = json_object_iter(list); at != NULL && survey.backup[0] != '\0';
              at = json_object_iter_next(list, at)) {
             const stored_file file = missing_file_at(at);
-            failed |= survey_file(&s, store, &file) != STATUS_OK;
+            failed |= survey_file(&survey, store, &file) != STATUS_OK;
         }
     }
     store_close(store);
-    return failed ? cli_error(cli, CLI_TROUBLE, "%s", s.error) : CLI_YES;
+    return failed ? cli_error(cli, CLI_TROUBLE, "%s", survey.error) : CLI_YES;
 }
 
 static int
 verify_blocks(struct cli *cli, const char *backup)
 {
     json_auto_t *damaged = json_array(), *missing = json_object();
-    struct survey s = {
+    struct survey survey = {
         .home = cli->home, .backup = backup, .damaged = damaged, .missing = missing};
     progress_begin();
     progress_step(_("verifying blocks"), 0);
-    const enum status st = survey_store(&s);
+    const enum status st = survey_store(&survey);
     progress_end();
     if (st != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home,
-                         s.error[0] != '\0' ? s.error : status_text(st));
+                         survey.error[0] != '\0' ? survey.error : status_text(st));
     }
     if (cli->json) {
-        cli_answer_new(cli,
-                       json_pack("{s:I,s:I,s:I,s:O}", "blocks", s.blocks, "attachments",
-                                 s.attachments, "repaired", s.repaired, "damaged", damaged));
+        cli_answer_new(cli, json_pack("{s:I,s:I,s:I,s:O}", "blocks", survey.blocks,
+                                      "attachments", survey.attachments, "repaired",
+                                      survey.repaired, "damaged", damaged));
     } else {
         cli_print(cli,
                   "Blocks: %lld; attachments: %lld; repaired: %lld; missing or damaged: %zu\n",
-                  s.blocks, s.attachments, s.repaired, json_array_size(damaged));
+                  survey.blocks, survey.attachments, survey.repaired, json_array_size(damaged));
         for (size_t i = 0; i < json_array_size(damaged); i++) {
             fprintf(cli->out, "  %s\n", json_string_value(json_array_get(damaged, i)));
         }
