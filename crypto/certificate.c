@@ -21,6 +21,7 @@ certificate_end(struct view pem, int64_t *at_s)
                     86400 +
                 calendar.tm_hour * 3600 + calendar.tm_min * 60 + calendar.tm_sec;
     }
+
     X509_free(first);
     BIO_free(in);
     ERR_clear_error();

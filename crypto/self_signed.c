@@ -189,6 +189,7 @@ certificate_make_root(const char *host, int64_t now_s, struct certificate_pair *
                  "critical,excluded;IP:0.0.0.0/0.0.0.0,excluded;IP:::/::,permitted;DNS:%s",
                  host);
     }
+
     X509 *certificate = X509_new();
     const bool made =
         certificate != NULL && add_name(certificate, "OU", unit) &&
@@ -239,6 +240,7 @@ name_server(X509 *certificate, const X509 *root)
             a2i_GENERAL_NAME(NULL, NULL, NULL, GEN_DNS, "huren." NO_DOMAIN, 0);
         good = unused != NULL && sk_GENERAL_NAME_push(names, unused) > 0;
     }
+
     good = good && X509_add1_ext_i2d(certificate, NID_subject_alt_name, names, 0,
                                      X509V3_ADD_DEFAULT) == 1;
     GENERAL_NAMES_free(names);

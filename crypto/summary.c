@@ -72,6 +72,7 @@ summary_open(const struct summary *summary, const uint8_t key[KEY_BYTES],
     if (plain.count != SUMMARY_BYTES && plain.count != SUMMARY_BYTES_MAX) {
         return false;
     }
+
     memcpy(plain.bytes, summary->bytes, plain.count);
     apply_stream(key, brief_key, &plain);
     make_tag(key, brief_key, body_of(&plain), tag);
@@ -81,6 +82,7 @@ summary_open(const struct summary *summary, const uint8_t key[KEY_BYTES],
     if (opened) {
         memcpy(changed, plain.bytes + SUMMARY_BYTES, sizeof *changed);
     }
+
     sodium_memzero(&plain, sizeof plain);
     return opened;
 }

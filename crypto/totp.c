@@ -34,10 +34,12 @@ totp_step(const char *secret, const char *code, int64_t now_s)
         strlen(code) != DIGITS) {
         return 0;
     }
+
     for (size_t bit = 0; bit < 8 * sizeof key; bit++) {
         const size_t letter = (size_t)(strchr(base32, secret[bit / 5]) - base32);
         key[bit / 8] |= (uint8_t)((letter >> (4 - bit % 5) & 1) << (7 - bit % 8));
     }
+
     for (int64_t step = now_s / STEP_S - 1; step <= now_s / STEP_S + 1; step++) {
         char expected[DIGITS + 1];
         put_be64(counter, (uint64_t)step);
@@ -48,6 +50,7 @@ totp_step(const char *secret, const char *code, int64_t now_s)
         snprintf(expected, sizeof expected, "%06u", number % 1000000);
         found = sodium_memcmp(expected, code, DIGITS) == 0 ? step : found;
     }
+
     sodium_memzero(key, sizeof key);
     return found;
 }

@@ -10,9 +10,11 @@ edit_distance(const char *a, const char *b)
     if (length > DISTANCE_BYTES_MAX || strlen(a) > DISTANCE_BYTES_MAX) {
         return SIZE_MAX;
     }
+
     for (size_t k = 0; k <= length; k++) {
         row[k] = k;
     }
+
     for (size_t i = 0; a[i] != '\0'; i++) {
         size_t corner = row[0];
         row[0] = i + 1;

@@ -249,6 +249,7 @@ split_row(const char *line, const size_t widths[CELLS_MAX], struct page *head,
         line += count + 1;
         free(cell);
     }
+
     page_put(head, "%s", line);
     return has_rest;
 }

@@ -24,6 +24,7 @@ copy_word(const char **from, char **to, const char *list, size_t cut)
     if (**from != ' ') {
         return false;
     }
+
     const size_t length = 1 + strspn(*from + 1, "abcdefghijklmnopqrstuvwxyz-_");
     for (const char *at = list; at[1] != '\0'; at = strchr(at + 1, ' ')) {
         if (strncmp(at, *from, length) != 0 || (at[length] != ' ' && at[length] != '/')) {
@@ -59,6 +60,7 @@ takes_one(const char *at, const char *end, va_list *args)
         (void)va_arg(*args, const void *);
         return false;
     }
+
     if (*end != '%') {
         (void)va_arg(*args, double);
     }
@@ -73,6 +75,7 @@ plural_fit(const char *format, va_list args, char buffer[PLURAL_CHARS])
     if (!may_count || strlen(format) >= PLURAL_CHARS || strchr(format, '$') != NULL) {
         return format;
     }
+
     /* The result fits, because a verb gains at most the letter that its noun has lost. */
     char *to = buffer;
     va_list rest;
@@ -93,6 +96,7 @@ plural_fit(const char *format, va_list args, char buffer[PLURAL_CHARS])
             }
         }
     }
+
     va_end(rest);
     memcpy(to, format, strlen(format) + 1);
     return buffer;

@@ -226,12 +226,14 @@ line_is_harmless(struct view line)
     if (line.count > LINE_BYTES_MAX) {
         return false;
     }
+
     /* A single band without a label could be a second result. */
     size_t bands_min = text_has(line, "参考") ? 1 : 2;
     if (statement_length(line, &bands) == line.count &&
         count_words(line, COMPARATORS) >= bands_min) {
         return true;
     }
+
     /* FHIR R4 (2.5.0.2) forbids an ordinary extension to change the meaning of its resource. */
     size_t extension = text_begins_any(line, "extension: ");
     struct view clause;

@@ -79,6 +79,7 @@ write_next(struct store_txn *txn, uint32_t id, uint64_t limit, struct store_arch
     if (to <= archived->to || to > log.indexed_to) {
         return STATUS_NOT_FOUND;
     }
+
     /* Check that the previous block is readable, so that an empty mount point is not taken for
      * the archive. */
     if (archived->to > 0) {
@@ -89,6 +90,7 @@ write_next(struct store_txn *txn, uint32_t id, uint64_t limit, struct store_arch
         TRY(block_ending(txn, &log, archived->to, shorter));
         archived->bytes -= archived->last_bytes;
     }
+
     TRY(block_ending(txn, &log, to, &block));
     struct view *entries = xcalloc(ARCHIVE_BLOCK_ENTRIES, sizeof *entries);
     enum status st = store_entries_get(txn, id, block.from, to - block.from, entries, &got);
@@ -228,6 +230,7 @@ undo_block(struct store_txn *txn, const struct store_block *block)
             TRY(grid_write(txn, block->log, 0, tile->index, &tile->grid));
         }
     }
+
     TRY(store_archived(txn, block->log, &archived));
     return block->to < archived.to ? STATUS_OK
                                    : put_archived(txn, block->log, &(struct store_archived){0});

@@ -143,11 +143,13 @@ read_frame(int fd, size_t number, struct block_tile **tile, size_t *size)
         memcmp(head, BLOCK_MAGIC, MAGIC_BYTES) != 0) {
         return damaged();
     }
+
     const uint32_t start = get_be32(head + MAGIC_BYTES + 4 * number);
     const uint32_t count = get_be32(head + MAGIC_BYTES + 4 * number + 4) - start;
     if (count == 0 || count > PACKED_BYTES_MAX) {
         return damaged();
     }
+
     uint8_t *frame = xmalloc(count);
     enum status st;
     const bool complete = pread(fd, frame, count, start) == (ssize_t)count;
@@ -159,6 +161,7 @@ read_frame(int fd, size_t number, struct block_tile **tile, size_t *size)
         st = ZSTD_decompress((*tile)->bytes, *size, frame, count) == *size ? STATUS_OK
                                                                            : damaged();
     }
+
     free(frame);
     return st;
 }
@@ -177,16 +180,19 @@ verify_tile(struct store_txn *txn, struct block_tile *tile, size_t size, size_t 
         }
         entries[i] = view_of(tile->bytes + tile->starts[i], length);
     }
+
     tree_leaf_hashes(entries, width, leaves);
     for (size_t i = 0; i < width; i++) {
         grid_push(&tile->grid, &leaves[i]);
     }
+
     struct tiles_reader reader = {.t = txn, .log = tile->log};
     struct hash known;
     if (width == TILE_HASHES) {
         TRY(tiles_read_node(&reader, 8, tile->index, &known));
         return hash_equal(&known, &tile->grid.nodes[TILE_NODES - 1]) ? STATUS_OK : damaged();
     }
+
     for (size_t i = 0; i < width; i++) {
         TRY(tiles_read_node(&reader, 0, tile->index * TILE_HASHES + i, &known));
         TRY(hash_equal(&known, &leaves[i]) ? STATUS_OK : damaged());
@@ -204,6 +210,7 @@ read_file(struct store_txn *txn, const char *path, const struct store_block *par
     if (fd < 0) {
         return STATUS_IO;
     }
+
     enum status st = STATUS_OK;
     for (uint64_t at = part->from; at < part->to && st == STATUS_OK; at += TILE_HASHES) {
         struct block_tile *tile = NULL;
@@ -220,6 +227,7 @@ read_file(struct store_txn *txn, const char *path, const struct store_block *par
         }
         free(tile);
     }
+
     (void)close(fd);
     return st;
 }
@@ -239,12 +247,14 @@ read_folder(struct store_txn *txn, const char *archive, const struct store_block
     if (dir == NULL) {
         return st;
     }
+
     while (st == STATUS_IO && (entry = readdir(dir)) != NULL) {
         if (strncmp(entry->d_name, name, strcspn(name, "-") + 1) == 0) {
             join(folder, entry->d_name, path);
             st = read_file(txn, path, part, out);
         }
     }
+
     (void)closedir(dir);
     return st;
 }
@@ -286,10 +296,12 @@ block_tile_get(struct store_txn *txn, const struct store_log *log, uint64_t entr
     if (*out != NULL && entry % TILE_HASHES < (*out)->grid.width) {
         return STATUS_OK;
     }
+
     TRY(store_archived(txn, log->id, &archived));
     if (entry >= archived.to) {
         return STATUS_NOT_FOUND;
     }
+
     const uint64_t end = (entry / ARCHIVE_BLOCK_ENTRIES + 1) * ARCHIVE_BLOCK_ENTRIES;
     TRY(block_ending(txn, log, end < archived.to ? end : archived.to, &part));
     part.from = entry - entry % TILE_HASHES;
@@ -340,9 +352,11 @@ write_frames(int fd, const struct view *entries, size_t count, uint64_t *bytes)
             *bytes += size;
         }
     }
+
     free(plain);
     THEN(st, write_at(fd, head, sizeof head, 0));
     THEN(st, fsync(fd) == 0 ? STATUS_OK : STATUS_IO);
+
     /* Drop the cached pages, so that the verification reads from the disk. */
     (void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
     return st;
@@ -375,12 +389,15 @@ block_write(struct store_txn *txn, const struct store_block *block, const struct
             uint64_t *bytes)
 {
     char archive[PATH_MAX], folder[PATH_MAX], draft[PATH_MAX], path[PATH_MAX], name[48];
+
     /* A linked folder is never created: if it is missing, its disk is not mounted. */
     if (!store_archive_folder(txn->s->path, archive)) {
         TRY(make_folder(txn->s, archive));
     }
+
     log_folder(archive, block, folder);
     TRY(make_folder(txn->s, folder));
+
     /* Each store uses one fixed draft name per folder, so that stores can share an archive and
      * crashes leave no growing pile of drafts. */
     snprintf(name, sizeof name, "draft-%jx-%jx", (uintmax_t)txn->s->dev,
@@ -392,6 +409,7 @@ block_write(struct store_txn *txn, const struct store_block *block, const struct
     if (fd < 0) {
         return STATUS_IO;
     }
+
     store_give_to_owner(txn->s->path, draft);
     enum status st = write_frames(fd, entries, block->to - block->from, bytes);
     (void)close(fd);

@@ -59,6 +59,7 @@ drop_handle(struct add *add, enum store_db db, struct view key, struct view valu
     if (key.count != STORE_LEAF_KEY_BYTES) {
         return STATUS_CORRUPT;
     }
+
     if (db == DB_OWN) {
         if (value.count < STORE_ROW_CHECK_BYTES + TOKEN_BYTES) {
             return STATUS_CORRUPT;
@@ -68,6 +69,7 @@ drop_handle(struct add *add, enum store_db db, struct view key, struct view valu
                options->handle_of == NULL || !options->handle_of(log.origin, value, handle)) {
         return st;
     }
+
     return none_is_fine(
         index_drop(add->txn, get_be32(key.bytes), get_be64(key.bytes + 4), handle));
 }
@@ -108,6 +110,7 @@ drop_one(struct add *add, enum store_db db, const struct change_key *from,
     if (row_key.mv_size > sizeof key.bytes) {
         return STATUS_CORRUPT;
     }
+
     /* Copy the key, because a write invalidates LMDB's pointers. */
     key.count = (uint16_t)row_key.mv_size;
     memcpy(key.bytes, row_key.mv_data, row_key.mv_size);
@@ -205,6 +208,7 @@ add_range(struct add *add, int db)
         !change_get_key(add->in, &to)) {
         return STATUS_CORRUPT;
     }
+
     if (db == DB_ENTRIES) {
         if (from.count != STORE_LEAF_KEY_BYTES || get_be32(from.bytes) > LOGS_MAX) {
             return STATUS_CORRUPT;
@@ -213,6 +217,7 @@ add_range(struct add *add, int db)
                  leaf = get_be64(from.bytes + 4);
         *indexed = leaf < *indexed ? leaf : *indexed;
     }
+
     TRY(drop_range(add, (enum store_db)db, &from, &to));
     if (db == DB_ENTRIES && get_be64(from.bytes + 4) == 0) {
         TRY(drop_archived_handles(add, get_be32(from.bytes)));
@@ -274,6 +279,7 @@ store_changes_add(struct store *store, FILE *changes)
     for (int db = 0; st == STATUS_OK && (db = fgetc(changes)) != CHANGES_END;) {
         st = add_range(add, db);
     }
+
     THEN(st, drop_archived_rows(add));
     THEN(st, set_indexed(add));
     if (st == STATUS_OK) {
@@ -282,11 +288,14 @@ store_changes_add(struct store *store, FILE *changes)
         THEN(st, store_begin_read(store, &add->txn));
         THEN(st, tail_reload(add->txn));
     }
+
     store_abort(add->txn);
+
     /* A store must open without its archive, so no archived entry may stay pending. */
     while (st == STATUS_OK && store_index_pending(store) > 0) {
         st = store_index_some(store, UINT64_MAX);
     }
+
     free(add->value);
     free(add);
     return st == STATUS_CORRUPT && ferror(changes) ? STATUS_IO : st;

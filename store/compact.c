@@ -120,6 +120,7 @@ compact_make(struct compactor *compactor, struct view record, const struct hash 
     if (!compactor->has_key || record.count < SHORT_RECORD_BYTES || !can_make(compactor)) {
         return record;
     }
+
     uint8_t *const opened = compactor->room, *const row = opened + record.count;
     uint8_t *const secret = row + SECRET_AT, *const frame = secret + KEY_BYTES;
     memcpy(opened, record.bytes, record.count);
@@ -134,6 +135,7 @@ compact_make(struct compactor *compactor, struct view record, const struct hash 
         sodium_memzero(row, record.count);
         return record;
     }
+
     const struct view plain = {secret, bytes - SECRET_AT - TAG_BYTES};
     row[0] = MARK;
     put_be32(row + LENGTH_AT, (uint32_t)record.count);
@@ -171,6 +173,7 @@ unpack(struct compactor *compactor, struct view frame, uint8_t *out, size_t byte
     if (ZSTD_isError(packed)) {
         return STATUS_CORRUPT;
     }
+
     pthread_mutex_lock(&compactor->lock);
     compactor->unpacker = compactor->unpacker != NULL ? compactor->unpacker : ZSTD_createDCtx();
     if (compactor->unpacker != NULL) {
@@ -178,6 +181,7 @@ unpack(struct compactor *compactor, struct view frame, uint8_t *out, size_t byte
                  ? STATUS_OK
                  : STATUS_CORRUPT;
     }
+
     pthread_mutex_unlock(&compactor->lock);
     return st;
 }
@@ -199,6 +203,7 @@ compact_rebuild(struct compactor *compactor, struct view row, uint8_t *out, size
     if (st == STATUS_OK) {
         record_toggle_cipher(out, record_bytes, plain);
     }
+
     free_secret(plain, count);
     return st;
 }

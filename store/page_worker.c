@@ -58,6 +58,7 @@ check_once(struct store *store, bool wipe)
     } else {
         writer_may_go_on(store);
     }
+
     pthread_mutex_lock(&store->lock);
     store->readers--;
     pthread_cond_broadcast(&store->changed);

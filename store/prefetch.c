@@ -42,7 +42,9 @@ touch(const struct warming *warming, struct store_txn *txn, size_t index)
         value.count == 0) {
         return;
     }
+
     uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE), from = (uintptr_t)value.bytes;
+
     /* Let the kernel read the rest of a large value in the background. */
     if (value.count > page) {
         (void)madvise((void *)(from - from % page), value.count + from % page, MADV_WILLNEED);
@@ -87,10 +89,12 @@ warm(struct warming *warming, struct store_txn *txn)
     if (count <= SAMPLES || disk_reads() == before || pthread_attr_init(&attr) != 0) {
         return; /* Usually the sampled rows were in memory, so no threads are needed. */
     }
+
     (void)pthread_attr_setstacksize(&attr, STACK_BYTES);
     while (begun < wanted && pthread_create(&threads[begun], &attr, touch_some, warming) == 0) {
         begun++;
     }
+
     (void)pthread_attr_destroy(&attr);
     for (size_t i = 0; i < begun; i++) {
         (void)pthread_join(threads[i], NULL);

@@ -50,6 +50,7 @@ put_row(struct store_txn *txn, uint32_t id, uint64_t leaf, struct view row)
         STATUS_EXISTS) {
         return st;
     }
+
     /* Replace an existing row that differs, since it may be damaged. */
     st = get_row(txn, id, leaf, &there);
     if (st == STATUS_OK && !view_equal(there, row)) {
@@ -97,6 +98,7 @@ store_record_get(struct store_txn *txn, uint32_t id, uint64_t leaf, const struct
     if (st != STATUS_OK) {
         return st;
     }
+
     const size_t bytes = compact_record_bytes(record, sealed);
     if (bytes > 0) {
         struct rebuilt *rebuilt = xmalloc(sizeof *rebuilt + bytes);
@@ -108,6 +110,7 @@ store_record_get(struct store_txn *txn, uint32_t id, uint64_t leaf, const struct
     if (!has_hash(record, sealed)) {
         return STATUS_CORRUPT;
     }
+
     *out = record;
     return STATUS_OK;
 }

@@ -13,6 +13,7 @@ store_salt_from(struct store_txn *txn, uint32_t log, uint64_t *leaf,
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
+
     uint8_t after[STORE_LEAF_KEY_BYTES];
     struct view key, row;
     leaf_key(after, log, *leaf);
@@ -23,6 +24,7 @@ store_salt_from(struct store_txn *txn, uint32_t log, uint64_t *leaf,
     if (key.count != sizeof after || row.count < STORE_SALT_BYTES) {
         return STATUS_CORRUPT;
     }
+
     *leaf = get_be64(key.bytes + sizeof log);
     memcpy(salt, row.bytes, STORE_SALT_BYTES);
     *text = view_from(row, STORE_SALT_BYTES);

@@ -89,6 +89,7 @@ store_begin_read(struct store *store, struct store_txn **out)
         free(txn);
         return status_of_mdb(rc);
     }
+
     *out = txn;
     return STATUS_OK;
 }
@@ -135,12 +136,14 @@ store_begin_write(struct store *store, enum store_purpose purpose, uint64_t byte
     if (store->options.read_only) {
         return STATUS_REFUSED;
     }
+
     TRY(st = usable(store));
     pthread_mutex_lock(&store->lock);
     assert(!store->writer || !pthread_equal(store->writer_thread, pthread_self()));
     while (store->writer) {
         pthread_cond_wait(&store->changed, &store->lock);
     }
+
     store->writer = true;
     store->writer_thread = pthread_self();
     pthread_mutex_unlock(&store->lock);
@@ -161,6 +164,7 @@ store_begin_write(struct store *store, enum store_purpose purpose, uint64_t byte
             return STATUS_OK;
         }
     }
+
     free(txn);
     txn_release_writer(store);
     return st;
@@ -203,6 +207,7 @@ txn_free(struct store_txn *txn)
         }
         pthread_mutex_unlock(&store->lock);
     }
+
     records_release(txn);
     block_cache_release(txn);
     free(txn->pending);
@@ -223,6 +228,7 @@ store_commit(struct store_txn *txn)
         store_abort(txn);
         return STATUS_OK;
     }
+
     if (st == STATUS_OK) {
         /* Every own row that was written ahead of its log entry must have that entry by now. */
         assert(txn->ahead == 0);
@@ -232,6 +238,7 @@ store_commit(struct store_txn *txn)
         store_abort(txn);
         return st;
     }
+
     cursors_close(txn);
     rc = mdb_txn_commit(txn->mdb);
     if (rc == 0) {
@@ -244,11 +251,13 @@ store_commit(struct store_txn *txn)
         /* A full disk damages nothing: LMDB had not begun to use the new pages. */
         store->whole = store->whole && rc == ENOSPC;
     }
+
     atomic_store(&store->map_full, rc == MDB_MAP_FULL);
     st = mark_heed(store, status_of_mdb(rc));
     if (rc == 0 && space_fill_file(store) != STATUS_OK) {
         /* The commit has succeeded anyway, and the next one tries to fill the file again. */
     }
+
     txn_free(txn);
     return st;
 }

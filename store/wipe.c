@@ -104,6 +104,7 @@ wipe_listed(struct store *store, MDB_txn *txn, struct free_place *at, uint8_t *b
         (rc = mdb_cursor_open(txn, 0, &cursor)) != 0) {
         return status_of_mdb(rc);
     }
+
     rc = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
     while (rc == 0 && st == STATUS_OK && done < PAGES_AT_ONCE) {
         /* A row is a count followed by that many page numbers. */
@@ -123,6 +124,7 @@ wipe_listed(struct store *store, MDB_txn *txn, struct free_place *at, uint8_t *b
             rc = mdb_cursor_get(cursor, &key, &value, MDB_NEXT);
         }
     }
+
     mdb_cursor_close(cursor);
     *over = rc == MDB_NOTFOUND;
     return st != STATUS_OK || *over ? st : status_of_mdb(rc);
@@ -158,6 +160,7 @@ wipe_some(struct store *store, struct free_place *at, uint8_t *bytes, bool *over
         st = wipe_listed(store, txn, at, bytes, over);
         mdb_txn_abort(txn);
     }
+
     pthread_mutex_lock(&store->lock);
     store->writer = false;
     store->readers--;
@@ -186,6 +189,7 @@ wipe_free_pages(struct store *store)
             break;
         }
     }
+
     free(bytes);
     return st;
 }

@@ -126,16 +126,19 @@ bool
 name_same(const char *a, const char *b)
 {
     char one[LETTERS_BYTES], other[LETTERS_BYTES];
+
     /* Identical names are the usual case, so skip the normalization. */
     if (strcmp(a, b) == 0) {
         return true;
     }
+
     take_letters(a, one);
     take_letters(b, other);
     size_t shared = 0, letters = 0;
     for (; one[shared] != '\0' && one[shared] == other[shared]; shared++) {
         letters += (one[shared] & 0xC0) != 0x80;
     }
+
     bool ends = one[shared] == '\0' || other[shared] == '\0';
     const bool may_be_cut = letters > LONG_LETTERS && !needs_its_end(a) && !needs_its_end(b);
     return (ends && (one[shared] == other[shared] || may_be_cut)) ||
@@ -180,9 +183,11 @@ name_is_child(const char *name)
            text.bytes[text.count - 1] <= '9') {
         text.count--; /* Ignore trailing digits, as in 赵敏婴1. */
     }
+
     if (text.count > 3) {
         behind = view_from(text, 3);
     }
+
     return text_begins_any(text, "新生儿|早产儿|婴儿|女婴|男婴|胎儿") > 0 ||
            text_has_any(
                behind,

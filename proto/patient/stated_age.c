@@ -71,11 +71,13 @@ stated_age_read(struct view text, struct view unit)
     if (text.count == 0 || text.count >= sizeof narrow) {
         return (struct stated_age){0};
     }
+
     narrow[text_narrow(text, (uint8_t *)narrow)] = '\0';
     const struct view whole = {(const uint8_t *)narrow, strspn(narrow, "0123456789")};
     if (!text_to_u32(whole, &number)) {
         return (struct stated_age){.known = text_is_any(text, "新生儿|初生|婴儿|<1岁|<1天")};
     }
+
     const struct view own_unit = text_trim(text_view(narrow + strspn(narrow, "0123456789.")));
     const uint32_t count = per_year(own_unit.count > 0 ? own_unit : text_trim(unit));
     const bool is_zero_alone = count == 1 && narrow[strspn(narrow, "0.")] == '\0';
@@ -99,6 +101,7 @@ stated_age_fit(struct stated_age age, const char *type, const char *value,
             &day) != STATUS_OK) {
         return AGE_FITS;
     }
+
     const bool before_birthday = day.month * 100 + day.day < born.month * 100 + born.day;
     const long long off = llabs((long long)day.year - born.year - before_birthday - age.years);
     if (off <= TOLERATED_YEARS) {
@@ -107,6 +110,7 @@ stated_age_fit(struct stated_age age, const char *type, const char *value,
     if (age.years < ADULT_YEARS || off > STALE_YEARS) {
         return AGE_CONTRADICTS;
     }
+
     const bool birth_agrees =
         civil_parse_rfc3339(text_view(birth_date), &stated) == STATUS_OK &&
         stated.precision >= CIVIL_DAY && stated.year == born.year &&

@@ -56,6 +56,7 @@ demo_attach_pdf(FILE *out, unsigned number, const char *conclusion)
         offsets[i] = pdf.size;
         page_put(&pdf, "%zu 0 obj\n<<%s>>\nendobj\n", i + 1, objects[i]);
     }
+
     offsets[PDF_OBJECTS - 1] = pdf.size;
     page_put(&pdf, "7 0 obj\n<</Length %zu>>\nstream\n%.*s\nendstream\nendobj\n", text.size,
              (int)text.size, text.bytes);
@@ -64,6 +65,7 @@ demo_attach_pdf(FILE *out, unsigned number, const char *conclusion)
     for (size_t i = 0; i < PDF_OBJECTS; i++) {
         page_put(&pdf, "%010zu 00000 n \n", offsets[i]);
     }
+
     page_put(&pdf, "trailer\n<</Size 8/Root 1 0 R>>\nstartxref\n%zu\n%%%%EOF\n", index);
     put_segment(out, number, "PDF^报告单", "application^pdf",
                 (struct view){(const uint8_t *)pdf.bytes, pdf.size});
@@ -102,6 +104,7 @@ demo_attach_tracing(FILE *out, unsigned number)
             pixels[y][x] = (y - from) * (y - to) <= 0 ? INK : ground;
         }
     }
+
     png_image image = {.version = PNG_IMAGE_VERSION,
                        .width = WIDTH,
                        .height = HEIGHT,

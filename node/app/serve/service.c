@@ -26,10 +26,12 @@ notify(const char *text)
         strlen(path) >= sizeof to.sun_path) {
         return;
     }
+
     memcpy(to.sun_path, path, strlen(path));
     if (path[0] == '@') { /* "@" marks a socket in the abstract namespace. */
         to.sun_path[0] = '\0';
     }
+
     int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (fd >= 0) {
         (void)sendto(fd, text, strlen(text), MSG_NOSIGNAL, (const struct sockaddr *)&to,
@@ -71,6 +73,7 @@ service_wait(const char *home, log_writer *say, bool (*stopping)(void))
     if (!service_is_one()) {
         return;
     }
+
     if (!home_io_is_home(home)) {
         snprintf(line, sizeof line,
                  _("%s holds no data directory yet: waiting for its disk, or for huren join"),
@@ -78,9 +81,11 @@ service_wait(const char *home, log_writer *say, bool (*stopping)(void))
         say(LOG_LEVEL_WARNING, line);
         service_ready(); /* The supervisor need not wait for the disk too. */
     }
+
     for (int s = 0; s < HOME_WAIT_S && !home_io_is_home(home) && !stopping(); s++) {
         (void)sleep(1);
     }
+
     if (behind_s(home) > CLOCK_BEHIND_S) {
         snprintf(line, sizeof line,
                  _("the clock of this machine is %lld minutes earlier than the last change of "
@@ -88,6 +93,7 @@ service_wait(const char *home, log_writer *say, bool (*stopping)(void))
                  behind_s(home) / 60);
         say(LOG_LEVEL_WARNING, line);
     }
+
     for (int s = 0; s < CLOCK_WAIT_S && behind_s(home) > CLOCK_BEHIND_S && !stopping(); s++) {
         (void)sleep(1);
     }

@@ -35,6 +35,7 @@ parse(struct turn *turn, struct view body)
     if (json_is_object(json)) {
         return json;
     }
+
     if (json != NULL) {
         snprintf(text, sizeof text, "the body has to be a JSON object, such as {\"a\": 1}");
     } else {
@@ -44,6 +45,7 @@ parse(struct turn *turn, struct view body)
                      : "this is no JSON: there is a mistake",
                  wrong.line, wrong.column);
     }
+
     json_decref(json);
     live_problem(turn->a, 400, NULL, text);
     return NULL;
@@ -118,6 +120,7 @@ map_department(struct turn *turn, json_t *args)
     if (code == NULL) {
         return;
     }
+
     /* departments.csv has the host's codes, so it does not apply to a hosted clinic. */
     const bool has_map = options->departments != NULL && turn->token.member[0] == '\0';
     const char *national =

@@ -44,12 +44,14 @@ departments_read(struct view file, char error[DEPARTMENTS_ERROR_CHARS])
         STATUS_OK) {
         return NULL;
     }
+
     if (columns_find(&sheet, &wanted, &columns, missing)) {
         map = json_object();
     } else {
         snprintf(error, DEPARTMENTS_ERROR_CHARS, "departments.csv: %s",
                  _("the table needs the columns code and department"));
     }
+
     for (size_t row = columns.begin; map != NULL && row < sheet.row_count; row++) {
         const char *wrong = add_row(map, columns_cell(&sheet, &columns, row, OWN),
                                     columns_cell(&sheet, &columns, row, NATIONAL));
@@ -60,6 +62,7 @@ departments_read(struct view file, char error[DEPARTMENTS_ERROR_CHARS])
             map = NULL;
         }
     }
+
     sheet_free(&sheet);
     return map;
 }

@@ -44,12 +44,14 @@ accept_token(struct turn *turn, const struct live_token *token)
         turn->refusal = N_("its token was revoked");
         return false;
     }
+
     size_t row = usage_row(&gate->usage, token->id);
     assert(row != SIZE_MAX);
     list_grow(&gate->quotas, &gate->quota_room, row + 1, sizeof *gate->quotas);
     while (gate->quota_count <= row) {
         gate->quotas[gate->quota_count++] = (struct quota){0};
     }
+
     stamp(&gate->usage, &gate->usage.tokens[row].used_s, turn->q->now_s);
     if (state == LIVE_TOKEN_EXPIRED) {
         /* The attempt was recorded above, which keeps the warning about this expired token
@@ -58,6 +60,7 @@ accept_token(struct turn *turn, const struct live_token *token)
         turn->refusal = N_("its token has expired");
         return false;
     }
+
     turn->token = *token;
     return true;
 }
@@ -143,6 +146,7 @@ accept_jwt(struct turn *turn, const char *text)
     if (issuer == NULL) {
         return false;
     }
+
     turn->guessed = false;
     live_token_of_client(issuer, &token);
     return accept_token(turn, &token);
@@ -163,6 +167,7 @@ gate_bearer(struct turn *turn)
         turn->refusal = N_("it shows no token");
         return false;
     }
+
     text += scheme + strspn(text + scheme, " \t");
     return gate_text(turn, text) ||
            (turn->guessed && strncmp(text, "hr_", 3) != 0 && accept_jwt(turn, text));
@@ -185,6 +190,7 @@ hash_patient(const struct gate *gate, const char *patient)
         snprintf(normal, sizeof normal, "%s:%s", kind, value);
         patient = normal;
     }
+
     (void)crypto_shorthash((uint8_t *)&hash, (const uint8_t *)patient, strlen(patient),
                            gate->key);
     sodium_memzero(value, sizeof value);
@@ -200,6 +206,7 @@ gate_patient(struct turn *turn, const char *patient)
         turn->a->retry_s = turn->site->options.count_patient(patient);
         return turn->a->retry_s == 0;
     }
+
     /* Derive the key by hashing, because parts of the random bytes in `chance` become public
      * ids. */
     if (!gate->keyed) {
@@ -207,6 +214,7 @@ gate_patient(struct turn *turn, const char *patient)
                                  sizeof turn->q->chance, NULL, 0);
         gate->keyed = true;
     }
+
     size_t row = usage_row(&gate->usage, turn->token.id);
     assert(row < gate->quota_count);
     turn->a->retry_s = quota_take(&gate->quotas[row], hash_patient(gate, patient),
@@ -252,6 +260,7 @@ gate_finish(struct turn *turn)
         (answer->status != 401 && answer->status != 403)) {
         return false;
     }
+
     if (turn->guessed) {
         gate->failures =
             gate->failure_minute == turn->q->now_s / MINUTE_S ? gate->failures + 1 : 1;

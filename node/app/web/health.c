@@ -18,9 +18,11 @@ put_reasons(struct page *page, const json_t *status)
     if (json_flag(json_object_get(status, "space"), "publishing_stops")) {
         page_put(page, "space: nothing can be published\n");
     }
+
     JSON_EACH (failed, json_object_get(listen, "failed")) {
         page_put(page, "address: nothing listens for %s\n", json_string_value(failed));
     }
+
     JSON_EACH (network, networks) {
         const char *name = json_string_value(json_object_get(network, "network"));
         if (json_flag(network, "departed")) {
@@ -80,6 +82,7 @@ health_answer(struct turn *turn)
         give(turn, 403, plain, &page);
         return;
     }
+
     const bool any_answer = strcmp(turn->q->path, "/healthz") == 0;
     struct site_reply reply =
         turn_call(turn, any_answer ? "counters" : "status", json_object());
@@ -92,6 +95,7 @@ health_answer(struct turn *turn)
     } else if (strcmp(turn->q->path, "/readyz") == 0) {
         put_reasons(&page, status);
     }
+
     if (turn->a->body == NULL) {
         const bool good = alive && page.size == 0;
         if (good) {

@@ -10,6 +10,7 @@ help_answer(struct turn *turn)
     if (!text_begins(text_view(turn->q->path), HELP_PATH)) {
         return false;
     }
+
     /* A subcommand, such as "charter build", is a section of its command's page. */
     const char *name = turn->q->path + strlen(HELP_PATH);
     char path[LIVE_PATH_CHARS_MAX + sizeof "html/zh/"];
@@ -21,6 +22,7 @@ help_answer(struct turn *turn)
     if (file == NULL) {
         return false;
     }
+
     /* The first line is the title, and the rest is HTML (scripts/manual_html.py). */
     const char *text = (const char *)file->data.bytes, *html = strchr(text, '\n');
     assert(html != NULL);

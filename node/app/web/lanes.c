@@ -19,6 +19,7 @@ lane_of_page(const struct route *route)
             return LANE_DESK;
         }
     }
+
     /* This page adds a patient's look-up to the session, so it must run in the main process. */
     if (strcmp(route->path, "/corrections") == 0) {
         return LANE_DESK;
@@ -26,6 +27,7 @@ lane_of_page(const struct route *route)
     if (text_is_any(text_view(route->path), urgent_pages)) {
         return LANE_URGENT;
     }
+
     /* A physician is waiting for an uploaded photograph (scan_routes), so it does not queue
      * behind workbooks. */
     return route->method == ROUTE_UPLOAD && route != scan_routes ? LANE_UPLOADS : LANE_PAGES;

@@ -61,6 +61,7 @@ run(void *ctx)
             }
         }
     }
+
     pthread_mutex_unlock(&lingering->lock);
     return NULL;
 }

@@ -176,6 +176,7 @@ put_expiry(struct page *page, const json_t *status, int64_t now_s)
                  json_text(certificate, "door"));
         put_value(page, -age_s(json_text(certificate, "until"), now_s));
     }
+
     put_head(page, "document_remaining_seconds", "Time until a charter document expires.");
     for (size_t i = 0; i < json_array_size(networks); i++) {
         json_t *network = json_array_get(networks, i), *document;

@@ -122,6 +122,7 @@ reason_code_schema(const struct policy_set *packs)
             }
         }
     }
+
     json_decref(seen);
     return json_pack(
         "{s:s,s:s,s:o}", "type", "string", "description",
@@ -174,6 +175,7 @@ value_schema(const ProtobufCFieldDescriptor *field, enum answer_form form)
     if (form == ANSWER_TIME) {
         return json_pack("{s:s,s:s}", "type", "string", "format", "date-time");
     }
+
     const bool is_text = field->type == PROTOBUF_C_TYPE_STRING || form == ANSWER_DAY;
     return named_schema(is_text ? "string" : "integer");
 }
@@ -214,6 +216,7 @@ result_status_schema(void)
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         json_array_append_new(list, json_string(all[i]));
     }
+
     return json_pack("{s:s,s:s,s:o}", "type", "string", "description",
                      "Later releases may add values.", "enum", list);
 }
@@ -262,6 +265,7 @@ object_schema(const struct answer_object *object)
             }
         }
     }
+
     return json_pack("{s:s,s:s,s:o,s:o}", "type", "object", "description", object->about,
                      "required", required, "properties", properties);
 }
@@ -300,6 +304,7 @@ add_call(json_t *paths, const struct call *call, json_t *sent)
                                live_role_name((enum live_role)role));
         }
     }
+
     snprintf(path, sizeof path, "/api/v1/%s", call->name);
     json_t *given = call->rows
                         ? json_pack("{s:s,s:o}", "type", "array", "items", ref(call->name))
@@ -319,6 +324,7 @@ add_call(json_t *paths, const struct call *call, json_t *sent)
          *status != NULL; status++) {
         json_object_set(responses, *status, json_object_get(responses, "default"));
     }
+
     json_object_set_new(responses, "429",
                         json_pack("{s:s}", "$ref", "#/components/responses/Limited"));
     json_object_set_new(
@@ -347,6 +353,7 @@ paths_json(void)
         add_call(paths, &(struct call){ask->name, ask->about, ask->roles, ask->rows},
                  question_schema(ask));
     }
+
     json_t *launch = question_schema(ask_find("lookup"));
     json_object_set_new(json_object_get(launch, "properties"), "doctor",
                         json_pack("{s:s}", "description",
@@ -371,6 +378,7 @@ paths_json(void)
             json_object_get(launch, "properties"), flags[i][0],
             json_pack("{s:s,s:s}", "type", "boolean", "description", flags[i][1]));
     }
+
     add_call(paths,
              &(struct call){"launch",
                             "Make a link that opens the results of a patient in a browser.",
@@ -405,6 +413,7 @@ openapi(const char *url, const struct policy_set *packs)
     for (size_t i = 0; (object = answer_object_at(i)) != NULL; i++) {
         json_object_set_new(schemas, object->name, object_schema(object));
     }
+
     inherit(schemas, "ReportRows", "Result",
             (const char *const[]){"decisions", "obligations", "caveats", "preselected",
                                   "acceptable", NULL});

@@ -42,14 +42,17 @@ order_names_note(struct turn *turn, const char *line)
         json_flag(gate->order_names, line)) {
         return;
     }
+
     if (gate->order_names == NULL || json_object_size(gate->order_names) == REMEMBERED_MAX) {
         json_decref(gate->order_names);
         gate->order_names = json_object();
     }
+
     const struct ordered_book *book = options->orders(options->ctx);
     if (book == NULL || may_name_patient(line)) {
         return;
     }
+
     if (is_understood(book, line)) {
         json_set_flag(gate->order_names, line, true);
     } else {

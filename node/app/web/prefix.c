@@ -73,6 +73,7 @@ prefix_add(const char *prefix, struct live_answer *answer)
     if (prefix[0] == '\0') {
         return;
     }
+
     if (is_rooted(answer->location)) {
         char path[sizeof answer->location];
         memcpy(path, answer->location, sizeof path);

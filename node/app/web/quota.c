@@ -69,6 +69,7 @@ quota_take(struct quota *quota, uint64_t patient, uint32_t limit, int64_t now_s)
     if (2 * quota->used >= quota->capacity) {
         rebuild(quota, current);
     }
+
     patient += patient == 0;
     struct quota_entry *entry = slot_of(quota, patient);
     if (is_current(quota, entry)) {
@@ -80,6 +81,7 @@ quota_take(struct quota *quota, uint64_t patient, uint32_t limit, int64_t now_s)
         }
         return minute == quota->minute ? MINUTE_S : (unsigned)(minute * MINUTE_S - now_s);
     }
+
     quota->used += entry->patient == 0;
     *entry = (struct quota_entry){patient, quota->minute};
     quota->counts[quota->minute % QUOTA_MINUTES]++;

@@ -64,17 +64,20 @@ renewal_update(struct renewal **renewal, const char *certificate, const char *ke
     if (*renewal == NULL && library_load(LIBRARY_GNUTLS)) {
         *renewal = xcalloc(1, sizeof **renewal);
     }
+
     struct renewal *current = *renewal;
     if (current == NULL) {
         snprintf(error, LIVE_ERROR_CHARS, _("%s cannot be loaded"), "GnuTLS");
         return STATUS_UNAVAILABLE;
     }
+
     const time_t now_s = time(NULL);
     const bool is_due = now_s < current->loaded_s || now_s - current->loaded_s >= RENEW_S;
     const bool has_new_key = file_changed(key, &current->key);
     if (!file_changed(certificate, &current->certificate) && !has_new_key && !is_due) {
         return STATUS_OK;
     }
+
     uint8_t *chain = NULL, *secret = NULL;
     size_t count = 0;
     enum status st = file_read(certificate, PEM_BYTES_MAX, &chain, &count, error);
@@ -84,6 +87,7 @@ renewal_update(struct renewal **renewal, const char *certificate, const char *ke
                  certificate, key);
         st = STATUS_MALFORMED;
     }
+
     current->loaded_s = st == STATUS_OK ? now_s : 0;
     free_secret(secret, count);
     free(chain);

@@ -109,6 +109,7 @@ start_page_answer(struct turn *turn, const char *rest)
         show(turn, demo);
         return true;
     }
+
     uint32_t number;
     return text_to_u32(text_view(rest + length + 1), &number) &&
            enter(turn, json_array_get(json_object_get(demo, "people"), number));

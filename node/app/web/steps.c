@@ -74,6 +74,7 @@ steps_put_unsent(struct page *page, struct turn *turn)
     if (!json_flag(progress, "is_authority") || !json_flag(progress, "by_drive")) {
         return;
     }
+
     struct site_reply reply = turn_call(turn, "status", json_object());
     json_auto_t *tasks = todo_list(json_array_get(reply.answers, 0));
     JSON_EACH (task, tasks) {

@@ -47,6 +47,7 @@ archive_due(struct store_txn *txn, const struct store_log *log, int64_t before_s
     if (complete_size(log) <= archived.to) {
         return STATUS_OK;
     }
+
     TRY(next_noted(txn, log->id, complete_size(log) - 1, &size));
     out->needs_note = size == UINT64_MAX;
     TRY(next_noted(txn, log->id, archived.to, &size));

@@ -55,6 +55,7 @@ check_attachment(struct store *store, const char *home, const char *name, char p
     enum status st = file_read_own(path, VAULT_FILE_BYTES_MAX, &bytes, &count, error);
     const bool intact = st == STATUS_OK && vault_is_intact((struct view){bytes, count});
     free(bytes);
+
     /* The store is asked last, so that a file that is erased meanwhile does not count as lost.
      */
     TRY(store_begin_read(store, &txn));

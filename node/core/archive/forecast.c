@@ -27,6 +27,7 @@ forecast_note(struct store_txn *txn, const struct disk_use *now)
     if (!begins && age_s < WEEK_S) {
         return STATUS_OK;
     }
+
     put_be64(newer, (uint64_t)now->at_s);
     put_be64(newer + 8, (uint64_t)now->store_bytes);
     put_be64(newer + 16, (uint64_t)now->archive_bytes);

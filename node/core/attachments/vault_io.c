@@ -82,6 +82,7 @@ vault_read(const char *path, const uint8_t secret[KEY_BYTES], const char *sha256
         free(file);
         return STATUS_CORRUPT;
     }
+
     *count = size - VAULT_ADDED_BYTES;
     *content = memmove(file, file + BOX_AT, *count);
     return STATUS_OK;

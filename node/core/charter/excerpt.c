@@ -65,12 +65,14 @@ charter_excerpt_read(struct store_txn *txn, const struct store_charter_key *key,
     } else {
         reader.status = store_charter_leaves(txn, key, 0, reader.leaves, &reader.count);
     }
+
     for (size_t at = 0, length = 1; reader.status == STATUS_OK && at < reader.count;
          at += length) {
         struct view whose = institution_at(&reader, at, &out->rows[out->row_count]);
         out->indexes[out->row_count++] = (uint32_t)at;
         length = text_is(whose, institution) ? 1 : end_of(&reader, at, whose, length) - at;
     }
+
     free(reader.leaves);
     if (reader.status != STATUS_OK) {
         charter_document_free(out);

@@ -31,6 +31,7 @@ charter_intake_begin(struct view note, const struct view *rows, size_t row_count
         document.header.kind != CHARTER_QUALITY || document.header.row_count != row_count) {
         return STATUS_UNSUPPORTED;
     }
+
     struct charter_intake *in = xcalloc(1, sizeof *in);
     in->leaves = xcalloc(row_count, sizeof *in->leaves);
     in->stored = charter_stored_new(&document);
@@ -87,6 +88,7 @@ charter_intake_check(struct charter_intake *in)
     if (st != STATUS_OK || count < left) {
         return st != STATUS_OK ? st : STATUS_NOT_YET;
     }
+
     struct hash root;
     tree_edge_root(&in->edge, &root);
     return hash_equal(&root, &stored->doc.header.tree) ? STATUS_OK : STATUS_BAD_PROOF;

@@ -29,6 +29,7 @@ value_of(const Hr__NetworkSettings *settings, const ProtobufCFieldDescriptor *fi
     if (field->type == PROTOBUF_C_TYPE_BOOL) {
         return json_boolean(*(const protobuf_c_boolean *)at);
     }
+
     const uint64_t number =
         field->type == PROTOBUF_C_TYPE_UINT64 ? *(const uint64_t *)at : *(const uint32_t *)at;
     return number == 0 ? json_string(_("the default")) : json_integer((json_int_t)number);

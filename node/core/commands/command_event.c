@@ -52,10 +52,12 @@ command_event_start(const struct cli *cli, const struct cli_option *options,
     if (cli != unstarted) {
         return;
     }
+
     unstarted = NULL;
     if (strchr(event.act, ' ') == NULL) {
         name_act(cli->command, operand);
     }
+
     for (const struct cli_option *option = options; option->name != NULL; option++) {
         if ((option->flag != NULL && *option->flag) ||
             (option->value != NULL && *option->value != NULL &&
@@ -64,6 +66,7 @@ command_event_start(const struct cli *cli, const struct cli_option *options,
             is_recorded &= strcmp(option->name, "--dry-run") != 0;
         }
     }
+
     is_recorded &=
         !text_is_any(text_view(event.act), command_properties(event.act)->unrecorded);
     record(cli, "started");
@@ -98,12 +101,14 @@ command_event_run(struct cli *cli, const struct cli_command *command, int argc, 
     if (ssh != NULL) {
         (void)sscanf(ssh, "%45[0-9a-f.:]", event.address);
     }
+
     name_act(cli->command, argv[1]);
     unstarted = cli;
     const int code = command->run(cli, argc, argv);
     static const char *const outcomes[] = {[CLI_YES] = "done", [CLI_NO] = "no"};
     record(cli, code == CLI_YES || code == CLI_NO ? outcomes[code] : "failed");
     unstarted = NULL;
+
     /* After a subcommand, the parent command records no outcome of its own. */
     is_recorded = false;
     return code;

@@ -64,6 +64,7 @@ append_frame(struct _Unwind_Context *frame, void *user)
         append("+0x");
         append_number(address - file.dlfo_link_map->l_addr, 16);
     }
+
     return strlen(report) + FRAME_CHARS_MAX < sizeof report ? _URC_NO_REASON
                                                             : _URC_END_OF_STACK;
 }

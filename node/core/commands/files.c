@@ -37,6 +37,7 @@ passphrase_ask(struct cli *cli, const char *prompt, struct view *out)
         fflush(cli->bytes);
         fputs(prompt, cli->progress);
         fflush(cli->progress);
+
         /* One read from a terminal returns one line. */
         count = read(STDIN_FILENO, bytes, BYTES_MAX);
         (void)tcsetattr(STDIN_FILENO, count == BYTES_MAX ? TCSAFLUSH : TCSADRAIN, &before);
@@ -46,6 +47,7 @@ passphrase_ask(struct cli *cli, const char *prompt, struct view *out)
         return cli_fail(
             cli, "no passphrase was typed; without a terminal, give --passphrase-file FILE");
     }
+
     bytes[count - 1] = '\0';
     *out = (struct view){bytes, (size_t)count - 1};
     return true;

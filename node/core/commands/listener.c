@@ -75,12 +75,14 @@ door_run(struct cli *cli, const struct door *kind, int argc, char **argv)
     if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL)) {
         return CLI_TROUBLE;
     }
+
     door = kind;
     home = cli->home;
     (void)config_changed(home, &seen);
     if (config_read(home, &next, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     struct sigaction action = {.sa_handler = on_signal};
     sigaction(SIGTERM, &action, NULL);
     sigaction(SIGINT, &action, NULL);
@@ -102,6 +104,7 @@ door_run(struct cli *cli, const struct door *kind, int argc, char **argv)
         config_free(latest);
         latest = NULL;
     }
+
     config_free(next);
     config_free(config);
     config = next = NULL;

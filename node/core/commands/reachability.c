@@ -36,14 +36,17 @@ reach_is_own(const char *url, char why[REACH_CHARS])
     if (count <= (brackets ? 2 : 0) || count >= sizeof host) {
         return false;
     }
+
     snprintf(host, sizeof host, "%.*s", (int)(count - (brackets ? 2 : 0)), from + brackets);
     if (!is_at_hand(host) || getaddrinfo(host, NULL, &hints, &list) != 0) {
         return false;
     }
+
     bool own = true;
     for (const struct addrinfo *address = list; address != NULL; address = address->ai_next) {
         own = own && live_is_near(address->ai_addr);
     }
+
     (void)getnameinfo(list->ai_addr, list->ai_addrlen, number, sizeof number, NULL, 0,
                       NI_NUMERICHOST);
     freeaddrinfo(list);

@@ -71,6 +71,7 @@ token_file_commit(struct cli *cli, const struct live_tokens *tokens, json_t *cha
     JSON_EACH (change, changes) {
         only_revokes &= json_says(change, "what", "revoked");
     }
+
     /* A stolen token is revoked even if the log cannot be written. */
     const bool logged = json_array_size(changes) == 0 || log_changes(cli, changes, person);
     if (!logged && !only_revokes) {
@@ -79,6 +80,7 @@ token_file_commit(struct cli *cli, const struct live_tokens *tokens, json_t *cha
     if (tokens_save(cli->home, tokens, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     JSON_EACH (change, changes) {
         char act[32];
         snprintf(act, sizeof act, "token %s", json_text(change, "what"));

@@ -66,6 +66,7 @@ replace_token(struct inviting *inviting, struct live_token *old, struct live_tok
     if (is_own && (live_token_roles(token) & 1U << LIVE_OPERATOR) == 0) {
         return cli_fail(inviting->cli, "this replaces your own account, so tick Operator too");
     }
+
     if (old != NULL) {
         token_file_revoke(inviting->changes, old);
     }
@@ -73,6 +74,7 @@ replace_token(struct inviting *inviting, struct live_token *old, struct live_tok
         token_file_revoke_holder(inviting->cli, &inviting->tokens, inviting->changes, old,
                                  live_token_roles(old) & ~live_token_roles(token));
     }
+
     const bool fits = token_file_has_room(inviting->cli, &inviting->tokens, 1);
     token_file_add(inviting->cli, &inviting->tokens, token, unused);
     return fits;
@@ -98,11 +100,13 @@ change_roles(struct inviting *inviting, struct live_token *old, struct live_toke
             json_pack("{s:s,s:s,s:s}", "id", old->id, "holder", old->name, "roles", roles));
         return answer(inviting, old, "outcome", "proposed");
     }
+
     memcpy(old_id, old->id, sizeof old_id); /* Adding a token may move `old`. */
     token->expires_s = old->expires_s;
     if (!replace_token(inviting, old, token)) {
         return false;
     }
+
     token_changes_note(inviting->changes, "created", token);
     json_object_del(row, "proposal");
     json_object_set(inviting->rows, token->id, row);
@@ -119,6 +123,7 @@ admit(struct inviting *inviting, const char *name)
     if (!token_may_name(inviting->cli, &token, name)) {
         return false;
     }
+
     const struct live_token *found =
         account_by_name(inviting->rows, &inviting->tokens, inviting->cli->member, name);
     if (found == NULL && token.role == LIVE_NOBODY) {
@@ -127,10 +132,12 @@ admit(struct inviting *inviting, const char *name)
     if (found == NULL) {
         return replace_token(inviting, NULL, &token) && invite(inviting, &token);
     }
+
     struct live_token *old = live_token_by_id(&inviting->tokens, found->id);
     if (token.role == LIVE_NOBODY) {
         return invite(inviting, old);
     }
+
     const struct view state =
         text_view(account_state(json_object_get(inviting->rows, old->id), inviting->now_s));
     const bool on_page = inviting->cli->token != NULL;
@@ -142,6 +149,7 @@ admit(struct inviting *inviting, const char *name)
     if (on_page && text_is_any(state, "active|invited")) {
         return answer(inviting, old, "outcome", "unchanged");
     }
+
     old->expires_s = token.expires_s;
     return invite(inviting, old);
 }
@@ -156,6 +164,7 @@ admit_all(json_t *rows, void *ctx)
     if (held < 0) {
         return STATUS_REFUSED;
     }
+
     inviting->rows = rows;
     inviting->needs_two =
         inviting->cli->token != NULL && accounts_current(inviting->cli->home)->level == LEVEL_3;
@@ -168,6 +177,7 @@ admit_all(json_t *rows, void *ctx)
                       "nobody was invited; untick %s, and try again", json_object_iter_key(at));
         }
     }
+
     good = good && token_file_commit(inviting->cli, &inviting->tokens, inviting->changes,
                                      inviting->person);
     (void)close(held);
@@ -184,18 +194,21 @@ token_invite_staff(struct cli *cli, json_t *staff, const struct live_token *like
     if (staff == NULL) {
         return cli_error(cli, CLI_TROUBLE, "the name is one line of at most 63 bytes of UTF-8");
     }
+
     if (cli->member[0] == '\0') {
         memcpy(cli->member, like->member, sizeof cli->member);
     }
     if (!token_member_may_have(cli, like)) {
         return CLI_TROUBLE;
     }
+
     struct inviting inviting = {
         cli, staff, like, person, (int64_t)time(NULL), .changes = changes, .answers = answers};
     const enum status st = accounts_change(cli->home, admit_all, &inviting, error);
     if (st != STATUS_OK) {
         return st == STATUS_REFUSED ? CLI_TROUBLE : cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     JSON_EACH (invited, answers) {
         if (cli->json) {
             cli_answer(cli, invited);

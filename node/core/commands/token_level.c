@@ -37,6 +37,7 @@ tokens_level(struct cli *cli, int argc, char **argv)
                                        error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     const enum account_level level = accounts_current(cli->home)->level;
     if (argc > 1) {
         command_event_change(cli, "level set",

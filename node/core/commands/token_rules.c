@@ -61,6 +61,7 @@ token_member_may_have(struct cli *cli, const struct live_token *token)
         return cli_fail(
             cli, "a clinic's token cannot have the role auditor, commission or official");
     }
+
     json_auto_t *clinic = own_members_acting(cli);
     if (json_flag(clinic, "left")) {
         return cli_fail(cli, "a clinic that has left the network gets no tokens");
@@ -76,6 +77,7 @@ token_may_readmit(struct cli *cli, const json_t *persons, const struct live_toke
     if (!token_file_load(cli, &tokens)) {
         return false;
     }
+
     for (size_t i = 0; i < tokens.count; i++) {
         const struct live_token *old = &tokens.at[i];
         if (json_object_get(persons, old->name) == NULL ||
@@ -88,6 +90,7 @@ token_may_readmit(struct cli *cli, const json_t *persons, const struct live_toke
             json_object_del(revoked, old->name);
         }
     }
+
     for (void *at = json_object_iter(revoked); at != NULL;
          at = json_object_iter_next(revoked, at)) {
         char day[CHARTER_DATE_CHARS];

@@ -134,6 +134,7 @@ put_cover(struct store_txn *txn, struct view network, struct view origin,
     if (rows->count == 0) {
         return store_kv_drop(txn, SPACE_DIGEST, network, name);
     }
+
     for (size_t i = 0; i < rows->count; i++) {
         const struct row *row = &rows->at[i];
         if (i == 0 ||
@@ -145,6 +146,7 @@ put_cover(struct store_txn *txn, struct view network, struct view origin,
         cover.until_s = row->of.until_s > cover.until_s ? row->of.until_s : cover.until_s;
         cover.leaf = row->of.leaf;
     }
+
     put_be64(value, cover.from);
     put_be64(value + 8, cover.to);
     put_be64(value + 16, (uint64_t)cover.since_s);
@@ -163,11 +165,13 @@ digest_covered(struct store_txn *txn, const char *network, struct view origin,
     if (origin.count > ORIGIN_CHARS_MAX) {
         return STATUS_NOT_FOUND;
     }
+
     TRY(store_kv_get(txn, SPACE_DIGEST, text_view(network), name_of(COVER, origin, NULL, name),
                      &value));
     if (value.count != COVER_BYTES) {
         return STATUS_CORRUPT;
     }
+
     *out = (struct digest_cover){.from = get_be64(value.bytes),
                                  .to = get_be64(value.bytes + 8),
                                  .since_s = (int64_t)get_be64(value.bytes + 16),
@@ -220,10 +224,12 @@ check(const struct digest_item *item, int64_t now_s, struct digest_entry *entry,
     if (entry->until_s > now_s + CHARTER_SKEW_S_MAX) {
         return STATUS_NOT_YET;
     }
+
     sha256(item->set.bytes, item->set.count, &hash);
     if (!hash_equal(&hash, &entry->hash)) {
         return STATUS_BAD_PROOF;
     }
+
     st = digest_set_open(item->set, set);
     return st == STATUS_OK && set->count != entry->count ? STATUS_MALFORMED : st;
 }
@@ -250,6 +256,7 @@ replace(struct store_txn *txn, const char *network, struct view origin, struct r
             return STATUS_EXISTS;
         }
     }
+
     for (size_t i = 0; i < rows->count; i++) {
         if (covers(&row->of, &rows->at[i].of)) {
             TRY(drop_row(txn, network, origin, &rows->at[i]));
@@ -260,10 +267,12 @@ replace(struct store_txn *txn, const char *network, struct view origin, struct r
     if (left == DIGEST_KEPT_MAX) {
         return STATUS_TOO_BIG;
     }
+
     rows->count = left + 1;
     for (; left > 0 && rows->at[left - 1].of.leaf > row->of.leaf; left--) {
         rows->at[left] = rows->at[left - 1];
     }
+
     rows->at[left] = *row;
     return STATUS_OK;
 }
@@ -282,6 +291,7 @@ put_item(struct store_txn *txn, struct view network, const struct digest_item *i
     if (item->proof.count > 0) {
         memcpy(at, item->proof.bytes, item->proof.count);
     }
+
     memcpy(at + item->proof.count, item->set.bytes, item->set.count);
     enum status st =
         store_kv_put(txn, SPACE_DIGEST, network, name_of(ITEM, item->origin, &item->leaf, name),
@@ -433,6 +443,7 @@ look_into(struct store_txn *txn, struct view network, const struct where *where,
     if (entry.until_s < from_s) {
         return STATUS_OK;
     }
+
     digest_set_again(item.set, &set);
     for (unsigned n = digest_set_find(&set, token, &at); n > 0; n--) {
         add_hit(hits, where, &entry, at++);

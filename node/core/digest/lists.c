@@ -40,6 +40,7 @@ lists_read(struct store_txn *txn, struct view network, uint32_t from_day,
            struct shelf_list **out, size_t *count)
 {
     uint8_t from[LIST_NAME_BYTES];
+
     /* No list has the id 0, so this key precedes all lists of `from_day`. */
     struct view name = list_name(from_day, 0, from), value;
     size_t room = 0;
@@ -84,6 +85,7 @@ lists_number(struct store_txn *txn, struct view network, uint32_t *out)
     struct view value;
     uint64_t number;
     enum status st = store_kv_get_u64(txn, SPACE_DIGEST, network, name, &number);
+
     /* Set numbers wrap around, so skip 0 and any number that is still in use. */
     while (st == STATUS_OK) {
         *out = (uint32_t)++number;
@@ -92,6 +94,7 @@ lists_number(struct store_txn *txn, struct view network, uint32_t *out)
                               number_name(set_number(*out), row_name), &value);
         }
     }
+
     return st == STATUS_NOT_FOUND ? store_kv_put_u64(txn, SPACE_DIGEST, network, name, number)
                                   : st;
 }

@@ -95,7 +95,9 @@ digest_check(const struct digest_entry *entry, uint64_t leaf, struct view origin
     if (st == STATUS_OK) {
         make_set(&tokens, &again, &set, &count);
     }
+
     bool same = again.count == entry->count && hash_equal(&again.hash, &entry->hash);
+
     /* A digest is also false if its range exceeds a limit or reaches past its own leaf. */
     st = st == STATUS_TOO_BIG || (st == STATUS_OK && !same) ? STATUS_BAD_PROOF : st;
     digest_tokens_free(&tokens);

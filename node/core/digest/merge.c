@@ -98,6 +98,7 @@ take(struct merge *merge, size_t which)
         merge->out[merge->out_count++] = merge->heads[which];
         st = merge->out_count == LIST_ROW_ENTRIES ? flush(merge) : STATUS_OK;
     }
+
     source->next++;
     if (st == STATUS_OK && source->next == source->count) {
         source->list->entries -=
@@ -106,6 +107,7 @@ take(struct merge *merge, size_t which)
         st = list_row_drop(merge->txn, merge->network, source->list->id, source->last);
         THEN(st, load(merge, source));
     }
+
     merge->heads[which] = source->next < source->count ? source->row[source->next] : NO_ENTRY;
     return st;
 }
@@ -142,6 +144,7 @@ move_some(struct merge *merge)
         TRY(load(merge, &merge->from[i]));
         merge->heads[i] = merge->from[i].count > 0 ? merge->from[i].row[0] : NO_ENTRY;
     }
+
     while (merge->rows < STEP_ROWS) {
         size_t next = smallest(merge);
         if (merge->heads[next] == NO_ENTRY) {
@@ -149,6 +152,7 @@ move_some(struct merge *merge)
         }
         TRY(take(merge, next));
     }
+
     TRY(flush(merge));
     for (size_t i = 0; i < merge->count; i++) {
         TRY(leave(merge, &merge->from[i]));
@@ -178,6 +182,7 @@ merge_some(struct store_txn *txn, struct view network, struct shelf_list *lists,
                 lists[i].made_s > merge->into.made_s ? lists[i].made_s : merge->into.made_s;
         }
     }
+
     const enum status st = move_some(merge);
     free(merge);
     return st;
@@ -205,12 +210,14 @@ how_many(const struct shelf_list *lists, size_t count, int64_t now_s)
     if (!full && (!one_day || now_s - newest < QUIET_S)) {
         return 0;
     }
+
     /* Add lists to the merge until one is much larger than all smaller ones together.  An entry
      * thus moves only a few times, however many sets arrive. */
     while (many < count && many < SOURCES_MAX &&
            (many == 1 || lists[many].entries / (full ? 2 : MUCH_SMALLER) <= sum)) {
         sum += lists[many++].entries;
     }
+
     bool enough = !full && count == 2 && lists[1].entries / MUCH_SMALLER > lists[0].entries;
     return many == 1 || enough ? 0 : many;
 }
@@ -225,6 +232,7 @@ tidy_shelf(struct store_txn *txn, struct view network, struct shelf_list *lists,
     for (size_t i = 0; i < count; i++) {
         into = into == 0 ? lists[i].into : into;
     }
+
     if (into == 0) {
         qsort(lists, count, sizeof *lists, by_size);
         size_t many = how_many(lists, count, now_s);
@@ -233,6 +241,7 @@ tidy_shelf(struct store_txn *txn, struct view network, struct shelf_list *lists,
             lists[i].into = into;
         }
     }
+
     *idle = into == 0;
     return st == STATUS_OK && !*idle ? merge_some(txn, network, lists, count, into) : st;
 }
@@ -276,6 +285,7 @@ shelf_tidy(struct store_txn *txn, const char *network, uint32_t from_day, int64_
         st = drop_some(txn, net, &lists[0]);
         idle = false;
     }
+
     for (size_t i = 0; st == STATUS_OK && idle && i < count; i = end) {
         end = i + 1;
         while (end < count && share_shelf(lists[i].day, lists[end].day, today)) {
@@ -283,6 +293,7 @@ shelf_tidy(struct store_txn *txn, const char *network, uint32_t from_day, int64_
         }
         st = tidy_shelf(txn, net, &lists[i], end - i, now_s, &idle);
     }
+
     free(lists);
     *more = st == STATUS_OK && !idle;
     return st;

@@ -50,6 +50,7 @@ find_joined(struct store_txn *txn, const char *network, struct view origin,
         count = joins ? count + 1 : 1;
         span = of;
     }
+
     *found = count > 1;
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -67,9 +68,11 @@ digest_due_find(struct store_txn *txn, const char *network, const struct store_l
     if (st != STATUS_OK && !first) {
         return st;
     }
+
     /* The last digest's own entry is not news.  Any other uncovered entry is, even one before
      * it. */
     bool news = log->size > cover.to + 1;
+
     /* More entries are uncovered than one new digest takes, as when a large log gets its first
      * digests. */
     bool behind = log->size > cover.to + DIGEST_TOKENS_MAX;
@@ -77,10 +80,12 @@ digest_due_find(struct store_txn *txn, const char *network, const struct store_l
         hour_of(clock, clock->now_s) <= hour_of(clock, cover.until_s)) {
         return STATUS_OK;
     }
+
     st = first ? STATUS_OK : find_joined(txn, network, log->origin, clock, out, found);
     if (st != STATUS_OK || *found) {
         return st;
     }
+
     /* Reuse the last digest's start time if that digest was cut at the size limit, and so
      * covers only part of its period, or if it is empty and this one replaces it. */
     bool cut = !first && (last.to - last.from == DIGEST_TOKENS_MAX || last.to == last.from);
@@ -89,6 +94,7 @@ digest_due_find(struct store_txn *txn, const char *network, const struct store_l
     if (!first) {
         since_s = cut ? last.since_s : last.until_s;
     }
+
     *out = (struct digest_due){cover.to, log->size < most ? log->size : most, since_s,
                                clock->now_s};
     *found = true;

@@ -34,6 +34,7 @@ shelf_add(struct store_txn *txn, const char *network, uint32_t day, int64_t now_
         row[count++] = last = entry;
         list.entries++;
     }
+
     st = st == STATUS_OK && count > 0 ? list_row_put(txn, net, list.id, row, count) : st;
     return st == STATUS_OK && list.entries > 0 ? lists_put(txn, net, &list) : st;
 }
@@ -115,12 +116,14 @@ search_lists(struct search *search, const struct shelf_list *lists, size_t lists
     for (size_t i = 0; i < lists_count * count; i++) {
         list_names_row(&names, lists[i / count].id, first_alike(&tokens[i % count]));
     }
+
     store_kv_warm(search->txn, SPACE_DIGEST, search->network, names.at, names.count);
     for (size_t i = lists_count; st == STATUS_OK && i > 0; i--) {
         for (size_t k = 0; st == STATUS_OK && k < count; k++) {
             st = search_list(search, lists[i - 1].id, &tokens[k], k);
         }
     }
+
     list_names_free(&names);
     return st;
 }
@@ -137,11 +140,13 @@ tell_sets(const struct search *search, shelf_hit_fn hit, void *context)
     for (size_t i = 0; i < search->found_count; i++) {
         list_names_set(&names, search->found[i].entry);
     }
+
     store_kv_warm(search->txn, SPACE_DIGEST, search->network, names.at, names.count);
     for (size_t i = 0; st == STATUS_OK && i < search->found_count; i++) {
         st = list_place(search->txn, search->network, search->found[i].entry, &place);
         st = st == STATUS_OK ? hit(context, &place, search->found[i].which) : none_is_fine(st);
     }
+
     list_names_free(&names);
     return st;
 }

@@ -51,10 +51,12 @@ acting_admit(struct engine *engine, const struct part_call *row, const struct ca
     if (json_says(call->args, "member", engine->institution)) {
         (void)json_object_del(call->args, "member");
     }
+
     const char *member = acting_member(call);
     if (member[0] == '\0') {
         return true;
     }
+
     const size_t count = part_call_networks(row, engine);
     const struct network *network =
         find_hosting(engine, count, json_text(call->args, "network"), member);
@@ -69,6 +71,7 @@ acting_admit(struct engine *engine, const struct part_call *row, const struct ca
             _("this node does not host that institution; huren status lists its clinics"));
         return false;
     }
+
     /* The host's own commands still serve the patients of a clinic that has left. */
     const bool by_token = json_has_text(call->args, "token");
     if (by_token && !row->for_departed && acting_has_left(engine, member)) {
@@ -186,9 +189,11 @@ acting_members_json(const struct engine *engine)
                                    json_array_get(list, json_array_size(list) - 1));
         }
     }
+
     if (!is_hospital) {
         json_set_flag(json_array_get(list, 0), "no_hospital", true);
     }
+
     (void)json_object_set_new(json_array_get(list, 0), "senders", senders_json(engine));
     return list;
 }

@@ -18,6 +18,7 @@ cancelled_save(const struct network *network, struct store_txn *txn,
     if (after == NULL || !network_is_authority(network)) {
         return;
     }
+
     while (charter_later_next(txn, network->name, &at) == STATUS_OK &&
            at.kind == CHARTER_MEMBERS) {
         char path[HOME_IO_PATH_CHARS + 128], error[FILE_ERROR_CHARS];
@@ -43,6 +44,7 @@ cancelled_warn(const struct network *network, json_t *status)
     if (home == NULL) {
         return;
     }
+
     snprintf(prefix, sizeof prefix, NAME_PREFIX, network->name);
     for (const struct dirent *file; (file = readdir(home)) != NULL;) {
         if (text_begins(text_view(file->d_name), prefix)) {

@@ -81,10 +81,12 @@ count_votes(struct engine *engine)
             watch->had_peers_ms = now_ms;
         }
     }
+
     const bool still_wrong = was_outvoted && engine_clock_error_ms() != 0;
     if (watch->voters == 0 && still_wrong && now_ms - watch->had_peers_ms < STEADY_MS) {
         return; /* Keep the verdict, because losing all peers does not correct the clock. */
     }
+
     clock_vote_count(vote, engine_system_offset_ms(), earliest_s(engine) * 1000 - now_ms, peers,
                      watch->voters);
     if (!was_outvoted && vote->verdict == CLOCK_OUTVOTED) {
@@ -174,6 +176,7 @@ on_tick(struct engine *engine, int64_t now_ms)
         count_votes(engine);
         ask_peers_again(engine);
     }
+
     watch->own_ms = own_ms;
     if (timer_every(&watch->counted_ms, now_ms, COUNT_MS)) {
         count_votes(engine);

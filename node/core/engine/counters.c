@@ -59,6 +59,7 @@ counters_call(struct engine *engine, const struct call *call, struct call_sink *
         json_array_append_new(buckets, json_pack("{s:I,s:I}", "ms", (json_int_t)bounds_ms[i],
                                                  "count", (json_int_t)counters->within[i]));
     }
+
     json_t *object =
         json_pack("{s:o,s:I,s:I}", "buckets", buckets, "count", (json_int_t)counters->lookups,
                   "sum_ms", (json_int_t)counters->sum_ms);
@@ -70,6 +71,7 @@ counters_call(struct engine *engine, const struct call *call, struct call_sink *
         }
         json_object_set_new(object, names[k], counts);
     }
+
     json_object_set_new(object, "longest_turn", stall_json(&stall_of_loop));
     engine_answer(sink, object);
     sink->done(sink->ctx, 0);

@@ -46,6 +46,7 @@ fan_out_sum(json_t *all, json_t *objects, const json_t *args)
         json_array_extend(all, objects);
         return;
     }
+
     json_object_foreach(json_array_get(objects, 0), name, value)
     {
         json_t *before = json_object_get(sum, name);
@@ -85,6 +86,7 @@ on_done(void *ctx, int exit_code)
     if (--all->running > 0) {
         return;
     }
+
     json_auto_t *answer = json_array();
     const struct branch *failed = NULL;
     for (const struct branch *branch = all->at; branch < all->at + all->count; branch++) {
@@ -101,6 +103,7 @@ on_done(void *ctx, int exit_code)
             caller->note(caller->ctx, text_view(branch->note));
         }
     }
+
     if (failed != NULL && exit_code < 2) {
         engine_note(caller, CALL_FAILED, "{s:s,s:s}", "what",
                     json_text(failed->call.args, "network"), "why",
@@ -115,6 +118,7 @@ on_done(void *ctx, int exit_code)
             engine_json(caller, one);
         }
     }
+
     caller->done(caller->ctx, failed == NULL ? exit_code : 2);
     for (size_t i = 0; i < all->count; i++) {
         json_decref(all->at[i].call.args);
@@ -151,6 +155,7 @@ fan_out_run(struct engine *engine, const struct part_call *row, const struct cal
     if (row->fan_out == NULL || part_call_networks(row, engine) < 2) {
         return false;
     }
+
     const char *given = json_text(call->args, "network");
     const char *named = acting_names_network(call->args) ? given : "";
     const struct network *first =
@@ -160,16 +165,19 @@ fan_out_run(struct engine *engine, const struct part_call *row, const struct cal
     if (first != NULL && (named[0] == '\0' || all->rule->even_if_named)) {
         add_branch(all, first, call, named);
     }
+
     const bool reaches_others = named[0] == '\0' || all->count > 0;
     for (size_t i = 0; reaches_others && i < part_call_networks(row, engine); i++) {
         if (&engine->networks[i] != first) {
             add_branch(all, &engine->networks[i], call, named);
         }
     }
+
     const size_t count = all->running = all->count;
     if (count == 0) {
         free(all);
     }
+
     for (size_t i = 0; i < count; i++) { /* The last branch to finish frees `all`. */
         run(engine, row, &all->at[i].call, &all->at[i].sink);
     }

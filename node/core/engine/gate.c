@@ -65,6 +65,7 @@ engine_gate_call(struct engine *engine, const struct call *call, struct call_sin
         engine_call(engine, call, sink);
         return;
     }
+
     struct waiting_call *waiting_call = xmalloc(sizeof *waiting_call);
     *waiting_call = (struct waiting_call){.call = *call, .sink = sink};
     if (queue->first == NULL) {

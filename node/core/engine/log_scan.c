@@ -61,9 +61,11 @@ find_logs(struct reading *reading)
         memcpy(one->origin, at, sizeof at);
         memcpy(one->author, origin.institution, sizeof one->author);
     }
+
     if (reading->kind->oldest_first && reading->log_count > 1) {
         qsort(reading->logs, reading->log_count, sizeof *reading->logs, by_age);
     }
+
     reading->begun = true;
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

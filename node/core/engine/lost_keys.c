@@ -49,6 +49,7 @@ on_tick(struct engine *engine, int64_t now_ms)
     if (!engine->restored || now_ms < *next_ms) {
         return;
     }
+
     *next_ms = now_ms + LOOK_MS;
     for (size_t i = 0; i < engine->network_count; i++) {
         char error[FILE_ERROR_CHARS];

@@ -76,6 +76,7 @@ progress_call(struct rpc *rpc, struct store_txn *txn)
                 charter_is_hospital(member) && !charter_lacks_quality(charter, member, now_s);
         }
     }
+
     /* Before the first USB drive arrives, engine_coverage knows no routes.  So a node that is
      * offline and has never had a session counts as using drives. */
     by_drive |= !network_is_online(network) && network->heard.us.session_s == 0;

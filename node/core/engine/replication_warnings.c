@@ -76,16 +76,19 @@ warn_of_member(json_t *status, const struct member_contact *contact, bool online
     if (!charter_is_member(member, now_s)) {
         return;
     }
+
     const char *name = member->name[0] == '\0' ? member->institution : member->name;
     const int64_t silent_s = now_s - contact->cover.known_s;
     const bool outage = silent_s > (online ? OUTAGE_S : DAY_S);
     char ping[WARNING_COMMAND_CHARS];
     snprintf(ping, sizeof ping, "huren ping %s", member->institution);
+
     /* A distant member's outage is only watched, because in a province some hospital is nearly
      * always down. */
     struct warning warning = {
         outage && !contact->concerns_others ? WARNING_SOON : WARNING_WATCH, "silent",
         .about = member->institution, .since_s = contact->cover.known_s, .command = ping};
+
     /* A member without an address cannot be dialled.  If nothing has ever come from it, it
      * counts as an offline member. */
     const bool is_away = member->n_addresses == 0 && silent_s > COVERAGE_DRIVE_S;
@@ -99,6 +102,7 @@ warn_of_member(json_t *status, const struct member_contact *contact, bool online
                         "does not receive our corrections."),
                       name);
     }
+
     if (llabs(contact->skew_s) > CLOCK_S) {
         warning_raise(status,
                       (struct warning){WARNING_WATCH, "clocks", .about = member->institution,
@@ -122,6 +126,7 @@ warn_of_unlinked(json_t *status, const char *origin)
                       origin);
         return;
     }
+
     warning.level = WARNING_SOON;
     warning_raise(status, warning,
                   _("Since the restore, this node records its look-ups in a new log, %s. "
@@ -139,6 +144,7 @@ warn_of_log(json_t *status, const struct charter *charter, const struct log_heal
     if (origin_parse(text_view(state->origin), &origin) != STATUS_OK) {
         return;
     }
+
     const char *name = warning_member_name(charter, origin.institution);
     if (state->own && !log->linked && state->size > 0) {
         warn_of_unlinked(status, state->origin);
@@ -151,6 +157,7 @@ warn_of_log(json_t *status, const struct charter *charter, const struct log_heal
                         "its later results. Tell that hospital."),
                       name);
     }
+
     const int64_t since_s = log->unwitnessed_since_s;
     const bool overdue = since_s > 0 && now_s - since_s > (state->own ? WITNESS_S : HOUR_S);
     if (overdue && (online || !state->own)) {

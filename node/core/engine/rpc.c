@@ -104,6 +104,7 @@ finish(void *ctx, enum status st)
         engine_fail(run->caller, row->failure, "{s:s}", "why",
                     engine_why(run->rpc.engine, st, why));
     }
+
     keep_only(run, 0);
     free_secret(run->rpc.state, row->state_bytes);
     free(run->held);
@@ -148,6 +149,7 @@ rpc_run(const struct part_call *row, struct engine *engine, struct network *netw
     for (size_t i = 0; i < call->blob_count; i++) {
         run->rpc.bytes += call->blobs[i].count;
     }
+
     enum status st = STATUS_OK;
     if (row->read != NULL) {
         struct store_txn *txn = NULL;
@@ -159,6 +161,7 @@ rpc_run(const struct part_call *row, struct engine *engine, struct network *netw
         finish(run, st);
         return;
     }
+
     run->count_of_read = run->count;
     engine_write(engine, &run->job, row->purpose, run->rpc.bytes, write_job, finish, run);
 }

@@ -84,12 +84,14 @@ engine_look_at_config(struct engine *engine, int64_t now_ms)
         config_free(config);
         return;
     }
+
     for (size_t i = 0; i < engine->network_count; i++) {
         struct network *network = &engine->networks[i];
         engine_configure_network(network, &config->networks[i]);
         const struct gossip_options options = engine_gossip_options(network);
         gossip_configure(network->gossip, &options);
     }
+
     config_free(engine->config);
     engine->config = config;
 }

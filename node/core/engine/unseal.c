@@ -20,6 +20,7 @@ engine_unseal(const struct network *network, struct view sealed, uint8_t **plain
                                           box->secret_key) == 0;
         st = opens ? STATUS_OK : STATUS_BAD_KEY;
     }
+
     *plain_count = st == STATUS_OK ? count : 0;
     struct view frames = {*plain, *plain_count};
     while (st == STATUS_OK) {

@@ -13,11 +13,13 @@ warning_raise(json_t *status, struct warning warning, const char *format, ...)
     va_start(args, format);
     plural_vsnprintf(formatted, sizeof formatted, format, args);
     va_end(args);
+
     /* Truncation may have cut a character in half, which JSON would reject. */
     text_show(text_view(formatted), text, sizeof text);
     if (warning.since_s > 0) {
         charter_time_text(warning.since_s, since);
     }
+
     const char *command = warning.command == NULL ? "" : warning.command;
     json_t *item = json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s}", "level", levels[warning.level],
                              "kind", warning.kind, "network", json_text(status, "network"),
@@ -26,6 +28,7 @@ warning_raise(json_t *status, struct warning warning, const char *format, ...)
     if (warning.advice) {
         json_set_flag(item, "advice", true);
     }
+
     json_array_append_new(json_array_in(status, "warnings"), item);
     if (warning.in_alarms) {
         json_array_append_new(json_array_in(status, "alarms"),

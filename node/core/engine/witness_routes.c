@@ -51,6 +51,7 @@ witness_routes_only_drive_left(struct network *network)
     if (!gate->options.clean || signgate_state(gate, network->pub.origin) != SIGNGATE_WAITING) {
         return false;
     }
+
     unsigned heard = UINT16_MAX;
     for (const struct signgate_log *log = gate->logs; log < gate->logs + gate->log_count;
          log++) {
@@ -59,15 +60,18 @@ witness_routes_only_drive_left(struct network *network)
             heard &= log->heard;
         }
     }
+
     struct store_txn *txn;
     if (heard == 0 || store_begin_read(network->engine->store, &txn) != STATUS_OK) {
         return false;
     }
+
     bool only_drive = true;
     for (size_t i = 0; only_drive && i < gate->witness_count; i++) {
         only_drive =
             (heard >> i & 1) != 0 || engine_coverage(network, txn, gate->witnesses[i]).by_drive;
     }
+
     store_abort(txn);
     return only_drive;
 }

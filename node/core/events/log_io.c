@@ -91,6 +91,7 @@ append(const char *home, const char *now, const char *line)
     if (fd < 0) {
         return false;
     }
+
     bool good = fstat(fd, &file) == 0 && S_ISREG(file.st_mode);
     if (good && file.st_size == 0) {
         (void)owner_io_keep(home);
@@ -98,6 +99,7 @@ append(const char *home, const char *now, const char *line)
     } else if (good) {
         (void)!pread(fd, &last, 1, file.st_size - 1);
     }
+
     good = good && file_put(fd, text_view(line + (last == '\n')));
     return close(fd) == 0 && good;
 }
@@ -130,6 +132,7 @@ write_event(const char *home, const char *event, json_int_t more)
     if (more > 0) {
         snprintf(count, sizeof count, "\"count\":%lld,", more);
     }
+
     json_auto_t *line = event == NULL
                             ? NULL
                             : json_sprintf("\n{\"time\":\"%s\",%s%s%s\n", now, count,
@@ -139,6 +142,7 @@ write_event(const char *home, const char *event, json_int_t more)
     } else if (follows_gap) {
         (void)unlink(loss);
     }
+
     if (line != NULL) {
         send_to_syslog(json_string_value(line) + 1);
     }
@@ -163,11 +167,13 @@ events_search(const char *home, struct event_search *search)
         charter_time_text(time(NULL), now);
         snprintf(search->month, sizeof search->month, "%.7s", now);
     }
+
     month_path(home, search->month, path);
     FILE *file = list_months(home, search->months) ? fopen(path, "re") : NULL;
     if (file == NULL) {
         return errno == ENOENT ? STATUS_OK : STATUS_IO;
     }
+
     while (getline(&line, &room, file) > 0) {
         if (line[0] == '\n' || strstr(line, search->text) == NULL) {
             continue;
@@ -180,6 +186,7 @@ events_search(const char *home, struct event_search *search)
             json_array_remove(search->found, 0);
         }
     }
+
     const bool whole = feof(file) != 0;
     free(line);
     (void)fclose(file);
@@ -206,6 +213,7 @@ events_summarize(const char *home, bool ending)
         strangers = 0;
         minute = time(NULL) / MINUTE_S;
     }
+
     pthread_mutex_unlock(&lock);
     json_object_foreach(ended, event, count)
     {
@@ -239,6 +247,7 @@ events_record(const char *home, const struct event *happened)
         free(event);
         event = text_of(happened, "*");
     }
+
     counts = counts != NULL ? counts : json_object();
     const json_int_t count = json_integer_value(json_object_get(counts, event)) + 1;
     json_object_set_new(counts, event, json_integer(count));

@@ -44,6 +44,7 @@ clock_vote_count(struct clock_vote *vote, int64_t own_ms, int64_t earliest_ms,
         vote->verdict = CLOCK_ALONE;
         return;
     }
+
     qsort(peers, count, sizeof *peers, compare_clocks);
     const int64_t rival_ms = vote->has_agreed ? vote->agreed_ms : peers[count / 2].offset_ms;
     const struct support ours = support_for(own_ms, peers, count);

@@ -54,23 +54,27 @@ void
 digest_pump(struct step *step, struct glog *log)
 {
     struct gdigests *digests = &log->digests;
+
     /* Back off if none of the fetched digests was kept, for example because of a wrong
      * clock. */
     if (digests->stored && digests->newest == digests->before) {
         digests->next_ms = step->e->now_ms + USELESS_MS;
     }
+
     digests->stored = false;
     if (digests->shown <= digests->newest || digests->asked || digests->message.count > 0 ||
         log->own || log->frozen || step->e->now_ms < digests->next_ms ||
         !log_has_digests(step->g, log) || !budget_left(step, log, true)) {
         return;
     }
+
     struct gpeer *peer = peer_find(step->g, digests->session);
     if (peer == NULL) {
         digests->shown =
             0; /* The peer is gone; the next round of gossip finds another source. */
         return;
     }
+
     Hr__DigestAsk ask = HR__DIGEST_ASK__INIT;
     ask.origin = log->origin;
     ask.after = digests->newest;
@@ -109,11 +113,13 @@ check_one(struct step *step, struct glog *log, struct view bytes, struct view se
     if (st != STATUS_OK) {
         return STATUS_MALFORMED;
     }
+
     sha256(set.bytes, set.count, &hash);
     if (proven.leaf < *after || entry.to > proven.leaf || opened.count != entry.count ||
         !hash_equal(&hash, &entry.hash)) {
         return STATUS_MALFORMED;
     }
+
     *after = proven.leaf + 1;
     if (proven.leaf < log->size &&
         digest_verify(step->e->txn, log->id, proven.leaf, &entry) == STATUS_BAD_PROOF) {
@@ -126,9 +132,11 @@ check_one(struct step *step, struct glog *log, struct view bytes, struct view se
     if (view_equal(proven.note, *signed_note)) {
         return STATUS_OK;
     }
+
     *signed_note = proven.note;
     st = witness_open(proven.note, text_view(log->origin), log_keys(step->g, log),
                       step->e->now_s, &head);
+
     /* The author has signed a tree that differs from the local copy. */
     if (st == STATUS_OK && log_root_at(step, log, head.size, &hash) == STATUS_OK &&
         !hash_equal(&hash, &head.root)) {
@@ -154,6 +162,7 @@ check(struct step *step, struct glog *log, const Hr__DigestTell *tell, struct vi
                  ? check_one(step, log, one, set, &after, &signed_note, &memory)
                  : STATUS_MALFORMED;
     }
+
     pb_free(&memory);
     return st == STATUS_OK && raw.count > 0 ? STATUS_MALFORMED : st;
 }
@@ -178,14 +187,17 @@ digest_told(struct step *step, const struct greq *request)
     } else {
         any = false;
     }
+
     if (any && st == STATUS_OK) {
         bytes_set(&digests->message, step->e->message);
         bytes_set(&digests->raw, step->e->raw);
     }
+
     pb_close(&box);
     if (st != STATUS_OK) {
         digests->shown = 0;
         digests->next_ms = step->e->now_ms + (st == STATUS_FORK ? LIAR_MS : AGAIN_MS);
+
         /* An unknown key is no offence, because the peer may have a newer charter. */
         if (st != STATUS_UNKNOWN_KEY && st != STATUS_FORK) {
             peer_strike(step, request->session, _("a digest that its log does not have"));
@@ -241,6 +253,7 @@ digest_apply(struct store_txn *txn, const struct gossip_action *action, const ch
         st = unkept ? STATUS_OK : st;
         bytes += set.count + proof.count < LEAST_BYTES ? LEAST_BYTES : set.count + proof.count;
     }
+
     pb_free(&memory);
     pb_close(&box);
     TRY(st);
@@ -308,6 +321,7 @@ digest_answer(struct store_txn *txn, const char *network, const Hr__DigestAsk *a
         tell->digests[tell->n_digests++] = pb_bytes(proof);
         from = held.leaf + 1;
     }
+
     free(fresh);
     TRY(none_is_fine(st));
     *raw = gossip_update_join(update, sets, tell->n_digests);

@@ -25,6 +25,7 @@ fork_nodes(struct step *step, const struct glog *log, const struct checkpoint *o
                                     &out->old_count) != STATUS_OK) {
             return false;
         }
+
         /* A consistency proof omits the old root if the old size is a power of two, so add
          * it. */
         if (seed) {
@@ -33,6 +34,7 @@ fork_nodes(struct step *step, const struct glog *log, const struct checkpoint *o
         }
         return true;
     }
+
     uint64_t nodes = at == NULL ? 0 : own->size >> at->level;
     struct hash path[TREE_PROOF_HASHES_MAX];
     struct view tile;
@@ -45,6 +47,7 @@ fork_nodes(struct step *step, const struct glog *log, const struct checkpoint *o
         count < at->level) {
         return false;
     }
+
     out->by_node = true;
     out->level = at->level;
     out->index = at->index;
@@ -71,6 +74,7 @@ fork_keep(struct step *step, struct glog *log, struct view ours, struct view the
         checkpoint_peek(theirs, &other) != STATUS_OK) {
         return;
     }
+
     struct forkproof_nodes *nodes = xcalloc(1, sizeof *nodes);
     struct forkproof *proof = xcalloc(1, sizeof *proof);
     bool have = one.size != other.size && fork_nodes(step, log, &one, &other, at, nodes);
@@ -85,6 +89,7 @@ fork_keep(struct step *step, struct glog *log, struct view ours, struct view the
         bytes_set(&log->fork_theirs, theirs);
         bytes_set(&log->fork_proof, (struct view){bytes, count});
     }
+
     free(nodes);
     free(proof);
 }
@@ -113,6 +118,7 @@ head_fork(struct step *step, struct glog *log, struct view theirs, const struct 
             log->origin);
         return;
     }
+
     struct view name = text_view(log->origin);
     enum status st = STATUS_NOT_FOUND;
     if (!log->own && (!log->has_head || log->size > log->head_size)) {
@@ -128,6 +134,7 @@ head_fork(struct step *step, struct glog *log, struct view theirs, const struct 
     if (st != STATUS_OK) {
         return; /* Without a second signed checkpoint, there is nothing to prove. */
     }
+
     /* A fork of this node's own log needs a conclusive proof, because the local entries may
      * never have been signed. */
     fork_keep(step, log, ours, theirs, at, !log->own);

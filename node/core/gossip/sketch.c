@@ -50,6 +50,7 @@ sketch_toggle(struct sketch *sketch, const struct frontier_line *line)
     } else {
         memcpy(text + VALUE_AT, line->hash.bytes, HASH_BYTES);
     }
+
     memcpy(text + NAME_AT, line->name.bytes, line->name.count);
     crypto_shorthash(hash, text, NAME_AT + line->name.count, sketch->bytes);
     uint8_t *total = sketch->bytes + SKETCH_KEY_BYTES;

@@ -39,6 +39,7 @@ spread_offer_stored(struct step *step, struct glog *log, bool cosigned_here)
             tell_member(step, log, gossip->witnesses.names[i]);
         }
     }
+
     if (log->own) {
         log->push_due = true;
         log->push_hops = 0;
@@ -87,8 +88,10 @@ spread_push(struct step *step, struct glog *log)
         head_push(step, log);
         return;
     }
+
     log->push_due = false;
     log->pushed_ms = step->e->now_ms;
+
     /* A witness announces nothing, because it gets the checkpoint before all cosignatures
      * exist. */
     if (!step->g->witness && log->has_head) {

@@ -52,6 +52,7 @@ backup_history_write(const char *home, const struct backup_history *history)
         file_write_own(path, text_view(text), 0600, 0, error) == STATUS_OK) {
         (void)owner_io_keep(home);
     }
+
     free(text);
     json_decref(object);
 }

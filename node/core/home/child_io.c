@@ -102,10 +102,12 @@ child(const struct child_work *work, int fd)
     if (out == NULL || !shut_in(work->cpu_s > 0 ? work->cpu_s : CPU_S)) {
         _exit(1);
     }
+
     THEN(tail.status, work->run(work->user, out));
     if (work->report_bytes > 0) {
         (void)fwrite(work->report, work->report_bytes, 1, out);
     }
+
     (void)fwrite(&tail, sizeof tail, 1, out);
     _exit(fflush(out) == 0 ? 0 : 1);
 }
@@ -143,21 +145,25 @@ child_run(const struct child_work *work, uint8_t **out, size_t *count)
     struct tail tail = {0};
     *out = NULL;
     *count = 0;
+
     /* Load the character sets once, for every child to inherit. */
     (void)pthread_once(&once, charset_load_all);
     const pid_t pid = process_fork(&fd);
     if (pid < 0) {
         return STATUS_IO;
     }
+
     if (pid == 0) {
         child(work, fd);
     }
+
     uint8_t *all = read_all(fd, count);
     (void)close(fd);
     const int ended = process_wait(pid);
     if (all == NULL) {
         return *count > OUT_BYTES_MAX ? STATUS_TOO_BIG : STATUS_IO;
     }
+
     if (*count >= sizeof tail + work->report_bytes) {
         *count -= sizeof tail;
         memcpy(&tail, all + *count, sizeof tail);
@@ -168,6 +174,7 @@ child_run(const struct child_work *work, uint8_t **out, size_t *count)
         free(all);
         return lacked_memory ? STATUS_NO_MEMORY : STATUS_CORRUPT;
     }
+
     *count -= work->report_bytes;
     if (work->report_bytes > 0) {
         memcpy(work->report, all + *count, work->report_bytes);
@@ -176,6 +183,7 @@ child_run(const struct child_work *work, uint8_t **out, size_t *count)
         free(all);
         return tail.status;
     }
+
     all[*count] = '\0'; /* The report and the trailer have left room for this byte. */
     *out = all;
     return STATUS_OK;

@@ -93,6 +93,7 @@ filter_tool(const struct confine_grant *grant)
     for (size_t i = 0; i < sizeof newer_calls / sizeof *newer_calls; i++) {
         require_memory(seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), newer_calls[i], 0));
     }
+
     add_calls(filter, SCMP_ACT_ERRNO(ENOSYS), "openat2 io_uring_setup");
     add_calls(filter, SCMP_ACT_ERRNO(EACCES),
               "ptrace process_vm_readv process_vm_writev pidfd_getfd pidfd_send_signal kill "
@@ -106,6 +107,7 @@ filter_tool(const struct confine_grant *grant)
     } else {
         add_calls(filter, SCMP_ACT_ERRNO(EACCES), "socket");
     }
+
     if (grant->writes) { /* Landlock sees no writing in these two ways to truncate a file. */
         refuse_opening(filter, O_ACCMODE | O_TRUNC, O_RDONLY | O_TRUNC);
         refuse_opening(filter, O_ACCMODE | O_TRUNC, O_ACCMODE | O_TRUNC);
@@ -206,6 +208,7 @@ allow_software(int rules, const char *program)
     if (!find_program(program, path)) {
         return;
     }
+
     allow_path(rules, path, RUN);
     char *name = strrchr(path, '/') + 1;
     for (size_t i = 0; i < sizeof beside / sizeof *beside; i++) {
@@ -223,14 +226,17 @@ hide_files(const struct confine_tool *tool)
     if (rules < 0) {
         return false;
     }
+
     allow_software(rules, tool->program);
     allow_file(rules, tool->input, READ);
     for (size_t i = 0; i < tool->file_count; i++) {
         allow_file(rules, tool->files[i], rights);
     }
+
     if (tool->grant.folder != NULL) {
         allow_path(rules, tool->grant.folder, rights);
     }
+
     const bool hidden = prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
                         syscall(SYS_landlock_restrict_self, rules, 0) == 0;
     (void)close(rules);

@@ -149,10 +149,12 @@ invitation_decode(struct view file, struct invitation *out)
         keys_vet_name(out->authority, INSTITUTION_CHARS_MAX) != STATUS_OK) {
         return STATUS_MALFORMED;
     }
+
     out->expires_s = (int64_t)expires_s;
     if (strcmp(out->address, "-") == 0) {
         out->address[0] = '\0';
     }
+
     derive("check\n", out, text_view(""), &expected);
     return memcmp(check, expected.bytes, sizeof check) == 0 ? STATUS_OK : STATUS_BAD_PROOF;
 }

@@ -65,12 +65,14 @@ join_io_write(const char *home, const struct config *config,
         snprintf(error, FILE_ERROR_CHARS, _("the name of the institution is too long"));
         return STATUS_TOO_BIG;
     }
+
     strcpy(join.institution, config->institution);
     strcpy(join.network, network->name);
     strcpy(join.name, config->name);
     if (address[0] != '\0') {
         strcpy(join.addresses[join.address_count++], address);
     }
+
     keys_derive(seeds->at[seeds->count - 1], network->name, &keys);
     enum status st = joinfile_encode(&join, &keys, text, sizeof text, &count);
     keys_wipe(&keys);
@@ -81,6 +83,7 @@ join_io_write(const char *home, const struct config *config,
                  status_text(st));
         return st;
     }
+
     /* The first network's file is also written to HOME/join, which messages and programs
      * name. */
     char first[HOME_IO_PATH_CHARS];

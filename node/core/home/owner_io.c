@@ -32,6 +32,7 @@ forbidden(const char *home, const char *path, char *error)
     while (lstat(at, &info) != 0 && strrchr(at, '/') > at) {
         *strrchr(at, '/') = '\0';
     }
+
     name_of(info.st_uid, them);
     name_of(geteuid(), us);
     if (info.st_uid == geteuid()) {
@@ -94,8 +95,10 @@ give(int folder, const char *name, const struct stat *home, bool *is_folder)
     if (fd < 0) {
         return errno == ENOENT;
     }
+
     bool ok = fstat(fd, &info) == 0;
     *is_folder = ok && S_ISDIR(info.st_mode);
+
     /* Skip symbolic and hard links, by which the directory's owner could gain one of root's
      * files. */
     bool made_here = ok && info.st_uid == 0 && (info.st_mode & (S_IRWXG | S_IRWXO)) == 0 &&
@@ -125,6 +128,7 @@ give_all(int folder, const struct stat *home, int depth)
                      : -1;
         ok = ok && (fd < 0 || give_all(fd, home, depth - 1));
     }
+
     if (dir != NULL) {
         (void)closedir(dir);
     } else {

@@ -92,6 +92,7 @@ pages_root_provide(const char *home, const char *host, bool moved, char error[FI
     if (access(path_of(home, PAGES_CERTIFICATE, "", path), F_OK) != 0 && errno == ENOENT) {
         return make_root(home, PAGES_NOW, host, error);
     }
+
     struct certificate_pair now, old;
     enum status st = STATUS_OK;
     if (moved && read_pair(home, PAGES_NOW, &now) &&
@@ -104,6 +105,7 @@ pages_root_provide(const char *home, const char *host, bool moved, char error[FI
                             : make_root(home, PAGES_NOW, host, error));
         remove_pair(home, PAGES_NEXT);
     }
+
     sodium_memzero(&now, sizeof now);
     sodium_memzero(&old, sizeof old);
     return st;

@@ -53,9 +53,11 @@ prepare_child(const struct process *process, pid_t parent)
             return false;
         }
     }
+
     if (process->expendable) {
         become_expendable();
     }
+
     closefrom(STDERR_FILENO + 1);
     if (sigemptyset(&none) != 0 || sigprocmask(SIG_SETMASK, &none, NULL) != 0) {
         return false;
@@ -123,12 +125,15 @@ start_tool(const struct process *process)
     if (nothing < 0) {
         return -1;
     }
+
     for (size_t i = 0; i < PROCESS_FIRST_FILE; i++) {
         from[i] = from[i] > 0 ? from[i] : nothing;
     }
+
     for (size_t i = 0; i < process->tool.file_count; i++) {
         from[PROCESS_FIRST_FILE + i] = process->tool.files[i];
     }
+
     posix_spawn_file_actions_init(&start.actions);
     start.error =
         arrange_files(&start.actions, from, PROCESS_FIRST_FILE + (int)process->tool.file_count);
@@ -137,6 +142,7 @@ start_tool(const struct process *process)
     } else if (start.error == 0) {
         start.error = ENOMEM; /* Report a failure of pthread_create as a lack of memory. */
     }
+
     posix_spawn_file_actions_destroy(&start.actions);
     (void)close(nothing);
     errno = start.error;
@@ -149,11 +155,13 @@ process_start(const struct process *process)
     if (process->tool.environment != NULL) {
         return start_tool(process);
     }
+
     const char *program = process->is_huren ? own_program() : process->argv[0];
     const pid_t parent = getpid(), pid = fork();
     if (pid != 0) {
         return pid;
     }
+
     if (!process->is_huren) {
         /* These settings are for our service and its bundled libraries
          * (scripts/package/launch.c). */

@@ -51,6 +51,7 @@ show(void)
         put(line, snprintf(line, sizeof line, "\r\033[K%.200s: %" PRIu64, what, done));
         return;
     }
+
     done = done < all ? done : all;
     const uint64_t rest_s = done == 0 ? 0 : took_s * (all - done) / done;
     if (took_s >= SOON_S && rest_s >= MINUTES_S) {
@@ -58,6 +59,7 @@ show(void)
     } else if (took_s >= SOON_S && done > 0) {
         snprintf(left, sizeof left, _(", about %u s left"), (unsigned)rest_s + 1);
     }
+
     const unsigned percent = (unsigned)(done / (all / 100 + 1));
     put(line, snprintf(line, sizeof line, "\r\033[K%.150s: %u %%%s", what, percent, left));
 }
@@ -82,12 +84,15 @@ progress_begin(void)
     if (shown != NULL || isatty(STDERR_FILENO) != 1) {
         return;
     }
+
     void *at =
         mmap(NULL, sizeof *shown, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (at == MAP_FAILED) {
         return;
     }
+
     shown = at;
+
     /* Block all signals in the new thread, so that the working thread receives them. */
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &before);

@@ -105,10 +105,12 @@ returned_is_live(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *live)
     if (st == STATUS_OK && origin_parse(row.origin, &origin) != STATUS_OK) {
         st = STATUS_CORRUPT;
     }
+
     st = st == STATUS_OK ? returned_from(txn, origin.network, row.origin, &replacer.from) : st;
     if (st != STATUS_OK || replacer.from == NO_LEAF) {
         return st;
     }
+
     st = ledger_entry(txn, log, leaf, &entry);
     st = st == STATUS_OK ? store_index_find(txn, entry.token, look_at, &replacer) : st;
     *live = *live && !replacer.found;

@@ -65,15 +65,18 @@ erased_takes(struct store_txn *txn, uint32_t log, uint64_t leaf, int64_t at_s, u
            entry.follows < leaf) {
         leaf = entry.follows;
     }
+
     *takes = leaf < size;
     if (st != STATUS_OK || *takes || at_s == 0) {
         return st;
     }
+
     st = ledger_get(txn, log, leaf, &row);
     if (st != STATUS_OK) {
         *takes = size == 0;
         return none_is_fine(st);
     }
+
     int64_t made_s = row.version.first_s != 0 ? row.version.first_s : row.version.sent_s;
     const bool made_before = made_s != 0 && made_s <= at_s;
     const bool examined_before =
@@ -113,6 +116,7 @@ take_pending(void *ctx, uint32_t log, uint64_t leaf)
         st = erased_takes(search->txn, log, leaf, said->at, said->size, &takes);
         search->at_s = takes ? said->at : 0;
     }
+
     pb_close(&box);
     search->status = none_is_fine(st);
     return search->status == STATUS_OK && !takes;

@@ -88,15 +88,19 @@ arrivals_note(struct store_txn *txn, const char *network, uint32_t log, uint64_t
     struct mark last;
     assert(size > old_size);
     TRY(mark_after(&marks, old_size, &last));
+
     /* Drop any marks beyond `old_size`, which are left from before the copy was truncated. */
     while (last.size != 0) {
         TRY(drop(&marks, last.size));
         TRY(mark_after(&marks, old_size, &last));
     }
+
     if (old_size > 0) {
         TRY(mark_after(&marks, old_size - 1, &last));
     }
+
     TRY(put(&marks, size, (uint64_t)now_s));
+
     /* The earlier entries have no mark, so record their arrival time as unknown. */
     if (last.size != old_size) {
         return put(&marks, old_size, 0);
@@ -104,6 +108,7 @@ arrivals_note(struct store_txn *txn, const char *network, uint32_t log, uint64_t
     if (old_size > 0 && last.at_s == now_s) {
         return drop(&marks, old_size);
     }
+
     TRY(thin_out(&marks, now_s)); /* Two steps for each new mark catch up with any backlog. */
     return thin_out(&marks, now_s);
 }

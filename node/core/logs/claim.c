@@ -196,6 +196,7 @@ compare_checkpoint(struct trial *trial, const struct store_log *log, enum store_
         held.checkpoint.size < trial->reach || may_be_of_thief(trial, &held.note, signed_by)) {
         return STATUS_OK;
     }
+
     trial->is_announced = true;
 
     /* A node that has only digests, or is still fetching, has checkpoints beyond its copy. */
@@ -304,6 +305,7 @@ claim_judge(const struct knowledge *known, const struct claim *claim, struct jud
                  _("the log belongs to another network than the trusted root"));
         return STATUS_REFUSED;
     }
+
     trial.author = charter_member(trial.signers, trial.origin.institution);
     if (trial.author == NULL) {
         snprintf(reason, CLAIM_REASON_CHARS, _("%s is not a member of %s in this charter"),

@@ -16,10 +16,12 @@ comes_by_drive(const struct coverage_node *us, const struct coverage_member *mem
     if (member->state_s == 0) {
         return !us->listens && !us->online && us->state_s > us->session_s;
     }
+
     const bool line_since_state = us->online || us->session_s > member->state_s;
     if (member->session_s > member->state_s || (member->listens && line_since_state)) {
         return false;
     }
+
     /* Two members that only dial out never connect directly.  A sign of life long after the
      * last USB drive was therefore relayed online. */
     const int64_t drive_s = coverage_later(us->state_s, member->state_s);
@@ -36,6 +38,7 @@ line_is_down(const struct coverage_node *us, const struct coverage_member *membe
     if (!member->listens && member->session_s == 0 && !own_line_down) {
         return false; /* The member has no address, so it cannot be probed. */
     }
+
     const bool heard_in_this_run = us->started_s != 0 && member->heard_s >= us->started_s;
     const bool by_line = member->connected || member->state_s < us->now_s - COVERAGE_RECENT_S;
     const bool recent =

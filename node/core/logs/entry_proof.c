@@ -44,6 +44,7 @@ proven_write(struct store_txn *txn, uint32_t log, uint64_t leaf, bool plain, str
     for (size_t i = 0; i < path_count; i++) {
         hashes[i] = (ProtobufCBinaryData){HASH_BYTES, path[i].bytes};
     }
+
     Hr__Proven proven = HR__PROVEN__INIT;
     proven.leaf = leaf;
     proven.entry = pb_bytes(entry);
@@ -65,18 +66,21 @@ proven_read(struct view bytes, struct view before, struct pb_arena *memory, stru
         proven->entry.len > ENTRY_BYTES_MAX) {
         return STATUS_MALFORMED;
     }
+
     for (size_t i = 0; i < proven->n_path; i++) {
         if (proven->path[i].len != HASH_BYTES) {
             return STATUS_MALFORMED;
         }
         memcpy(out->path[out->path_count++].bytes, proven->path[i].data, HASH_BYTES);
     }
+
     out->leaf = proven->leaf;
     out->entry = pb_view(proven->entry);
     out->note = proven->note.len == 0 ? before : pb_view(proven->note);
     if (checkpoint_peek(out->note, &out->head) != STATUS_OK) {
         return STATUS_MALFORMED;
     }
+
     tree_leaf_hash(out->entry.bytes, out->entry.count, &leaf);
     return tree_check_inclusion(&out->head.root, out->head.size, &leaf, out->leaf, out->path,
                                 out->path_count);

@@ -65,6 +65,7 @@ add_kept_state(struct store_txn *txn, const char *network, const char *instituti
     if (st != STATUS_OK || piece.count < 4 || get_be32(piece.bytes) > piece.count - 4) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     struct pb_box box;
     st = pb_open(&box, &hr__state__descriptor,
                  (struct view){piece.bytes + 4, get_be32(piece.bytes)}, MESSAGE_BYTES_MAX);
@@ -72,6 +73,7 @@ add_kept_state(struct store_txn *txn, const char *network, const char *instituti
         const Hr__State *state = box.message;
         *at_s = coverage_later(*at_s, (int64_t)(state->at_ms / 1000));
     }
+
     pb_close(&box);
     return st;
 }

@@ -93,6 +93,7 @@ control_dial(const char *path, int *fd)
     if (strlen(path) >= sizeof at.sun_path) {
         return STATUS_TOO_BIG;
     }
+
     memcpy(at.sun_path, path, strlen(path) + 1);
     *fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (*fd >= 0 && setsockopt(*fd, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait) == 0 &&
@@ -100,12 +101,14 @@ control_dial(const char *path, int *fd)
         connect(*fd, (const struct sockaddr *)&at, sizeof at) == 0) {
         return STATUS_OK;
     }
+
     enum status st = errno == ENOENT || errno == ECONNREFUSED || errno == EAGAIN
                          ? STATUS_UNAVAILABLE
                          : STATUS_IO;
     if (*fd >= 0) {
         (void)close(*fd);
     }
+
     *fd = -1;
     return st;
 }
@@ -130,10 +133,12 @@ line_moved(struct line *line, ssize_t count)
         line->quiet = 0;
         return count > 0 ? STATUS_OK : STATUS_IO;
     }
+
     line->quiet += errno == EAGAIN;
     if (line->quiet >= 2 && line->hurried) {
         return STATUS_BUSY;
     }
+
     if (line->quiet >= 2 && !line->told) {
         char note[64];
         snprintf(note, sizeof note, "{\"reason\":\"%s\",\"seconds\":%d}",
@@ -218,6 +223,7 @@ read_first(struct line *line, uint8_t *kind, char text[VERSION_CHARS_MAX + 1])
                    count);
         }
     }
+
     frame_reader_free(&reader);
     return st;
 }
@@ -244,6 +250,7 @@ line_open(struct line *line, const char *path)
         }
         return version == FORMAT_CONTROL ? STATUS_OK : STATUS_UNSUPPORTED;
     }
+
     hang_up(line);
     frame_queue_free(&line->queue);
     TRY(control_dial(path, &line->fd));
@@ -301,11 +308,13 @@ take_answer(struct reply *reply, const struct frame *frame)
     if (frame->kind == CONTROL_ALIVE) {
         return STATUS_OK;
     }
+
     /* Discard any unfinished part, which an answer that grew too large leaves behind. */
     if (frame->kind != reply->kind) {
         control_bytes_free(&reply->part);
         reply->kind = frame->kind;
     }
+
     switch (frame->kind) {
     case CONTROL_DATA:
     case CONTROL_NOTE:
@@ -334,6 +343,7 @@ read_answer(struct line *line)
     while (st == STATUS_OK && !reply.done) {
         ssize_t received = recv(line->fd, in, IN_BYTES, 0);
         st = line_moved(line, received);
+
         /* After the first timeout, ask whether the daemon is still alive. */
         if (st == STATUS_UNAVAILABLE) {
             unsigned quiet = line->quiet;
@@ -354,6 +364,7 @@ read_answer(struct line *line)
             }
         }
     }
+
     control_bytes_free(&reply.part);
     frame_reader_free(&reader);
     free(in);
@@ -394,6 +405,7 @@ control_call(const char *path, const struct call *call, struct call_sink *sink)
             keep(path, &line);
         }
     }
+
     hang_up(&line);
     frame_queue_free(&line.queue);
     free(args);

@@ -70,7 +70,9 @@ book_piece(struct book *book, struct view text, struct book_font font)
         !book_grow(book, &book->texts, &book->room, book->used + text.count + 1, 1)) {
         return;
     }
+
     const struct view digits = view_from(text, text_begins_any(text, "-|−"));
+
     /* Insert ^ before a superscript exponent.  A lone minus may have its digits in the next
      * piece.  Ca2+ and CD4+ are not powers. */
     if (font.raised && !book->raised && book->used > book->begin &&
@@ -79,6 +81,7 @@ book_piece(struct book *book, struct view text, struct book_font font)
                            : isdigit(digits.bytes[0]))) {
         book->texts[book->used++] = '^';
     }
+
     /* Replace control characters, so that no text can be mistaken for a csv_mark. */
     for (size_t i = 0; i < text.count; i++) {
         const uint8_t byte = text.bytes[i];
@@ -86,6 +89,7 @@ book_piece(struct book *book, struct view text, struct book_font font)
         const uint8_t substitute = byte == CSV_BREAK ? '\n' : ' ';
         book->texts[book->used++] = is_kept ? byte : substitute;
     }
+
     book->raised = font.raised;
     book->struck = book->struck || (font.struck && text_trim(text).count > 0);
 }
@@ -132,6 +136,7 @@ book_put(struct book *book, uint32_t row, uint32_t column, enum book_kind kind,
     if (book->sheet == NULL || (text.count == 0 && kind >= BOOK_REMARK)) {
         return; /* Empty texts are dropped, so that a stray blank cell adds no column. */
     }
+
     const char *why = NULL;
     if (column >= CSV_COLUMNS_MAX) {
         why = _("lies beyond column 512");
@@ -144,9 +149,11 @@ book_put(struct book *book, uint32_t row, uint32_t column, enum book_kind kind,
         book_fault(book, row, column, why);
         return;
     }
+
     if (text.struck && kind == BOOK_TEXT) {
         add(book, book->sheet, (struct book_cell){.row = row, .kind = BOOK_STRUCK});
     }
+
     add(book, book->sheet,
         (struct book_cell){row, text.at, text.count, (uint16_t)column, (uint8_t)kind});
 }
@@ -226,6 +233,7 @@ spread(struct book *book, struct book_sheet *sheet, size_t count, const struct b
     if (!is_text_of(sheet, count, begin + (row == area->row), row)) {
         return;
     }
+
     size_t next = find(sheet, count, row, area->column);
     for (uint32_t c = area->column; c <= area->last_column && c < CSV_COLUMNS_MAX; c++) {
         struct book_cell cell = {.row = row, .column = (uint16_t)c, .kind = BOOK_TEXT};
@@ -274,6 +282,7 @@ book_settle(struct book *book, struct book_sheet *sheet)
     if (book->days_from_1904) {
         refuse_bare_days(book, sheet);
     }
+
     const size_t count = sheet->cell_count;
     for (size_t i = 0; i < sheet->merged_count && book->status == STATUS_OK; i++) {
         const struct book_area *area = &sheet->merged[i];

@@ -117,12 +117,14 @@ choose(const char *format, double number, struct section *section)
         }
         return;
     }
+
     struct section other;
     if (next == NULL || number > 0) {
         next = NULL;
     } else if (!(number < 0)) {
         next = read_section(next, &other);
     }
+
     if (next != NULL) {
         (void)read_section(next, &other);
         /* Ignore a section that only adds accounting style (brackets, red digits, a dash), so
@@ -194,6 +196,7 @@ write_digits(double number, const char *first, const char *end, char out[DIGITS_
         snprintf(out, DIGITS_CHARS, "%.15g", number * scale);
         number = round(strtod(out, NULL)) / scale;
     }
+
     int length = snprintf(out, DIGITS_CHARS, "%0*.*f", (int)(whole + most + (most > 0)),
                           (int)most, number);
     for (; most > least && out[length - 1] == '0'; most--) {
@@ -235,10 +238,13 @@ write_number(double number, const struct section *section, char out[NUMBER_CHARS
     if (first == NULL) {
         return write_general(number, out);
     }
+
     while (strchr("0#?@.", end[-1]) == NULL) {
         end--;
     }
+
     const size_t from = (size_t)(first - section->signs), to = (size_t)(end - section->signs);
+
     /* Each comma after the digit placeholders divides by a thousand. */
     const size_t commas = strspn(end, ",");
     const bool negative = number < 0 && memchr(section->text, '-', from) == NULL;
@@ -251,6 +257,7 @@ write_number(double number, const struct section *section, char out[NUMBER_CHARS
     } else {
         write_digits(number, first, end, digits);
     }
+
     const bool zero = digits[strspn(digits, "0.")] == '\0';
     size_t length = (size_t)snprintf(out, NUMBER_CHARS, "%.*s%s", (int)from, section->text,
                                      negative && !zero ? "-" : "");
@@ -274,6 +281,7 @@ write_date(double number, const char *format, bool days_from_1904, char out[NUMB
         return (size_t)snprintf(out, NUMBER_CHARS, "%lld:%02d:%02d",
                                 (long long)(seconds / 3600), minute, second);
     }
+
     /* Write a bare time without a date, so that a titer which Excel took for a time stays
      * 1:40. */
     if (days == 0 && !year && !day) {
@@ -282,6 +290,7 @@ write_date(double number, const char *format, bool days_from_1904, char out[NUMB
                                                                            : "%0*d:%02d:%02d",
                                 strstr(format, "hh") != NULL ? 2 : 1, hour, minute, second);
     }
+
     /* Convert to days since 30 December 1899.  Excel wrongly counts a 29 February 1900 as day
      * 60. */
     if (days_from_1904) {
@@ -289,6 +298,7 @@ write_date(double number, const char *format, bool days_from_1904, char out[NUMB
     } else if (days < 60) {
         days++;
     }
+
     const struct civil civil = civil_from_days((int32_t)days - 25569);
     if (year && !day && !time && civil.day == 1 && clock == 0) {
         return (size_t)snprintf(out, NUMBER_CHARS, "%04d-%02d", (int)civil.year,
@@ -298,6 +308,7 @@ write_date(double number, const char *format, bool days_from_1904, char out[NUMB
         return (size_t)snprintf(out, NUMBER_CHARS, "%d月%d日(%04d)", (int)civil.month,
                                 (int)civil.day, (int)civil.year);
     }
+
     int length = snprintf(out, NUMBER_CHARS, "%04d-%02d-%02d", (int)civil.year,
                           (int)civil.month, (int)civil.day);
     if (clock != 0) {

@@ -50,6 +50,7 @@ next_of(const struct ole *ole, uint32_t number)
         const uint8_t *names = sector_at(ole, list);
         at = names == NULL ? LAST : get_little(names + 4 * table, 4);
     }
+
     const uint8_t *entries = sector_at(ole, at);
     return entries == NULL ? LAST : get_little(entries + 4 * (number % of_table), 4);
 }
@@ -73,6 +74,7 @@ read_chain(const struct ole *ole, uint32_t first, size_t size, struct view *out)
         free(bytes);
         return STATUS_MALFORMED;
     }
+
     *out = (struct view){bytes, count < most ? count : most};
     return STATUS_OK;
 }
@@ -114,6 +116,7 @@ ole_stream(struct view file, const char *name, struct view *out)
     if (file.count < HEADER_BYTES || (file.bytes[30] != 9 && file.bytes[30] != 12)) {
         return STATUS_MALFORMED;
     }
+
     ole.sector = (size_t)1 << file.bytes[30];
     enum status st = read_chain(&ole, get_little(file.bytes + 48, 4), SIZE_MAX, &directory);
     const uint8_t *found = NULL, *root = NULL;
@@ -123,9 +126,11 @@ ole_stream(struct view file, const char *name, struct view *out)
         root = entry[66] == ROOT ? entry : root;
         found = found == NULL && entry[66] == STREAM && is_named(entry, name) ? entry : found;
     }
+
     if (st == STATUS_OK && found == NULL) {
         st = STATUS_NOT_FOUND;
     }
+
     uint32_t first = found == NULL ? 0 : get_little(found + 116, 4);
     size_t size = found == NULL ? 0 : get_little(found + 120, 4);
     if (st == STATUS_OK && size >= CUTOFF) {
@@ -135,6 +140,7 @@ ole_stream(struct view file, const char *name, struct view *out)
         THEN(st, read_chain(&ole, get_little(file.bytes + 60, 4), SIZE_MAX, &ole.mini_table));
         THEN(st, read_mini(&ole, first, size, out));
     }
+
     free((void *)(uintptr_t)ole.root.bytes);
     free((void *)(uintptr_t)ole.mini_table.bytes);
     free((void *)(uintptr_t)directory.bytes);

@@ -35,6 +35,7 @@ decode(const struct workbook_wish *wish, const char *path, uint8_t **out, size_t
     if (!workbook_is((struct view){*out, *count})) {
         return STATUS_OK;
     }
+
     uint8_t *text;
     const enum status st =
         workbook_read((struct view){*out, *count}, wish, &text, count, &report);
@@ -45,6 +46,7 @@ decode(const struct workbook_wish *wish, const char *path, uint8_t **out, size_t
         snprintf(error, FILE_ERROR_CHARS, "%.200s: %.300s", path,
                  report.said[0] != '\0' ? report.said : status_text(st));
     }
+
     /* Callers would take STATUS_NOT_FOUND for a missing file, and STATUS_TOO_BIG for one that
      * can be read in parts. */
     return st == STATUS_NOT_FOUND || st == STATUS_TOO_BIG ? STATUS_MALFORMED : st;

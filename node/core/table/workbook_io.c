@@ -37,6 +37,7 @@ format_of(struct view file)
     if (text_begins(file, "\xD0\xCF\x11\xE0") || xls_is_bare(file)) {
         return XLS;
     }
+
     /* the file's first ASCII characters, so that its encoding does not matter */
     uint8_t head[LOOK_BYTES];
     const bool wide = charset_is_wide(file);
@@ -45,16 +46,19 @@ format_of(struct view file)
         head[length] = file.bytes[i];
         length += head[length] != 0 && head[length] < 0x80;
     }
+
     const struct view all = {head, length}, text = behind_prolog(all);
     if (text_begins_any(text, "MIME-Version:|From:") > 0 &&
         text_has_nocase(text, "multipart/")) {
         return PAGE_ARCHIVE;
     }
+
     size_t at = 0, end;
     while (at < text.count && strchr("<,;\t\"|{[", text.bytes[at]) == NULL) {
         /* Skip a title before the first tag, but stop at a delimiter of CSV, HL7 or JSON. */
         at++;
     }
+
     for (end = at + 1; end < text.count && strchr(" \t\r\n/>", text.bytes[end]) == NULL;
          end++) {
     }
@@ -64,10 +68,12 @@ format_of(struct view file)
          * too. */
         return NONE;
     }
+
     const struct view name = {text.bytes + at + 1, end - at - 1};
     if (text_ends_any(name, "Workbook") > 0 && text_has(text, "office:spreadsheet")) {
         return XML_2003;
     }
+
     return page_is_element(name) &&
                    (wide || text_has_nocase(file, "<td") || text_has_nocase(text, "<html"))
                ? PAGE
@@ -127,6 +133,7 @@ write_text(FILE *out, struct view text)
         fwrite(text.bytes, 1, text.count, out);
         return;
     }
+
     fputc('"', out);
     for (size_t i = 0; i < text.count; i++) {
         const uint8_t byte = text.bytes[i];
@@ -150,6 +157,7 @@ write_row(const struct book *book, const struct book_cell *cell, const struct bo
     for (const struct book_cell *first = cell; cell < end; cell++) {
         const bool again = cell > first && cell[-1].kind == cell->kind;
         const struct view text = text_of(book, cell);
+
         /* In a row without text cells, a comment is written as ordinary text. */
         if (cell->kind == BOOK_REMARK && empty) {
             fputs(again ? "," : "", out);
@@ -242,6 +250,7 @@ look_at(const struct book *book, const struct book_sheet *sheet,
         look.wide += ++texts == 2;
         look.fate = TABLE;
     }
+
     look.fate = sheet->hidden && look.fate != EMPTY ? HIDDEN : look.fate;
     return look;
 }
@@ -264,6 +273,7 @@ find_fates(const struct book *book, const struct workbook_wish *wish, struct loo
             most = good;
         }
     }
+
     for (size_t i = 0; i < book->sheet_count; i++) {
         const struct view name = text_view(book->sheets[i].name);
         if (i != best && looks[i].fate == TABLE &&
@@ -319,6 +329,7 @@ write_book(struct book *book, const struct workbook_wish *wish, FILE *out,
     for (size_t i = 0; i < book->sheet_count; i++) {
         tables += looks[i].fate == TABLE && i != named;
     }
+
     report->more = named != SIZE_MAX && tables > 0;
     if (wish->sheet != NULL && named == SIZE_MAX) {
         name_sheets(book, NULL, TABLE, _("there is no such sheet; there are"), report->said);
@@ -334,6 +345,7 @@ write_book(struct book *book, const struct workbook_wish *wish, FILE *out,
                     report->said);
         return STATUS_MALFORMED;
     }
+
     for (size_t i = 0; i < book->sheet_count && book->status == STATUS_OK; i++) {
         const struct book_sheet *sheet = &book->sheets[i];
         if (wish->sheet != NULL ? i != named : looks[i].fate != TABLE) {
@@ -352,6 +364,7 @@ write_book(struct book *book, const struct workbook_wish *wish, FILE *out,
         write_sheet(book, sheet, &bytes, out);
         looks[i].fate = EMPTY;
     }
+
     name_sheets(book, looks, TABLE, _("sheets that --sheet leaves out:"), report->said);
     name_sheets(book, looks, NOTES, _("sheets without a table are not read:"), report->said);
     name_sheets(book, looks, HIDDEN, _("hidden sheets are not read:"), report->said);

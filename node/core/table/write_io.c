@@ -67,6 +67,7 @@ measure_row(void *user, const struct csv_row *row)
         const struct view text = spreadsheet_text(row->cells[i]);
         double width = width_of(text) + 2;
         width = width > WIDTH_MOST ? WIDTH_MOST : width;
+
         /* Long headings take several lines. */
         const double most = row->count > 12 ? 8 : 14;
         width = head && width > most ? most : width;
@@ -111,6 +112,7 @@ write_row(void *user, const struct csv_row *row)
                                           head ? writer->head : writer->text)) != LXW_NO_ERROR;
         free(text);
     }
+
     lines = lines > 30 ? 30 : lines; /* Stay within Excel's maximum row height. */
     (void)worksheet_set_row(writer->sheet, writer->row++, (double)(lines * LINE_POINTS + 4),
                             NULL);
@@ -135,6 +137,7 @@ static void
 lay_out(struct writer *writer, uint32_t first)
 {
     double all = 0;
+
     /* A table without data is a template to fill in. */
     const bool is_blank = memchr(writer->used, true, sizeof writer->used) == NULL;
     for (size_t i = 0; i < CSV_COLUMNS_MAX; i++) {
@@ -147,6 +150,7 @@ lay_out(struct writer *writer, uint32_t first)
                                        writer->widths[i], is_blank ? writer->text : NULL);
         }
     }
+
     const double repeated = writer->widths[0] + writer->widths[1];
     const uint16_t pages =
         all <= PAGE_WIDTH ? 1 : (uint16_t)ceil((all - repeated) / (PAGE_WIDTH - repeated));
@@ -155,10 +159,12 @@ lay_out(struct writer *writer, uint32_t first)
         format_set_align(writer->title, LXW_ALIGN_LEFT);
         (void)worksheet_repeat_columns(writer->sheet, 0, 1);
     }
+
     worksheet_set_paper(writer->sheet, 9); /* A4 */
     if (all > SIDEWAYS_FROM) {
         worksheet_set_landscape(writer->sheet);
     }
+
     worksheet_fit_to_pages(writer->sheet, pages, 0);
     worksheet_set_margins(writer->sheet, 0.5, 0.5, 0.6, 0.6);
     (void)worksheet_repeat_rows(writer->sheet, 0, first);
@@ -202,6 +208,7 @@ fill(lxw_workbook *book, const struct workbook_sheet *sheet)
             format_set_num_format(writer->numbers[i], i == 0 ? "General" : code);
         }
     }
+
     writer->plain = format_of(book, false);
     enum status st = writer->sheet == NULL || writer->title == NULL || writer->head == NULL ||
                              writer->text == NULL || writer->failed || writer->plain == NULL
@@ -213,6 +220,7 @@ fill(lxw_workbook *book, const struct workbook_sheet *sheet)
         format_set_align(writer->title, LXW_ALIGN_CENTER);
         format_set_bold(writer->head);
         format_set_align(writer->head, LXW_ALIGN_CENTER);
+
         /* The text format keeps Excel from altering digits that are typed in. */
         format_set_num_format(writer->text, "@");
         uint32_t first = title[0] != '\0';
@@ -225,6 +233,7 @@ fill(lxw_workbook *book, const struct workbook_sheet *sheet)
             (void)worksheet_set_row(writer->sheet, 0, 2 * LINE_POINTS, NULL);
             write_line(writer, 0, title, writer->title);
         }
+
         /* When the file is read back, columns_is_note recognizes this row by its first
          * words. */
         if (sheet->signs) {
@@ -235,6 +244,7 @@ fill(lxw_workbook *book, const struct workbook_sheet *sheet)
                        writer->plain);
         }
     }
+
     free(writer);
     return st;
 }
@@ -250,14 +260,17 @@ workbook_make(const struct workbook_sheet *sheets, size_t sheet_count, uint8_t *
     if (fd < 0) {
         return STATUS_IO;
     }
+
     lxw_workbook *book = workbook_new(draft);
     enum status st = book == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < sheet_count; i++) {
         st = fill(book, &sheets[i]);
     }
+
     if (book != NULL && workbook_close(book) != LXW_NO_ERROR && st == STATUS_OK) {
         st = STATUS_IO;
     }
+
     THEN(st, file_read(draft, WORKBOOK_MAX, out, count, error));
     (void)close(fd);
     (void)unlink(draft);

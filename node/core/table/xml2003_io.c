@@ -213,6 +213,7 @@ end_data(struct xml2003 *xml2003)
     } else {
         book_piece(xml2003->book, text_view(xml2003->value), (struct book_font){0});
     }
+
     struct book_text text = book_end(xml2003->book);
     text.struck = text.struck || (style != NULL && style->struck);
     book_put(xml2003->book, xml2003->row, xml2003->column,
@@ -240,6 +241,7 @@ end(void *user, const char *name)
                    _("has a formula without its result: open it in Excel or WPS and save it "
                      "again"));
     }
+
     xml2003->in_styles = xml2003->in_styles && !is(name, "Styles");
     xml2003->in_comment = xml2003->in_comment && !is(name, "Comment");
 }

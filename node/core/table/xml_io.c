@@ -82,6 +82,7 @@ xml_parse(struct book *book, const char *charset, struct view (*next)(void *user
         book_fail(book, STATUS_NO_MEMORY, NULL);
         return;
     }
+
     XML_SetUserData(parsing.parser, &parsing);
     XML_SetElementHandler(parsing.parser, begin, handler->end == NULL ? NULL : end);
     XML_SetCharacterDataHandler(parsing.parser, handler->text == NULL ? NULL : text);

@@ -31,6 +31,7 @@ put_header(const struct zip_stream *stream, const struct zip_member *member, boo
     if (central) {
         put(&at, MADE_ON_UNIX | VERSION_64, 2);
     }
+
     put(&at, member->wide ? VERSION_64 : VERSION_PLAIN, 2);
     put(&at, FLAG_UTF8, 2);
     put(&at, 0, 2); /* no compression */
@@ -46,6 +47,7 @@ put_header(const struct zip_stream *stream, const struct zip_member *member, boo
         put(&at, 0100644, 2); /* the mode of a regular file */
         put(&at, member->wide ? UINT32_MAX : stream->offset, 4);
     }
+
     memcpy(at, member->name, name_bytes);
     at += name_bytes;
     if (member->wide) {
@@ -89,11 +91,13 @@ zip_stream_end(struct zip_stream *stream)
         put(&at, stream->files, 8);
         put(&at, stream->count, 8);
         put(&at, stream->offset, 8);
+
         /* the signature of the ZIP64 end record's locator, and disk 0 */
         put(&at, 0x07064b50, 8);
         put(&at, stream->offset + stream->count, 8);
         put(&at, 1, 4); /* the number of disks */
     }
+
     put(&at, 0x06054b50, 8); /* the signature of the end record, and two disk numbers of 0 */
     put(&at, wide ? UINT16_MAX : stream->files, 2);
     put(&at, wide ? UINT16_MAX : stream->files, 2);

@@ -143,6 +143,7 @@ account_invite_half(json_t *rows, const char *id, const char *inviter, int64_t n
                                   (json_int_t)now_s));
         return;
     }
+
     char whole[2 * ACCOUNT_INVITATION_CHARS];
     snprintf(whole, sizeof whole, "%s%s", json_text(row, "half"), half);
     set_invitation(rows, id, now_s, whole);
@@ -239,6 +240,7 @@ accounts_set_level(const char *home, enum account_level level, char error[FILE_E
     if (lock < 0) {
         return STATUS_IO;
     }
+
     const enum account_level before = read_level(path_of(home, LEVEL_FILE, path));
     enum status st = STATUS_OK;
     if (level == LEVEL_2 && before != LEVEL_2) {
@@ -247,6 +249,7 @@ accounts_set_level(const char *home, enum account_level level, char error[FILE_E
     } else if (level == before + 1) {
         st = owner_io_write(home, path, text_view(level == LEVEL_3 ? "on\n" : pending), error);
     }
+
     (void)close(lock);
     return st;
 }

@@ -66,6 +66,7 @@ token_changes_read(const char *home)
     if (file == NULL) {
         return errno == ENOENT ? json_array() : NULL;
     }
+
     json_auto_t *changes = json_array();
     char *line = NULL;
     size_t room = 0;
@@ -74,6 +75,7 @@ token_changes_read(const char *home)
         json_array_append_new(
             changes, change != NULL ? change : json_pack("{s:s}", "what", "unreadable"));
     }
+
     const bool whole = feof(file) != 0;
     free(line);
     (void)fclose(file);

@@ -30,6 +30,7 @@ revoked_list(const char *home, json_t *set)
     for (size_t i = 0; i < tokens.count; i++) {
         add(set, tokens.at[i].revoked_s == 0 ? NULL : tokens.at[i].id);
     }
+
     live_tokens_clear(&tokens);
     json_object_foreach(rows, id, row)
     {
@@ -76,6 +77,7 @@ revoked_apply(const char *home, json_t *set, void (*say)(void *ctx, const char *
             say(ctx, line);
         }
     }
+
     live_tokens_clear(&tokens);
     TRY(st);
     json_object_foreach(rows, id, row)
@@ -104,11 +106,13 @@ revoked_read(const char *target, const char *institution, json_t *set,
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     const bool is_intact = strspn((const char *)text, "0123456789abcdef\r\n") == count;
     for (const char *id = strtok_r((char *)text, "\r\n", &rest); id != NULL;
          id = strtok_r(NULL, "\r\n", &rest)) {
         add(set, id);
     }
+
     free(text);
     return is_intact ? STATUS_OK : STATUS_MALFORMED;
 }
@@ -125,10 +129,12 @@ revoked_save(const char *home, const char *target, const char *institution)
     if (found == STATUS_OK && json_object_size(set) == saved) {
         return STATUS_OK;
     }
+
     struct page ids = {0};
     for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
         page_put(&ids, "%s\n", json_object_iter_key(at));
     }
+
     char *text = page_take(&ids);
     snprintf(path, sizeof path, PATH_FORMAT, target, institution);
     const enum status st = file_write_own(path, text_view(text), 0600, 0, error);

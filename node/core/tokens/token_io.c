@@ -20,6 +20,7 @@ tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHA
         snprintf(error, FILE_ERROR_CHARS, _("the name of the data directory is too long"));
         return false;
     }
+
     enum status st = file_read_own(path, LIVE_TOKENS_BYTES_MAX, &bytes, &count, error);
     if (st == STATUS_NOT_FOUND) {
         return true;
@@ -27,6 +28,7 @@ tokens_load(const char *home, struct live_tokens *out, char error[FILE_ERROR_CHA
     if (st != STATUS_OK) {
         return false;
     }
+
     st = live_tokens_read((struct view){bytes, count}, out, &line);
     free(bytes);
     if (st != STATUS_OK) {

@@ -24,13 +24,16 @@ usage_row(struct usage *usage, const char *id)
     if (at < usage->token_count) {
         return at;
     }
+
     if (usage->rows == NULL) {
         usage->rows = json_object();
     }
+
     list_grow(&usage->tokens, &usage->token_room, at + 1, sizeof *usage->tokens);
     if (json_object_set_new(usage->rows, id, json_integer((json_int_t)at)) != 0) {
         return SIZE_MAX;
     }
+
     usage->token_count++;
     usage->tokens[at] = (struct token_use){.used_s = 0};
     snprintf(usage->tokens[at].id, sizeof usage->tokens[at].id, "%s", id);

@@ -65,6 +65,7 @@ convert(const Hr__Old__Decided *old, struct pb_arena *memory, Hr__Decided *decid
     if (old->input.len == 0) { /* Without an input, there is no verdict to convert. */
         return STATUS_OK;
     }
+
     TRY(read_verdict(old->verdict, &decided->verdict));
     TRY(read_verdict(old->at_best, &decided->at_best));
     return input_open((struct view){old->input.data, old->input.len}, memory, &decided->input);
@@ -81,11 +82,13 @@ open_old(struct pb_box *box, struct view entry)
     if (st != STATUS_OK || old->what_case != HR__OLD__EXCH_ENTRY__WHAT_DECIDED) {
         return st == STATUS_OK ? STATUS_MALFORMED : st;
     }
+
     Hr__ExchEntry *exchange = pb_new(&box->arena, &hr__exch_entry__descriptor);
     Hr__Decided *decided = pb_new(&box->arena, &hr__decided__descriptor);
     if (exchange == NULL || decided == NULL) {
         return box->arena.trouble;
     }
+
     exchange->what_case = HR__EXCH_ENTRY__WHAT_DECIDED;
     exchange->decided = decided;
     st = convert(old->decided, &box->arena, decided);
@@ -121,6 +124,7 @@ exch_open(struct pb_box *box, struct view entry)
         box->message = NULL;
         st = STATUS_MALFORMED;
     }
+
     if (st == STATUS_OK && exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
         shorten(&exchange->decided->question);
         shorten(&exchange->decided->as_of);

@@ -46,6 +46,7 @@ keep_rounds(Hr__Decision__Input *in)
         struct civil civil = civil_from_days(examined);
         year = civil_days(civil.year, 1, 1) - 1;
     }
+
     size_t count = 0;
     for (size_t i = 0; all != NULL && i < all->n_all; i++) {
         const Hr__Decision__Round *round = all->all[i];
@@ -54,6 +55,7 @@ keep_rounds(Hr__Decision__Input *in)
         keep_latest(&keep[ORGANISERS + organiser], round, examined);
         keep_latest(&keep[LAST_YEAR], round, year);
     }
+
     for (size_t i = 0; all != NULL && i < all->n_all; i++) {
         bool is = false;
         for (size_t k = 0; k < KEPT; k++) {
@@ -62,6 +64,7 @@ keep_rounds(Hr__Decision__Input *in)
         all->all[count] = all->all[i];
         count += is;
     }
+
     if (all != NULL) {
         all->n_all = count;
     }
@@ -95,6 +98,7 @@ input_open(struct view bytes, struct pb_arena *memory, Hr__Decision__Input **out
     if (bytes.count > ENTRY_BYTES_MAX) {
         return STATUS_TOO_BIG;
     }
+
     struct pb_arena reading;
     uint8_t room[PB_ARENA_BYTES];
     json_t *json =
@@ -106,6 +110,7 @@ input_open(struct view bytes, struct pb_arena *memory, Hr__Decision__Input **out
         keep_rounds((Hr__Decision__Input *)message);
         st = copy(message, memory, &message);
     }
+
     *out = st == STATUS_OK ? (Hr__Decision__Input *)message : NULL;
     pb_free(&reading);
     json_decref(json);

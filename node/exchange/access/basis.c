@@ -189,6 +189,7 @@ basis_judge(const struct charter_settings *policy, const Hr__Basis *stated)
     if (kind != BASIS_NONE && !basis_is_accepted(policy, kind)) {
         return BASIS_NOT_ACCEPTED;
     }
+
     bool user_named = stated != NULL && stated->named;
     if (policy->user_required && !user_named) {
         return BASIS_NO_USER;
@@ -220,6 +221,7 @@ basis_explain(const struct charter_settings *policy, enum basis_denial denial,
                          "the user who asks"));
         return;
     }
+
     out->option = "--basis";
     snprintf(
         out->why, sizeof out->why,

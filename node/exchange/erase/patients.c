@@ -197,6 +197,7 @@ add_entry(struct indexing *indexing)
         add_run(indexing, TAG_ANYBODY);
         return;
     }
+
     /* The same question hash implies the same patient, so extend the last run without
      * decrypting the texts. */
     if (question.count > 0 && view_equal(question, glance.question)) {
@@ -205,6 +206,7 @@ add_entry(struct indexing *indexing)
         indexing->question = question;
         return;
     }
+
     add_by_texts(indexing, &glance);
     if (glance.kind == HR__EXCH_ENTRY__WHAT_ANSWERED ||
         glance.kind == HR__EXCH_ENTRY__WHAT_REFUSED ||
@@ -249,6 +251,7 @@ index_segment(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
     for (indexing->at = 0; indexing->at < got; indexing->at++) {
         add_entry(indexing);
     }
+
     st = got == PATIENTS_SEGMENT ? put_row(indexing, row_name(log, segment, name)) : st;
     free(indexing);
     if (st == STATUS_CORRUPT &&
@@ -339,6 +342,7 @@ read_row(struct patients_search *search, struct store_txn *txn, const uint8_t ke
         row.count < SEAL_BYTES) {
         return;
     }
+
     search->runs = xmalloc(row.count);
     search->run_count = (row.count - SEAL_BYTES) / RUN_BYTES;
     row_key(key, secret);
@@ -364,6 +368,7 @@ patients_skip(struct patients_search *search, struct store_txn *txn,
     if (search->runs == NULL) {
         return entry;
     }
+
     for (size_t i = 0; i < search->run_count; i++) {
         const uint8_t *run = search->runs + i * RUN_BYTES;
         const uint64_t first = base + get_be16(run + 4);

@@ -97,11 +97,13 @@ making_add_row(struct making *making, const struct charter_document *document, u
             return;
         }
     }
+
     THEN(making->status, making->e.n_rows == MAKING_ROWS_MAX ? STATUS_TOO_BIG : STATUS_OK);
     THEN(making->status, charter_document_prove(document, index, proof, &count));
     if (making->status != STATUS_OK) {
         return;
     }
+
     Hr__ProvenRow *row = making_take(making, sizeof *row);
     hr__proven_row__init(row);
     row->kind = (char *)(uintptr_t)charter_kind_text(document->header.kind);
@@ -135,12 +137,14 @@ making_add_row_of(struct making *making, enum charter_kind kind, const char *ins
     if (length + (item == NULL ? 0 : 1 + strlen(item)) > CHARTER_KEY_BYTES_MAX) {
         return; /* Names come from a log and may be too long to be any row's key. */
     }
+
     memcpy(key, institution, length);
     if (item != NULL) {
         key[length++] = '\0';
         memcpy(key + length, item, strlen(item));
         length += strlen(item);
     }
+
     uint32_t index;
     const struct charter_document *document = charter_document(making->charter, kind);
     if (document != NULL && document->whole &&

@@ -46,10 +46,12 @@ roots_join(const struct knowledge *known, const struct charter_document *carried
         held =
             charter_document(node, CHARTER_ROOT)->header.version - charter_first_root(node) + 1;
     }
+
     const struct charter_document **list = xcalloc(held + count + 1, sizeof *list);
     for (size_t i = 0; i < held; i++) {
         list[i] = charter_root_version(node, charter_first_root(node) + i);
     }
+
     for (size_t i = 0; i < count; i++) {
         list[held + i] = &carried[i];
     }
@@ -60,6 +62,7 @@ roots_join(const struct knowledge *known, const struct charter_document *carried
         snprintf(reason, CLAIM_REASON_CHARS,
                  _("the charter in the file does not follow from the trusted root: %s"), why);
     }
+
     THEN(st, check_chain(*out, list, held + count, reason));
     free(list);
     return st;

@@ -109,10 +109,12 @@ cut_typed_facts(char *name)
         }
         rest = without_separators(rest);
     }
+
     /* A bare number is no age: 张晋2 is the second patient named 张晋. */
     if (facts.years < 0 || (facts.sex == 0 && !has_unit)) {
         return (struct typed_facts){.years = -1};
     }
+
     name[rest.count] = '\0';
     return facts;
 }
@@ -138,6 +140,7 @@ compare_names(const json_t *data_set, const json_t *patient, struct typed_facts 
     char forms[FORMS][DICOM_TEXT_CHARS];
     char name[DICOM_TEXT_CHARS];
     text_show(text_view(json_text(patient, "name")), name, sizeof name);
+
     /* When a study is copied, `patient` comes from a PACS too, so this name may also end in a
      * typed sex and age. */
     (void)cut_typed_facts(name);
@@ -195,10 +198,12 @@ stated_age(const json_t *data_set, const char *day)
     if (birth[0] != '\0' && day[0] != '\0' && strcmp(birth + 4, day + 4) == 0) {
         return strtol(day, NULL, 10) - strtol(birth, NULL, 10);
     }
+
     const long count = strtol(dicom_text(data_set, TAG_AGE), &unit, 10);
     if (count <= 0 || count > 999) {
         return -1;
     }
+
     switch (*unit) {
     case 'D':
         return count / 365;
@@ -226,15 +231,18 @@ compare_births(const json_t *data_set, const char *day, const char *wanted, bool
     if (strncmp(date, wanted, length) == 0) {
         return LIKE_SAME;
     }
+
     const bool new_year = strcmp(date + 4, "-01-01") == 0;
     const long year = strtol(date, NULL, 10);
     if (!new_year && day[0] != '\0' && strcmp(date + 4, day + 4) == 0) {
         return LIKE_UNKNOWN; /* stated_age treats a birthday on the study date as an age. */
     }
+
     const bool estimated = new_year || strncmp(wanted + 4, "-01-01", 6) == 0;
     if (!estimated || labs(year - strtol(wanted, NULL, 10)) > 1) {
         return LIKE_OTHER;
     }
+
     return new_year && day[0] != '\0' ? compare_age(strtol(day, NULL, 10) - year, day, wanted)
                                       : LIKE_SAME;
 }
@@ -269,6 +277,7 @@ agreement_compare(const json_t *data_set, const json_t *patient)
     if (sex != 'M' && sex != 'F') {
         sex = typed.sex;
     }
+
     JSON_EACH (value, json_object_get(patient, "numbers")) {
         const char *one = json_string_value(value);
         number = number || (one != NULL && has_number(data_set, one));
@@ -286,6 +295,7 @@ agreement_compare(const json_t *data_set, const json_t *patient)
     if (birth == LIKE_SAME) {
         return exact ? AGREEMENT_NAME_BIRTH : AGREEMENT_NAME_YEAR;
     }
+
     const bool same_sex = sex != 0 && sex == wanted;
     return age == LIKE_SAME && same_sex ? AGREEMENT_NAME_AGE : AGREEMENT_NAME;
 }
@@ -304,6 +314,7 @@ agreement_patient_of(const json_t *data_set)
             name[count++] = (char)(*at == '^' ? ' ' : *at);
         }
     }
+
     name[count] = '\0';
     read_date(data_set, TAG_BIRTH, birth);
     read_date(data_set, TAG_STUDY_DATE, day);

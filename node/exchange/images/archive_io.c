@@ -226,6 +226,7 @@ find_studies(const struct archive *archive, struct http *http, struct opened *op
             add_own_numbers(archive, json_array_get(found, i), report);
         }
     }
+
     why = why == IMAGES_SHOWN ? study_choose(found, report, opened->files.listed, &evidence)
                               : why;
     opened->patient = agreement_patient_of(json_array_get(opened->files.listed, 0));
@@ -282,6 +283,7 @@ hold(struct archive *archive, struct http *http, const json_t *question, bool fr
         *out = old;
         return IMAGES_SHOWN;
     }
+
     release(archive, old);
     if (why == IMAGES_SHOWN && (why = holding_open(&opened->files, http)) == IMAGES_SHOWN) {
         opened->fresh_until_s = now_s() - began_s > SLOW_S ? now_s() + ARCHIVE_IDLE_S / 4 : 0;
@@ -371,23 +373,27 @@ draw(struct archive *archive, struct http *http, struct opened *opened, const js
     if (!images_window(json_text(question, "window"), &window)) {
         return IMAGES_NO_STUDY;
     }
+
     enum images_reason why =
         holding_slice(&opened->files, http, (size_t)json_number(question, "series"),
                       (size_t)json_number(question, "slice"), &at);
     if (why != IMAGES_SHOWN) {
         return why;
     }
+
     if (!share_loop(archive, at.instance.uid, &opened->loop, &source)) {
         FILE *file = scratch_file();
         why =
             file == NULL ? IMAGES_BUSY : holding_fetch(&opened->files, http, &at, fileno(file));
         render_open_own(&source, file);
     }
+
     source.slices = at.series.slices > at.series.stated ? at.series.slices : 0;
     why = why == IMAGES_SHOWN ? render_slice(&source, at.frame, window, picture, count) : why;
     if (why == IMAGES_SHOWN && at.instance.frames > 1) {
         (void)share_loop(archive, at.instance.uid, &source, &opened->loop);
     }
+
     render_open(&source, NULL);
     if (why == IMAGES_BROKEN || why == IMAGES_NO_STUDY) {
         why = pacs_rendered(&archive->pacs, http, &at.series, &at.instance, at.frame, window,
@@ -421,6 +427,7 @@ archive_original(struct archive *archive, struct http *http, const json_t *quest
     if (why != IMAGES_SHOWN) {
         return finish(archive, opened, why);
     }
+
     why = place > 0
               ? holding_instance(&opened->files, http, place - 1, &at)
               : holding_slice(&opened->files, http, (size_t)json_number(question, "series"),

@@ -35,16 +35,19 @@ copy_owner(const struct pacs *pacs, struct http *http, const char *number,
             pacs_complete_name(pacs, http, data_set);
         }
         enum agreement is = agreement_compare(data_set, patient);
+
         /* Keep the best match, except that one conflicting study overrides all matches. */
         if (chosen == NULL || is < AGREEMENT_UNKNOWN || is > best) {
             chosen = data_set;
             best = is;
         }
     }
+
     *owner = chosen == NULL ? json_object() : agreement_patient_of(chosen);
     if (chosen != NULL) {
         json_set_text(*owner, "evidence", agreement_name(best));
     }
+
     json_decref(found);
     return why;
 }
@@ -77,6 +80,7 @@ copy_held(const struct pacs *pacs, struct http *http, const char *number, const 
         filed = filed || (strcmp(dicom_text(data_set, TAG_STUDY), study) == 0 &&
                           strcmp(dicom_text(data_set, TAG_PATIENT), number) == 0);
     }
+
     why = filed ? pacs_find(pacs, http, query, &all) : why;
     for (size_t i = 0; why == IMAGES_SHOWN && i < json_array_size(all); i++) {
         json_auto_t *instances = NULL;
@@ -123,6 +127,7 @@ add_changes(struct dcmtk_command *command, const json_t *data_set,
         set(command, other, "(0010,0021)", issuer[0] != '\0' ? issuer : patient->issuer);
         set(command, other, "(0010,0022)", "TEXT");
     }
+
     set(command, before, "(0010,0020)", number);
     set(command, before, "(0010,0021)", issuer);
     set(command, before, "(0008,0050)", dicom_bytes(data_set, TAG_ACCESSION));
@@ -135,13 +140,16 @@ add_changes(struct dcmtk_command *command, const json_t *data_set,
             set(command, request, "(0008,0050)", "");
         }
     }
+
     set(command, history, "(0400,0562)", now);
     set(command, history, "(0400,0563)", "huren");
     set(command, history, "(0400,0564)", patient->issuer);
     set(command, history, "(0400,0565)", "COERCE");
+
     /* Clear the Accession Number, which could match another patient's order in this
      * hospital. */
     set(command, "", "(0008,0050)", "");
+
     /* Clear the Issuer of Patient ID: at that issuer, the new number would mean another
      * patient. */
     set(command, "", "(0010,0021)", "");

@@ -41,12 +41,14 @@ start(const struct dcmtk_command *command, const int fds[], size_t fd_count, boo
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return false;
     }
+
     *pid = process_start(&(struct process){
         (const char *const *)command->argv, .in = dictionary, .out = ends[1],
         .err = log ? ends[1] : -1, .tool = {environment, fds, fd_count, command->grant}});
     if (*pid < 0 && errno == ENOMEM) {
         report_shortage();
     }
+
     (void)close(ends[1]);
     *from = ends[0];
     return *pid > 0;
@@ -99,6 +101,7 @@ dcmtk_run(struct dcmtk_command *command, const int fds[], size_t fd_count,
     for (size_t i = 0; i < fd_count; i++) {
         dcmtk_add(command, "/proc/self/fd/%zu", PROCESS_FIRST_FILE + i);
     }
+
     list_grow(&out->bytes, &room, 1, 1);
     bool began = !command->failed && start(command, fds, fd_count, out->log, &from, &pid);
     for (ssize_t n; began && (n = read(from, block, sizeof block)) > 0;) {
@@ -107,9 +110,11 @@ dcmtk_run(struct dcmtk_command *command, const int fds[], size_t fd_count,
         memcpy(out->bytes + out->count, block, wanted);
         out->count += wanted;
     }
+
     if (from >= 0) {
         (void)close(from);
     }
+
     out->bytes[out->count] = 0;
     free(none.bytes);
     dcmtk_free(command);
@@ -133,6 +138,7 @@ dcmtk_read(const char *folder, const int fds[], size_t fd_count)
         dcmtk_add_words(&command, "+sd");
         dcmtk_add(&command, "%s", folder);
     }
+
     /* Ignore a failing exit code: one damaged file causes it, yet the other files' data sets
      * are complete. */
     json_t *all =

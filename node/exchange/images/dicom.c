@@ -116,6 +116,7 @@ decode_chinese(struct view raw, uint8_t *out, size_t *count)
         *count = raw.count;
         return true;
     }
+
     return (paired || (high > 1 && 2 * high >= letters)) &&
            charset_decode_as(CHARSET_GB18030, raw, out, count);
 }
@@ -154,6 +155,7 @@ decode(char *bytes, const char *charset, char *out)
             plain[raw.count++] = (uint8_t)*at;
         }
     }
+
     bool stated = strstr(charset, "192") != NULL
                       ? charset_decode_as(CHARSET_UTF8, raw, (uint8_t *)out, &count)
                       : strncmp(charset, "GB", 2) == 0 && !text_is_utf8(raw, NULL) &&

@@ -36,10 +36,12 @@ write_short(void)
     if (whole == NULL) {
         return;
     }
+
     FILE *kept = scratch_file();
     while (kept != NULL && fgets(line, sizeof line, whole) != NULL) {
         (void)fputs(is_needed(line) ? line : "", kept);
     }
+
     if (kept != NULL && fflush(kept) == 0 && !ferror(kept) && feof(whole)) {
         /* Reopen the dictionary read-only, because all child programs share this file. */
         snprintf(line, sizeof line, "/proc/self/fd/%d", fileno(kept));

@@ -32,6 +32,7 @@ dimse_parse(const char *url, struct dimse_peer *peer)
     if (strncmp(url, scheme, sizeof scheme - 1) != 0) {
         return false;
     }
+
     url += sizeof scheme - 1;
     if (strchr(url, '@') != NULL) {
         if (sscanf(url, "%16[" NAME "]%n", peer->calling, &used) != 1) {
@@ -45,6 +46,7 @@ dimse_parse(const char *url, struct dimse_peer *peer)
             return false;
         }
     }
+
     int parts = sscanf(url, "%253[" NAME "]:%5[0-9]/%16[" NAME "]%n", peer->host, port,
                        peer->called, &used);
     return parts == 3 && url[used] == '\0' && read_port(port, &peer->port) &&
@@ -96,6 +98,7 @@ run(struct http *http, struct dcmtk_command *command, const int files[], size_t 
     } else if (strstr(log, "TCP Init") != NULL || strstr(log, "imeout") != NULL) {
         why = IMAGES_SILENT;
     }
+
     http_blame(http, code == DCMTK_ABSENT ? "DIMSE needs the package dcmtk: install it" : "");
     note_trouble(http, (struct view){out.bytes, out.count});
     free(out.bytes);
@@ -137,11 +140,13 @@ dimse_find(const struct dimse_peer *peer, struct http *http, struct dcmtk_comman
     for (size_t i = 0; i < keys->count; i++) {
         dcmtk_add(&command, "%s", keys->argv[i]);
     }
+
     dcmtk_free(keys);
     if (most > 0) {
         dcmtk_add_words(&command, "--cancel");
         dcmtk_add(&command, "%zu", most);
     }
+
     /* findscu exits with 0 after a refused query, too. */
     enum images_reason why =
         run(http, &command, NULL, 0,
@@ -179,6 +184,7 @@ take_files(const char *folder, json_t *wanted, int cache)
         json_t *data_set = json_array_get(all, i);
         struct stat file;
         const char *uid = dicom_text(data_set, TAG_INSTANCE);
+
         /* dcmdump's output is not trusted, so use only the last component of the path in it. */
         const char *name = strrchr(json_text(data_set, "file"), '/');
         char path[SCRATCH_PATH_CHARS + NAME_MAX + 1];
@@ -241,6 +247,7 @@ request(struct retrieval *retrieval, const char *program, const char *instances)
         dcmtk_add_words(&command, "-k");
         dcmtk_add(&command, "0008,0018=%s", instances);
     }
+
     dcmtk_add_words(&command, "-od");
     dcmtk_add(&command, "%s", folder);
     if (moves) {
@@ -248,10 +255,12 @@ request(struct retrieval *retrieval, const char *program, const char *instances)
         dcmtk_add(&command, "%u", retrieval->peer->own_port);
         pthread_mutex_lock(&own_port);
     }
+
     const enum images_reason why = run(retrieval->http, &command, NULL, 0, "");
     if (moves) {
         pthread_mutex_unlock(&own_port);
     }
+
     /* Go on after a failed transfer; the caller sees in `wanted` which files are missing. */
     retrieval->why = why == IMAGES_BROKEN ? IMAGES_SHOWN : why;
     const size_t taken = take_files(folder, retrieval->wanted, retrieval->cache);
@@ -297,14 +306,17 @@ dimse_retrieve(const struct dimse_peer *peer, struct http *http, const char *stu
     const size_t count = json_object_size(wanted);
     struct retrieval retrieval = {peer,   http,  study, series,
                                   wanted, cache, count, IMAGES_SHOWN};
+
     /* Move a long series in batches, so that other threads can use the only C-MOVE port in
      * between. */
     if (moves && count > BATCH_FILES) {
         request_in_batches(&retrieval, programs[0], BATCH_FILES, 1);
     }
+
     for (size_t i = 0; programs[i] != NULL && goes_on(&retrieval); i++) {
         (void)request(&retrieval, programs[i], instance);
     }
+
     /* Request missing files singly: some PACS abort a series at the first file that they cannot
      * send. */
     if (count > 1) {

@@ -26,6 +26,7 @@ read_line(const struct dump_reader *reader, char *line, json_t *open[DUMP_DEPTH_
     if (depth >= reader->depth_max || line[0] != '(' || strlen(line) < head + 4) {
         return;
     }
+
     struct dump_attribute attribute = {.vr = {(const uint8_t *)line + head, 2},
                                        .file = open[0]};
     dump_tag(line, attribute.tag);
@@ -67,6 +68,7 @@ dump_read(struct view dump, const struct dump_reader *reader)
         json_array_append_new(all, file);
         open[0] = file;
     }
+
     free(line);
     return all;
 }

@@ -43,10 +43,12 @@ frames_open(struct frames *frames, int fd)
         !scratch_folder(frames->folder)) {
         return false;
     }
+
     dcmtk_add_words(&command, "dcmdump -q +W");
     dcmtk_add(&command, "%s%s", frames->folder[0] == '/' ? "" : "./", frames->folder);
     struct dcmtk_output dump = {.most = (size_t)64 << 20};
     const bool written = dcmtk_run(&command, &fd, 1, &dump) == 0;
+
     /* An embedded icon has pixel data too, so find the file that the dump names for the
      * top-level Pixel Data element. */
     const char *pixels = written ? strstr((char *)dump.bytes, "\n(7fe0,0010)") : NULL;
@@ -59,6 +61,7 @@ frames_open(struct frames *frames, int fd)
          frames->fragments++) {
         (void)close(item);
     }
+
     const bool subsampled = strcmp(dicom_text(data_set, TAG_PHOTOMETRIC), "YBR_FULL_422") == 0;
     const uint64_t bits = (uint64_t)dicom_number(data_set, TAG_ROWS) *
                           (uint64_t)dicom_number(data_set, TAG_COLUMNS) *

@@ -44,9 +44,11 @@ headers_read(headers_fetch *fetch, const void *source, size_t first, size_t most
             break;
         }
     }
+
     if (why == IMAGES_SHOWN) {
         why = dump_headers(fds, count, out);
     }
+
     for (size_t i = 0; i < count; i++) {
         (void)fclose(files[i]);
     }

@@ -108,10 +108,12 @@ add_instances(struct holding *holding, struct http *http, const json_t *instance
             json_object_set_new(wanted, uid, json_null());
         }
     }
+
     if (json_object_size(wanted) > 0 && holding->cache_bytes <= HOLDING_BYTES_MAX) {
         TRY_PACS(dimse_retrieve(&holding->pacs->peer, http, series->study, series->uid, only,
                                 wanted, fileno(holding->cache)));
     }
+
     const char *uid;
     json_t *file;
     json_object_foreach(wanted, uid, file)
@@ -167,6 +169,7 @@ read_series(struct holding *holding, struct http *http, bool first_only,
         }
         series->count = 0;
     }
+
     TRY_PACS(add_instances(holding, http, instances, NULL, series));
     series->stated = larger(series->stated, (int64_t)json_array_size(instances));
     series->unloaded = false;
@@ -192,6 +195,7 @@ load_series(struct holding *holding, struct http *http, size_t series_index, boo
     if (!needs_loading(holding, series_index, first_only, &series)) {
         return why;
     }
+
     pthread_mutex_lock(&holding->loading[series_index % HOLDING_LANES]);
     if (needs_loading(holding, series_index, first_only, &series)) {
         series.at = NULL;
@@ -205,6 +209,7 @@ load_series(struct holding *holding, struct http *http, size_t series_index, boo
             free(series.at);
         }
     }
+
     pthread_mutex_unlock(&holding->loading[series_index % HOLDING_LANES]);
     return why;
 }
@@ -241,6 +246,7 @@ add_study(struct study *to, const json_t *study)
             to->instances += study_series->stated;
         }
     }
+
     to->missing +=
         larger(stated, dicom_number(study, TAG_STUDY_INSTANCES)) - (to->instances - before);
 }
@@ -263,17 +269,22 @@ holding_open(struct holding *holding, struct http *http)
     if (holding->pacs->dimse && (holding->cache = scratch_file()) == NULL) {
         return IMAGES_BUSY;
     }
+
     JSON_EACH (study, holding->listed) {
         add_study(held, study);
     }
+
     holding->instances = held->instances;
     if (held->instances > INSTANCES_MAX) {
         return IMAGES_BROKEN;
     }
+
     for (size_t n = 0; n < held->count; n++) {
         TRY_PACS(held->at[n].stack ? IMAGES_SHOWN : load_series(holding, http, n, false));
     }
+
     study_finish(held);
+
     /* Start loading the series that is shown first.  If multi-frame files turn up, file counts
      * are not slice counts, so all series must be loaded. */
     TRY_PACS(held->count == 0 ? IMAGES_SHOWN
@@ -281,6 +292,7 @@ holding_open(struct holding *holding, struct http *http)
     if (has_multiframe_files(held)) {
         TRY_PACS(holding_load_all(holding, http));
     }
+
     study_finish(held);
     if (held->instances == 0) {
         return held->missing > 0 ? IMAGES_BROKEN : IMAGES_NO_STUDY;

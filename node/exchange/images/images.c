@@ -59,6 +59,7 @@ bool
 images_window(const char *name, struct images_window *out)
 {
     enum { VALUE_MAX = 1000000 };
+
     /* Centre and width in Hounsfield units, as radiologists set them. */
     static const struct {
         const char *name;
@@ -75,6 +76,7 @@ images_window(const char *name, struct images_window *out)
             return true;
         }
     }
+
     long centre = strtol(name, &end, 10);
     long width = end != name && *end == ',' ? strtol(end + 1, &end, 10) : 0;
     *out = (struct images_window){(double)centre, (double)width};

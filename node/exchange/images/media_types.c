@@ -47,13 +47,16 @@ range_accepts(struct view range, struct media media)
     if (media.multipart && !type_matches(type, "multipart/related")) {
         return false;
     }
+
     if (media.multipart) {
         type = parameter_of(range, "type", "*/*");
     }
+
     const bool raw_pixels = text_is_nocase(type, "application/octet-stream");
     const bool is_frame = text_begins(text_view(media.type), "image/");
     const struct view syntax =
         parameter_of(range, "transfer-syntax", raw_pixels ? SYNTAX_UNCOMPRESSED : "*");
+
     /* Compressed frames have had several media type names, so a matching transfer syntax
      * suffices. */
     const bool type_fits = type_matches(type, media.type) ||

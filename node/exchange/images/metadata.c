@@ -57,6 +57,7 @@ inline_binary(char *text, bool words)
             bytes[count++] = (uint8_t)(value >> 8);
         }
     }
+
     const size_t room = sodium_base64_encoded_len(count, sodium_base64_VARIANT_ORIGINAL);
     char *encoded = xmalloc(room);
     json_t *out = json_string(
@@ -74,6 +75,7 @@ read_attribute(const struct dump_attribute *dump_attribute)
         json_object_set_new(attribute, "Value", json_array());
         return attribute;
     }
+
     const bool absent =
         dump_attribute->in_parentheses && text_begins(text_view(dump_attribute->from), "(no");
     if (absent || dump_attribute->to == NULL) {
@@ -84,6 +86,7 @@ read_attribute(const struct dump_attribute *dump_attribute)
                             inline_binary(dump_attribute->from, text_is(vr, "OW")));
         return attribute;
     }
+
     char *text = dicom_dumped_text(dump_attribute->from, dump_attribute->to,
                                    dicom_text(dump_attribute->file, TAG_CHARSET));
     json_t *values = json_array();
@@ -95,6 +98,7 @@ read_attribute(const struct dump_attribute *dump_attribute)
         json_t *value = one_value(vr, one);
         json_array_append_new(values, value == NULL ? json_null() : value);
     }
+
     free(text);
     json_object_set_new(attribute, "Value", values);
     return attribute;

@@ -29,6 +29,7 @@ is_plain(const json_t *data_set)
             return false;
         }
     }
+
     const int64_t rows = dicom_number(data_set, TAG_ROWS),
                   columns = dicom_number(data_set, TAG_COLUMNS);
     const int64_t bits = dicom_number(data_set, TAG_BITS_STORED);
@@ -101,12 +102,14 @@ encode(uint8_t *grey, unsigned columns, unsigned rows, struct dcmtk_output *out)
     jpeg.in_color_space = JCS_GRAYSCALE;
     jpeg_set_defaults(&jpeg);
     jpeg_set_quality(&jpeg, SLICE_JPEG_QUALITY, TRUE);
+
     /* Optimized Huffman tables would save a tenth of the bytes, but need a second pass. */
     jpeg.optimize_coding = FALSE;
     jpeg_start_compress(&jpeg, TRUE);
     for (JSAMPROW row = grey; jpeg.next_scanline < rows; row += columns) {
         (void)jpeg_write_scanlines(&jpeg, &row, 1);
     }
+
     jpeg_finish_compress(&jpeg);
     jpeg_destroy_compress(&jpeg);
     out->count = count;
@@ -120,11 +123,13 @@ plain_slice_draw(int fd, const json_t *data_set, struct images_window window,
     if (dicom_decimals(data_set, TAG_SLOPE, &slope, 1)) {
         (void)dicom_decimals(data_set, TAG_INTERCEPT, &shift, 1);
     }
+
     /* Accept only a slope of 1 and an integer intercept, because dcmtk rounds other rescales in
      * its own way. */
     if (!is_plain(data_set) || window.width < 2 || slope != 1 || shift != floor(shift)) {
         return false;
     }
+
     const unsigned rows = (unsigned)dicom_number(data_set, TAG_ROWS);
     const unsigned columns = (unsigned)dicom_number(data_set, TAG_COLUMNS);
     const size_t count = (size_t)rows * columns;
@@ -134,6 +139,7 @@ plain_slice_draw(int fd, const json_t *data_set, struct images_window window,
         shade(pixels, count, data_set, shift, window);
         encode(pixels, columns, rows, out);
     }
+
     free(pixels);
     return is_read;
 }

@@ -124,6 +124,7 @@ add_window(struct dcmtk_command *command, const json_t *data_set, uint32_t frame
     if (dicom_number(data_set, TAG_SAMPLES) > 1) {
         return (struct images_window){0, 0};
     }
+
     if (window.width <= 0 && json_array_size(dicom_values(data_set, TAG_VOI_LUT)) > 0) {
         dcmtk_add_words(command, "+Wl 1");
     } else if (window.width <= 0) {
@@ -154,6 +155,7 @@ add_facts(struct dcmtk_output *jpeg, const json_t *facts)
     if (at > jpeg->count || length > sizeof segment - HEAD) {
         return false;
     }
+
     uint8_t *bytes = xrealloc(jpeg->bytes, jpeg->count + HEAD + length);
     segment[2] = (uint8_t)((length + 2) >> 8);
     segment[3] = (uint8_t)(length + 2);
@@ -170,6 +172,7 @@ render_slice(const struct render_source *source, uint32_t place, struct images_w
 {
     const uint32_t frame = geometry_frame(source->data_set, place);
     bool drawn = source->data_set != NULL;
+
     /* Draw the image at its own size first, and scale it down while the JPEG has too many
      * bytes. */
     for (unsigned side = 2 * IMAGES_SIDE_MAX; drawn && side >= IMAGES_SIDE_MAX / 4; side /= 2) {

@@ -67,6 +67,7 @@ take_head(struct reader *reader, struct element *element)
     if (!take(reader, 8, &head)) {
         return false;
     }
+
     *element =
         (struct element){.tag = get_little(head.bytes, 2) << 16 | get_little(head.bytes + 2, 2),
                          .length = get_little(head.bytes + 4, 4),
@@ -131,6 +132,7 @@ write_value(const char *vr, struct view value, char out[DICOM_TEXT_CHARS])
     if (value.count >= DICOM_TEXT_CHARS) {
         return false;
     }
+
     memcpy(out, value.bytes, value.count);
     out[value.count] = '\0';
     return strspn(out, is_uid ? "0123456789."
@@ -146,6 +148,7 @@ add_attribute(json_t *data_set, const struct element *element, struct view value
     if (tag == TAG_COUNT) {
         return true;
     }
+
     const char *vr = known_vrs[tag];
     if (vr == NULL) {
         return text_begins_any(text_view(digits), IGNORED_TAGS) > 0;
@@ -155,6 +158,7 @@ add_attribute(json_t *data_set, const struct element *element, struct view value
     if (!has_its_vr || element->length == UNDEFINED_LENGTH || !write_value(vr, value, text)) {
         return false;
     }
+
     json_object_set_new(data_set, digits, json_pack("{s:o}", "Value", dicom_split(text)));
     return true;
 }

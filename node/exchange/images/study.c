@@ -44,6 +44,7 @@ study_choose(const json_t *found, const json_t *report, json_t *chosen,
             *evidence = is < *evidence ? is : *evidence;
         }
     }
+
     /* Refuse a partial match.  Also refuse a Study UID that another patient has, because a
      * query by that UID would return that patient's series too. */
     if (count[AGREEMENT_CONFLICT] > 0 || (by_uid && count[AGREEMENT_OTHER] > 0)) {
@@ -128,6 +129,7 @@ study_add_instance(struct study *study, struct study_series *series, const json_
         study->instances == INSTANCES_MAX) {
         return NULL;
     }
+
     list_grow(&series->at, &series->room, series->count + 1, sizeof *series->at);
     struct study_instance *one = &series->at[series->count++];
     study->instances++;
@@ -142,6 +144,7 @@ study_add_instance(struct study *study, struct study_series *series, const json_
     if (dicom_decimals(data_set, TAG_CENTRE, &one->window.centre, 1)) {
         (void)dicom_decimals(data_set, TAG_WIDTH, &one->window.width, 1);
     }
+
     one->placed = dicom_decimals(data_set, TAG_POSITION, position, 3) &&
                   dicom_decimals(data_set, TAG_ORIENTATION, orientation, 6);
     one->depth = one->placed ? study_depth(position, orientation, one->normal) : 0;
@@ -218,14 +221,17 @@ sort_instances(struct study_series *series)
     if (!stack || pictures < 2) {
         return;
     }
+
     double direction = at[0].depth > at[pictures - 1].depth ? -1 : 1;
     for (size_t i = 0; i < pictures; i++) {
         at[i].depth *= direction;
     }
+
     qsort(at, pictures, sizeof *at, by_depth);
     for (size_t i = 1; i < pictures; i++) {
         stack = stack && at[i].depth - at[i - 1].depth > apart_mm;
     }
+
     if (!stack) {
         qsort(at, pictures, sizeof *at, by_number);
     }
@@ -267,9 +273,11 @@ study_finish_series(struct study_series *series, bool rows_known, const char *fi
         series->at[k].frames = rows_known && series->at[k].rows == 0 ? 0 : series->at[k].frames;
         series->slices += series->at[k].frames;
     }
+
     if (series->count > 0) {
         sort_instances(series);
     }
+
     for (size_t k = 1; first != NULL && k < series->count; k++) {
         const struct study_instance one = series->at[k];
         if (one.frames > 0 && strcmp(one.uid, first) == 0) {
@@ -360,6 +368,7 @@ study_first_series(const struct study *study)
 {
     static const char *const words[] = {"ocaliz", "OCALIZ", "cout",  "COUT",
                                         "urvey",  "URVEY",  "opogr", "定位"};
+
     /* A CT, MR or PET series of at most this many slices counts as a localizer or a dose
      * report. */
     enum { FEW = 3 };

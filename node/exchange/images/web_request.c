@@ -39,6 +39,7 @@ read_levels(const char *path, struct web_request *out)
         return out->frames[0] != '\0' &&
                out->frames[strspn(out->frames, "0123456789,")] == '\0';
     }
+
     out->resource = step(&path, "/metadata") ? WEB_METADATA : WEB_FILES;
     return path[0] == '\0' && out->uids[WEB_STUDIES][0] != '\0';
 }
@@ -54,6 +55,7 @@ web_request_read(const char *path, struct web_request *out)
     if (strspn(path, "0123456789abcdef") != sizeof out->handle - 1) {
         return false;
     }
+
     memcpy(out->handle, path, sizeof out->handle - 1);
     path += sizeof out->handle - 1;
     for (out->resource = WEB_FILE; out->resource <= WEB_OHIF; out->resource++) {

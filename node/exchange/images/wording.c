@@ -139,6 +139,7 @@ wording_other_modality(const json_t *film, char out[WORDING_CHARS])
             found = json_text(series, "modality");
         }
     }
+
     if (comparable && found != NULL) {
         put(out,
             _("The images are %s, but the report is of %s. They may belong to another "
@@ -191,6 +192,7 @@ put_missing(char out[WORDING_CHARS], const json_t *missing)
                 field(series, "modality", modality), field(series, "text", text));
         }
     }
+
     if (json_array_size(missing) > SERIES_NAMED) {
         put(out, _("%zu more series are incomplete. "),
             json_array_size(missing) - SERIES_NAMED);
@@ -221,10 +223,12 @@ wording_copy(const json_t *task, bool folder, char out[WORDING_CHARS])
               "again: the node counts what our PACS has, and fetches the rest."));
         return out;
     }
+
     if (json_number(task, "total") > 0) {
         put(out, _("%lld of %lld files copied. "), json_number(task, "done"),
             json_number(task, "total"));
     }
+
     put_missing(out, json_object_get(task, "missing"));
     const char *incomplete =
         folder ? _("INCOMPLETE. Run the command again to fetch the rest.")

@@ -48,6 +48,7 @@ age_judge(const struct lookup *lookup, const struct lookup_result *result,
     if (lookup->question.all && result->decision_count == 0) {
         return (struct age){0};
     }
+
     const uint32_t of_item =
         preselect_limit(configured == NULL ? &unconfigured : configured,
                         policy_set_item(lookup->place.policy, result->code),

@@ -60,6 +60,7 @@ find_answered(struct lookup *lookup, const struct hr_item *held)
         if (item_is_consultation(lookup->asked[i]) && item_is_pathology(held)) {
             answer = HR_ANSWERS_SAME;
         }
+
         /* A combined blood group is compared with the separate groups that it contains. */
         if (answer == HR_ANSWERS_NOT && is_group &&
             hr_catalog_answer(catalog, held, lookup->asked[i]) != HR_ANSWERS_NOT) {

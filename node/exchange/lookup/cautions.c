@@ -58,6 +58,7 @@ take_word(struct view *text, uint32_t *traits)
     for (size_t i = 0; i < sizeof meanings / sizeof *meanings; i++) {
         *traits |= (uint32_t)(strcmp(meanings[i], meaning) == 0) << i;
     }
+
     *text = view_from(*text, longest);
     return longest > 0;
 }

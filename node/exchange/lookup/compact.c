@@ -15,6 +15,7 @@ lookup_move_rules(json_t *decision, json_t *rules)
                                    json_object_get(decision, members[i]));
         json_object_del(decision, members[i]);
     }
+
     for (size_t i = 0; i < json_array_size(scopes); i++) {
         json_t *scope = json_array_get(scopes, i);
         const char *id = json_text(scope, "id");

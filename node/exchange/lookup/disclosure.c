@@ -25,6 +25,7 @@ judge_versions(const struct disclosure_request *request, uint64_t leaf, struct d
         }
         TRY(ledger_entry(request->txn, request->log, row.replaced_by, &next));
     }
+
     /* The report's present state is unknown if later versions were recovered from peers after a
      * restore, or moved to another pseudonym. */
     const bool fate_is_known = current && next.reason != REASON_CORRECTED;
@@ -45,15 +46,18 @@ judge_entry(const struct disclosure_request *request, uint64_t leaf, struct disc
         strcmp(out->entry.member, request->member) != 0) {
         return STATUS_NOT_FOUND;
     }
+
     TRY(judge_versions(request, leaf, out));
     if (out->verdict == DISCLOSE_NOTHING || out->verdict == DISCLOSE_MISFILED) {
         return STATUS_OK;
     }
+
     TRY(request->opted_out(request->ctx, request->txn, leaf, &withheld));
     if (withheld) {
         out->verdict = DISCLOSE_OPTED_OUT;
         return STATUS_OK;
     }
+
     /* A request for corrections only gets no content of a first version.  A replaced,
      * restricted one is still reported, because the requester finds its grant for the
      * correction through it. */

@@ -53,6 +53,7 @@ add_entry_hash(const struct lookup *lookup, struct store_txn *txn,
         hash = (hash ^ facts[k]) * fnv_prime;
         hash ^= hash >> 32;
     }
+
     *sum += hash;
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -305,6 +306,7 @@ entries_list_recent(struct lookup *lookup, Hr__Answer__Lookup *answer)
     for (size_t i = 0; i < lookup->candidates.count; i++) {
         sorted[i] = &lookup->candidates.at[i];
     }
+
     qsort(sorted, lookup->candidates.count, sizeof *sorted, newest_first);
     answer->recent_reports =
         pb_take(&lookup->memory, RECENT_MAX * sizeof *answer->recent_reports);

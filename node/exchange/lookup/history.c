@@ -16,6 +16,7 @@ is_patient_confirmed(const struct lookup *lookup)
     if (identity_is_stated(&lookup->question)) {
         return true;
     }
+
     const char *first = NULL;
     for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
          leaf++) {
@@ -58,9 +59,11 @@ is_routine_history(const struct lookup *lookup, const struct lookup_leaf *leaf)
     if (!must_be_fetched || !only_history) {
         return false;
     }
+
     const bool stands_as_published = candidate->brief.status == BRIEF_FINAL &&
                                      !candidate->correct && candidate->follows == 0 &&
                                      leaf->doubted == 0 && !leaf->old;
+
     /* Any recent value may raise or end an alarm, whatever its summary says. */
     const bool may_alarm =
         candidate->brief.critical || choose_may_lack_mark(lookup, candidate) ||
@@ -127,6 +130,7 @@ unskip_latest_history(struct lookup *lookup)
             }
         }
     }
+
     for (size_t i = 0; i < lookup->question.item_count; i++) {
         unskip_day(lookup, latest[i]);
     }
@@ -141,12 +145,14 @@ history_skip(struct lookup *lookup, bool (*is_connected)(void *ctx, const char *
     if (question->history == HISTORY_SHOWN || names_report || !is_patient_confirmed(lookup)) {
         return;
     }
+
     for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
          leaf++) {
         if (is_routine_history(lookup, leaf) && is_connected(lookup->place.ctx, leaf->c.node)) {
             leaf->state = LOOKUP_SKIPPED;
         }
     }
+
     for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
          leaf++) {
         for (size_t i = 0; leaf->state == LOOKUP_SKIPPED && i < lookup->leaf_count; i++) {
@@ -155,6 +161,7 @@ history_skip(struct lookup *lookup, bool (*is_connected)(void *ctx, const char *
             }
         }
     }
+
     if (question->history == HISTORY_DATED) {
         unskip_latest_history(lookup);
     }

@@ -183,10 +183,12 @@ identity_compare_with(const struct lookup *lookup, struct lookup_leaf *leaf)
     if (has_resident_id(question)) {
         compare_card(question, reported, leaf);
     }
+
     /* If a mother and her baby may share the card, a nameless report may be either's. */
     if (reported.name[0] == '\0' && extends_reported_name(lookup)) {
         mark_in_doubt(leaf, between_reports.name);
     }
+
     /* Compare reports with each other only in the fields that neither the question nor the ID
      * number gives, so that one hospital's wrong report casts no doubt on those of others. */
     const struct description unstated = {question->name == NULL ? reported.name : NULL,

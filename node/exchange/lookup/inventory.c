@@ -39,6 +39,7 @@ read_summary(struct lookup *lookup, const struct brief *brief, Hr__Answer__Liste
             continue;
         }
         char *code = item == NULL ? NULL : entries_listed_code(lookup, item);
+
         /* Count an unknown item too, which may come from a newer catalog. */
         listed->tests += item == NULL || code != NULL;
         if (code != NULL) {
@@ -94,6 +95,7 @@ describe_listed_report(struct lookup *lookup, struct candidate *candidate)
         strcmp(candidate->institution, lookup->place.institution) == 0) {
         return NULL;
     }
+
     const Hr__MemberRow *issuer = charter_member(lookup->place.charter, candidate->institution);
     listed->issuer_name = issuer == NULL ? candidate->institution : issuer->name;
     listed->issuer = candidate->institution;
@@ -153,6 +155,7 @@ inventory_of(struct lookup *lookup)
             all->older++;
         }
     }
+
     qsort(recent, all->n_recent, sizeof *recent, by_importance);
 
     lookup->inventory = lookup->memory.trouble == STATUS_OK ? all : NULL;

@@ -168,10 +168,12 @@ later_reports_list(struct lookup *lookup, const struct lookup_leaf *leaf, const 
     if (list == NULL) {
         return 0;
     }
+
     for (size_t i = 0; i < count; i++) {
         list[i]->relation = (Hr__Answer__LaterReport__Relation)newest[i].relation;
         describe(lookup, newest[i].leaf, newest[i].item, list[i]);
     }
+
     *out = list;
     return count;
 }

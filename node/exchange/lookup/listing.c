@@ -38,10 +38,12 @@ add_item(const struct disclosure_request *request, const uint8_t *ledger_key, si
     if (!disclosure.entry.private_summary) {
         return STATUS_OK;
     }
+
     out->withheld += disclosure.live && disclosure.verdict != DISCLOSE_OPEN;
     if (disclosure.verdict == DISCLOSE_NOTHING) {
         return STATUS_OK;
     }
+
     list_grow(&out->at, &out->room, out->count + 1, sizeof *out->at);
     struct listing_item *item = &out->at[out->count++];
     *item = (struct listing_item){.pseudonym = (uint8_t)pseudonym, .listed = LISTED_RESTRICTED};
@@ -73,6 +75,7 @@ listing_answer(const struct disclosure_request *request, const char *origin,
         all.count = 0;
         all.newest = asked->listing[i]->index;
         st = ledger_entry(request->txn, request->log, all.newest, &named);
+
         /* Each requested leaf must be a report, because the patient's access sheet finds this
          * request through those leaves. */
         if (st == STATUS_OK && named.private_summary &&
@@ -178,6 +181,7 @@ listing_take(struct candidates *found, const struct patient_keys *patients, cons
     for (size_t i = 0; i < pseudonyms; i++) {
         logs[i] = log_number(found, answered->listed[i]->origin);
     }
+
     for (size_t at = 0; at < items.count; at += sizeof(struct listing_item)) {
         const struct listing_item *item = (const struct listing_item *)(items.bytes + at);
         if (item->pseudonym >= pseudonyms) {

@@ -229,7 +229,9 @@ separating_fields(const struct value *a, const struct value *b)
     if (has_vague_time(a) || has_vague_time(b)) {
         significant &= ~(unsigned)TOGETHER_OBSERVED;
     }
+
     unsigned words = differences(a, b) & significant;
+
     /* Each set of a culture has a report number of its own. */
     if (cultures && !a->row->unfounded && !b->row->unfounded && !share_report_number(a, b)) {
         words |= TOGETHER_NUMBER;
@@ -302,9 +304,11 @@ learn_from_pair(struct value *a, struct value *b)
         b->significant_words |= strongest_difference(words);
         return;
     }
+
     if ((words & TOGETHER_OBSERVED) == 0) {
         a->observed_twice = b->observed_twice = true;
     }
+
     enum version_order order = reporting_order(a, b);
     if (order == VERSION_NEWER) {
         a->has_predecessor = true;
@@ -348,6 +352,7 @@ judge_value(const struct value *values, size_t count, const struct value *value,
         bool differs = has_other_value(&value->row->r, &rival->row->r);
         bool last_so_far = judged.place != TOGETHER_EARLIER ||
                            reporting_order(rival, &values[judged.by]) == VERSION_NEWER;
+
         /* A correction that has a first version corrects that, and no other report. */
         const bool is_second_report = order == VERSION_NEWER &&
                                       !share_report_number(value, rival) &&
@@ -363,6 +368,7 @@ judge_value(const struct value *values, size_t count, const struct value *value,
                 (struct together_judged){TOGETHER_PERHAPS, k, differs, spared, judged.words};
         }
     }
+
     assert(judged.place == TOGETHER_LEADS || &values[judged.by] != value);
     return judged;
 }

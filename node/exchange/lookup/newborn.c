@@ -30,6 +30,7 @@ newborn_want_newest(struct lookup *lookup, struct store_txn *txn)
             reports[count++].c = report;
         }
     }
+
     qsort(reports, count, sizeof *reports, by_hospital_then_age);
 
     const size_t known = lookup->leaf_count;
@@ -42,6 +43,7 @@ newborn_want_newest(struct lookup *lookup, struct store_txn *txn)
             THEN(st, lookup_add_report(lookup, txn, reports[i].c));
         }
     }
+
     free(reports);
     TRY(st);
 

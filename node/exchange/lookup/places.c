@@ -68,6 +68,7 @@ drop_locally_stored_hits(struct store_txn *txn, struct digest_hits *hits)
             hits->at[kept++] = hits->at[i];
         }
     }
+
     hits->count = kept;
     return st;
 }
@@ -145,6 +146,7 @@ places_search(struct store_txn *txn, const char *network, const struct patient_k
         places_free(places);
         return st;
     }
+
     *out = places;
     return STATUS_OK;
 }
@@ -204,6 +206,7 @@ places_ask(const struct places *places, const struct places_question *question,
         ask->sought = sought;
         st = pb_pack(&ask->base, out, max, count);
     }
+
     pb_close(&box);
     return st;
 }
@@ -292,6 +295,7 @@ places_take(struct places *places, struct places_question *question, struct view
     for (size_t i = 0; i < question->sought_count; i++) {
         asked += question->sought[i].state != PLACES_FOUND;
     }
+
     if (st == STATUS_OK && (tell->status != STATUS_OK || tell->n_found != asked)) {
         st = STATUS_NOT_FOUND; /* An earlier release gives an empty answer. */
     }
@@ -301,6 +305,7 @@ places_take(struct places *places, struct places_question *question, struct view
         if (before.sought[i].state == PLACES_FOUND) {
             continue;
         }
+
         /* A token stays open if the holder claims a match but sends no entry for it. */
         if (tell->found[k++] == PLACE_OF_ANOTHER && question->sought[i].state == PLACES_OPEN) {
             question->sought[i].state = PLACES_DENIED;
@@ -313,6 +318,7 @@ places_take(struct places *places, struct places_question *question, struct view
         *question = before;
         places->found_count = found_before;
     }
+
     pb_close(&box);
     return st;
 }

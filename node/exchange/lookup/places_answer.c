@@ -71,6 +71,7 @@ tokens_of(struct answering *answering, uint64_t leaf, const struct digest_tokens
     if (st == STATUS_NOT_FOUND || st == STATUS_MALFORMED) {
         return STATUS_OK;
     }
+
     TRY(st);
     if (digest_entry.to > answering->size) {
         return STATUS_OK;
@@ -79,6 +80,7 @@ tokens_of(struct answering *answering, uint64_t leaf, const struct digest_tokens
     if (answering->read == READ_MAX) {
         return STATUS_BUSY;
     }
+
     answering->read++;
     answering->out->entries += digest_entry.to - digest_entry.from;
 
@@ -138,6 +140,7 @@ append_entry(struct answering *answering, uint64_t leaf, bool *full)
         told->raw_count += 4 + count;
         answering->note = note;
     }
+
     /* An entry is skipped if it is so new that no signed checkpoint covers it yet. */
     return st == STATUS_TOO_BIG || st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -162,6 +165,7 @@ append_entries(struct answering *answering, const struct token *token)
         }
         answering->left_out += full;
     }
+
     answering->left_out += more && leaves->count >= PLACES_ENTRIES_MAX / 2;
     free(leaves);
     return st;
@@ -238,6 +242,7 @@ places_answer(struct store_txn *txn, const char *network, struct places_cache *c
     if (st == STATUS_OK && !is_well_formed(ask)) {
         st = STATUS_MALFORMED;
     }
+
     THEN(st, find_log(&answering, network, ask->origin));
 
     for (size_t i = 0; st == STATUS_OK && i < ask->n_sought; i++) {
@@ -262,6 +267,7 @@ places_answer(struct store_txn *txn, const char *network, struct places_cache *c
         out->message = xmalloc(room + 1);
         st = pb_pack(&tell.base, out->message, room, &out->message_count);
     }
+
     pb_close(&box);
     return st;
 }

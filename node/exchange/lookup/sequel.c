@@ -257,6 +257,7 @@ relate_examinations(const struct policy_set *policy, struct result later, struct
         if (covers(policy, later, earlier) || (may_be_reading && later.item->code[0] == '\0')) {
             return SEQUEL_REREADS;
         }
+
         /* A hospital may report each body part of one study by itself. */
         const bool is_other_part = !may_be_reading && strcmp(later.report->institution,
                                                              earlier.report->institution) == 0;

@@ -156,10 +156,12 @@ short_reports_put(struct page *page, const struct lookup_told *told)
         due[i] = true;
         has_decision |= told->results[i].count > 0;
     }
+
     table_put_reports(page, told, due, put_line);
     free(due);
 
     text_put_closing(page, told);
+
     /* Repeat the summary line after a long list, where the first one has scrolled away. */
     if (told->answer->n_results > RESULTS_ON_SCREEN) {
         put_summary_line(page, told);

@@ -24,6 +24,7 @@ has_line(const struct lookup_told *told, size_t at)
 {
     const Hr__Answer__Result *result = told->answer->results[at];
     const struct caveat_list *caveats = &told->results[at].caveats;
+
     /* An undelivered report gets no line; a caveat of the look-up names its hospital. */
     if (result->not_after != 0) {
         return false;
@@ -33,6 +34,7 @@ has_line(const struct lookup_told *told, size_t at)
         (result->row->counts_as_recheck && !caveats->rechecked)) {
         return true;
     }
+
     for (size_t i = 0; i < at; i++) {
         const Hr__Answer__Result *other = told->answer->results[i];
         if (other->row != NULL && other->examined_ms > result->examined_ms &&
@@ -77,6 +79,7 @@ put_value(struct page *page, const Hr__Answer__Row *row)
             gap = " ";
         }
     }
+
     page_put(page, " ");
     table_put_flags(page, row);
 }
@@ -131,6 +134,7 @@ put_line(struct page *page, const struct lookup_told *told, size_t at)
         page_put(page, "%s", is_in_table ? "\t" : " ");
         table_put_verdict(page, result, again);
     }
+
     page_put(page, "\n");
 
     if (answers[0] != '\0' && policy_set_item(told->policy, result->asked) != NULL) {
@@ -178,6 +182,7 @@ put_report(struct page *page, const struct lookup_told *told, const struct group
         charter_date(result->examined, when);
         page_put(page, "%s%s", _(", examined "), when);
     }
+
     page_put(page, "\n");
     put_caveats(page, told, group, group->at[0], true);
     for (size_t i = 0; i < group->count; i++) {
@@ -234,10 +239,12 @@ lookup_show_table(const struct lookup_told *told, char **out)
     if (due == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     for (size_t i = 0; i < answer->n_results; i++) {
         due[i] = has_line(told, i);
         without_line += !due[i] && answer->results[i]->row != NULL;
     }
+
     table_put_reports(&page, told, due, put_line);
     text_put_closing(&page, told);
     page_put(&page,

@@ -23,12 +23,14 @@ danger_of_row(const struct order_values *values, const struct order_row *row)
 
     const bool is_grave = (row->causes & (CAUSE_CRITICAL | CAUSE_CHANGED)) != 0 &&
                           order_is_within(values, row->at_ms, AGE_GREY_DAYS);
+
     /* The ward knows of an abnormal value that it monitors. */
     const bool is_notable = (row->abnormal || row->in_words) && !row->result->monitoring &&
                             order_is_within(values, row->at_ms, NOTABLE_DAYS);
     if ((!is_grave && !is_notable) || !is_current(row)) {
         return DANGER_NONE;
     }
+
     /* Look for a recheck in `values` too.  It may be another network's answer, which the row's
      * caveats do not reflect. */
     if (row->result->row != NULL && !row->caveats->lasts &&
@@ -119,6 +121,7 @@ danger_of_line(const struct order_values *values, const struct line *line,
             return DANGER_GRAVE;
         }
     }
+
     enum danger worst = DANGER_NONE;
     LINE_ENTRIES (entry, line) {
         const enum danger danger = danger_of_row(values, entry->row);
@@ -126,6 +129,7 @@ danger_of_line(const struct order_values *values, const struct line *line,
             worst = danger;
         }
     }
+
     for (size_t i = 0; i < line->other_count; i++) {
         const enum danger danger = danger_of_other(values, line, line->others[i].row);
         if (danger > worst && is_in_scope(line->others[i].row, scope)) {

@@ -101,6 +101,7 @@ find_result_to_offer(const struct order_values *values, const struct line *line,
     if (lead == NULL || !part->supplement) {
         return lead;
     }
+
     json_auto_t *reported = json_object();
     ROWS_EACH (row, values->results) {
         if (row_is_acceptable(row) && rows_same_report(row, lead)) {
@@ -125,10 +126,12 @@ is_history(const struct order_row *row, const struct order_row *shown)
         subject_differs(shown->report, shown->measured, row->report, row->measured)) {
         return false;
     }
+
     const bool is_behind_unsure_value = !shown->details->counts_as_recheck && !shown->in_words;
     if (is_behind_unsure_value && row->details->counts_as_recheck && !row->caveats->rechecked) {
         return false;
     }
+
     return row->standing == ROW_OLDER ||
            (row->at_ms < shown->at_ms && strcmp(row->item, shown->item) == 0);
 }
@@ -155,6 +158,7 @@ compare_with_order(const struct order_values *values, const struct line *line,
     if (!row->result->unjudged) {
         return compare_judged(values, line, part, row);
     }
+
     ROWS_EACH (judged, values->results) {
         if (!judged->result->unjudged && row_answers_part(judged, part) &&
             row_belongs_with(row, judged) &&
@@ -167,6 +171,7 @@ compare_with_order(const struct order_values *values, const struct line *line,
         return (struct comparison){FIT_CONTRADICTS,
                                    _("another assay, which cannot replace it")};
     }
+
     const bool is_other_kind = part->tissue && !row_may_be_ordered(row);
     return (struct comparison){FIT_CONTRADICTS,
                                is_other_kind ? _("another kind of pathology")
@@ -302,6 +307,7 @@ read_part(const struct order_values *values, const json_t *json, struct line_par
             code = asked->item; /* This network may have its own code for the test. */
         }
     }
+
     part->item = part->supplement ? NULL : code;
 
     for (size_t i = 0; code != NULL && i < values->lookup->n_items; i++) {
@@ -330,6 +336,7 @@ read_part(const struct order_values *values, const json_t *json, struct line_par
         part->absence = _("not looked up, because it counts as no test");
         return;
     }
+
     part->absence = modality_prefix(part->given) != NULL
                         ? _("not looked up, because the order names no part of the body")
                         : _("not looked up, because this test is not known here");

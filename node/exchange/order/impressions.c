@@ -55,6 +55,7 @@ may_fetch(const struct order_answer *answer, const Hr__Answer__Listed *listed)
     for (size_t i = 0; may && i < found->n_results; i++) {
         may = !is_report(found->results[i], listed);
     }
+
     /* A banner already quotes a critical report. */
     for (size_t i = 0; may && i < found->n_critical_values; i++) {
         const Hr__Answer__Critical *critical = found->critical_values[i];
@@ -80,6 +81,7 @@ impressions_wanted(const struct order_answer *answer)
 {
     const Hr__Answer__Inventory *all = answer->told.answer->inventory;
     json_t *wanted = json_array();
+
     /* Each examination is known by the place of its newest report. */
     size_t examinations[EXAMINATIONS_MAX] = {0}, count = 0;
     for (size_t i = 0; all != NULL && i < all->n_recent; i++) {
@@ -204,6 +206,7 @@ impression_of(const struct order_values *order, const struct order_values *fetch
         if (!is_report(row->result, report)) {
             continue;
         }
+
         /* The look-up replaces a sensitive part of a report with an unopened row. */
         if (!row->opened || is_doubted(order, row)) {
             return NULL;

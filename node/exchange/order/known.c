@@ -104,9 +104,11 @@ known_after_page(const struct order_model *order)
     LINES_EACH (line, order) {
         known_add_line(keys, answer, line);
     }
+
     ROWS_EACH (row, answer->results) {
         add_row(keys, row, row->alarm);
     }
+
     ROWS_EACH (row, answer->critical) {
         add_row(keys, row, true);
     }

@@ -130,6 +130,7 @@ find_news(const Hr__Answer__Lookup *ours, const Hr__Answer__Lookup *theirs)
             news.alarms += result->row != NULL && result->row->alarm;
         }
     }
+
     for (size_t i = 0; i < theirs->n_critical_values; i++) {
         news.alarms += !has_critical(ours, theirs->critical_values[i]);
     }
@@ -143,10 +144,12 @@ find_news(const Hr__Answer__Lookup *ours, const Hr__Answer__Lookup *theirs)
         news.any |=
             !has_correction(ours, theirs->corrections[i]->issuer, theirs->corrections[i]->item);
     }
+
     for (size_t i = 0; i < theirs->n_unseen; i++) {
         news.any |=
             theirs->unseen[i]->reports > count_unmapped(ours, theirs->unseen[i]->institution);
     }
+
     for (size_t i = 0; i < theirs->n_silent; i++) {
         news.any |= !caveat_is_silent(ours, theirs->silent[i]);
     }

@@ -70,6 +70,7 @@ order_parts(const struct ordered_book *book, const char *line)
                 json_set_flag(part, "urgent", true);
             }
         }
+
         /* Append the words, because two ordered limbs may map to the same item. */
         if (json_has_text(one, "words")) {
             json_t *part = json_object_get(seen, given);

@@ -105,6 +105,7 @@ gained_causes(const struct order_values *seen, const struct line *was, const str
         !has_arrived_since(seen, entry->row)) {
         return CAUSE_NONE;
     }
+
     unsigned causes = entry->causes & ~(unsigned)CAUSE_UNREAD;
     if (entry->role == ROLE_OFFERED) {
         causes |= is->causes & CAUSE_TWO_DRAWS;
@@ -164,6 +165,7 @@ find_objection(const struct order_model *seen, const struct line *was,
         keep_gravest(found, accepted, entry->row,
                      gained_causes(&seen->answer, was, is, entry, accepted));
     }
+
     ROWS_EACH (row, now->answer.results) {
         if (!row->opened && caveat_may_follow(row->result, accepted->result) &&
             has_arrived_since(&seen->answer, row)) {
@@ -240,6 +242,7 @@ order_keep_decided(const struct order_model *seen, const struct order_model *now
             results[count++] = seen->answer.lookup->results[row->index];
         }
     }
+
     to->kept = count;
 
     ROWS_EACH (row, now->answer.results) {

@@ -163,6 +163,7 @@ read_report(const Hr__Answer__Result *other, struct order_row *row)
     if (!row->opened && other->examined != 0) {
         charter_date(other->examined, row->day);
     }
+
     read_time_and_side(row->opened ? row->report->examined_at : row->day,
                        alerts_side(row->details), row);
 
@@ -200,6 +201,7 @@ read_value(struct order_row *row)
 
     row->critical = row->details->critical;
     row->unclear = row->details->unclear;
+
     /* A paper report raises no alarm, because it does not say which value is critical. */
     row->alarm = row->details->alarm && !row->result->paper;
     row->abnormal = row->details->abnormal || row->critical ||
@@ -321,9 +323,11 @@ find_causes(struct order_row *row)
             row->causes |= facts[i].cause;
         }
     }
+
     CAVEATS_EACH (caveat, row->caveats) {
         row->causes |= row_cause_of(caveat);
     }
+
     row->superseded = row->caveats->superseded;
     row->too_old = (row->causes & CAUSE_TOO_OLD) != 0;
 }
@@ -406,6 +410,7 @@ order_values_read(struct order_answer *answer, json_t *done, struct order_values
                                  .caveats = &answer->told.caveats,
                                  .reported_name = "",
                                  .results = {rows, 0}};
+
     /* If the arena ran out, a caveat that was added after the look-up may be missing. */
     TRY(answer->box.arena.trouble);
 
@@ -438,6 +443,7 @@ order_values_read(struct order_answer *answer, json_t *done, struct order_values
             row->alarm |= rows_same_value(row, announced);
         }
     }
+
     alarms_list(out);
     return STATUS_OK;
 }

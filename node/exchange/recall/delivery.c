@@ -160,6 +160,7 @@ try_peer(struct recall_context *context, struct peer *peer, unsigned *dials)
         peer->due_ms = context->e->now_ms + RECALL_BACKOFF_MS;
         return;
     }
+
     peer->due_ms = context->e->now_ms +
                    timer_pause(&peer->backoff_ms, RECALL_BACKOFF_MS, RECALL_BACKOFF_MS_MAX);
 }

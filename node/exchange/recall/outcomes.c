@@ -120,6 +120,7 @@ outcomes_put(struct store_txn *txn, const char *network, const struct recall_row
         return none_is_fine(
             store_kv_drop(txn, SPACE_RECALL, text_view(network), name_of(&group, name)));
     }
+
     return store_kv_put(txn, SPACE_RECALL, text_view(network), name_of(&group, name),
                         (struct view){value, count});
 }

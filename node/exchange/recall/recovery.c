@@ -52,6 +52,7 @@ restored_gap_read(struct store_txn *txn, uint32_t exch_log, struct restored_gap 
     } else {
         st = STATUS_NOT_FOUND;
     }
+
     pb_close(&box);
     return st;
 }
@@ -104,12 +105,14 @@ restored_ask(struct store_txn *txn, const struct recall_place *place, const char
         row = recall_row_of(RECALL_GAP_OPEN, who, "", 0);
         return recall_row_drop(txn, place->network, &row);
     }
+
     /* Extend the request to cover a recent earlier gap, whose own request may be unanswered or
      * lost. */
     if (get_row(txn, place->network, RECALL_GAP, who, &row) == STATUS_OK &&
         row.then_ms + RESTORED_MS_MAX >= place->at_ms && row.by < gap.since_ms) {
         gap.since_ms = row.by;
     }
+
     enum status st = put_row(txn, place, RECALL_GAP, who, gap);
     return st == STATUS_OK && strcmp(who, place->institution) != 0
                ? put_row(txn, place, RECALL_GAP_OPEN, who, gap)
@@ -192,6 +195,7 @@ store_request(struct store_txn *txn, const struct recall_place *place,
          * request. */
         gap.since_ms = before.by;
     }
+
     TRY(sweep_review_request(txn, place->network, REVIEW_FORGOTTEN));
     return put_row(txn, place, RECALL_RESTORED, store->who, gap);
 }
@@ -222,6 +226,7 @@ restored_forgot(struct store_txn *txn, const char *network, const char *issuer,
         use->at_ms > restored.at_ms || recall_row_get(txn, network, &open) == STATUS_OK) {
         return false;
     }
+
     uint64_t confirmed_ms =
         recall_row_get(txn, network, &relied) == STATUS_OK ? relied.then_ms : 0;
     struct recall_row heard = recall_row_of(RECALL_HEARD, "", use->origin, use->leaf);

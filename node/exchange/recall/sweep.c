@@ -104,10 +104,12 @@ remind_issuer(struct sweep_step *step, const struct recall_row *result, struct c
     if (concern.due && !concern.heard) {
         write_store(step, remind);
     }
+
     const bool ours = strcmp(remind.who, step->place->institution) == 0;
     if (step->machine == NULL || ours || !(concern.heard || concern.doubted)) {
         return;
     }
+
     struct peer *peer = recall_peer_find(step->machine, remind.who);
     if (peer != NULL && peer->session != 0) {
         recall_send_rely(step->machine, peer->session, result->origin, result->leaf, "", false);
@@ -132,6 +134,7 @@ read_untold(struct store_txn *txn, const char *network, uint32_t log, const char
     if (bytes.count == 0 || bytes.bytes[0] == PUBLISH_TAG) {
         return STATUS_OK;
     }
+
     const enum status st = recall_entry_read(bytes, &entry);
     for (size_t i = 0; st == STATUS_OK && i < entry.replaced_count; i++) {
         struct recall_row heard = recall_row_of(RECALL_HEARD, "", origin, entry.replaced[i]);
@@ -219,6 +222,7 @@ check_log(struct sweep_step *step, const struct store_log *log, const char *orig
     if (step->writes > writes) {
         return false; /* The next step reads this part again, after the commit. */
     }
+
     write_store(step, recall_store_of(RECALL_STORE_SWEPT, "", origin, 0, position.by));
     return position.by >= log->size;
 }
@@ -240,6 +244,7 @@ check_next_log(struct sweep_step *step)
         step->budget = 0;
         return STATUS_OK;
     }
+
     strcpy(step->sweep->log, origin);
     step->budget--;
     return STATUS_OK;
@@ -263,6 +268,7 @@ check_next_watched(struct sweep_step *step)
     if (check_read_status(step, st) && !concern.lasts && step->writes == writes) {
         write_store(step, store_action_for(RECALL_STORE_WATCH, result));
     }
+
     step->budget--;
     return STATUS_OK;
 }
@@ -311,9 +317,11 @@ review_use(struct sweep_step *step, const struct recall_row *use)
     if (step->sweep->request.what != REVIEW_EVERYTHING) {
         return;
     }
+
     if (!check_read_status(step, find_recall(step, use))) {
         step->sweep->incomplete = true;
     }
+
     struct recall_row watched = recall_row_of(RECALL_WATCHED, "", use->origin, use->leaf);
     if (sweep_concern(step->txn, step->place, use->origin, use->leaf).lasts &&
         recall_row_get(step->txn, network, &watched) == STATUS_NOT_FOUND) {
@@ -351,6 +359,7 @@ continue_review(struct sweep_step *step)
     }
 
     sweep->reviewed_begun = false;
+
     /* An incomplete review waits, and is repeated after the next pass. */
     sweep->may_review = !sweep->incomplete;
     if (!sweep->incomplete) {
@@ -412,6 +421,7 @@ sweep_step(struct recall_context *machine)
     if (event->now_ms < sweep_deadline_ms(sweep)) {
         return;
     }
+
     const struct recall_place place = {.network = machine->r->options.network,
                                        .institution = machine->r->options.institution,
                                        .at_ms = (uint64_t)event->now_s * 1000};
@@ -425,7 +435,9 @@ sweep_step(struct recall_context *machine)
          * them. */
         sweep->pass_ms = event->now_ms + RECALL_SWEEP_MS;
     }
+
     run_step(&step);
+
     /* Peers can take all room for writes, which is no fault of this machine. */
     if (step.failure == STATUS_BUSY || !check_read_status(&step, step.failure)) {
         abandon_pass(sweep);
@@ -467,6 +479,7 @@ recall_watch_copies(struct recall *recall, struct store_txn *txn, int64_t now_ms
             recall->watched[recall->watched_count++] = (struct watched){.known = false};
         }
         struct watched *watched = &recall->watched[log.id];
+
         /* Older entries and long backlogs are left to the regular sweep. */
         if (!watched->known || (log.flags & STORE_LOG_OWN) != 0 ||
             watched->seen - watched->read > RECALL_SCAN_ENTRIES) {

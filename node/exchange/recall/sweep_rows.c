@@ -86,6 +86,7 @@ sweep_concern(struct store_txn *txn, const struct recall_place *place, const cha
     if (!is_recent(txn, place, &relied)) {
         return concern;
     }
+
     const bool far =
         digest_covered(txn, place->network, text_view(origin), &digests) == STATUS_OK &&
         digests.to > log_size(txn, origin);

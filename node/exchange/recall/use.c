@@ -200,11 +200,13 @@ recall_use_next(struct store_txn *txn, const char *network, enum recall_scope sc
             break;
         }
     }
+
     struct use_batch batch;
     const enum status st = get_batch(txn, log, entry, &batch);
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_CORRUPT : st;
     }
+
     *use = use_from(&batch, log == use->exch_log ? use->exch + 1 : 0);
     return STATUS_OK;
 }

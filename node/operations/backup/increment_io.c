@@ -58,6 +58,7 @@ write_changes(const struct making *making, const char *staging)
         /* Without the previous marks, ask for a full copy, unless the disk is full. */
         return st == STATUS_NO_SPACE ? st : STATUS_UNSUPPORTED;
     }
+
     store_changes.changes = backup_make_file(staging, "changes", making->error);
     store_changes.marks = backup_make_file(staging, "marks", making->error);
     st = store_changes.changes == NULL || store_changes.marks == NULL
@@ -80,6 +81,7 @@ write_changes(const struct making *making, const char *staging)
                                 status_text(st));
         }
     }
+
     store_close(store);
     FILE *const files[] = {store_changes.before, store_changes.changes, store_changes.marks};
     for (size_t i = 0; i < 3; i++) {

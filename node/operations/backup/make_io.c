@@ -135,15 +135,18 @@ list_files(const struct making *making)
     if (dir == NULL) {
         return backup_trouble(making->error, "read", making->home);
     }
+
     while (st == STATUS_OK && (errno = 0, entry = readdir(dir)) != NULL) {
         struct backup_outside newer;
         if (backup_takes(entry->d_name) && !find_outside(making, entry->d_name, &newer)) {
             st = list_file(making, entry->d_name, &passphrase);
         }
     }
+
     if (st == STATUS_OK && errno != 0) {
         st = backup_trouble(making->error, "read", making->home);
     }
+
     (void)closedir(dir);
     THEN(st, list_outside(making, &passphrase));
     qsort(making->backup->files + first, making->backup->file_count - first,
@@ -214,6 +217,7 @@ copy_rest(const struct making *making, const char *staging)
     char store[HOME_IO_PATH_CHARS];
     unsigned number;
     const size_t first = backup->file_count;
+
     /* This may create the archive's key file, so it must precede list_files. */
     enum status st = copy_blocks(making);
     THEN(st, list_files(making));
@@ -221,6 +225,7 @@ copy_rest(const struct making *making, const char *staging)
         const char *name = backup_home_name(backup->files[i].name, &number);
         st = copy_in(making, making->home, name, name, &backup->files[i]);
     }
+
     TRY(st);
     TRY(keep_marks(making, staging));
     TRY(backup_path(making->folder, "store", store, making->error));
@@ -251,6 +256,7 @@ copy_store(const struct making *making)
     TRY(list_name(making, BACKUP_STORE));
     TRY(backup_path(making->folder, BACKUP_STORE, to, making->error));
     TRY(backup_open_store(making->home, &store, making->error));
+
     /* The size is needed only for the progress display, so a failure is ignored. */
     (void)!store_room(store, &room);
     store_close(store);
@@ -259,9 +265,11 @@ copy_store(const struct making *making)
     if (pid < 0) {
         return backup_trouble(making->error, "copy", making->home);
     }
+
     if (pid == 0) {
         stream_store(making, fd);
     }
+
     enum status st =
         backup_copy_pipe(fd, making->home, to, making->backup->sealed ? making->master : NULL,
                          making->backup->files, making->error);
@@ -368,6 +376,7 @@ begin_added(struct making *making)
     char name[32], store[HOME_IO_PATH_CHARS];
     struct stat sb;
     making->number = backup_newest(making->old);
+
     /* Skip numbers whose folder exists: such a backup was interrupted just before it wrote the
      * manifest. */
     do {
@@ -429,6 +438,7 @@ begin_first(struct making *making)
     if (!made && errno != EEXIST) {
         return backup_trouble(making->error, "make", making->to);
     }
+
     if (access(begun, F_OK) == 0) {
         st = clear_begun(making);
     } else if (!made && !file_is_empty_folder(making->to)) {
@@ -444,6 +454,7 @@ begin_first(struct making *making)
             st = file == NULL ? STATUS_IO : backup_trouble(making->error, "write", begun);
         }
     }
+
     if (st == STATUS_OK && mkdir(store, 0700) != 0) {
         st = backup_trouble(making->error, "make", store);
     }
@@ -477,8 +488,10 @@ read_old(struct making *making, struct backup *old)
                                "for an encrypted one"),
                              making->to);
     }
+
     TRY(backup_open_list(making->to, making->passphrase, old, making->master, making->error));
     making->old = old;
+
     /* Keep the existing backup's encryption parameters, and thus its key. */
     making->backup->sealed = old->sealed;
     making->backup->passes = old->passes;
@@ -539,11 +552,13 @@ end(const struct making *making)
     if (backup->sealed) {
         backup_list_mac(backup, making->master, &backup->mac);
     }
+
     TRY(backup_write_list(backup, making->to, making->error));
     if (making->old != NULL) {
         backup_remove_listed(making->to, making->old, backup);
         backup_attachments_prune(making->home, making->to, false);
     }
+
     backup_unlink(making->to, BACKUP_BEGUN);
     return STATUS_OK;
 }
@@ -631,6 +646,7 @@ backup_make(const char *home, const char *to, struct view passphrase, struct bac
     if (st != STATUS_OK) {
         return backup_refuse(st, error, "%s", why[0] != '\0' ? why : status_text(st));
     }
+
     strcpy(backup->institution, config->institution);
     making.config = config;
     making.is_scheduled = is_scheduled(&making);

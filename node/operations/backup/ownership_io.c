@@ -27,11 +27,13 @@ backup_take_over(const char *home, const char *from, char error[FILE_ERROR_CHARS
         realpath(from, parent) == NULL) {
         return STATUS_OK;
     }
+
     *strrchr(parent, '/') = '\0';
     TRY(config_read(home, &config, error, FILE_ERROR_CHARS));
     const bool is_target =
         realpath(config->backup.target, target) != NULL && strcmp(target, parent) == 0;
     config_free(config);
+
     /* Leave backups that belong to this machine's service user alone, so that a trial restore
      * does not take them from the running service. */
     const struct passwd *service = getpwnam("huren");

@@ -144,6 +144,7 @@ put_archive(const char *from, const char *home, const struct backup_file *config
     if (config_file == NULL || access(path, F_OK) != 0) {
         return STATUS_OK;
     }
+
     TRY(backup_path(home, "store", store, error));
     TRY(backup_path(store, "config.yaml", path, error));
     TRY(put_file(from, store, config_file, "config.yaml", master, error));
@@ -154,6 +155,7 @@ put_archive(const char *from, const char *home, const struct backup_file *config
     if (st != STATUS_OK || unlink(path) != 0) {
         return backup_trouble(error, "write", store);
     }
+
     progress_step(_("copying the archive"), 0);
     return backup_blocks_restore(from, home, error);
 }
@@ -181,6 +183,7 @@ put_referenced(const char *from, const char *home, struct backup *backup, char *
             THEN(st, state);
         }
     }
+
     store_close(store);
     missing_report(home, missing);
     TRY(st);
@@ -232,6 +235,7 @@ fill_home(const char *from, const char *home, bool partly, struct backup *backup
             st = put_file(from, home, &backup->files[i], name, master, error);
         }
     }
+
     THEN(st, put_archive(from, home, config, master, error));
     THEN(st, backup_check(store, store, backup, found, error));
     if (st == STATUS_OK && found->store_form >= FIRST_FORM_WITH_FILES) {
@@ -249,17 +253,21 @@ fill_home(const char *from, const char *home, bool partly, struct backup *backup
                            _("%s: its logs are not those that the list of the backup names"),
                            store);
     }
+
     backup->store_form = found->store_form;
+
     /* Only backups of store format 1 were encrypted without a MAC on the manifest.  With any
      * other format, the MAC was stripped. */
     if (st == STATUS_OK && backup->open_list && backup->store_form != 1) {
         st = backup_refuse(STATUS_BAD_KEY, error, _("%s: the list of this backup was changed"),
                            from);
     }
+
     THEN(st, backup_sync_folder(store, error));
     if (st == STATUS_OK && config != NULL) {
         st = put_config(from, home, config, master, error);
     }
+
     free(found);
     TRY(st);
     return backup_sync_folder(home, error);
@@ -279,6 +287,7 @@ backup_restore(const char *from, const char *home, struct view passphrase, bool 
                                "move it away first"),
                              home);
     }
+
     /* If the folder exists already, a failed restore must leave it in place. */
     bool there = stat(home, &sb) == 0;
     enum status st = backup_read_list(from, backup, error);
@@ -294,10 +303,12 @@ backup_restore(const char *from, const char *home, struct view passphrase, bool 
             (void)mkdir(home, 0700);
         }
     }
+
     if (st == STATUS_OK) {
         /* If root ran the restore, give the new files to the owner of the folder. */
         (void)owner_io_keep(home);
     }
+
     sodium_memzero(master, sizeof master);
     return st;
 }

@@ -175,13 +175,16 @@ alarm_message(json_t *known, const json_t *todo, const char *hospital, int64_t n
             lines++;
         }
     }
+
     if (left_out > 0) {
         page_put(&page, _("and %zu more: huren todo\n"), left_out);
     }
+
     char *text = page_take(&page);
     if (lines == 0) {
         free(text);
         text = NULL;
+
         /* Forget the problems that ended before they were ever sent. */
         alarm_sent(known, now_s);
     }

@@ -28,6 +28,7 @@ access_sheet_table(struct page *page, const char *rows, const char *referral,
         page_markup(page, rows);
         page_html(page, "</table>\n");
     }
+
     page_html(
         page, "<p>%s\n",
         _("From the signed log of this hospital. What other hospitals looked up elsewhere "

@@ -73,6 +73,7 @@ nightly_words(const struct nightly_group *group, char out[NIGHTLY_WORDS_CHARS])
         snprintf(out, NIGHTLY_WORDS_CHARS, _("This could not be checked: %s"), group->what);
         return trail_code_title(TRAIL_UNREAD);
     }
+
     if (group->limit > 0 && group->base > 0) {
         snprintf(
             out, NIGHTLY_WORDS_CHARS,

@@ -52,6 +52,7 @@ finding_group_of(const json_t *finding)
         institution_of(json_text(repeat, "hospital"), group.hospital);
         kind = json_flag(repeat, "counted") ? kind : "uncounted";
     }
+
     group.kind = kind;
 
     if (json_says(finding, "grade", "proof")) {

@@ -30,6 +30,7 @@ first_report(struct offer_reader *reader, const Hr__Decided *decided, const stru
             return reader->first[i].report;
         }
     }
+
     if (reader->count < OFFER_ITEMS_MAX) {
         reader->first[reader->count].ordered = ordered;
         reader->first[reader->count++].report = offer->report;
@@ -55,6 +56,7 @@ offer_read(struct offer_reader *reader, const Hr__Decided *decided)
         offer.offered = decided->offered;
         return offer;
     }
+
     const uint64_t first = first_report(reader, decided, &offer);
     uint8_t day[8];
     put_be64(day, (decided->at_ms + CHINA_MS) / DAY_MS);

@@ -74,6 +74,7 @@ sql_each(struct sql *sql, const char *text, const char *const *values, sql_take 
         record_sqlite_error(sql,
                             sqlite3_bind_text(statement, i + 1, values[i], -1, SQLITE_STATIC));
     }
+
     int code = SQLITE_OK;
     while (sql->trouble == STATUS_OK && (code = sqlite3_step(statement)) == SQLITE_ROW) {
         const char *cell = (const char *)sqlite3_column_text(statement, 0);
@@ -86,6 +87,7 @@ sql_each(struct sql *sql, const char *text, const char *const *values, sql_take 
         const enum status taken = take(ctx, row);
         THEN(sql->trouble, taken);
     }
+
     record_sqlite_error(sql, code);
     (void)sqlite3_reset(statement);
 }

@@ -84,6 +84,7 @@ edge_at(const struct held *held, uint64_t size, struct tree_edge *edge)
             THEN(st, add_tile(edge, level, hashes));
         }
     }
+
     store_abort(txn);
     return st;
 }
@@ -138,11 +139,13 @@ tail_cut(const struct held *held, uint64_t from, int64_t until_ms, struct hash *
     if (++end >= held->size || store_begin_read(held->store, &txn) != STATUS_OK) {
         return held->size;
     }
+
     const enum status st = store_root_at(txn, held->log, end, &cut);
     store_abort(txn);
     if (st != STATUS_OK) {
         return held->size;
     }
+
     *root = cut;
     return end;
 }

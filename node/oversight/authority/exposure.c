@@ -78,6 +78,7 @@ name_uncovered(const struct charter *charter, int64_t at_s, struct changes *out)
         is_divided |= member->oversees[0] != '\0';
         has_general_auditor |= member->oversees[0] == '\0' && acts_as(member, "auditor", at_s);
     }
+
     for (size_t i = 0; i < charter_member_count(charter); i++) {
         const Hr__MemberRow *member = charter_member_at(charter, i);
         if (!acts_as(member, "hospital", at_s)) {
@@ -90,6 +91,7 @@ name_uncovered(const struct charter *charter, int64_t at_s, struct changes *out)
             name_list_add(&outside, member);
         }
     }
+
     if (cityless.count > 0) {
         changes_say(out, CHANGE_WARNING,
                     _("These hospitals lie in no city, so no city's list or auditor covers "

@@ -27,6 +27,7 @@ check_format(struct charter_source *source)
     if (policy == NULL || policy->row_count == 0) {
         return STATUS_OK;
     }
+
     enum status st = charter_row_open(&policy->header, policy->rows[0], &box, reason);
     const Hr__PolicyRow *first = box.message;
     const bool permitted = st == STATUS_OK && first->settings != NULL &&
@@ -72,13 +73,16 @@ end_periods(struct charter_source *source, const char *from, Hr__MemberRow *row)
         return source_fail(source, STATUS_MALFORMED, row->institution, NULL,
                            _("'%s' is not a date like 2027-01-01"), from);
     }
+
     while (row->n_hosts > 0 && strcmp(row->hosts[row->n_hosts - 1]->from, from) >= 0) {
         row->n_hosts--;
     }
+
     Hr__Host *last = row->n_hosts == 0 ? NULL : row->hosts[row->n_hosts - 1];
     if (last == NULL || (is_given(last->to) && strcmp(last->to, from) < 0)) {
         return STATUS_OK;
     }
+
     charter_date(((int64_t)civil_days(civil.year, civil.month, civil.day) - 1) * DAY_S, eve);
     last->to = source_text(source, eve);
     return STATUS_OK;
@@ -92,6 +96,7 @@ begin_period(struct charter_source *source, const Hr__MemberRow *host, const cha
     if (is_given(from)) {
         TRY(end_periods(source, from, row));
     }
+
     Hr__Host *period = source_alloc(source, sizeof *period);
     hr__host__init(period);
     period->institution = host->institution;
@@ -106,6 +111,7 @@ begin_period(struct charter_source *source, const Hr__MemberRow *host, const cha
             row->roles[kept++] = row->roles[i];
         }
     }
+
     row->n_roles = kept;
     return STATUS_OK;
 }
@@ -119,23 +125,27 @@ charter_source_hosts(struct charter_source *source, Hr__MemberRow *const *rows, 
     for (size_t i = 0; i < old; i++) {
         row->hosts[row->n_hosts++] = before->hosts[i];
     }
+
     const bool has_host = old > 0 && !is_given(row->hosts[old - 1]->to);
     const char *present = has_host ? row->hosts[old - 1]->institution : "";
     const char *wanted = is_given(wish.host) ? wish.host : present;
     if (!is_given(wanted) || (old > 0 && !charter_is_member(row, source->header.issued_at_s))) {
         return STATUS_OK;
     }
+
     /* By default a move to another host begins tomorrow, so that today's results at the old
      * node stay valid. */
     char tomorrow[CHARTER_DATE_CHARS] = "";
     if (before != NULL) {
         charter_date(source->header.issued_at_s + DAY_S, tomorrow);
     }
+
     const char *from = is_given(wish.from) ? wish.from : tomorrow;
     const bool gets_node = has_host && before->n_keys == 0 && row->n_keys > 0;
     if (gets_node && !is_given(wish.host)) {
         return end_periods(source, from, row);
     }
+
     const Hr__MemberRow *host = find_host(source, rows, count, wanted);
     if (host == NULL || host == row) {
         return source_fail(source, STATUS_REFUSED, row->institution, NULL,
@@ -143,6 +153,7 @@ charter_source_hosts(struct charter_source *source, Hr__MemberRow *const *rows, 
                              "node and stays a member"),
                            wanted, row->name);
     }
+
     if (before == NULL && source->o->adds && !is_given(row->territory)) {
         row->territory = host->territory;
     }
@@ -151,6 +162,7 @@ charter_source_hosts(struct charter_source *source, Hr__MemberRow *const *rows, 
         row->n_alliances = host->n_alliances;
         row->alliances_known = host->alliances_known;
     }
+
     const bool stays =
         strcmp(host->institution, present) == 0 &&
         (!is_given(wish.from) || strcmp(wish.from, row->hosts[old - 1]->from) >= 0);

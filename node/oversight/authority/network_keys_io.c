@@ -36,6 +36,7 @@ read_epoch(struct network_keys_file *file, struct view line)
         (i > 0 && file->keys.epochs[i - 1].ended_s == 0)) {
         return false;
     }
+
     file->keys.epochs[file->keys.count++] = (struct charter_epoch_key){
         .key.epoch = (uint32_t)number, .from_s = (int64_t)from, .ended_s = (int64_t)ended};
     file->epochs[i].locked = true;
@@ -67,10 +68,12 @@ decode(struct network_keys_file *file, struct view text, const char *network)
         return st == STATUS_OK && strcmp(file->keys.network, network) != 0 ? STATUS_REFUSED
                                                                            : st;
     }
+
     file->encrypted = true;
     if (!line_take_value(&rest, "network", &line) || !text_is(line, network)) {
         return STATUS_REFUSED;
     }
+
     bool good = true;
     while (good && rest.count > 0) {
         good = line_take(&rest, &line) == STATUS_OK;
@@ -78,6 +81,7 @@ decode(struct network_keys_file *file, struct view text, const char *network)
         good = text_is(word, "epoch") ? read_epoch(file, line)
                                       : text_is(word, "for") && read_copy(file, line);
     }
+
     for (size_t i = 0; i < file->keys.count; i++) {
         good = good && file->epochs[i].count > 0;
     }
@@ -111,6 +115,7 @@ network_keys_read(const char *home, const char *path, const char *network,
         network_keys_free(file);
         return st;
     }
+
     *out = file;
     return STATUS_OK;
 }
@@ -153,6 +158,7 @@ network_keys_unlock(struct network_keys_file *file, const struct keyfile *offici
         sodium_memzero(&key, sizeof key);
         locked += epoch->locked;
     }
+
     sodium_memzero(&pair, sizeof pair);
     sodium_memzero(&box, sizeof box);
     sodium_memzero(secret, sizeof secret);
@@ -274,6 +280,7 @@ encode(struct network_keys_file *file, const struct charter_document *root, char
             page_put(&page, "\n");
         }
     }
+
     *out = page_take(&page);
     return st;
 }

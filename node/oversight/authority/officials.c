@@ -184,6 +184,7 @@ officials_write(struct officials *all, struct charter_header *header,
     for (enum charter_kind kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
         add_row(&rows, threshold_names[kind])->threshold = all->thresholds[kind];
     }
+
     for (size_t i = 0; i < all->count; i++) {
         Hr__RootRow *row = add_row(&rows, all->at[i].name);
         row->public_key = (ProtobufCBinaryData){KEY_BYTES, all->at[i].public_key};
@@ -197,6 +198,7 @@ officials_write(struct officials *all, struct charter_header *header,
     if (previous == NULL) {
         return charter_build(header, rows.list, rows.count, file, count, reason);
     }
+
     struct hash hash = previous->header.hash;
     Hr__RootRow *link = add_row(&rows, "previous");
     link->hashes = &(ProtobufCBinaryData){HASH_BYTES, hash.bytes};

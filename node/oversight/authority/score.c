@@ -29,6 +29,7 @@ score_read(const char *text, int64_t *out)
     if (view.count == 0 || view.count > sizeof narrow) {
         return false;
     }
+
     view = text_trim((struct view){narrow, text_narrow(view, narrow)});
     view = text_trim((struct view){view.bytes, view.count - text_ends_any(view, "%")});
     view = text_trim((struct view){view.bytes, view.count - text_ends_any(view, "分")});
@@ -37,6 +38,7 @@ score_read(const char *text, int64_t *out)
     if (!text_is_decimal(view) || view.bytes[0] == '-' || view.bytes[0] == '+') {
         return false;
     }
+
     for (size_t i = 0; i < view.count && score <= SCORE_MAX; i++) {
         point = point || view.bytes[i] == '.';
         if (view.bytes[i] != '.') {
@@ -45,6 +47,7 @@ score_read(const char *text, int64_t *out)
                           : score * 10 + (view.bytes[i] - '0') * 1000;
         }
     }
+
     *out = score;
     return score <= SCORE_MAX;
 }

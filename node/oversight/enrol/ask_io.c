@@ -43,6 +43,7 @@ on_event(void *ctx, const struct net_event *ev)
     if (asking->done) {
         return;
     }
+
     if (ev->type == NET_UP) {
         asking->up = true;
         asking->status = net_send(asking->net, ev->session, net_next_request(asking->net),
@@ -79,11 +80,13 @@ enrol_ask(const struct invitation *invitation, struct view request, struct asked
         st = net_dial(asking.net, invitation->network, invitation->authority,
                       invitation->address, invitation->session, &session);
     }
+
     while (st == STATUS_OK && !asking.done) {
         net_run(asking.net, TURN_MS);
         st = !asking.done && net_time_ms() - asking.began_ms > ASK_MS ? STATUS_UNAVAILABLE
                                                                       : asking.status;
     }
+
     net_close(asking.net);
     keys_wipe(&asking.keys);
     TRY(st);

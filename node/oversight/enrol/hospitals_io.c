@@ -78,10 +78,12 @@ copy_row(const struct yaml_member *member, struct enrol_hospital *hospital)
     for (uint32_t i = 0; fits && i < member->roles.at_count; i++) {
         fits = APPEND(hospital->roles, ";", member->roles.at[i]);
     }
+
     for (uint32_t i = 0; fits && i < member->alliances_count; i++) {
         fits = APPEND(hospital->alliances, ";", member->alliances[i].id) &&
                APPEND(hospital->alliances, ":", member->alliances[i].kind);
     }
+
     for (uint32_t i = 0; fits && i < member->listings_count; i++) {
         const struct yaml_listing *listing = &member->listings[i];
         fits = APPEND(hospital->listings, ";", listing->pack) &&
@@ -124,6 +126,7 @@ vet_row(struct charter_source *source, const struct yaml_member *member,
         return source_fail(source, STATUS_MALFORMED, NULL, NULL,
                            _("only a member with the role auditor oversees a territory"));
     }
+
     enum status st = source_add(source, &row.base, NULL);
     source->row_count = 0; /* Discard the row; it was added only to validate it. */
     return st;
@@ -157,9 +160,11 @@ take_row(void *user, const struct yaml_member *member)
         return source_fail(source, STATUS_MALFORMED, NULL, NULL,
                            _("institution '%s' is not a code"), member->institution);
     }
+
     bool bare = hospital.institution[0] == '\0' && hospital.level[0] == '\0' &&
                 hospital.telephone[0] == '\0' && hospital.ownership[0] == '\0' &&
                 hospital.host[0] == '\0' && hospital.oversees[0] == '\0';
+
     /* A bare name below fuller rows is probably the office that issued the list, not a
      * hospital. */
     if (bare && reading->has_facts) {
@@ -169,6 +174,7 @@ take_row(void *user, const struct yaml_member *member)
               "the row"),
             hospital.name);
     }
+
     reading->has_facts = !bare;
     for (size_t i = 0; i < list->count; i++) {
         if (strcmp(list->at[i].name, hospital.name) == 0 ||
@@ -183,6 +189,7 @@ take_row(void *user, const struct yaml_member *member)
         return source_fail(source, STATUS_TOO_BIG, NULL, NULL, _("over %d members"),
                            MEMBER_ROWS_MAX);
     }
+
     list_grow(&list->at, &list->room, list->count + 1, sizeof hospital);
     list->at[list->count++] = hospital;
     return vet_row(source, member, &hospital);
@@ -245,6 +252,7 @@ hospital_vet(struct enrol_hospital *hospital, char error[ENROL_ERROR_CHARS])
     if (st == STATUS_OK) {
         *hospital = list.at[0];
     }
+
     free(list.at);
     sheet_builder_free(&table);
     return st;

@@ -86,6 +86,7 @@ record_write(const char *home, const struct enrol_record *record, char error[ENR
         const char *text = (const char *)&record->hospital + hospital_fields[i].offset;
         whole = json_set_text(object, hospital_fields[i].name, text) == 0;
     }
+
     TRY(record_path(home, record->id, "", path, error));
     return state_file_write(path, whole ? object : NULL, JSON_INDENT(1), error);
 }
@@ -97,6 +98,7 @@ decode(const json_t *object, struct enrol_record *record)
     while (state < STATES && strcmp(states[state].word, json_text(object, "state")) != 0) {
         state++;
     }
+
     record->state = (enum enrol_state)state;
     record->invited_s = json_number(object, "invited");
     record->requested_s = json_number(object, "requested");
@@ -109,6 +111,7 @@ decode(const json_t *object, struct enrol_record *record)
         text_show(text_view(json_text(object, field->name)),
                   (char *)&record->hospital + field->offset, field->room);
     }
+
     return state < STATES && invitation_decode(text_view(json_text(object, "invitation")),
                                                &record->invitation) == STATUS_OK;
 }
@@ -145,6 +148,7 @@ read_join(const char *home, const struct charter *charter, struct enrol_record *
             record->state = ENROL_REQUESTED;
         }
     }
+
     free(bytes);
     return st == STATUS_NOT_FOUND ? STATUS_CORRUPT : st;
 }
@@ -171,6 +175,7 @@ record_read(const char *home, const struct charter *charter, const char *id, int
                  _("this authority issued no such invitation, or it was altered"));
         return STATUS_NOT_FOUND;
     }
+
     TRY(st);
     strcpy(out->id, id);
     if (out->state == ENROL_INVITED && now_s > out->invitation.expires_s) {
@@ -198,15 +203,18 @@ record_read_all(const char *home, const struct charter *charter, int64_t now_s,
                    ? st
                    : file_trouble(errno, _("open data directory"), path, error);
     }
+
     for (const struct dirent *entry; st == STATUS_OK && (entry = readdir(dir)) != NULL;) {
         list_grow(out, &room, *count + 1, sizeof **out);
         st = record_read(home, charter, entry->d_name, now_s, &(*out)[*count], error);
         if (st == STATUS_OK) {
             ++*count;
         }
+
         /* Skip a file that is not a record, or that belongs to another network. */
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     (void)closedir(dir);
     if (st != STATUS_OK) {
         free(*out);

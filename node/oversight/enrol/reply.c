@@ -40,12 +40,15 @@ reply_decode(struct view bytes, struct reply *out)
     if (!line_take_value(&rest, "state", &value)) {
         return STATUS_MALFORMED;
     }
+
     for (enum reply_state state = 0; state < REPLY_STATES; state++) {
         out->state = text_is(value, reply_word(state)) ? state : out->state;
     }
+
     if (line_take_value(&rest, "note", &value)) {
         text_show(value, out->note, sizeof out->note);
     }
+
     while (rest.count > 0) {
         if (out->document_count == REPLY_DOCUMENTS_MAX ||
             !line_take_value(&rest, "document", &value) ||

@@ -52,6 +52,7 @@ find_first_row(const struct export_files *files, const struct export_head *head,
             return false;
         }
     }
+
     const bool was_removed = change->from == head->size && strcmp(last, since) >= 0;
     return !was_removed;
 }
@@ -99,6 +100,7 @@ changes_find(struct store *store, const struct sources *sources,
         change->since = continues ? change->since : MONTHS_ALL;
         change->from = continues ? head->size : 0;
     }
+
     charter_free(charter);
     share_months(sources, out);
     for (size_t i = 0; i < sources->count; i++) {

@@ -129,6 +129,7 @@ cache_write(char *path, const struct cache_file *file, char error[FILE_ERROR_CHA
     if (file->item_bytes + file->rest_bytes > CACHE_BYTES_MAX) {
         return file_trouble(EFBIG, "writing", path, error);
     }
+
     TRY(cache_pack((struct view){file->items, file->item_bytes}, width_of(file->item_bytes),
                    &packed, &packed_bytes));
     const struct header header = {CACHE_VERSION,    sum_of(file),     file->stamp,
@@ -144,6 +145,7 @@ cache_write(char *path, const struct cache_file *file, char error[FILE_ERROR_CHA
     if (ok) {
         return STATUS_OK;
     }
+
     const enum status st = file_trouble(errno, "writing", path, error);
     (void)unlink(draft);
     return st;
@@ -158,6 +160,7 @@ cache_read(const char *path, struct cache_file *out, char error[FILE_ERROR_CHARS
     *out = (struct cache_file){0};
     const enum status st =
         file_read_own(path, 2 * (size_t)CACHE_BYTES_MAX, &bytes, &count, error);
+
     /* cache_write never writes an oversized file, so such a file is discarded below as
      * damaged. */
     TRY(st == STATUS_TOO_BIG ? STATUS_OK : st);
@@ -181,6 +184,7 @@ cache_read(const char *path, struct cache_file *out, char error[FILE_ERROR_CHARS
             return STATUS_OK;
         }
     }
+
     free(bytes);
     return cache_discard(path, out, error);
 }

@@ -45,6 +45,7 @@ cases_merge(struct cases *list)
             sum.eligible_weight += list->at[i].eligible_weight;
             sum.accepted_weight += list->at[i].accepted_weight;
         }
+
         /* If only a case's weights have changed, the record holds just that difference. */
         if (sum.count != 0 || sum.eligible_weight != 0 || sum.accepted_weight != 0) {
             list->at[kept++] = sum;

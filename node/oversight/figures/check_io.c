@@ -59,6 +59,7 @@ add_table(const struct summing *summing, const struct figures_query *query,
         }
         add_sums(summing, row->key[FIGURES_HOSPITAL], &sums);
     }
+
     figures_table_free(&table);
     return st;
 }
@@ -99,6 +100,7 @@ stamp_of(const struct figures_check *check, int32_t month, const char *name)
     if (stat(path, &info) != 0) {
         return 0;
     }
+
     uint64_t stamp = version_of(&info);
     cache_path(path, check->home, "months/%s/%s", check->network, name);
     DIR *folder = opendir(path);
@@ -107,6 +109,7 @@ stamp_of(const struct figures_check *check, int32_t month, const char *name)
             stamp += version_of(&info);
         }
     }
+
     if (folder != NULL) {
         (void)closedir(folder);
     }
@@ -165,6 +168,7 @@ compare(const struct figures_check *check, const struct overview *overview, int3
     if (!is_comparable(record, overview)) {
         return STATUS_OK;
     }
+
     const enum status st = sum_cache(check, month, cache, error);
     for (size_t i = 0; st == STATUS_OK && i < overview->count; i++) {
         char hospital[ORIGIN_CHARS_MAX + 1];
@@ -248,6 +252,7 @@ compare_changed(const struct figures_check *check, int32_t first, json_t *stamps
             json_set_number(stamps, name, stamp);
         }
     }
+
     overview_free(&overview);
     return st;
 }
@@ -275,6 +280,7 @@ figures_check(const struct figures_check *check, char error[FILE_ERROR_CHARS])
     if (!file_changed(path, &(struct file_seen){0})) {
         return STATUS_OK;
     }
+
     snprintf(name, sizeof name, "compared-%s", check->network);
     json_auto_t *stamps = nightly_read(check->home, name), *suspects = json_array();
     stamps = stamps == NULL ? json_object() : stamps;

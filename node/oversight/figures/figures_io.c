@@ -62,12 +62,14 @@ select_hospital(const struct figures_query *query, const char *institution, cons
     cache_month_path(path, query->home, query->network, query->month, institution, ending);
     enum status st = strcmp(ending, "cases") == 0 ? cases_read(path, &file, error)
                                                   : cache_read(path, &file, error);
+
     /* The index lists this file, so its absence is damage and does not mean "no cases". */
     if (st == STATUS_NOT_FOUND) {
         snprintf(error, FILE_ERROR_CHARS, _("%.300s is missing; the next update rebuilds it"),
                  path);
         return STATUS_CORRUPT;
     }
+
     const struct overview_hospital *hospital =
         query->overview == NULL ? NULL : overview_hospital(query->overview, institution);
     struct selection selection = {.institution = institution,
@@ -78,12 +80,14 @@ select_hospital(const struct figures_query *query, const char *institution, cons
         selection = (struct selection){.answers = file.items,
                                        .count = file.item_bytes / sizeof *selection.answers};
     }
+
     for (size_t i = 0;
          selection.records != NULL && i < file.item_bytes / sizeof *selection.records; i++) {
         if (matches(query, &selection, &selection.records[i])) {
             selection.records[selection.count++] = selection.records[i];
         }
     }
+
     st = st == STATUS_OK && selection.count > 0 ? take(ctx, &selection) : st;
     free(file.memory);
     return st;
@@ -102,6 +106,7 @@ select_all(const struct figures_query *query, const char *ending, take_selection
     if (st == STATUS_NOT_FOUND) {
         snprintf(error, FILE_ERROR_CHARS, "%s", _("the figures have not been computed yet"));
     }
+
     const struct cache_hospital *all = index.items;
     for (size_t i = 0; st == STATUS_OK && i < index.item_bytes / sizeof *all; i++) {
         if (slot < CACHE_MONTHS && all[i].has[slot] &&
@@ -109,6 +114,7 @@ select_all(const struct figures_query *query, const char *ending, take_selection
             st = select_hospital(query, all[i].institution, ending, take, ctx, error);
         }
     }
+
     free(index.memory);
     return st;
 }
@@ -208,9 +214,11 @@ add_row(struct figures_row *to, const struct figures_row *row)
     for (size_t i = 0; i < FIGURES_STATES; i++) {
         to->count[i] += row->count[i];
     }
+
     for (size_t i = 0; i < VISIT_SUMS; i++) {
         to->visits[i] += row->visits[i];
     }
+
     to->prompts += row->prompts;
     to->reordered += row->reordered;
     to->cross_checked.part += row->cross_checked.part;
@@ -240,10 +248,12 @@ add_group(struct grouping *grouping, const struct selection *selection, size_t f
             write_key(selection, last, key, row->key[key]);
         }
     }
+
     if (last->person != 0) {
         snprintf(row->log, sizeof row->log, "%s", selection->texts + last->log);
         row->entry = last->person_entry;
     }
+
     for (size_t i = to; i-- > from;) {
         const struct cache_record *record = &selection->records[i];
         row->oldest_entry = record->person != 0 && record->log == last->log
@@ -267,9 +277,11 @@ group(void *ctx, const struct selection *selection)
         record->kind = is_by(grouping, FIGURES_KIND) ? record->kind : 0;
         record->reason = is_by(grouping, FIGURES_REASON) ? record->reason : 0;
     }
+
     if (grouping->by >> FIGURES_DEPARTMENT != 0) {
         qsort(selection->records, selection->count, sizeof *selection->records, record_order);
     }
+
     for (size_t from = 0, to = 0; from < selection->count; from = to) {
         while (to < selection->count &&
                group_order(&selection->records[from], &selection->records[to]) == 0) {
@@ -300,6 +312,7 @@ figures_table(const struct figures_query *query, unsigned by, struct figures_tab
     memset(out, 0, sizeof *out);
     const enum status st = select_all(query, sums ? "sums" : "cases", group, &grouping, error);
     list_sort(out->rows, out->count, sizeof *out->rows, row_order);
+
     /* Merge the rows that have equal keys but come from different hospitals. */
     for (size_t i = 0; by != 0 && i < out->count; i++) {
         if (kept > 0 && row_order(&out->rows[kept - 1], &out->rows[i]) == 0) {
@@ -308,6 +321,7 @@ figures_table(const struct figures_query *query, unsigned by, struct figures_tab
             memmove(&out->rows[kept++], &out->rows[i], sizeof *out->rows);
         }
     }
+
     out->count = kept;
     return st;
 }

@@ -102,6 +102,7 @@ open_index(struct index *index, char error[FILE_ERROR_CHARS])
         lseek(index->fd, 0, SEEK_END) >= row_offset(header.row_count)) {
         index->header = header;
     }
+
     index->map_bytes = (size_t)row_offset(index->header.row_count);
     index->map = mmap(NULL, index->map_bytes, PROT_READ, MAP_SHARED, index->fd, 0);
     if (index->map == MAP_FAILED) {
@@ -170,6 +171,7 @@ write_rows(struct index *index, struct number_set *rows, struct pieces_mark inde
     if (index->is_damaged) {
         return STATUS_CORRUPT;
     }
+
     if (first < old_count) {
         number_set_sort(rows);
     }
@@ -180,6 +182,7 @@ write_rows(struct index *index, struct number_set *rows, struct pieces_mark inde
         stored[i] = (struct row){(uint32_t)(row >> 32), (uint32_t)row,
                                  row_sum(row, first + i, header.row_count)};
     }
+
     const bool ok = lseek(index->fd, row_offset(first), SEEK_SET) >= 0 &&
                     file_put(index->fd, (struct view){(const uint8_t *)stored,
                                                       rows->count * sizeof *stored}) &&

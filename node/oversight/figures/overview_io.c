@@ -22,6 +22,7 @@ read_hospital(json_t *row, struct overview_hospital *hospital)
                     &hospital->lookups) != 0) {
         return STATUS_CORRUPT;
     }
+
     hospital->own = own;
     hospital->left = left;
     hospital->has_log = entries > 0;
@@ -54,12 +55,14 @@ read_network(json_t *network, struct overview *out)
                     &out->elsewhere, &out->first_month, &out->authority, &out->auditors) != 0) {
         return STATUS_CORRUPT;
     }
+
     out->updated_s = updated_s;
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
         if (json_unpack(json_array_get(documents, i), "[II]", &version, &expires_s) == 0) {
             out->documents[i] = (struct overview_document){(uint64_t)version, expires_s};
         }
     }
+
     out->hospitals = xcalloc(json_array_size(hospitals) + 1, sizeof *out->hospitals);
     enum status st = STATUS_OK;
     for (; st == STATUS_OK && out->count < json_array_size(hospitals); out->count++) {
@@ -81,22 +84,26 @@ overview_read(const char *home, const char *network, struct overview *out,
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         return st;
     }
+
     if (st == STATUS_OK) {
         out->memory = all = json_loadb(file.rest, file.rest_bytes, 0, NULL);
         out->counted_from = (int32_t)file.stamp;
         free(file.memory);
     }
+
     for (size_t i = 0; one == NULL && i < json_array_size(all); i++) {
         const char *name = json_string_value(json_array_get(json_array_get(all, i), 0));
         if (network == NULL || (name != NULL && strcmp(name, network) == 0)) {
             one = json_array_get(all, i);
         }
     }
+
     if (one != NULL) {
         st = read_network(one, out);
     } else {
         st = st == STATUS_OK && all == NULL ? STATUS_CORRUPT : STATUS_NOT_FOUND;
     }
+
     snprintf(error, FILE_ERROR_CHARS, "%s",
              st == STATUS_NOT_FOUND ? _("the figures have not been computed yet")
                                     : _(status_text(st)));
@@ -161,6 +168,7 @@ overview_choose(const char *home, const char *member, const char *given,
         chosen = rank > best ? config->networks[i].name : chosen;
         best = rank > best ? rank : best;
     }
+
     const bool is_known =
         given == NULL || strcmp(given, chosen) == 0 || json_object_get(out->all, given) != NULL;
     snprintf(out->network, sizeof out->network, "%s", given != NULL ? given : chosen);

@@ -80,6 +80,7 @@ search_log(struct facts_source *from, struct search *search)
     for (size_t i = 0; i < offsets.count && offsets.at[i] < counted_bytes; i++) {
         THEN(st, pieces_read_one(&file, offsets.at[i], take_piece, search));
     }
+
     free(offsets.at);
     return st;
 }

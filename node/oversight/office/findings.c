@@ -12,9 +12,11 @@ findings_add(struct office_view *view, bool commission, const json_t *group)
     if (!commission && office_member(view, finding_group.hospital) == NULL) {
         return STATUS_OK;
     }
+
     if (!office_month_read(finding_group.month, &month)) {
         month = office_month_of(json_number(group, "seen"));
     }
+
     json_t *text = json_sprintf(_("%s: %s (cases: %s)"), office_month(month).text,
                                 trail_code_words(finding_group.kind),
                                 office_number((uint64_t)json_number(group, "count")).text);

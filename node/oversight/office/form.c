@@ -63,6 +63,7 @@ office_form_corrected(const json_t *row, const json_t *record)
             json_object_set(copy, column.name, json_object_get(correction, "value"));
         }
     }
+
     if (rows != NULL) {
         form_finish(rows);
     }
@@ -102,6 +103,7 @@ office_csv_corrections(struct page *page, const json_t *row, const json_t *recor
                 json_text(correction, "reason"));
         }
     }
+
     for (size_t i = 0; office_form_field(i, &member, &label); i++) {
         OFFICE_CSV_ROW(page, label, "", "", json_text(record, member));
     }

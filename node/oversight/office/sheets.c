@@ -36,16 +36,19 @@ put_row(struct page *page, const struct office_view *view, const struct office_r
     put_cell(page, row->aside);
     put_cell(page, row->prompts == 0 ? "" : office_tenths(office_rate(row)).text);
     page_put(page, "%" PRIu64, row->prompts);
+
     /* As in `huren figures`, the unrecorded items include those too old to need an answer. */
     for (size_t s = 0; s < OFFICE_GREY; s++) {
         page_put(page, ",%" PRIu64,
                  s == OFFICE_UNRECORDED ? office_count(row, OFFICE_OPEN) : row->count[s]);
     }
+
     if (view->prices != NULL) {
         page_put(page, ",");
         put_yuan(page, row->fen);
         page_put(page, ",%" PRIu64, row->unpriced);
     }
+
     page_put(page, ",");
     const char *mark = view->tables[key].has_median ? _("clearly below the median")
                                                     : _("clearly below the average");
@@ -59,6 +62,7 @@ put_row(struct page *page, const struct office_view *view, const struct office_r
         const struct office_member *member = office_member(view, row->key);
         page_put(page, ",%s", member == NULL ? "" : member->city);
     }
+
     page_put(page, ",%" PRIu64, row->count[OFFICE_REORDERED]);
     if (key == OFFICE_HOSPITAL) {
         const int lookups = office_share(row->looked_up);
@@ -89,10 +93,12 @@ office_csv_table(struct page *page, const struct office_view *view, enum office_
     for (enum office_state state = 0; state < OFFICE_GREY; state++) {
         put_cell(page, office_state_name(state));
     }
+
     if (view->prices != NULL) {
         put_cell(page, _("Saved, yuan"));
         put_cell(page, _("Without a price"));
     }
+
     put_cell(page, _("Remark"));
     put_cell(page, _("Justified, on advice"));
     put_cell(page, _("Repeats not explained"));
@@ -103,6 +109,7 @@ office_csv_table(struct page *page, const struct office_view *view, enum office_
     if (key == OFFICE_HOSPITAL && view->has_cities) {
         put_cell(page, office_key_name(OFFICE_CITY));
     }
+
     OFFICE_CSV_ROW(page, _("Accepted, then done again within three days"),
                    key == OFFICE_HOSPITAL ? _("Look-up rate, %") : NULL, _("Second remark"));
     for (size_t i = 0; i < table->count; i++) {
@@ -120,6 +127,7 @@ office_csv_cases(struct page *page, const struct office_view *view, bool commiss
     if (!commission) {
         put_cell(page, office_key_name(OFFICE_PERSON));
     }
+
     OFFICE_CSV_ROW(page, office_key_name(OFFICE_ITEM), _("Result from"), _("Examined on"),
                    _("What happened"), office_key_name(OFFICE_REASON), _("Decision ID"),
                    view->prices != NULL ? _("Price, yuan") : NULL);

@@ -205,6 +205,7 @@ culture_is_finding(const Hr__Report *report, const Hr__Item *item)
     if (text_has_any(text_view(item->name), vocabulary_culture)) {
         return is_positive || text_has_any(value, vocabulary_no_growth);
     }
+
     const bool describes_isolate = item->code[0] == '\0' && item->organism[0] != '\0';
     return is_positive && !describes_isolate && has_drugs(report, item);
 }

@@ -91,6 +91,7 @@ take_subject(struct view *text)
         text_begins_any(rest, ZERO_COUNT) == 0) {
         return false;
     }
+
     *text = rest;
     return true;
 }

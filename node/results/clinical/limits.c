@@ -184,6 +184,7 @@ begins_with_finding(struct view text)
     static const char names[] = FINDING_NEGATIVE_NAMES;
     static const char negations[] = "阴性|未|无|培养中|negative|no |not |non|pending";
     static const char findings[] = "阳性|报阳|+|±|检出|查见|找到|positive|reactive";
+
     /* These phrases negate only a resistance, and not the organism that precedes them. */
     static const char remarks[] = "ESBL阴性|ESBLs阴性|ESBL neg|(MRSA阴性|（MRSA阴性";
 
@@ -191,6 +192,7 @@ begins_with_finding(struct view text)
     for (struct view rest = text; rest.count > 0; rest = view_from(rest, 1)) {
         const size_t denied = found && !named_before ? denied_growth_bytes(rest) : 0;
         named_before |= text_begins_any(rest, "菌、|菌 |菌(|菌（") > 0;
+
         /* Skip the negated clause; the next one may report growth in another bottle. */
         if (denied > 0) {
             found = false;
@@ -239,6 +241,7 @@ clinical_is_positive(const char *value)
     static const char remarks[] =
         "如|若|一旦|是否|建议|请|详见|参见|排除|可检|不能|抑制|影响|上次|"
         "包括|阳性对照|阳性质控|对照|质控|正常|杂菌|没有|参考";
+
     /* These marks also stand inside the list of a denial, which only a new verb ends. */
     static const char new_verbs[] = "、检出|、培养出|、分离|、找到|、查见|、可见|（检出|(检出";
 
@@ -311,6 +314,7 @@ clinical_usual_interval(const struct clinical_item *item, char sex)
     if (!clinical_next_row(&rest, &row)) {
         return (struct usual_interval){-INFINITY, INFINITY};
     }
+
     const double low = clinical_cell_number(row.cells[CLINICAL_USUAL_LOW], -INFINITY);
     const double high = clinical_cell_number(row.cells[CLINICAL_USUAL_HIGH], INFINITY);
     for (size_t i = 0; i < sizeof by_sex / sizeof *by_sex; i++) {
@@ -350,6 +354,7 @@ clinical_compare_usual(const struct clinical_item *item, const Hr__Report *repor
         !reading_value(result->value, result->unit, &value)) {
         return CLINICAL_USUAL_UNKNOWN;
     }
+
     const struct usual_interval usual = clinical_usual_interval(item, sex_of(report->patient));
     const double low = usual.low, high = usual.high;
     bool lacks_unit = clinical_unit_of(item, value.unit, &factor) == CLINICAL_UNIT_MISSING &&
@@ -357,7 +362,9 @@ clinical_compare_usual(const struct clinical_item *item, const Hr__Report *repor
     if ((isinf(low) && isinf(high)) || lacks_unit || factor == 0) {
         return CLINICAL_USUAL_UNKNOWN;
     }
+
     double number = converted(value, factor);
+
     /* A CRP of "<10" may lie inside the interval 0 to 8, or above it. */
     if ((value.bound < 0 && number > high) || (value.bound > 0 && number < low)) {
         return CLINICAL_USUAL_UNKNOWN;
@@ -365,6 +372,7 @@ clinical_compare_usual(const struct clinical_item *item, const Hr__Report *repor
     if (number < low || (value.bound < 0 && low > 0)) {
         return CLINICAL_USUAL_BELOW;
     }
+
     const bool above = number > high || (value.bound > 0 && isfinite(high));
     return above ? CLINICAL_USUAL_ABOVE : CLINICAL_USUAL_INSIDE;
 }
@@ -383,6 +391,7 @@ number_reaches(const struct clinical_item *item, struct limits limits,
     if (unit == CLINICAL_UNIT_UNKNOWN) {
         factor = 1;
     }
+
     bool is_fraction = unit == CLINICAL_UNIT_MISSING && text_is(item->unit, "%") &&
                        value.number < item->plausible_low;
     if (is_fraction) {
@@ -391,6 +400,7 @@ number_reaches(const struct clinical_item *item, struct limits limits,
     if (factor == 0) {
         return false;
     }
+
     double number = converted(value, factor);
     return (value.bound <= 0 && number <= limits.low) ||
            (value.bound >= 0 && number >= limits.high);
@@ -425,6 +435,7 @@ reading_reaches(const struct clinical_item *item, struct limits limits, const Hr
     if (length >= WORD_CHARS) {
         return false;
     }
+
     for (size_t i = 0; i < sizeof comma_readings / sizeof *comma_readings; i++) {
         char reading[2 * WORD_CHARS];
         struct printed_number value;
@@ -463,11 +474,13 @@ static bool
 may_be_positive(const Hr__Item *result)
 {
     struct printed_number number;
+
     /* A drug's row may carry the code of its culture. */
     if (reading_is_susceptibility(text_view(result->value)) ||
         (result->n_flags > 0 && reading_is_susceptibility(text_view(result->flags[0])))) {
         return false;
     }
+
     /* A cancelled test has its reason in place of a value. */
     if (text_is_any(text_view(result->status), "cancelled|entered-in-error")) {
         return clinical_is_positive(result->value);
@@ -501,6 +514,7 @@ clinical_reaches_limit(const struct clinical_item *item, const Hr__Report *repor
     if (reading_value(result->value, result->unit, &value)) {
         return number_reaches(item, limits, value);
     }
+
     return word_reaches(item, limits, text_view(result->value)) ||
            reading_reaches(item, limits, result);
 }
@@ -511,6 +525,7 @@ clinical_has_own_limits(const struct clinical_table *table, const char *code)
     if (table == NULL) {
         return false;
     }
+
     struct view own = clinical_rows_of(table->rows, code);
     struct view built_in =
         own.count == 0 ? own : clinical_rows_of(clinical_built_in_rows, code);
@@ -581,6 +596,7 @@ clinical_own_interval(const Hr__Report *report, const char *reference)
         const char sex = sex_of(report->patient), *label = sex == 'M' ? "男" : "女";
         const char *at = sex == 0 ? NULL : strstr(reference, label);
         bool is_unique = at != NULL && strstr(at + 1, label) == NULL;
+
         /* In "130-175男 115-150女", the other sex's interval follows the label. */
         bool labels_lead = span_before_any(whole, "男|女") < strcspn(reference, "0123456789");
         start = is_unique && labels_lead ? (size_t)(at - reference) + strlen(label) : 0;
@@ -589,10 +605,12 @@ clinical_own_interval(const Hr__Report *report, const char *reference)
         age_days(report) < ADULT_DAYS) {
         return whole;
     }
+
     struct view rest = view_from(whole, start);
     for (size_t n; (n = text_begins_any(rest, "性|范围|水平|值|:|：| ")) > 0;) {
         rest = view_from(rest, n);
     }
+
     size_t end = 0;
     for (size_t n;
          (n = text_begins_any(view_from(rest, end),

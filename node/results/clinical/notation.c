@@ -17,7 +17,9 @@ notation_plain(const char *text, char out[NOTATION_CHARS])
     if (view.count > sizeof narrow) {
         return false;
     }
+
     view = (struct view){narrow, text_narrow(view, narrow)};
+
     /* No replacement in `signs` is longer than the sign that it replaces. */
     while (view.count > 0) {
         size_t k =
@@ -39,6 +41,7 @@ notation_plain(const char *text, char out[NOTATION_CHARS])
             view = view_from(view, strlen(signs[k][0]));
         }
     }
+
     out[length] = '\0';
     return true;
 }
@@ -146,6 +149,7 @@ notation_without_noise(const char *text, char out[NOTATION_CHARS])
     if (strlen(text) <= DIGITS_KEPT || strlen(text) >= NOTATION_CHARS) {
         return text;
     }
+
     for (size_t count; *text != '\0'; text += count) {
         char *piece = out + used, shorter[NOTATION_CHARS];
         count = strspn(text, "0123456789.");

@@ -19,11 +19,13 @@ read_without_unit(const char *plain, struct printed_number *out)
         sign = text_begins_any(text, comparators[i][1]);
         out->comparator = sign > 0 ? comparators[i][0] : "";
     }
+
     out->bound = (out->comparator[0] == '>') - (out->comparator[0] == '<');
     const struct view start = text = view_from(text, sign);
     if (!notation_take_number(&text, &out->number)) {
         return false;
     }
+
     text_show((struct view){start.bytes, start.count - text.count}, out->digits,
               sizeof out->digits);
     out->is_marked = arrows + text.count > 0;
@@ -52,6 +54,7 @@ read_with_own_unit(struct view value, struct printed_number *out)
     for (size_t n; (n = text_ends_any(value, MARKS)) > 0;) {
         value.count -= n;
     }
+
     for (size_t at = 1; at < value.count; at++) {
         snprintf(head, sizeof head, "%.*s", (int)at, (const char *)value.bytes);
         text_show(view_from(value, at), out->unit, sizeof out->unit);
@@ -80,12 +83,14 @@ reading_value(const char *value, const char *unit, struct printed_number *out)
         strpbrk(plain, "0123456789") == NULL) {
         return false;
     }
+
     char *repeated_unit =
         strlen(plain_unit) > strspn(plain_unit, "1-") ? strstr(plain, plain_unit) : NULL;
     if (repeated_unit != NULL) {
         const char *rest = repeated_unit + strlen(plain_unit);
         memmove(repeated_unit, rest, strlen(rest) + 1);
     }
+
     return read_without_unit(plain, out) || (read_with_own_unit(text_view(value), out) &&
                                              (unit[0] == '\0' || unit_same(unit, out->unit)));
 }
@@ -122,6 +127,7 @@ reading_flag(struct view flag)
     if (flag.count > sizeof narrow) {
         return text_view("");
     }
+
     flag = text_trim((struct view){narrow, text_narrow(flag, narrow)});
     flag = view_from(flag, text_begins_any(flag, "(|["));
     flag.count -= text_ends_any(flag, ")|]");

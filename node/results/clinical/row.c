@@ -50,6 +50,7 @@ clinical_rows_of(struct view rows, const char *code)
     if (rows.count == 0) {
         return rows;
     }
+
     /* Both bounds are starts of rows.  The codes before `low` are smaller than `code`, and
      * those from `high` on are not. */
     size_t low = 0, high = rows.count;
@@ -64,6 +65,7 @@ clinical_rows_of(struct view rows, const char *code)
             high = middle;
         }
     }
+
     while (high < rows.count && compare_code(rows, high, code) == 0) {
         high = start_of_next_row(rows, high);
     }

@@ -132,6 +132,7 @@ judge_magnitude(const struct namesake *row, const struct setting_texts *result,
     if (row->start_max == 0 || !clinical_find(NULL, row->code, &item)) {
         return false;
     }
+
     enum clinical_unit unit = clinical_unit_of(&item, result->unit, &factor);
     if (unit == CLINICAL_UNIT_UNKNOWN || factor == 0) {
         return false;
@@ -144,6 +145,7 @@ judge_magnitude(const struct namesake *row, const struct setting_texts *result,
         *verdict = outside ? CONTRADICTION_REFERENCE : CONTRADICTION_NONE;
         return true;
     }
+
     /* A few cells per microliter suggest urine, but in blood they are a critical value. */
     bool counted_in_blood =
         text_is(item.family, "blood_count") &&
@@ -154,6 +156,7 @@ judge_magnitude(const struct namesake *row, const struct setting_texts *result,
         !text_is_decimal(text_view(result->value))) {
         return false;
     }
+
     double value = strtod(result->value, NULL) * factor;
     *verdict = odd_scale ? CONTRADICTION_UNIT : CONTRADICTION_NAME;
     return value < row->start_min || value > row->start_max;
@@ -170,6 +173,7 @@ setting_check(const char *code, const struct setting_texts *result)
     if (row->names != NULL && text_is_any(text_view(result->name), row->names)) {
         return CONTRADICTION_NAME;
     }
+
     /* The interval belongs to this result alone, so it outranks the report's panel. */
     if (judge_magnitude(row, result, &verdict)) {
         return verdict;
@@ -177,11 +181,13 @@ setting_check(const char *code, const struct setting_texts *result)
     if (has_word(result->specimen, row->specimens)) {
         return CONTRADICTION_SPECIMEN;
     }
+
     bool bare = result->unit[0] == '\0' && result->specimen[0] == '\0';
     if (bare && (result->neighbours & row->neighbours) != 0 &&
         !has_word(result->name, "血|尿")) {
         return CONTRADICTION_PANEL;
     }
+
     bool other_panel =
         has_word(result->panel, row->panels) && !has_word(result->panel, "+|＋|;|、") &&
         !has_word(result->specimen, SERUM) && !has_word(result->name, SERUM "|总");
@@ -307,6 +313,7 @@ seeks_organisms(const Hr__Report *report, const Hr__Item *item)
     if (item->code[0] != '\0') {
         return text_is_any(text_view(item->code), "LAB.GRAM|LAB.FUNGUS.SMEAR");
     }
+
     const struct view name = text_view(item->name);
     if (text_is_decimal(text_view(item->value)) || text_has(name, "药敏") ||
         counts_named_organism(report, item)) {
@@ -322,6 +329,7 @@ seeks_organisms(const Hr__Report *report, const Hr__Item *item)
                has_word(item->value, vocabulary_smear_target) ||
                (is_general && has_word(report->service, vocabulary_smear_target));
     }
+
     const bool is_culture = text_ends_any(name, "培养|培养结果|culture") > 0 ||
                             (is_general && has_word(report->service, vocabulary_culture));
     return is_culture && !has_word(is_general ? report->service : item->name, "细胞|染色体");
@@ -355,6 +363,7 @@ setting_stand_in(const Hr__Report *report, const Hr__Item *item)
     if (is_unmapped_test && seeks_germ(item->name, vocabulary_malaria)) {
         return "LAB.MALARIA";
     }
+
     /* A culture or smear of a sterile site is judged as a blood culture, whatever its row is
      * called. */
     const bool is_sought = is_finding_of_any_site(report, item) ||
@@ -365,6 +374,7 @@ setting_stand_in(const Hr__Report *report, const Hr__Item *item)
     if (is_unmapped_test && seeks_germ(item->name, vocabulary_cryptococcal_antigen)) {
         return "LAB.CRAG";
     }
+
     for (size_t i = 0; i < sizeof stand_ins / sizeof *stand_ins; i++) {
         if (has_word(item->name, stand_ins[i].keys) &&
             text_is_made_of(text_view(item->name), stand_ins[i].words)) {

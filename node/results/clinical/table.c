@@ -21,6 +21,7 @@ read_item(struct view rows, struct clinical_item *out)
         !text_to_u32(row.cells[CLINICAL_DAYS], &item.days)) {
         return false;
     }
+
     item.unit = row.cells[CLINICAL_UNIT];
     item.other_units = row.cells[CLINICAL_OTHER_UNITS];
     item.plausible_low = clinical_cell_number(row.cells[CLINICAL_PLAUSIBLE_LOW], -INFINITY);
@@ -53,9 +54,11 @@ find_built_in(const char *code, struct clinical_item *out)
     if (code[0] == '\0') {
         return false;
     }
+
     for (const char *at = code; *at != '\0'; at++) {
         slot = slot * 31 + (uint8_t)*at;
     }
+
     slot %= SLOTS;
     for (size_t i = 1;
          i < PROBES && cache[slot].rows.count > 0 && !has_code(&cache[slot], code); i++) {
@@ -65,6 +68,7 @@ find_built_in(const char *code, struct clinical_item *out)
         !read_item(clinical_rows_of(clinical_built_in_rows, code), &cache[slot])) {
         return false;
     }
+
     *out = cache[slot];
     return true;
 }
@@ -138,6 +142,7 @@ compare_unit(const struct clinical_item *item, const char *unit, struct conversi
     if (text.count == 0 || text_is_any(text, "-|--|/|无")) {
         return CLINICAL_UNIT_MISSING;
     }
+
     out->factor = 0;
     if (item->unit.count == 0 || find_conversion(item, unit, out)) {
         return CLINICAL_UNIT_FITS;
@@ -157,6 +162,7 @@ compare_unit(const struct clinical_item *item, const char *unit, struct conversi
         return is_of_bioassay && excludes_them ? CLINICAL_UNIT_CONTRADICTS
                                                : CLINICAL_UNIT_UNKNOWN;
     }
+
     /* An assay in units may be calibrated in its maker's arbitrary units instead. */
     if (text_begins(text_view(ucum), "[arb'U]/") && find_conversion(item, "U/mL", out)) {
         out->factor = 0;
@@ -231,6 +237,7 @@ clinical_fit(const struct clinical_item *item, const char *value, const char *un
         bool wrong = item->kind == CLINICAL_NUMBER && is_grade(value, has_unit);
         return wrong ? CLINICAL_WRONG_KIND : CLINICAL_FITS;
     }
+
     /* An integer may be a numeric code for a qualitative result. */
     if (item->kind == CLINICAL_QUALITATIVE) {
         return printed.number == floor(printed.number) ? CLINICAL_FITS : CLINICAL_WRONG_KIND;
@@ -239,6 +246,7 @@ clinical_fit(const struct clinical_item *item, const char *value, const char *un
         (!has_unit && is_plausible_as_fraction(item, printed))) {
         return CLINICAL_FITS;
     }
+
     /* An impossible value in an unusual unit is another test, such as albumin in urine. */
     return abs(conversion.power) == SCALE_POWER_MAX ? CLINICAL_WRONG_UNIT
                                                     : CLINICAL_IMPLAUSIBLE;

@@ -102,12 +102,14 @@ read_term(const char *spelling)
     if (text_is(text, "mS")) { /* Only its case tells millisiemens from milliseconds. */
         return (struct term){"m", "S", -3, true};
     }
+
     if (text_begins_any(text, "x10|*10") > 0) {
         text = view_from(text, 1);
     }
     if (text.count == 0 || read_power_of_ten(text, &term) || read_metric(text, &term)) {
         return term;
     }
+
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (text_is_any(text, words[i].spellings)) {
             return (struct term){words[i].prefix, words[i].base, words[i].power, true};
@@ -155,9 +157,11 @@ remove_surface(char *text)
         begin -= length;
         *begin = '\0';
     }
+
     if (!divisor_follows) {
         begin -= text_ends_any(text_view(text), "/");
     }
+
     memmove(begin, end, strlen(end) + 1);
     return true;
 }
@@ -192,11 +196,13 @@ read_unit(const char *spelling, struct unit *out)
     if (!notation_plain(spelling, out->text)) {
         return false;
     }
+
     for (size_t i = 0; i < sizeof aliases / sizeof *aliases; i++) {
         if (strcmp(out->text, aliases[i][0]) == 0) {
             snprintf(out->text, sizeof out->text, "%s", aliases[i][1]);
         }
     }
+
     take_qualifiers(out);
     remove_brackets(out->text);
     for (char *term = out->text; term != NULL;) {
@@ -267,12 +273,14 @@ unit_ucum(const char *spelling, char out[UNIT_CHARS])
 {
     struct unit unit;
     const struct view trimmed = text_trim(text_view(spelling));
+
     /* G/L means grams in some laboratories, and 10*9 cells in others. */
     bool ambiguous = text_is(trimmed, "G/L") || text_is(trimmed, "G/l");
     out[0] = '\0';
     if (trimmed.count == 0 || ambiguous || !read_unit(spelling, &unit)) {
         return false;
     }
+
     for (size_t i = 0; i < unit.count; i++) {
         const struct term *term = &unit.terms[i];
         bool is_count = term->base[0] == '\0';
@@ -288,6 +296,7 @@ unit_ucum(const char *spelling, char out[UNIT_CHARS])
         append(out, i > 0 ? "/" : "");
         append(out, text);
     }
+
     if (out[0] == '\0') {
         append(out, "1");
     }

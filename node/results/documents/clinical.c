@@ -45,6 +45,7 @@ write_patient(struct clinical *clinical, struct message_writer *writer)
             message_put_text(writer, 3, 5, number[0] == '\0' ? "" : roots[i][1]);
         }
     }
+
     message_put_text(writer, 5, 1, node_name(clinical, patient));
     message_put_text(writer, 7, 1, node_attribute(clinical, patient, "birthTime", "value"));
     message_put_text(writer, 7, 2, node_attribute(clinical, patient, "age", "value"));
@@ -112,6 +113,7 @@ read_header(struct clinical *clinical)
                                             number_under(clinical, document, ROOT "1")));
     outline->placer = number_under(clinical, target, ROOT "24");
     outline->specimen.number = number_under(clinical, target, ROOT "14");
+
     /* The document's effectiveTime only says when it was exported. */
     outline->reported = node_attribute(clinical, document, "author/time", "value");
     outline->reviewer = node_name(
@@ -129,12 +131,14 @@ read_header(struct clinical *clinical)
             outline->corrects = outline_or(outline->corrects, parent);
         }
     }
+
     const char *status = node_attribute(clinical, document, "statusCode", "code");
     const bool corrects = outline_has(outline->corrects) || (addendum && outline->examination);
     outline->status = status_letter(text_view(status), corrects);
     if (target != NULL && tree_child(document, "recordTarget", target) != NULL) {
         clinical->refusal = N_("the document names several patients (recordTarget)");
     }
+
     node_skip(tree_child(document, "code", NULL));
     node_skip(tree_child(document, "title", NULL));
     return addendum;
@@ -165,6 +169,7 @@ write_message(struct clinical *clinical, const char *made, struct message_writer
          keeper != NULL && (code = tree_child(keeper, "id", code)) != NULL;) {
         outline_list(&clinical->outline, &codes, tree_attribute(code, "extension"));
     }
+
     message_begin(writer, "WST500", text_view(node_name(clinical, keeper)), codes,
                   text_view(made), text_view(id));
     write_patient(clinical, writer);
@@ -205,10 +210,12 @@ void
 clinical_write_unread(const struct tree *document, struct message_writer *writer)
 {
     const struct tree *target = tree_child(document, "recordTarget", NULL);
+
     /* If nothing follows the patient element, it may have been cut off. */
     if (target == NULL || target->next == NULL) {
         return;
     }
+
     struct clinical clinical = {.document = document,
                                 .outline.arena = report_arena_new(TREE_BYTES_MAX)};
     (void)read_header(&clinical);
@@ -241,6 +248,7 @@ clinical_write(const struct tree *document, bool wants_refused, struct message_w
                                         json_integer((json_int_t)(uintptr_t)tree));
         }
     }
+
     const char *made = node_time(&clinical, tree_child(document, "effectiveTime", NULL));
     bool addendum = read_header(&clinical), stands = strchr("FC", outline->status[0]) != NULL;
     take_files(&clinical);
@@ -249,6 +257,7 @@ clinical_write(const struct tree *document, bool wants_refused, struct message_w
     for (size_t i = 0; !stands && i < outline->count; i++) {
         outline->results[i].status = outline->status;
     }
+
     if (outline->count == 0 && outline->file_count == 0 && outline_has(outline->corrects)) {
         outline->status = "D"; /* An empty replacement withdraws the earlier document. */
         outline->service = (struct outline_code){.code = NULL};
@@ -259,11 +268,13 @@ clinical_write(const struct tree *document, bool wants_refused, struct message_w
             clinical_write_unread(document, writer);
         }
     }
+
     const bool is_wanted = !wants_refused || clinical.has_negation;
     if (is_wanted && clinical.refusal == NULL &&
         (clinical.stopped == 0 || outline->count > 0 || outline_has(outline->corrects))) {
         write_message(&clinical, made, writer);
     }
+
     report_arena_free(outline->arena);
     json_decref(clinical.ids);
     *why = clinical.refusal != NULL ? clinical.refusal : clinical.why_stopped;

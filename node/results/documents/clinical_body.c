@@ -84,11 +84,13 @@ add_line(struct body *body, const struct tree *observation)
         body->outline->too_large = true;
         return NULL;
     }
+
     struct line *lines =
         report_grow(body->outline->arena, body->lines, body->count, &body->room, sizeof *lines);
     if (lines == NULL) {
         return NULL;
     }
+
     body->lines = lines;
     struct line *line = &lines[body->count++];
     *line = (struct line){.node = observation, .parts.result.status = "F"};
@@ -151,6 +153,7 @@ assign_backwards(struct body *body, enum topic topic, const struct statement *st
         }
         line->said[topic] = *statement;
     }
+
     struct statement *last = &body->lines[body->count - 1].said[topic];
     if (first == body->count && strcmp(last->text, statement->text) != 0) {
         last->text = outline_join(body->outline, last->text, "、", statement->text);
@@ -180,12 +183,14 @@ read_statement(struct body *body, const struct tree *observation, enum topic top
         line->said[topic] = statement;
         return;
     }
+
     bool follows_result = line != NULL && is_inside(line->node, statement.scope);
     bool scope_has_heading = heading->scope == statement.scope;
     if (follows_result && !scope_has_heading) {
         assign_backwards(body, topic, &statement);
         return;
     }
+
     if (!follows_result && scope_has_heading) {
         statement.text = outline_join(body->outline, heading->text, "、", statement.text);
     }
@@ -232,6 +237,7 @@ read_report_text(struct body *body, const struct tree *observation, enum clinica
     const char *text =
         outline_or(node_value(body->clinical, tree_child(observation, "value", NULL), NULL),
                    node_text(body->clinical, tree_child(observation, "text", NULL)));
+
     /* Some senders code both texts as findings.  The second is then the impression, unless its
      * name says 所见 (findings). */
     bool follows_findings = outline_has(body->findings) && strstr(name, "所见") == NULL;
@@ -242,10 +248,12 @@ read_report_text(struct body *body, const struct tree *observation, enum clinica
     } else {
         outline_list(body->outline, &body->findings, text);
     }
+
     for (const struct tree *tree = NULL;
          (tree = tree_child(observation, "interpretationCode", tree)) != NULL;) {
         outline_list(body->outline, &body->text_flags, tree_attribute(tree, "code"));
     }
+
     struct assembly context = {.result.status = "F"};
     assembly_read_context(body->clinical, &context, observation);
     apply_to_report(body, &context);
@@ -396,6 +404,7 @@ read_narrative(struct body *body, const struct tree *section)
                       words) == NULL) {
         outline_list(body->outline, &body->outline->notes, words);
     }
+
     /* Entries inherit the restrictions of their section.  Without entries, the report does. */
     if (clinical_is_confidential(body->clinical, section) && !has_entries) {
         body->outline->confidential = true;
@@ -404,6 +413,7 @@ read_narrative(struct body *body, const struct tree *section)
         clinical_exclusion(body->clinical, section) != NULL) {
         body->clinical->refusal = clinical_exclusion(body->clinical, section);
     }
+
     node_skip(tree_child(section, "text", NULL));
     node_skip(code);
 }
@@ -429,10 +439,12 @@ visit(struct body *body, const struct tree *tree)
     if (text_is(name, "observation")) {
         read_observation(body, tree);
     }
+
     for (const struct tree *child = tree->first; child != NULL && !body->outline->too_large;
          child = child->next) {
         visit(body, child);
     }
+
     if (text_is(name, "act")) { /* An act is a comment, or a wrapper around entries. */
         outline_list(body->outline, notes_for(body, tree),
                      node_text(body->clinical, tree_child(tree, "text", NULL)));
@@ -513,6 +525,7 @@ complete_specimen(struct body *body, struct line *line)
     } else {
         specimen->collected = outline_collected(statement.collected, line->parts.time);
     }
+
     specimen->collected = outline_or(specimen->collected, body->outline->specimen.collected);
     specimen->substitute_time =
         !body->outline->examination && !outline_has(body->topics[SPECIMEN].first_collected);
@@ -535,12 +548,14 @@ complete_line(struct body *body, struct line *line)
         term_worse_status(result->status, term_status_of_words(result->specimen.states));
     result->method = outline_or(result->method, stated(body, line, METHOD));
     outline_list(body->outline, &result->performers, stated(body, line, INSTITUTION));
+
     /* A single category is the title of the whole report.  If there are several, each result
      * names its own. */
     if (lists_several(body->topics[CATEGORY].texts)) {
         result->panel =
             outline_join(body->outline, stated(body, line, CATEGORY), " ", result->panel);
     }
+
     bool only_names_examination = body->outline->examination && !outline_has(parts->quantity) &&
                                   !outline_has(parts->words);
     if (parts->exclusion != NULL) {
@@ -566,12 +581,14 @@ complete_examination(struct body *body)
         apply_to_report(body, &body->lines[i].parts);
         outline_list(outline, &body->text_performers, result->performers);
     }
+
     outline->service.name = outline_or(names, outline->service.name);
     if (body->count > 0) {
         const struct outline_result *first = &body->lines[0].parts.result;
         outline->specimen = first->specimen;
         outline->service.code = body->count == 1 ? first->test.code : NULL;
     }
+
     bool pathology = strstr(outline->service.name, "病理") != NULL ||
                      strstr(outline_or(body->topics[CATEGORY].texts, ""), "病理") != NULL;
     outline->section = pathology ? "PAT" : "RAD";
@@ -589,6 +606,7 @@ add_texts(struct body *body, bool addendum)
     } else if (addendum) {
         status = "B"; /* HL7 table 0085 calls this an appended report. */
     }
+
     const struct outline_result like = {
         .status = status, .flags = body->text_flags, .performers = body->text_performers};
     outline_add_text(body->outline, &like, "检查所见", body->findings);
@@ -610,6 +628,7 @@ clinical_read_body(struct clinical *clinical, bool addendum)
          (tree = tree_child(clinical->document, "component", tree)) != NULL;) {
         visit(&body, tree);
     }
+
     const char *categories = body.topics[CATEGORY].texts;
     bool one_category = outline_has(categories) && !lists_several(categories);
     outline->service.name = one_category ? categories : "检验报告";
@@ -620,6 +639,7 @@ clinical_read_body(struct clinical *clinical, bool addendum)
     for (size_t i = 0; i < body.count; i++) {
         complete_line(&body, &body.lines[i]);
     }
+
     if (outline->examination) {
         complete_examination(&body);
     }

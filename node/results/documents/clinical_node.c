@@ -72,6 +72,7 @@ narrative(struct clinical *clinical, const struct tree *tree)
     if (attachment_is_encoded(text_view(tree->text))) {
         return "";
     }
+
     const char *text = "";
     for (const struct tree *child = tree->first; child != NULL && !clinical->outline.too_large;
          child = child->next) {
@@ -167,12 +168,14 @@ node_value(struct clinical *clinical, const struct tree *value, const char **uni
         words = outline_or(words, tree_attribute(other, "displayName"));
         own = outline_or(own, node_text(clinical, tree_child(other, "originalText", NULL)));
     }
+
     const char *pair = pair_of(clinical, value, &own);
     bool structured = original[0] != '\0' || other != NULL || pair[0] != '\0';
     const char *said[] = {
         number, pair, structured ? trimmed(clinical, value->text) : node_text(clinical, value),
         words, original};
     const char *text = "";
+
     /* Every wording of the value is kept, unless another one contains it.  Only the display
      * name gives way to an original text that does not contradict it. */
     for (size_t i = 0; i < sizeof said / sizeof *said; i++) {
@@ -185,6 +188,7 @@ node_value(struct clinical *clinical, const struct tree *value, const char **uni
                 replaces_name ? original : outline_join(&clinical->outline, text, " ", said[i]);
         }
     }
+
     if (value != NULL && value->text[0] != '\0') {
         mark(&value->shown);
     }
@@ -228,6 +232,7 @@ is_bookkeeping(const struct tree *tree)
     if (text_ends_any(name, "date|time") > 0) {
         return text.count >= 8 && text_is_made_of(text, "0|1|2|3|4|5|6|7|8|9|-|/|:|.|+| |T|Z");
     }
+
     name.count -= text_ends_any(name, "name|model|type|code|id|no|number");
     return text_ends_any(
                name,
@@ -245,6 +250,7 @@ unread_below(struct clinical *clinical, const struct tree *tree, bool shown)
         is_bookkeeping(tree)) {
         return "";
     }
+
     shown = shown || tree->shown;
     bool named = tree_attribute(tree, "displayName")[0] != '\0';
     for (const struct tree_attribute *attribute = tree->attributes; attribute->name != NULL;
@@ -262,6 +268,7 @@ unread_below(struct clinical *clinical, const struct tree *tree, bool shown)
             plain ? attribute->value
                   : outline_join(&clinical->outline, attribute->name, "=", attribute->value));
     }
+
     for (const struct tree *child = tree->first; child != NULL && !clinical->outline.too_large;
          child = child->next) {
         words = outline_join(&clinical->outline, words, " ",
@@ -269,6 +276,7 @@ unread_below(struct clinical *clinical, const struct tree *tree, bool shown)
         words =
             outline_join(&clinical->outline, words, " ", unread_below(clinical, child, shown));
     }
+
     node_skip(tree);
     return outline_join(&clinical->outline, words, " ",
                         shown ? "" : trimmed(clinical, tree->text));

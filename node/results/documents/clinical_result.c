@@ -28,6 +28,7 @@ clinical_exclusion(struct clinical *clinical, const struct tree *element)
     if (negated && !clinical->wants_refused) {
         return N_("a result is negated (negationInd); write what was found as its value");
     }
+
     /* EVN marks an event that has happened.  ENV is accepted as a misspelling of it. */
     if (mood.count > 0 && !text_is_any(mood, "EVN|ENV")) {
         return N_("a result is only planned or requested (moodCode is not EVN)");
@@ -119,6 +120,7 @@ read_range(struct clinical *clinical, const struct tree *element, const char *re
         !text_is_nocase(text_view(unit), result_unit)) {
         range.limits = outline_join(&clinical->outline, range.limits, " ", unit);
     }
+
     const char *text = node_text(clinical, tree_child(inner, "text", NULL));
     range.kind = node_attribute(clinical, inner, "interpretationCode", "code");
     node_skip(tree_child(inner, "interpretationCode", NULL));
@@ -166,6 +168,7 @@ read_ranges(struct clinical *clinical, struct outline_result *result,
         bool marked_otherwise = outline_has(range.kind) && !marked_normal;
         bool for_other_sex =
             range.for_one_sex && !range.for_patients_sex && outline_has(clinical->sex);
+
         /* If only the limits will be shown, keep the range's condition as a note. */
         if (range.has_limits && !range.for_patients_sex && (is_only_range || marked_normal)) {
             outline_list(outline, &result->notes, range.condition);
@@ -179,6 +182,7 @@ read_ranges(struct clinical *clinical, struct outline_result *result,
             applicable = outline_join(outline, applicable, "; ", text);
         }
     }
+
     result->reference = outline_join(outline, result->reference, "; ", applicable);
     if (!outline_has(applicable) && outline_has(others)) {
         outline_list(outline, &result->notes,
@@ -243,6 +247,7 @@ read_test(struct clinical *clinical, struct outline_code *test, const struct tre
     } else {
         name = outline_or(name, text);
     }
+
     name = outline_or(
         name, node_attribute(clinical, observation, "code/qualifier/name", "displayName"));
     test->code = outline_or(test->code, code);
@@ -329,6 +334,7 @@ assembly_read_part(struct clinical *clinical, struct assembly *assembly,
         result->reference =
             outline_join(outline, result->reference, "; ", node_value(clinical, value, NULL));
     }
+
     for (const struct tree *tree = NULL;
          (tree = tree_child(observation, "interpretationCode", tree)) != NULL;) {
         outline_list(outline, &result->flags,
@@ -336,6 +342,7 @@ assembly_read_part(struct clinical *clinical, struct assembly *assembly,
                                 node_value(clinical, tree, NULL)));
         node_skip(tree);
     }
+
     result->method =
         outline_or(result->method,
                    node_value(clinical, tree_child(observation, "methodCode", NULL), NULL));
@@ -358,12 +365,14 @@ assembly_choose_value(struct outline *outline, struct assembly *assembly)
         result->value = words;
         return;
     }
+
     bool abnormal = strcmp(outline_or(assembly->judgement, ""), "异常") == 0;
     if (!has_number || (bare_zero && abnormal && !outline_has(result->reference))) {
         /* A unit shows that a quantity is missing, and "normal" cannot replace that. */
         result->value = has_unit ? "" : assembly->judgement;
         return;
     }
+
     result->value = number;
     outline_list(outline, &result->notes, words);
 }

@@ -60,11 +60,13 @@ term_part(const struct tree *observation)
     if (!is_data_element) {
         return tree_child(observation, "value", NULL) == NULL ? PART_UNKNOWN : PART_RESULT;
     }
+
     for (size_t i = 0; i < count; i++) {
         if (elements[i].name != NULL && text_has(name, elements[i].name)) {
             return elements[i].part;
         }
     }
+
     for (size_t i = 0; i < count; i++) {
         if (elements[i].number != NULL && text_begins(number, elements[i].number)) {
             return elements[i].part;

@@ -68,9 +68,11 @@ put_identifier(const struct translation *translation, const json_t *id)
     if (value[0] == '\0') {
         return;
     }
+
     if (translation->writer->field == 3) {
         message_repeat(translation->writer);
     }
+
     bool number = strncmp(system, oid, sizeof oid - 1) == 0;
     if (type[0] == '\0' && !number) {
         /* Few senders state a type, so a valid check digit identifies a resident's number. */
@@ -80,6 +82,7 @@ put_identifier(const struct translation *translation, const json_t *id)
                 ? "RI"
                 : "PI";
     }
+
     message_put_text(translation->writer, 3, 1, value);
     if (number && strcmp(system + sizeof oid - 1, "2.16.156.10011.1.3") == 0) {
         type = "RI";
@@ -144,11 +147,13 @@ write_patient(const struct translation *translation, struct fhir_report *report)
             put_identifier(translation, id);
         }
     }
+
     put_identifier(translation, json_object_get(subject, "identifier"));
     for (size_t i = 0; text[0] == '\0' && i < json_array_size(given); i++) {
         names = outline_join(&report->outline, names, " ",
                              json_string_value(json_array_get(given, i)));
     }
+
     message_put_text(translation->writer, 5, 1,
                      name == NULL ? resource_text(subject, "display")
                                   : outline_or(text, resource_text(name, "family")));
@@ -190,6 +195,7 @@ section_of(const json_t *resource)
     if (category_in(resource, "SP|PAT|CP|LP7839-6") != NULL) {
         return "PAT";
     }
+
     const char *code = resource_text(resource, "category/coding/code");
     if (json_object_get(resource, "category") == NULL &&
         json_object_get(resource, "result") == NULL &&
@@ -197,6 +203,7 @@ section_of(const json_t *resource)
         json_object_get(resource, "conclusion") != NULL) {
         return "";
     }
+
     bool may_be_section = code[0] != '\0' && strlen(code) <= 3;
     return may_be_section ? code : "LAB";
 }
@@ -228,6 +235,7 @@ take_study(struct fhir_report *report, const json_t *study)
     JSON_EACH (note, json_object_get(study, "note")) {
         outline_list(&report->outline, &report->outline.notes, resource_text(note, "text"));
     }
+
     JSON_EACH (one, list) {
         const char *uid = resource_text(one, "value");
         if (strcmp(resource_text(one, "system"), "urn:dicom:uid") == 0) {
@@ -253,11 +261,13 @@ attached_text(struct outline *outline, const json_t *form)
         bytes[count] = (uint8_t)*data;
         count += (uint8_t)*data > ' ';
     }
+
     struct view coded = {bytes, count};
     if (count == 0 ||
         base64_decode(coded, bytes + coded.count, coded.count, &count) != STATUS_OK) {
         return NULL;
     }
+
     const struct view sent = {bytes + coded.count, count};
     const char *set = strchr((const char *)type.bytes, '=');
     const struct charset_hints hints = {
@@ -265,6 +275,7 @@ attached_text(struct outline *outline, const json_t *form)
     if (text_is_utf8(sent, NULL) && hints.stated != CHARSET_GB18030) {
         return report_text(outline->arena, sent);
     }
+
     struct charset_choice choice;
     uint8_t *text = report_alloc(outline->arena, 3 * count + 1);
     const bool read =
@@ -325,9 +336,11 @@ take_texts(struct fhir_report *report, json_t *rest, const struct fhir_context *
     for (size_t i = 0; i < json_array_size(forms); i++) {
         outline_list(outline, &whole, attached_text(outline, json_array_get(forms, i)));
     }
+
     if (whole[0] == '\0' && json_array_size(forms) > 0) {
         outline_list(outline, &outline->notes, "报告另有附件，未随结果传送");
     }
+
     bool bare = outline->examination && outline->count == 0 && conclusion[0] == '\0' &&
                 coded[0] == '\0' && resource_is(report->resource, "DiagnosticReport");
     whole = outline_or(whole, adds || bare ? narrative : "");
@@ -352,12 +365,14 @@ take_results(struct translation *translation, struct fhir_report *report,
                    fhir_find(report, report->resource, reference), members,
                    FHIR_PARTS_DEPTH_MAX);
     }
+
     JSON_EACH (reference, results) {
         const json_t *one = fhir_find(report, report->resource, reference);
         if (json_object_get(members, fhir_key(one, key)) == NULL) {
             fhir_take_observation(report, one, context);
         }
     }
+
     /* Add the members that no panel has reached.  No Observation is read twice. */
     JSON_EACH (reference, results) {
         fhir_take_observation(report, fhir_find(report, report->resource, reference), context);
@@ -390,9 +405,11 @@ take_header(const struct translation *translation, struct fhir_report *report)
     outline->section = section_of(resource);
     outline->examination = text_is_any(text_view(outline->section), "RAD|PAT");
     const char *status = fhir_status(resource_text(resource, "status"));
+
     /* An invalid status reaches this point only when a refused report is announced, without
      * values. */
     outline->status = status != NULL ? status : "F";
+
     /* A report is never more final than the document that contains it. */
     if (text_is(whole, "entered-in-error")) {
         outline->status = "W";
@@ -400,6 +417,7 @@ take_header(const struct translation *translation, struct fhir_report *report)
                text_is_any(text_view(outline->status), "F|A|C")) {
         outline->status = "P";
     }
+
     outline->reviewer = reader == NULL ? "" : fhir_name(report, resource, reader);
     outline->author = report_text(
         outline->arena, (struct view){(const uint8_t *)people, strcspn(people, "\n")});
@@ -455,10 +473,12 @@ read_report(struct translation *translation, struct fhir_report *report)
         fhir_take_notes(outline, rest, &outline->notes);
         unread_remarks(outline, rest, resource_text(resource, "resourceType"), &outline->notes);
     }
+
     json_decref(rest);
     if (!outline_has(outline->specimen.collected) && outline->count > 0) {
         outline->specimen.collected = outline->results[0].specimen.collected;
     }
+
     bool preliminary_document =
         translation->composition != NULL && strcmp(outline->status, "P") == 0;
     for (size_t i = 0; i < outline->count; i++) {
@@ -469,6 +489,7 @@ read_report(struct translation *translation, struct fhir_report *report)
             one->status = "P";
         }
     }
+
     take_study(report, resource_is(resource, "ImagingStudy") ? resource : NULL);
     for (size_t i = 0; i < json_array_size(studies); i++) {
         take_study(report, fhir_find(report, resource, json_array_get(studies, i)));
@@ -483,6 +504,7 @@ write_report(const struct translation *translation, struct fhir_report *report)
     const char *performers = fhir_performers(report, report->resource, true);
     const char *exported = outline_or(resource_text(report->resource, "meta/lastUpdated"),
                                       resource_text(translation->resources.root, "timestamp"));
+
     /* An Observation that is withdrawn on its own may belong to any report, so name no order
      * (see identity_is_lone). */
     if (resource_is(report->resource, "Observation") &&
@@ -491,6 +513,7 @@ write_report(const struct translation *translation, struct fhir_report *report)
         outline->service = (struct outline_code){.code = NULL};
         outline->status = NULL;
     }
+
     message_begin(
         translation->writer, "FHIR",
         (struct view){(const uint8_t *)performers, strcspn(performers, "\n")},
@@ -531,6 +554,7 @@ lacks_result(const struct translation *translation, const struct fhir_report *re
             return true;
         }
     }
+
     for (size_t i = 0;
          resource_is(report->resource, "DiagnosticReport") && i < json_array_size(contained);
          i++) {
@@ -609,6 +633,7 @@ take_report(struct translation *translation, const json_t *entry, const json_t *
             return;
         }
     }
+
     struct fhir_parts parts = fhir_parts_check(&translation->resources, entry, resource);
     struct fhir_report report = {
         .all = &translation->resources,
@@ -631,6 +656,7 @@ take_report(struct translation *translation, const json_t *entry, const json_t *
     } else if (whole) {
         write_report(translation, &report);
     }
+
     json_decref(report.seen);
     report_arena_reset(translation->arena);
 }
@@ -676,10 +702,12 @@ fhir_write(json_t *root, struct message_writer *writer, const struct fhir_readin
             mark_parts(&translation, one, one, translation.used, FHIR_PARTS_DEPTH_MAX);
         }
     }
+
     for (size_t i = 0;
          (one = resources_at(&translation.resources, i, translation.place)) != NULL; i++) {
         take(&translation, json_array_get(entries, i), one);
     }
+
     for (size_t i = 0;
          (one = resources_at(&translation.resources, i, translation.place)) != NULL; i++) {
         if (json_object_get(translation.used, fhir_key(one, key)) != NULL &&
@@ -688,6 +716,7 @@ fhir_write(json_t *root, struct message_writer *writer, const struct fhir_readin
                    N_("results are members of each other (hasMember), and of no report"));
         }
     }
+
     resources_close(&translation.resources);
     json_decref(translation.used);
     json_decref(translation.reached);

@@ -96,6 +96,7 @@ is_same_subject(const struct walk *walk, const json_t *part)
         return strcmp(name, resource_text(ours, "display")) == 0 ||
                strcmp(name, resource_text(one, "name/text")) == 0;
     }
+
     bool same = one == other &&
                 (one != NULL || (reference[0] != '\0' &&
                                  strcmp(reference, resource_text(ours, "reference")) == 0));
@@ -134,6 +135,7 @@ visit(struct walk *walk, const json_t *part, int depth)
     if (json_object_get(walk->seen, key) != NULL) {
         return;
     }
+
     json_object_set_new(walk->seen, key, json_true());
     walk->found.confidential = walk->found.confidential ||
                                (!resource_is(part, "Observation") &&
@@ -141,12 +143,14 @@ visit(struct walk *walk, const json_t *part, int depth)
     if (has_modifier(part)) {
         refuse(walk, "extension", modifier_refusal);
     }
+
     /* A withdrawal skips the remaining checks, so that a report published by mistake can be
      * withdrawn as it was sent. */
     if (text_is_any(text_view(resource_text(walk->report, "status")),
                     "entered-in-error|cancelled")) {
         return;
     }
+
     if (json_object_get(part, "focus") != NULL) {
         refuse(walk, "not-supported",
                N_("a result has a focus, so it is not about the patient but, for example, a "
@@ -156,6 +160,7 @@ visit(struct walk *walk, const json_t *part, int depth)
                N_("a result, specimen, study or order of this report names another subject "
                   "than the report"));
     }
+
     for (size_t m = 0; m < sizeof members / sizeof *members; m++) {
         const json_t *list = json_object_get(part, members[m]);
         size_t count = json_is_array(list) ? json_array_size(list) : list != NULL;

@@ -122,6 +122,7 @@ fhir_range_choose(const json_t *ranges, const json_t *patient, const char *time)
         for (size_t k = 0; k < json_array_size(populations); k++) {
             fit = both(fit, population_fits(json_array_get(populations, k), patient));
         }
+
         /* Beside the normal range, a laboratory may print a therapeutic or a critical one. */
         if (fit == FIT_NO || (json_array_size(ranges) > 1 && !fhir_range_is_normal(range))) {
             continue;
@@ -134,6 +135,7 @@ fhir_range_choose(const json_t *ranges, const json_t *patient, const char *time)
             specific_count++;
         }
     }
+
     /* A single range is the laboratory's own choice.  Among several, none is chosen while it is
      * unknown whether one of them applies. */
     if (unknown_count > 0 && json_array_size(ranges) > 1) {

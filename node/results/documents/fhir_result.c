@@ -189,6 +189,7 @@ fhir_take_code(struct outline *outline, json_t *concept, struct outline_code *fi
             *other = outline_code;
         }
     }
+
     const char *text = unread_take(outline, concept, "text");
     if (outline_has(text) && other->code == NULL && outline_has(first->name) &&
         strcmp(text, first->name) != 0) {
@@ -237,6 +238,7 @@ read_specimen(struct fhir_report *report, const json_t *specimen, struct outline
     if (parent != NULL && depth < FHIR_PARTS_DEPTH_MAX) {
         read_specimen(report, parent, to, depth + 1);
     }
+
     json_t *rest = unread_copy(specimen), *collection = json_object_get(rest, "collection");
     outline_specimen->kind =
         outline_or(kind_of(outline, json_object_get(rest, "type")), outline_specimen->kind);
@@ -255,6 +257,7 @@ read_specimen(struct fhir_report *report, const json_t *specimen, struct outline
         /* A fasting patient, or one who was not asked to fast, needs no remark. */
         json_object_del(collection, "fastingStatusCodeableConcept");
     }
+
     json_object_del(collection, "fastingStatusDuration");
     const char *status = unread_take(outline, rest, "status");
     if (strcmp(status, "entered-in-error") == 0) {
@@ -263,6 +266,7 @@ read_specimen(struct fhir_report *report, const json_t *specimen, struct outline
         outline_list(outline, &outline_specimen->states,
                      strcmp(status, "unsatisfactory") == 0 ? "不合格" : status);
     }
+
     fhir_take_notes(outline, rest, &to->notes);
     unread_remarks(outline, rest, "Specimen", &to->notes);
     to->confidential = to->confidential || fhir_is_confidential(specimen);
@@ -325,6 +329,7 @@ take_specimens(struct fhir_report *report, const json_t *resource, struct fhir_c
         context->common.status =
             count == 1 && one.status != NULL ? one.status : context->common.status;
     }
+
     if (count > 0) {
         all->substitute_time =
             count == 1 && !outline_has(all->collected) && received[0] != '\0';
@@ -351,6 +356,7 @@ fhir_take_sampling(struct fhir_report *report, const json_t *resource, json_t *r
         strlen(own) == DAY_CHARS && strncmp(own, outline_or(*at, ""), DAY_CHARS) == 0;
     bool own_specimen_has_time =
         context->sampled && json_object_get(resource, "specimen") != NULL;
+
     /* The collection time of the resource's own specimen always wins.  An inherited specimen's
      * time is replaced by an effective time on an earlier day (see outline_collected). */
     if (!context->sampled && !only_repeats_day) {
@@ -358,6 +364,7 @@ fhir_take_sampling(struct fhir_report *report, const json_t *resource, json_t *r
     } else if (!own_specimen_has_time) {
         *at = outline_collected(*at, own);
     }
+
     context->common.observed =
         resource_is(resource, "Observation") ? outline_or(own, context->common.observed) : NULL;
 }
@@ -418,6 +425,7 @@ take_pair(struct outline *outline, json_t *at, bool ratio, struct outline_code *
         other = outline_join(outline, other, " ", second.name);
         *unit = second = (struct outline_code){.name = ""};
     }
+
     *unit = outline_has(unit->name) ? *unit : second;
     if (ratio && (outline_has(one) || outline_has(other))) {
         return outline_join(outline, outline_or(one, "?"), ":", outline_or(other, "?"));
@@ -437,13 +445,16 @@ take_value(struct outline *outline, json_t *rest, struct outline_code *unit)
         json_t *pair = json_object_get(rest, i == 0 ? "valueRange" : "valueRatio");
         value = pair == NULL ? "" : take_pair(outline, pair, i == 1, unit);
     }
+
     for (size_t i = 0; value[0] == '\0' && i < sizeof plain / sizeof *plain; i++) {
         value = unread_take(outline, rest, plain[i]);
     }
+
     if (value[0] == '\0' && json_is_boolean(json_object_get(rest, "valueBoolean"))) {
         value = json_is_true(json_object_get(rest, "valueBoolean")) ? "true" : "false";
         json_object_del(rest, "valueBoolean");
     }
+
     return value[0] != '\0'
                ? value
                : unread_concept(outline, json_object_get(rest, "valueCodeableConcept"));
@@ -552,12 +563,14 @@ take_result(struct fhir_report *report, json_t *rest, struct outline_result *to)
             to->text = true;
         }
     }
+
     to->value = take_value(&report->outline, rest, &unit);
     to->unit = unit.name;
     if (is_printed_otherwise(&unit)) {
         outline_list(&report->outline, &to->notes,
                      outline_join(&report->outline, "另一单位", "：", unit.code));
     }
+
     take_ranges(report, rest, &unit, to);
     take_flags(&report->outline, json_object_get(rest, "interpretation"), to);
 }
@@ -577,6 +590,7 @@ take_context(struct fhir_report *report, const json_t *observation, json_t *rest
             N_("the status of a result is not a FHIR R4 status: final, corrected, "
                "entered-in-error ...");
     }
+
     to->status = letter == NULL ? to->status : fhir_status_within(to->status, letter);
     fhir_take_sampling(report, observation, rest, context);
     const char *issued = fhir_time(outline, resource_text(observation, "issued"));
@@ -584,6 +598,7 @@ take_context(struct fhir_report *report, const json_t *observation, json_t *rest
     if (text_is_any(text_view(to->status), "A|C|W|X")) {
         report->corrected = fhir_later(report->corrected, issued);
     }
+
     to->performers = outline_or(fhir_performers(report, observation, true), to->performers);
     to->method =
         outline_or(unread_concept(outline, json_object_get(rest, "method")), to->method);
@@ -653,6 +668,7 @@ fhir_take_observation(struct fhir_report *report, const json_t *observation,
         json_object_get(report->seen, fhir_key(observation, key)) != NULL) {
         return;
     }
+
     json_object_set_new(report->seen, key, json_true());
     struct fhir_context context = *above;
     json_t *rest = unread_copy(observation);
@@ -677,12 +693,14 @@ fhir_take_observation(struct fhir_report *report, const json_t *observation,
     } else if (panel) {
         own.organism = context.common.organism = context.organism;
     }
+
     if (!panel || outline_has(own.value)) {
         add(report, &context, &own);
     } else if (outline_has(own.flags) && strcmp(own.flags, "N") != 0) {
         outline_list(&report->outline, &context.common.notes,
                      outline_join(&report->outline, own.test.name, ": ", own.flags));
     }
+
     take_parts(report, observation, components, &context);
     json_decref(components);
     json_decref(members);

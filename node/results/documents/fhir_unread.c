@@ -37,11 +37,13 @@ copy_containers(json_t *value, const char *left_out)
     if (!json_is_object(value) && !json_is_array(value)) {
         return json_incref(value);
     }
+
     const char *name;
     json_t *member, *copy = json_is_object(value) ? json_object() : json_array();
     for (size_t i = 0; i < json_array_size(value); i++) {
         json_array_append_new(copy, copy_containers(json_array_get(value, i), NULL));
     }
+
     json_object_foreach(value, name, member)
     {
         if (left_out == NULL || strcmp(name, left_out) != 0) {
@@ -157,13 +159,16 @@ words_of(struct outline *outline, const char *path, const char *name, json_t *va
     if (strcmp(name, "extension") == 0 && json_is_array(value)) {
         return words_of_extensions(outline, value);
     }
+
     for (size_t i = 0; i < json_array_size(value); i++) {
         words = outline_join(outline, words, " ",
                              words_of(outline, path, name, json_array_get(value, i)));
     }
+
     if (json_object_size(value) > 0) {
         (void)append(append(append(below, path, 150), ".", 1), name, 40);
     }
+
     json_object_foreach(value, key, member)
     {
         words = outline_join(outline, words, " ", words_of(outline, below, key, member));

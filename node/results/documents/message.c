@@ -72,6 +72,7 @@ message_begin(struct message_writer *writer, const char *application, struct vie
         }
         message_put(writer, 4, 2, line);
     }
+
     message_put(writer, 7, 1, made);
     message_put_text(writer, 9, 1, "ORU");
     message_put_text(writer, 9, 2, "R01");

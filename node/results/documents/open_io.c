@@ -66,6 +66,7 @@ take(void *user, const struct tree *document)
         memcpy(reading->others, name, sizeof name);
         return true;
     }
+
     reading->reports++;
     const char *why = NULL;
     size_t refused = 0;
@@ -74,10 +75,12 @@ take(void *user, const struct tree *document)
     } else {
         refused = clinical_write(document, reading->wants_refused, &writer, &why);
     }
+
     if (refused > 0 && reading->heard->refused == 0) {
         snprintf(reading->heard->said, DOCUMENTS_SAID_CHARS, _("document %zu: %s"),
                  reading->documents, _(why));
     }
+
     reading->heard->refused += refused;
     reading->written += writer.count > 0;
     bool good = !writer.failed && (writer.count == 0 || fwrite(writer.text, 1, writer.count,
@@ -99,6 +102,7 @@ take_resource(struct reading *reading, json_t *one)
         snprintf(reading->heard->said, DOCUMENTS_SAID_CHARS, "%s: %s",
                  resource_text(first, "expression"), _(resource_text(first, "text")));
     }
+
     reading->left_out += fhir_left_out(one);
     reading->reports += json_array_size(lists.records);
     reading->heard->refused += json_array_size(lists.problems);
@@ -106,6 +110,7 @@ take_resource(struct reading *reading, json_t *one)
         fwrite(writer.text, 1, writer.count, reading->out) != writer.count) {
         st = STATUS_IO;
     }
+
     json_decref(lists.records);
     json_decref(lists.problems);
     free(writer.text);
@@ -123,6 +128,7 @@ read_resources(struct reading *reading, struct view text)
         json_decref(one);
         TRY(st);
     }
+
     char *said = reading->heard->said;
     if (st == STATUS_MALFORMED) {
         snprintf(said, DOCUMENTS_SAID_CHARS, _("line %zu: this is not valid JSON"), line);
@@ -159,6 +165,7 @@ work(void *user, FILE *out)
     if (fhir_is((struct view){text, count})) {
         return read_resources(reading, (struct view){text, count});
     }
+
     reading->is_broken =
         reading->wants_refused &&
         tree_read((struct view){text, count}, &(struct tree_sink){root, skip, NULL}, &why,
@@ -167,6 +174,7 @@ work(void *user, FILE *out)
         tree_salvage((struct view){text, count}, &sink);
         return reading->written > 0 ? STATUS_OK : STATUS_MALFORMED;
     }
+
     st = tree_read((struct view){text, count}, &sink, &why, &line);
     if (st != STATUS_OK) {
         if (why != NULL) {

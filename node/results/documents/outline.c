@@ -85,12 +85,14 @@ outline_attach(struct outline *outline, const char *encoded)
     if (!attachment_is_encoded(text_view(encoded))) {
         return false;
     }
+
     for (size_t i = 0; i < outline->file_count; i++) {
         if (outline->files[i] == encoded || i == ATTACHMENTS_MAX) {
             /* One file over the limit is kept, so that the importer warns about it. */
             return true;
         }
     }
+
     const char **files = report_grow(outline->arena, (void *)outline->files,
                                      outline->file_count, &outline->file_room, sizeof *files);
     if (files != NULL) {
@@ -215,6 +217,7 @@ write_order(struct outline *outline, const struct outline_result *result,
         message_put_text(writer, 1, 1, "RE");
         message_put_text(writer, 28, 1, "R");
     }
+
     /* Append the panel's name, which may state the specimen or a sensitive test.  The service
      * code keeps the order's identity unchanged. */
     if (outline_has(result->panel) &&
@@ -222,10 +225,12 @@ write_order(struct outline *outline, const struct outline_result *result,
         service.code = outline_or(service.code, service.name);
         service.name = outline_join(outline, service.name, " ", result->panel);
     }
+
     message_segment(writer, "OBR");
     message_put_text(writer, 2, 1, outline->placer);
     message_put_text(writer, 3, 1, outline->number);
     put_code(writer, 4, 1, &service);
+
     /* A substitute time goes to OBR-14, unless the importer needs it in OBR-7 to derive a
      * missing report number. */
     const bool is_numbered = outline_has(outline->number) || outline_has(outline->placer);
@@ -308,16 +313,19 @@ outline_write(struct outline *outline, struct message_writer *writer)
         outline->confidential =
             outline->confidential || (outline->results[i].confidential && has_texts);
     }
+
     /* Mark a missing specimen as "not stated", so that the result does not inherit
      * another's. */
     for (size_t i = 0; kinds && i < outline->count; i++) {
         outline->results[i].specimen.kind =
             outline_or(outline->results[i].specimen.kind, "未注明");
     }
+
     if (outline->examination || outline->count == 0) {
         write_order(outline, &(struct outline_result){.specimen = outline->specimen}, writer);
         write_texts(outline, writer);
     }
+
     for (size_t i = 0; i < outline->count; i++) {
         if (!outline->examination &&
             (i == 0 || !share_order(&outline->results[i - 1], &outline->results[i]))) {
@@ -329,6 +337,7 @@ outline_write(struct outline *outline, struct message_writer *writer)
             write_texts(outline, writer);
         }
     }
+
     write_files(outline, writer);
     message_segment(writer, ""); /* Terminate the last segment. */
     writer->failed = writer->failed || report_arena_failed(outline->arena);

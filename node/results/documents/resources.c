@@ -31,9 +31,11 @@ quote_numbers(struct view text, size_t *count)
             string = !string;
         }
     }
+
     if (number) {
         out[length++] = '"';
     }
+
     *count = length;
     return out;
 }
@@ -74,6 +76,7 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
     if (begin == 0 && text.count > sizeof mark && memcmp(text.bytes, mark, sizeof mark) == 0) {
         begin = sizeof mark;
     }
+
     while (begin < text.count && strchr(" \t\r\n", (char)text.bytes[begin]) != NULL &&
            text.bytes[begin] != '\0') {
         begin++;
@@ -82,11 +85,13 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
         *at = begin;
         return STATUS_OK;
     }
+
     size_t values = 0;
     *at = end_of(text, begin, &values);
     if (*at - begin > RESOURCES_BYTES_MAX || values > VALUES_MAX) {
         return STATUS_TOO_BIG;
     }
+
     char *quoted = quote_numbers((struct view){text.bytes + begin, *at - begin}, &count);
     *out = json_loadb(quoted, count, JSON_REJECT_DUPLICATES, &wrong);
     free(quoted);
@@ -96,6 +101,7 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
     if (json_error_code(&wrong) == json_error_stack_overflow) {
         return STATUS_TOO_BIG;
     }
+
     *line = (size_t)wrong.line;
     for (size_t i = 0; i < begin; i++) {
         *line += text.bytes[i] == '\n';
@@ -265,11 +271,13 @@ resources_find(const struct resources *resources, const json_t *owner, const jso
         }
         return NULL;
     }
+
     const char *end = relative(text, address);
     if (end == NULL) {
         const json_t *found = json_object_get(resources->index, text);
         return json_is_object(found) ? found : NULL;
     }
+
     char whole[2 * ADDRESS_CHARS];
     snprintf(whole, sizeof whole, "%s%s", end == address ? server_of(resources, owner) : "",
              address);

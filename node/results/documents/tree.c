@@ -73,9 +73,11 @@ on_start(void *user, const XML_Char *name, const XML_Char **attributes)
         strcmp(local(name), reading->sink->root) != 0) {
         return;
     }
+
     while (attributes[2 * attribute_count] != NULL) {
         attribute_count++;
     }
+
     struct tree *tree = report_alloc(reading->arena, sizeof *tree);
     struct tree_attribute *list =
         report_alloc(reading->arena, (attribute_count + 1) * sizeof *list);
@@ -83,12 +85,14 @@ on_start(void *user, const XML_Char *name, const XML_Char **attributes)
         stop(reading, STATUS_TOO_BIG, _("has a document that is larger than one may be"));
         return;
     }
+
     for (size_t i = 0; i < attribute_count; i++) {
         list[i] = (struct tree_attribute){.name = keep(reading, local(attributes[2 * i])),
                                           .value = keep(reading, attributes[2 * i + 1])};
         list[i].qualified =
             strchr(attributes[2 * i], ':') != NULL || strcmp(attributes[2 * i], "xmlns") == 0;
     }
+
     *tree = (struct tree){.name = keep(reading, local(name)),
                           .attributes = list,
                           .parent = reading->at,
@@ -132,6 +136,7 @@ on_end(void *user, const XML_Char *name)
         read_within(reading);
         return;
     }
+
     reading->at->text = take_text(reading);
     const struct tree *tree = reading->at;
     reading->at = tree->parent;
@@ -174,6 +179,7 @@ read_one(struct reading *reading, struct view text, size_t *used, size_t *line)
     if (reading->parser == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     XML_SetUserData(reading->parser, reading);
     XML_SetElementHandler(reading->parser, on_start, on_end);
     XML_SetCharacterDataHandler(reading->parser, on_text);
@@ -181,6 +187,7 @@ read_one(struct reading *reading, struct view text, size_t *used, size_t *line)
     reading->at = NULL;
     reading->depth = 0;
     reading->count = 0;
+
     /* Expat copies its input, so feed it pieces of doubling size instead of the whole rest of
      * the file. */
     bool whole = true;
@@ -189,6 +196,7 @@ read_one(struct reading *reading, struct view text, size_t *used, size_t *line)
         whole = XML_Parse(reading->parser, (const char *)text.bytes + at, (int)piece,
                           at + piece == text.count) == XML_STATUS_OK;
     }
+
     enum XML_Error error = XML_GetErrorCode(reading->parser);
     long at = XML_GetCurrentByteIndex(reading->parser);
     *used = whole ? text.count : (size_t)(at > 0 ? at : 0);
@@ -221,11 +229,13 @@ read_text(struct view text, const struct tree_sink *sink, bool within, bool salv
         lines = *line > 0 ? *line - 1 : 0;
         text = view_from(text, used);
     }
+
     for (const struct tree *open = reading.at; salvages && open != NULL; open = open->parent) {
         if (open->parent == NULL) {
             (void)sink->document(sink->user, open);
         }
     }
+
     *why = reading.why;
     free(reading.text);
     report_arena_free(reading.arena);

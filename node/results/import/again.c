@@ -40,9 +40,11 @@ map_report(struct import_run *run, struct published *was, const struct parts *pa
     if (codes == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     for (size_t i = 0; i < report->n_items; i++) {
         codes[i] = report->items[i]->code;
     }
+
     run->sender.names[0] = text_view(report->sending_application);
     run->sender.names[1] = text_view(json_text(was->reading, "facility"));
     run->sender.names[2] = text_view(json_text(was->reading, "sender"));
@@ -57,6 +59,7 @@ map_report(struct import_run *run, struct published *was, const struct parts *pa
         was->loses_item = was->loses_item || (codes[i][0] != '\0' && now->code[0] == '\0' &&
                                               !examination_is_part(now));
     }
+
     for (size_t i = 0; i < parts->count; i++) {
         TRY(parts->handler->report(parts->handler->user, &parts->at[i]));
     }

@@ -99,6 +99,7 @@ keep(struct report_arena *arena, struct draft *draft, struct view content)
     if (type == NULL || !is_complete(content, type)) {
         return _(losses[INCOMPLETE]);
     }
+
     attachment_hash(content, sha256);
     if (attachment_is_listed(draft->report, sha256)) {
         return NULL;
@@ -106,6 +107,7 @@ keep(struct report_arena *arena, struct draft *draft, struct view content)
     if (draft->report->n_attachments == ATTACHMENTS_MAX) {
         return _(losses[TOO_MANY]);
     }
+
     Hr__Attachment attachment;
     hr__attachment__init(&attachment);
     attachment.sha256 = report_text(arena, text_view(sha256));
@@ -225,12 +227,14 @@ join_pieces(struct message *message, struct view data, uint32_t *at)
     for (uint32_t i = first + 1; continuation(message, first, i).count > 0; i++) {
         room += continuation(message, first, i).count;
     }
+
     struct pieces file = {.room = room,
                           .digits = report_alloc(message->run->arena, room),
                           .content = report_alloc(message->run->arena, room)};
     if (report_arena_failed(message->run->arena) || !add_piece(message, &file, data)) {
         return text_view("");
     }
+
     for (bool is_last = false; !is_last; ++*at) {
         const struct view next = continuation(message, first, *at + 1);
         /* A short word after a whole file is a finding, such as "Normal". */
@@ -291,6 +295,7 @@ attachments_take_observation(struct message *message, struct draft *draft, uint3
     if (!is_file && !is_declared) {
         return at;
     }
+
     (void)item_status_word(import_code(message->run, COLUMN_STATUS, observation->status),
                            &letter);
     const bool is_void = letter != '\0' && strchr("DWXRI", letter) != NULL;
@@ -305,11 +310,13 @@ attachments_take_observation(struct message *message, struct draft *draft, uint3
         }
         return at;
     }
+
     const struct view content = join_pieces(message, data, &at);
     const char *why = is_void ? NULL : keep(message->run->arena, draft, content);
     if (why != NULL) {
         import_warn(message->run, place, why, text_view(""));
     }
+
     leave_notice(message, observation, content);
     return at;
 }

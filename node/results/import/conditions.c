@@ -23,6 +23,7 @@ is_serum_index(const Hr__Item *row)
                   "H指数|L指数|I指数|血清指数|血清指数H|血清指数L|血清指数I|SI-H|SI-L|SI-I")) {
         return true;
     }
+
     bool names_index = false;
     for (struct view rest = name; rest.count > 0;) {
         const size_t index = condition_index_bytes(rest);
@@ -83,6 +84,7 @@ is_raised(const Hr__Item *index)
     if (!text_is_decimal(value)) {
         return true;
     }
+
     const char *limit = NULL;
     for (const char *at = index->reference; (at = strpbrk(at, "0123456789")) != NULL;
          at += strspn(at, "0123456789.")) {
@@ -105,6 +107,7 @@ states_condition(const Hr__Item *row)
     if (is_serum_index(row)) {
         return is_raised(row);
     }
+
     bool describes_specimen =
         text_begins_any(text_view(row->name), "标本|样本|血清外观|血清性状") > 0 &&
         text_ends_any(text_view(row->name), "状态|情况|质量|性状|外观") > 0;
@@ -168,6 +171,7 @@ spread_note(struct report_arena *arena, Hr__Report *report, const Hr__Item *row)
     if (found.count == 0 && narrative_is_part(row)) {
         found = find_condition(text_view(row->value));
     }
+
     const char *condition = report_text(arena, found);
     for (size_t k = 0; found.count > 0 && k < report->n_items; k++) {
         Hr__Item *other = report->items[k];
@@ -200,9 +204,11 @@ conditions_take(struct report_arena *arena, Hr__Report *report)
             }
         }
     }
+
     for (size_t i = 0; i < report->n_items; i++) {
         spread_note(arena, report, report->items[i]);
     }
+
     if (report->n_items > 0 && !narrative_is_result(report->items[0])) {
         Hr__Item texts = HR__ITEM__INIT;
         texts.note = report_join(arena, report->findings, "\n", report->impression);

@@ -47,6 +47,7 @@ parts_names(struct view message)
     if (header.count < 5) {
         return names;
     }
+
     size_t dsc = last_dsc(message);
     char field = (char)header.bytes[3];
     names.before = text_trim(hl7_piece(header, field, 14));
@@ -71,7 +72,9 @@ parts_join(struct view first, struct view next, uint8_t *out)
     while (length > 0 && text_is_line_end(out[length - 1])) {
         length--;
     }
+
     out[length++] = '\r';
+
     /* Skip leading segments that repeat the first part: some senders resend patient and
      * order. */
     while (at < next.count) {
@@ -90,6 +93,7 @@ parts_join(struct view first, struct view next, uint8_t *out)
         }
         at += line.count;
     }
+
     memcpy(out + length, next.bytes + at, next.count - at);
     return length + next.count - at;
 }
@@ -103,6 +107,7 @@ parts_put_back(uint8_t *message, size_t count)
         const uint8_t *next = memchr(message + at + 1, 'A', count - at - 1);
         at = next == NULL ? count : (size_t)(next - message);
     }
+
     for (length = at; at < count;) {
         if (message[at] == 'A' && is_segment(whole, at, "ADD")) {
             while (length > 0 && text_is_line_end(message[length - 1])) {

@@ -203,16 +203,19 @@ find_items(const struct import_run *run, const Hr__Report *report, const Hr__Ite
     const struct examination_items read = suggest_examinations(codemap_names(map), &reading);
     *out = read;
     add_named_parts(codemap_names(map), &reading, out);
+
     /* If only some examinations of the name have items, a "-" in the code map applies just to
      * the others. */
     if (own == NULL) {
         const bool is_refused = read.missing == 0 && codemap_is_none(map, &run->sender, &key);
         return item->code[0] == '\0' && !has_row && !is_refused;
     }
+
     const bool rests_on_words = run->again != NULL && reading.is_explained && !has_row;
     if (rests_on_words || site_overrules(report, item, &reading, own)) {
         return true;
     }
+
     const bool is_one = reading.count == 1;
     *out = stated_items(run, &key, own);
     for (size_t i = 0; i < out->count; i++) {
@@ -221,15 +224,18 @@ find_items(const struct import_run *run, const Hr__Report *report, const Hr__Ite
             leave_to_mapping(&reading, out->at[i]);
         }
     }
+
     const struct examination_items rest = suggest_examinations(codemap_names(map), &reading);
     for (size_t i = 0; i < rest.count; i++) {
         add_item(out, rest.at[i]);
     }
+
     /* A sender that uses the catalog's code may call the examination as it likes. */
     const bool states_code = strcmp(item->local_code, own->code) == 0;
     if (!states_code) {
         add_named_parts(codemap_names(map), &reading, out);
     }
+
     out->missing = states_code && !names_region(&reading) ? 0 : rest.missing;
     return true;
 }
@@ -291,6 +297,7 @@ examinations_divide(struct import_run *run, Hr__Report *report)
         (report->n_items > 0 && examination_is_part(report->items[0]))) {
         return;
     }
+
     Hr__Item **sent = report->items;
     const size_t sent_count = report->n_items;
     report->items = NULL; /* Build a new list, because a stored report's list cannot grow. */
@@ -300,6 +307,7 @@ examinations_divide(struct import_run *run, Hr__Report *report)
             report->items[report->n_items - 1] = sent[i];
         }
     }
+
     for (size_t i = 0, count = report->n_items; i < count; i++) {
         Hr__Item *item = report->items[i];
         struct examination_items found;

@@ -130,6 +130,7 @@ choose(struct import_run *run, const struct profile *source, enum issuer_naming 
     const size_t room = sizeof run->issuer.doubt;
     const json_t *acting = caller_of(run->o), *named = meant_member(run, text);
     const json_t *host = json_array_get(codemap_members(run->o->map), 0);
+
     /* Ignore a bare identifier of the host here, because clinics that use the host's system
      * send it too. */
     const bool has_only_host_id = naming == ISSUER_FACILITY && named == host &&
@@ -153,6 +154,7 @@ choose(struct import_run *run, const struct profile *source, enum issuer_naming 
     if (named != NULL) {
         return named;
     }
+
     /* In a clinic's file, an unknown name may be that of a hospital on another node. */
     const bool caller_stands_in =
         acting != NULL && (text.count == 0 || clinic_of(run->o, acting) == NULL);
@@ -164,6 +166,7 @@ choose(struct import_run *run, const struct profile *source, enum issuer_naming 
     if (acting != NULL) {
         return acting;
     }
+
     const char *assigned = codemap_field(run->o->map, &run->sender, "member", text_view("*"));
     const bool is_hosts = has_only_host_id || !run->o->live ||
                           json_flag(json_object_get(host, "senders"), run->issuer.sender);
@@ -174,6 +177,7 @@ choose(struct import_run *run, const struct profile *source, enum issuer_naming 
                    ? host
                    : doubt_name(run, text);
     }
+
     named = meant_member(run, text_view("*"));
     if (named == NULL) {
         text_show(run->sender.names[run->o->sender == NULL ? 0 : 2], shown, sizeof shown);
@@ -206,6 +210,7 @@ issuer_find(struct import_run *run, const struct profile *source, enum issuer_na
     if (!issuer->is_sole) {
         issuer->member = choose(run, source, naming, text_trim(text));
     }
+
     issuer->clinic =
         clinic_of(run->o, issuer->member == NULL ? caller_of(run->o) : issuer->member);
     run->sender.clinic = issuer->clinic;

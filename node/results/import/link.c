@@ -143,9 +143,11 @@ copy_address(struct view text, char out[LINK_CHARS_MAX + 1])
                 (size_t)snprintf(out + used, 4, plain ? "%c" : "%%%02X", text.bytes[at + i]);
         }
         query = query || point == '?';
+
         /* An address copied from HTML has "&amp;" for "&". */
         at += text_begins(view_from(text, at), "&amp;") ? strlen("&amp;") : length;
     }
+
     out[used] = '\0';
     return at - cut_end(out);
 }
@@ -215,6 +217,7 @@ link_take(struct import_run *run, struct place at, struct draft *draft, struct v
         value = text_view(report_join(run->arena, report_text(run->arena, text_view("http:")),
                                       "//", report_text(run->arena, unquoted(value))));
     }
+
     size_t from = find_address(value), length = 0;
     for (size_t next = from; next < value.count && (length == 0 || !is_reachable(address));
          next += length == 0 ? 1 : length, next += find_address(view_from(value, next))) {
@@ -240,6 +243,7 @@ link_take(struct import_run *run, struct place at, struct draft *draft, struct v
                     text_view(""));
         return false;
     }
+
     size_t same = strcspn(report->link, "\n");
     if (report->link[0] == '\0') {
         report->link = report_text(run->arena, text_view(address));
@@ -248,12 +252,14 @@ link_take(struct import_run *run, struct place at, struct draft *draft, struct v
                     text_view(""));
         return true;
     }
+
     struct view rest = view_from(value, from + length);
     if (find_address(rest) < rest.count) {
         import_warn(run, at, _("a second link to images is left out: a report keeps one"),
                     text_view(""));
         rest.count = find_address(rest);
     }
+
     link_take_code(run, draft, secret_words(rest));
     link_take_code(run, draft, secret_words((struct view){value.bytes, from}));
     return true;
@@ -276,15 +282,18 @@ code_chars(struct view text)
     if ((length = text_begins_any(view_from(text, at), names)) == 0) {
         return 0;
     }
+
     for (; length > 0; length = text_begins_any(view_from(text, at), colons)) {
         at += length;
     }
+
     while (at < text.count &&
            ((text.bytes[at] >= '0' && text.bytes[at] <= '9') ||
             ((text.bytes[at] | 32) >= 'a' && (text.bytes[at] | 32) <= 'z'))) {
         at++;
         letters++;
     }
+
     at += text_begins_any(view_from(text, at), ")|）");
     return letters > 0 ? at : 0;
 }

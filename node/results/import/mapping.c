@@ -61,6 +61,7 @@ stated_kinds(const struct pass *pass, const char *specimen)
     if (strcmp(pass->report->kind, "laboratory") != 0) {
         return 0;
     }
+
     const bool is_word = text_has_any(text, "other|unknown|tube|管") || text.bytes[0] >= 0x80 ||
                          specimen_is_tube(text);
     return !is_word && unexplained_takes_default(pass->run, import_profile(pass->run),
@@ -96,6 +97,7 @@ key_of(struct pass *pass, const Hr__Item *item)
 
     bool own = item->specimen[0] != '\0';
     uint32_t kinds = kinds_of_result(pass, item);
+
     /* Use the first order in the list, because a result of a later order names that order
      * itself. */
     const char *panel = mapping_panel(pass->report, item);
@@ -105,6 +107,7 @@ key_of(struct pass *pass, const Hr__Item *item)
     if (!own || kinds == 0) {
         kinds = specimen_join(kinds, specimen_of_name(order));
     }
+
     return (struct codemap_key){
         .system = text_view(item->local_system),
         .code = text_view(code_of(item)),
@@ -122,10 +125,12 @@ query_of(struct pass *pass, const Hr__Item *item, uint32_t specimens)
         pass->neighbours = setting_neighbours(report);
         pass->neighbours_read = true;
     }
+
     const bool is_imaging = strcmp(report->kind, "imaging") == 0;
     if (is_imaging) {
         pass->examined = examinations_source(pass->run, report, item);
     }
+
     return (struct match_query){.name = name_of(item),
                                 .code = item->local_code,
                                 .examined = is_imaging ? &pass->examined : NULL,
@@ -385,6 +390,7 @@ tell_unmapped(struct import_run *run, const Hr__Report *report, const Hr__Item *
     if (found != CONTRADICTION_NONE) {
         unmapped.refused = mapped->code;
         unmapped.reason = _(reason_of(found));
+
         /* The suggestion stays certain only if a specimen or unit can restrict the new row.
          * Otherwise the row would also remap the code's other results. */
         unmapped.certain = unmapped.certain && (wrong_specimen || found == CONTRADICTION_UNIT);
@@ -415,10 +421,12 @@ count_unmapped(struct pass *pass, const Hr__Item *item)
         item_of(pass, item, &key)[0] != '\0') {
         return false; /* The code was reassigned to another test after this report. */
     }
+
     if (run->handler->unmapped != NULL) {
         const struct match_query query = query_of(pass, item, key.specimens);
         tell_unmapped(run, pass->report, item, &key, &query, gained);
     }
+
     /* If the catalog has gained an item for a code mapped to "-", new results still follow the
      * "-", so that no import starts to fail. */
     return gained == NULL || run->again != NULL;
@@ -447,6 +455,7 @@ mapping_count(struct import_run *run, const Hr__Report *report)
             text_show(text_view(code_of(item)), list + length, sizeof list - length);
         }
     }
+
     run->counts->unmapped += (uint32_t)count;
     if (count > 0) {
         snprintf(line, sizeof line,
@@ -486,6 +495,7 @@ mapping_reading(struct import_run *run, const struct draft *draft)
     if (run->again != NULL && run->again->reading == NULL) {
         return NULL;
     }
+
     json_auto_t *rows = json_object(), *unapplied = json_object();
     json_auto_t *reading =
         run->again != NULL ? json_deep_copy(run->again->reading) : json_object();
@@ -506,6 +516,7 @@ mapping_reading(struct import_run *run, const struct draft *draft)
             failed |= json_set_text(unapplied, code_of(item), meaning);
         }
     }
+
     for (size_t i = 1; i <= 2; i++) {
         const struct view name = run->sender.names[i];
         if (name.count > 0) {
@@ -513,18 +524,21 @@ mapping_reading(struct import_run *run, const struct draft *draft)
                                           json_stringn((const char *)name.bytes, name.count));
         }
     }
+
     if (draft->specimen_names != NULL) {
         failed |= json_set_text(reading, "specimens", draft->specimen_names);
     }
     if (draft->doubtful != 0) {
         json_set_number(reading, "unreadable", draft->doubtful);
     }
+
     (void)json_object_del(reading, "rows");
     failed |= json_object_size(rows) > 0 ? json_object_set(reading, "rows", rows) : 0;
     (void)json_object_del(reading, "unapplied");
     if (json_object_size(unapplied) > 0) {
         failed |= json_object_set(reading, "unapplied", unapplied);
     }
+
     char *text = failed != 0 ? NULL : json_dumps(reading, JSON_COMPACT);
     const char *kept = text == NULL ? NULL : report_text(run->arena, text_view(text));
     free(text);
@@ -577,12 +591,14 @@ is_covered(struct pass *pass, const Hr__Item *item, const struct codemap_key *ke
     if (strcmp(meaning, item->code) == 0 || (before != NULL && strcmp(meaning, before) == 0)) {
         return false;
     }
+
     const char *now = item_of(pass, item, key);
     if (item->code[0] == '\0' &&
         (was->is_unexplained || now[0] == '\0' || has_loinc_name(item) ||
          said_value(text_view(item->value), false) != SAID_VALUE)) {
         return true;
     }
+
     const struct match_query query = query_of(pass, item, key->specimens);
     const struct catalog_item *named = match_item(codemap_names(run->o->map), &query);
     if (named != NULL && strcmp(named->code, now) == 0 && item->code[0] == '\0') {
@@ -591,6 +607,7 @@ is_covered(struct pass *pass, const Hr__Item *item, const struct codemap_key *ke
     if (item->code[0] == '\0') {
         return is_newest;
     }
+
     if (was->reading ==
         NULL) { /* The item may come from a row under another name of the sender. */
         const enum codemap_others others =
@@ -601,12 +618,14 @@ is_covered(struct pass *pass, const Hr__Item *item, const struct codemap_key *ke
             return false;
         }
     }
+
     const bool name_bears_out = named != NULL && strcmp(named->code, item->code) == 0;
     if (name_bears_out) {
         const bool is_refused = mapping_is_refused(&(struct mapping_state){*key, meaning, now});
         was->contradicts = was->contradicts || (is_newest && is_refused);
         return is_newest && meaning[0] != '\0' && !is_refused;
     }
+
     const bool is_certain = is_newest || (named != NULL && strcmp(named->code, now) == 0);
     was->is_uncertain = was->is_uncertain || !is_certain;
     return is_certain;
@@ -705,6 +724,7 @@ mapping_rival(struct import_run *run, const Hr__Report *report, const Hr__Item *
     if (own == NULL || has_standard_code(item, item->code)) {
         return "";
     }
+
     const struct match_query query = query_by_name(&pass, item);
     const struct catalog_item *named = match_item(codemap_names(run->o->map), &query);
     if (named == NULL || !catalog_covers(catalog, own, named)) {

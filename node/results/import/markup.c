@@ -66,29 +66,35 @@ tag_at(const char *text, const char *at, const char **end)
         *end = close + 3;
         return INLINE_TAG;
     }
+
     bool closes = at[1] == '/', declares = at[1] == '!' || at[1] == '?';
     const char *name = at + 1 + (closes || declares), *stop = name;
     const char *close = strchr(at, '>'), *next = strchr(at + 1, '<');
     while (*stop != '\0' && strchr(" \t\n/>", *stop) == NULL) {
         stop++;
     }
+
     const bool unclosed = close == NULL || (next != NULL && next < close) || stop > close;
     const bool is_number = *name >= '0' && *name <= '9';
     if (unclosed || is_number || stop == name || stop - name > NAME_CHARS_MAX) {
         return NO_TAG;
     }
+
     *end = close + 1;
     if (declares) {
         return INLINE_TAG;
     }
+
     const bool has_more_words = stop + 1 < close && *stop != '/';
     if (has_more_words && memchr(stop, '=', (size_t)(close - stop)) == NULL) {
         return NO_TAG; /* Without "=", the words are not attributes, as in "a<b and c>d". */
     }
+
     const enum tag tag = tag_named(part(name, stop));
     if (tag != NO_TAG) {
         return tag;
     }
+
     const bool of_template = closes || is_closed(text, part(name, stop));
     return of_template ? LINE_TAG : NO_TAG;
 }
@@ -116,6 +122,7 @@ entity_at(const char *at, const char **end)
     if (at[1] != '#') {
         return 0;
     }
+
     bool hex = at[2] == 'x' || at[2] == 'X';
     char *stop;
     unsigned long point = strtoul(at + 2 + hex, &stop, hex ? 16 : 10);
@@ -177,6 +184,7 @@ without_tags(const char *text, char *out, bool *changed)
             continue;
         }
         *changed = true;
+
         /* Skip the element's content, which a browser would not show. */
         if (tag == HIDDEN_TAG && at[1] != '/') {
             const char *close = strstr(end, "</");
@@ -266,9 +274,11 @@ read_control(struct rtf *rtf)
         rtf->at += *name != '\0';
         return;
     }
+
     while (text_is_letter((uint8_t)*rtf->at)) {
         rtf->at++;
     }
+
     struct view word = part(name, rtf->at);
     char *end = (char *)(uintptr_t)rtf->at;
     const bool has_number = *rtf->at == '-' || (*rtf->at >= '0' && *rtf->at <= '9');
@@ -312,6 +322,7 @@ rtf_to_text(struct report_arena *arena, const char *text)
     if (rtf.text == NULL || rtf.out == NULL) {
         return report_text(arena, text_view(""));
     }
+
     flush(&rtf);
     return report_text(arena, text_trim((struct view){(uint8_t *)rtf.text, rtf.length}));
 }
@@ -326,6 +337,7 @@ markup_to_text(struct report_arena *arena, char *text)
     if (strncmp(first, "{\\rtf", 5) == 0) {
         return rtf_to_text(arena, first);
     }
+
     /* Senders escape their markup up to twice, as in &lt;p&gt;.  Each pass removes one layer.
      */
     char *plain = text;

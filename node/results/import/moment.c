@@ -37,6 +37,7 @@ clock_time(struct view text)
     if (length == 0 || length > 5) {
         return 0;
     }
+
     /* Accept only :00 and :30, because a text like 1:80 is a titre. */
     if (length <= 2 && text.count >= length + 3 && text.bytes[length] == ':' &&
         text.bytes[length + 2] == '0' &&
@@ -44,8 +45,10 @@ clock_time(struct view text)
         (text.count == length + 3 || !isdigit(text.bytes[length + 3]))) {
         return length + 3;
     }
+
     size_t blank = length < text.count && text.bytes[length] == ' ',
            of_unit = unit(view_from(text, length + blank));
+
     /* 24 hours is a collection period, as in 24小时尿, and not a time point. */
     bool day = length == 2 && memcmp(text.bytes, "24", 2) == 0;
     return of_unit == 0 || day ? 0 : length + blank + of_unit;
@@ -111,6 +114,7 @@ moment_of_text(struct view text)
         number = isdigit(byte) || byte == '.' || byte == ',' || (byte == '-' && number);
         words = words || (byte >= 'a' && byte <= 'z') || byte == '-';
     }
+
     for (size_t i = 0; words && found.count == 0 && i < sizeof english / sizeof *english; i++) {
         found = text_has_nocase(text, english[i]) ? text_view(english[i]) : found;
     }

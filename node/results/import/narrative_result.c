@@ -37,6 +37,7 @@ narrative_says(const struct import_run *run, const Hr__Report *report, const Hr_
     if (said != SAID_VALUE || item->value[0] == '\0') {
         return said;
     }
+
     const struct catalog_item *test =
         catalog_by_code(codemap_catalog(run->o->map), text_view(item->code));
     struct clinical_item known;
@@ -44,6 +45,7 @@ narrative_says(const struct import_run *run, const Hr__Report *report, const Hr_
                             (clinical_find(codemap_clinical(run->o->map), item->code, &known) &&
                              known.kind == CLINICAL_NUMBER);
     bool is_of_panel = test == NULL || test->is_panel;
+
     /* A text that several tests share is not the result of any one.  A text that names an
      * organism is exempt, so that the growth is still flagged. */
     for (size_t i = 0; !is_of_panel && i < report->n_items && !isolate_begins(item->value);
@@ -77,6 +79,7 @@ is_of_laboratory(struct import_run *run, const Hr__Report *report)
     if (strcmp(report->kind, "imaging") != 0 || report->n_items == 0) {
         return strcmp(report->kind, "laboratory") == 0;
     }
+
     const Hr__Item *first = report->items[0];
     const struct view title = text_view(first->name);
     if (first->code[0] != '\0' || report->body_site[0] != '\0' ||
@@ -85,12 +88,14 @@ is_of_laboratory(struct import_run *run, const Hr__Report *report)
         examination_modalities(first->method) != EXAMINATION_ANY_MODALITY) {
         return false;
     }
+
     const uint32_t specimens = import_specimen(run, text_view(report->specimen));
     const struct catalog_item *named =
         suggest_item(codemap_names(run->o->map), title, specimens);
     if (named != NULL) {
         return strcmp(named->kind, "laboratory") == 0;
     }
+
     return (specimens & (SPECIMEN_BLOOD | SPECIMEN_URINE)) != 0 || text_has(title, "培养") ||
            is_panel(title);
 }
@@ -127,6 +132,7 @@ add_title(struct import_run *run, struct draft *draft, const Hr__Item *part)
     if (row == NULL) {
         return;
     }
+
     if (part != NULL) {
         *row = *part;
     } else {
@@ -136,6 +142,7 @@ add_title(struct import_run *run, struct draft *draft, const Hr__Item *part)
     if (report->service[0] == '\0' || row->code[0] != '\0') {
         return;
     }
+
     row->name = report->service;
     row->local_code = report->service_code;
     row->local_system = row->sub_id = report_text(run->arena, text_view(""));
@@ -183,9 +190,11 @@ remove_parts(struct import_run *run, struct draft *draft)
             report->items[report->n_items - 1] = sent.items[i];
         }
     }
+
     if (report->n_items == 0) {
         add_title(run, draft, chief);
     }
+
     for (size_t i = 0; i < sent.n_items; i++) {
         for (size_t k = 0; narrative_is_part(sent.items[i]) && k < report->n_items; k++) {
             absorb_part(run, draft, report->items[k], sent.items[i]);
@@ -234,6 +243,7 @@ place_document_texts(struct import_run *run, struct draft *draft)
             kept += !are_notes || row->critical;
         }
     }
+
     report->n_items = kept;
     if (are_notes) {
         draft->conclusion = texts;
@@ -252,11 +262,13 @@ narrative_take(struct import_run *run, struct draft *draft)
         !is_of_laboratory(run, report)) {
         return;
     }
+
     const struct narrative texts = narrative_of(run->arena, report);
     const bool has_file = report->n_attachments + attachment_notices(report) > 0;
     if (result_text(texts)[0] == '\0' && !has_file) {
         return;
     }
+
     report->kind = report_text(run->arena, text_view("laboratory"));
     report->findings = texts.findings;
     report->impression = texts.impression;
@@ -278,6 +290,7 @@ narrative_take(struct import_run *run, struct draft *draft)
         row->value_type = report_text(
             run->arena, text_view(is_blank && has_file ? NARRATIVE_FILE : NARRATIVE_TEXT));
     }
+
     if (report->service[0] == '\0' && report->n_items == 1) {
         report->service = report->items[0]->name;
     }

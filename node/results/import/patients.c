@@ -21,6 +21,7 @@ hand_over(struct import_run *run, const struct draft *draft, bool is_row, bool *
         wide = wide || draft->usable[i];
         own = own || (!draft->usable[i] && import_is_own_number(patient->identifiers[i]));
     }
+
     /* In a message, name and birth date may replace the hospital number: they can match a
      * report whose ID number was mistyped. */
     own = own || (!is_row && patient->name[0] != '\0' && patient->birth_date[0] != '\0');
@@ -38,6 +39,7 @@ message_identities(struct message *message, bool *any)
     if (!text_is_nocase(hl7_value(&message->d, &message->segments[0], 9, 1), "ADT")) {
         return STATUS_OK;
     }
+
     for (uint32_t i = 0; st == STATUS_OK && i < message->count; i++) {
         struct draft draft = {.report = NULL};
         if (strcmp(message->segments[i].name, "PID") != 0) {
@@ -119,10 +121,12 @@ take_row(struct table_run *table_run, const struct csv_row *row)
     if (damage != NULL) {
         return import_refuse(run, at, damage);
     }
+
     struct draft draft = {.report = report_new(run->arena)};
     if (draft.report == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     draft_identifier(
         run, &draft, at, text_view("PI"),
         import_own_number(run, patient_cell(header, row, COLUMN_PATIENT_ID), false), none,
@@ -139,6 +143,7 @@ take_row(struct table_run *table_run, const struct csv_row *row)
     if (st == STATUS_OK && !any) {
         st = import_refuse(run, at, _("has no valid card beside the number of the hospital"));
     }
+
     report_arena_reset(run->arena);
     return st;
 }
@@ -165,6 +170,7 @@ take_for_issuers(struct table_run *table_run, const struct csv_row *row)
         issuer_find(run, source, ISSUER_UNNAMED, text_view(""));
         return take_row(table_run, row);
     }
+
     const uint32_t refused = run->counts->refused;
     JSON_EACH (member, codemap_members(run->o->map)) {
         if (run->counts->refused == refused) {
@@ -211,6 +217,7 @@ find_header(struct table_run *run, const struct sheet *sheet, char error[COLUMNS
     if (!columns_find(sheet, &wanted, &run->header, error)) {
         return _("no header with the columns patient_id and resident_card was found");
     }
+
     for (size_t i = 0; i < header->width; i++) {
         const struct view remark = columns_remark(header->headings[i]);
         if (header->headings[i].count > 0 && header->of[i] >= COLUMN_RESIDENT_CARD &&
@@ -244,6 +251,7 @@ read_sheet(struct table_run *table_run, const struct sheet *sheet)
         table_run->may_be_rounded = sheet->rows[row].may_be_rounded;
         st = take_for_issuers(table_run, &one);
     }
+
     run->record = 0;
     why = why == NULL && table_run->header.rows == 0
               ? _("no row below the header names a patient")
@@ -252,6 +260,7 @@ read_sheet(struct table_run *table_run, const struct sheet *sheet)
         TRY(st);
         return import_refuse(run, (struct place){0}, why);
     }
+
     if (table_run->lacks_names) {
         const struct problem nameless = {
             .kind = PROBLEM_WARNING,
@@ -261,6 +270,7 @@ read_sheet(struct table_run *table_run, const struct sheet *sheet)
                   "already known; add the column name, and import the table again")};
         TRY(run->handler->problem(run->handler->user, &nameless));
     }
+
     columns_say(sheet, &table_run->header, said);
     const struct problem problem = {.kind = PROBLEM_WARNING, .file = run->file, .reason = said};
     return table_run->header.left_count == 0
@@ -286,6 +296,7 @@ import_patients(const struct import_options *options, const char *name, struct v
     if (st == STATUS_MALFORMED || st == STATUS_TOO_BIG) {
         st = import_refuse(&table_run->run, (struct place){0}, error);
     }
+
     rename_headings(import_profile(&table_run->run), &table_run->sheet);
     for (size_t row = 0; row < table_run->sheet.row_count; row++) {
         for (size_t i = 0; i < table_run->sheet.rows[row].count; i++) {
@@ -293,10 +304,12 @@ import_patients(const struct import_options *options, const char *name, struct v
                            text_view(sheet_cell(&table_run->sheet, row, i)), true);
         }
     }
+
     for (size_t at = 0; st == STATUS_OK && sheet_part(&table_run->sheet, &at, &part);) {
         table_run->run.file = sheet_place(name, part.name, error);
         st = read_sheet(table_run, &part);
     }
+
     sheet_free(&table_run->sheet);
     report_arena_free(table_run->run.arena);
     free(table_run);

@@ -275,11 +275,13 @@ profile_ask_column(struct profile *profile, struct view heading, enum time_event
         profile_set_column(profile, heading, FIELD_OPEN) != STATUS_OK) {
         return false;
     }
+
     struct profile_column *column =
         &profile->columns[profile_column(profile, heading) - profile->columns];
     if (column->field < FIELD_UNREAD || column->declined || column->doubt != DOUBT_NONE) {
         return false;
     }
+
     column->field = FIELD_OPEN;
     column->suggestion = COLUMN_NOTE;
     column->doubt = DOUBT_CHANGED;
@@ -313,6 +315,7 @@ profile_close_columns(struct profile *profile)
             profile->columns[i].field = FIELD_UNREAD;
             profile->columns[i].doubt = DOUBT_NONE;
         }
+
         /* A column that may be the status, value, unit or only collection time needs an
          * answer. */
         const size_t suggestion = profile->columns[i].suggestion;
@@ -467,9 +470,11 @@ profile_encode(const struct profile *profile)
                       described->declined ? json_true() : NULL);
         json_array_append_new(columns, column);
     }
+
     for (size_t field = 0; field < FIELD_TEST; field++) {
         json_set_stated(constants, field_name(field), profile->constants[field]);
     }
+
     return json_pack(
         "{s:s,s:s,s:b,s:b,s:O,s:O,s:O,s:O,s:O,s:O*,s:O*,s:O*,s:o*}", "name", profile->name,
         "kind", kinds[profile->kind], "fill_down", profile->fill_down, "own_numbers",
@@ -491,6 +496,7 @@ decode_column(struct profile *profile, const json_t *stored)
     if (field == FIELD_OPEN && json_has_text(stored, "field")) {
         return STATUS_MALFORMED;
     }
+
     const struct view heading = text_view(json_text(stored, "heading"));
     TRY(profile_set_column(profile, heading, field));
     struct profile_column *column = &profile->columns[place_of(profile, heading)];
@@ -503,12 +509,15 @@ decode_column(struct profile *profile, const json_t *stored)
                field_of_age(heading) != FIELD_OPEN) {
         column->field = field_of_age(heading); /* Release 0.7.0 read the age by its heading. */
     }
+
     for (enum time_event event = TIME_RECEIVED; event < TIME_EVENTS; event++) {
         column->event = json_says(stored, "event", events[event]) ? event : column->event;
     }
+
     for (enum column_doubt doubt = DOUBT_NAMES; doubt < DOUBTS; doubt++) {
         column->doubt = json_says(stored, "doubt", doubts[doubt]) ? doubt : column->doubt;
     }
+
     const char *usual = json_string_value(json_object_get(stored, "usual"));
     return usual == NULL ? STATUS_OK : keep(profile, text_view(usual), &column->usual);
 }
@@ -525,12 +534,14 @@ decode_answers(struct profile *profile, const json_t *stored)
     JSON_EACH (earlier, json_object_get(stored, "earlier")) {
         json_array_append_new(profile->earlier, json_deep_copy(earlier));
     }
+
     json_t *constants = json_object_get(stored, "constants");
     json_object_foreach(constants, name, value)
     {
         TRY(profile_set_constant(profile, field_find(text_view(name)),
                                  json_text(constants, name)));
     }
+
     json_object_foreach(json_object_get(stored, "means"), name, value)
     {
         json_object_foreach(value, text, meaning)
@@ -539,6 +550,7 @@ decode_answers(struct profile *profile, const json_t *stored)
                                     json_text(value, text)));
         }
     }
+
     json_t *guessed = json_object_get(stored, "guessed_flags");
     guessed = guessed != NULL ? guessed : json_object_get(profile->means, "flags");
     json_object_foreach(guessed, text, meaning)
@@ -549,10 +561,12 @@ decode_answers(struct profile *profile, const json_t *stored)
             TRY(set_member(profile->guessed_flags, text_view(text), json_incref(meaning)));
         }
     }
+
     json_object_foreach(json_object_get(stored, "notes"), text, value)
     {
         TRY(profile_set_note(profile, text_view(text), json_is_true(value)));
     }
+
     (void)json_object_update(profile->wordings, json_object_get(stored, "wordings"));
     json_object_foreach(json_object_get(stored, "settings"), name, value)
     {
@@ -571,21 +585,25 @@ profile_decode(const json_t *stored, struct profile **out)
     if (!json_says(stored, "kind", kinds[kind]) || !json_has_text(stored, "name")) {
         return STATUS_MALFORMED;
     }
+
     struct profile *profile = profile_new(json_text(stored, "name"), kind);
     if (profile == NULL) {
         return STATUS_MALFORMED;
     }
+
     profile->fill_down = json_flag(stored, "fill_down");
     profile->own_numbers = json_flag(stored, "own_numbers");
     if (json_object_get(stored, "hospital_numbers") != NULL) {
         profile->numbers =
             json_flag(stored, "hospital_numbers") ? NUMBERS_CONFIRMED : NUMBERS_OPEN;
     }
+
     const enum status st = decode_answers(profile, stored);
     if (st != STATUS_OK) {
         profile_free(profile);
         return st;
     }
+
     *out = profile;
     return STATUS_OK;
 }

@@ -181,6 +181,7 @@ organism_near(const Hr__Report *report, size_t first, size_t at)
     if (text_has_any(text_view(item->sub_id), "菌|酵母")) {
         return item->sub_id;
     }
+
     for (size_t i = first; i < report->n_items; i++) {
         const Hr__Item *one = report->items[i];
         char *organism = organism_reported(one);
@@ -313,6 +314,7 @@ is_own(const struct import_run *run, struct view code, struct view name)
     if (said != NULL) {
         return text_is_nocase(text_view(said), "own");
     }
+
     /* Skip the facility of a FHIR report: it is taken from the performer, and would always
      * match. */
     bool fhir = text_is(run->sender.names[0], "FHIR");
@@ -323,6 +325,7 @@ is_own(const struct import_run *run, struct view code, struct view name)
             return true;
         }
     }
+
     /* Either name may omit the city, so 枝江市人民医院 matches 宜昌市枝江市人民医院. */
     enum { NAME_BYTES = 5 * 3 };
     return (hospital != NULL && hospital[0] != '\0' &&
@@ -366,6 +369,7 @@ add_performer(struct message *message, Hr__Item *item, const struct hl7_segment 
                       text_trim(hl7_component(delimiters, organization, 1)))) {
         }
     }
+
     struct view name = text_trim(hl7_component(delimiters, organization, 1));
     struct view code = text_trim(hl7_component(delimiters, organization, 10));
     if (name.count == 0) {
@@ -373,6 +377,7 @@ add_performer(struct message *message, Hr__Item *item, const struct hl7_segment 
         code = text_trim(hl7_component(delimiters, producer, 1));
         name = text_trim(hl7_component(delimiters, producer, 2));
     }
+
     item->performer =
         performer_named(message->run, code, text_view(message_text(message, name)));
 }
@@ -404,6 +409,7 @@ qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct v
          i > first && narrative_is_of_document(report->items[i - 1]); i--) {
         outside = view_or(outside_by_note(text_view(report->items[i - 1]->value)), outside);
     }
+
     for (size_t i = first; i < report->n_items; i++) {
         Hr__Item *item = report->items[i];
         if (item->moment[0] == '\0') {
@@ -442,18 +448,22 @@ tell_apart(struct message *message, const struct order *order, Hr__Report *repor
         about.specimen_id = specimen_number(message, spm);
         about.specimen_state = specimen_state(message, spm);
     }
+
     /* A report without results, such as a cancellation, names its specimen itself. */
     if (report->n_items == 0 || narrative_is_of_document(report->items[0])) {
         report->specimen_id = about.specimen_id;
     }
+
     for (size_t i = first; i < report->n_items; i++) {
         take_specimen_row(report->items[i], &about);
     }
+
     for (size_t i = first; i < report->n_items; i++) {
         report->items[i]->specimen_id = about.specimen_id;
         report->items[i]->specimen_site = about.specimen_site;
         report->items[i]->specimen_state = about.specimen_state;
     }
+
     qualify_items(message->run, report, first, service,
                   organism_of_parent(message, order, parent));
     const bool is_document = text_is_any(message->run->sender.names[0], "FHIR|WST500");

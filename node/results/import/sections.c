@@ -26,15 +26,18 @@ heading(struct view text, enum text_part *part)
         }
         end++;
     }
+
     struct view found = text_trim((struct view){text.bytes + length, end - length});
     bool alone = end == text.count || text.bytes[end] == '\n';
     if (found.count == 0 || !(colon + closed > 0 || alone) || !text_is_made_of(found, words)) {
         return 0;
     }
+
     enum text_part is = text_part_of(text_view(""), text_view(""), found, false, &pathology);
     if (is != PART_FINDINGS && is != PART_IMPRESSION && is != PART_ADDENDUM) {
         return 0;
     }
+
     *part = is;
     end += colon + closed;
     return end + (closed > 0 ? text_begins_any(view_from(text, end), ":|：| :| ：") : 0);

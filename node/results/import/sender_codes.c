@@ -17,6 +17,7 @@ standard_meaning(size_t field, struct view code)
     if (field == COLUMN_FLAGS) {
         return field_find_meaning(field, code);
     }
+
     const char *word = item_status_word(code, &letter);
     if (word != NULL && strchr("RIO", letter) != NULL) {
         return "unreviewed";
@@ -35,6 +36,7 @@ import_code(const struct import_run *run, enum csv_column field, struct view sen
     if (meaning == NULL && run->o->code_seen == NULL) {
         return sent;
     }
+
     const char *standard = standard_meaning(field, sent);
     const bool reads_as_sent =
         meaning == NULL && standard == NULL && field == COLUMN_FLAGS && is_flag(sent);
@@ -42,6 +44,7 @@ import_code(const struct import_run *run, enum csv_column field, struct view sen
         run->o->code_seen(run->handler->user, field, sent,
                           meaning != NULL ? meaning : standard);
     }
+
     /* Keep the sent code if the profile agrees with the standard, because the code says more: W
      * means both "withdrawn" and "wrong patient". */
     const bool differs =

@@ -8,6 +8,7 @@ unexplained_takes_default(struct import_run *run, const struct profile *profile,
     if (fact == FACT_PATIENT) {
         return profile == NULL || profile->own_numbers || profile->numbers != NUMBERS_OPEN;
     }
+
     const json_t *senders =
         json_object_get(json_array_get(codemap_members(run->o->map), 0), "senders");
     char name[sizeof run->issuer.sender] = "=";
@@ -21,6 +22,7 @@ unexplained_takes_default(struct import_run *run, const struct profile *profile,
     } else if (fact == FACT_ZONE && is_known) {
         noted = run->assumed.zone;
     }
+
     if (noted != NULL) {
         text_show(text, noted, ASSUMED_CHARS);
     }

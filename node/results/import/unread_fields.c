@@ -55,6 +55,7 @@ unread_fields(struct message *message, const struct hl7_segment *segment, char *
         accounted =
             strcmp(segments[i].segment, segment->name) == 0 ? segments[i].accounted : accounted;
     }
+
     for (uint32_t n = 0;
          !segment->continued && hl7_next_piece(&rest, message->d.field, &started, &field);
          n++) {
@@ -85,6 +86,7 @@ unread_order(struct message *message, struct draft *draft, const struct order *o
     if (order->spm != NO_SEGMENT) {
         unread_fields(message, &message->segments[order->spm], note);
     }
+
     for (uint32_t i = order == message->orders || order->obr == NO_SEGMENT ? 0 : order->obr;
          i < end; i++) {
         const struct hl7_segment *segment = &message->segments[i];

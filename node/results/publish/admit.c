@@ -15,6 +15,7 @@ last_erasure(struct publisher *publisher, const Hr__Report *report, const struct
         st = erased_until(publisher, report, named->ids[i], &at_s);
         *last_s = at_s > *last_s ? at_s : *last_s;
     }
+
     for (size_t i = 0; st == STATUS_OK && by_number && i < publisher->number_count; i++) {
         Hr__PatientNumber *known;
         st = numbers_read(publisher, publisher->numbers[i], &known);
@@ -44,6 +45,7 @@ read_other_network(struct publisher *publisher, struct publish_context *other,
     for (size_t i = 0; i < message->number_count && i < LEDGER_NUMBERS_MAX; i++) {
         numbers_add(publisher, numbers_own(other, message->numbers[i]));
     }
+
     enum status st = last_erasure(publisher, message->report, named, by_number, erased_s);
     THEN(st, opt_out_find(publisher, named, who));
     THEN(st, opted_out_ignore_ending(publisher->txn, other->network, who));
@@ -81,6 +83,7 @@ admit(struct publisher *publisher, const struct publish_message *message,
             first = message->sent_s;
         }
     }
+
     THEN(st, opt_out_applies(publisher, named, opted_out_s, &publisher->opted_out));
 
     const bool before_erasure = erased_s != 0 && first <= erased_s;

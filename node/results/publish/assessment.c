@@ -121,6 +121,7 @@ value_is_flagged(const Hr__Report *report, const Hr__Item *item)
     if (item->critical || text_ends_any(text_view(item->value), "↑↑|↓↓") > 0) {
         return true;
     }
+
     for (size_t i = 0; i < item->n_flags; i++) {
         if (text_begins_any(text_view(item->flags[i]), vocabulary_critical_flag) > 0) {
             return true;
@@ -135,6 +136,7 @@ value_is_flagged(const Hr__Report *report, const Hr__Item *item)
         return laboratory_announces_critical(item->value) &&
                (!remark_row_is_named(item) || note_announces_critical(item->value, false));
     }
+
     return announces_critical(item->value) ||
            (carries_impression(report, item) && texts_announce_critical(report));
 }
@@ -293,6 +295,7 @@ rate(const Hr__Report *report, const Hr__Item *item, enum value_side side,
         return side == SIDE_INSIDE && !may_lie_outside(item, number) ? RATING_NORMAL
                                                                      : RATING_UNRATED;
     }
+
     size_t length = strlen(item->value);
     if (kind == CLINICAL_NUMBER || length == 0 || length > WORD_BYTES_MAX) {
         return RATING_IN_WORDS;
@@ -340,6 +343,7 @@ rate_for_patient(const struct clinical_item *known, const Hr__Report *report,
     if (rating == RATING_UNRATED && usual != CLINICAL_USUAL_UNKNOWN) {
         return usual == CLINICAL_USUAL_INSIDE ? RATING_NORMAL : RATING_ABNORMAL;
     }
+
     /* Distrust a normal flag on a value outside the usual interval: some systems flag every
      * value as normal for which they have no interval. */
     return rating == RATING_NORMAL && outside ? RATING_UNRATED : rating;
@@ -438,6 +442,7 @@ value_assess(const struct clinical_table *table, const Hr__Report *report, const
         (may_be_blood_count && reports_immature_cells(report, item))) {
         assessment.rating = RATING_ABNORMAL;
     }
+
     assessment.unclear = assessment.critical && is_unclear(table, report, item, &assessment);
     return assessment;
 }

@@ -90,6 +90,7 @@ check_sibling(void *ctx, uint32_t log, uint64_t leaf)
     if (log != siblings->log || leaf == siblings->row->leaf) {
         return true;
     }
+
     if (ledger_get(siblings->txn, log, leaf, &other) != STATUS_OK) {
         siblings->open = false;
     } else if (memcmp(other.person, siblings->row->person, HANDLE_BYTES) == 0) {

@@ -73,6 +73,7 @@ carried_apply(struct publisher *publisher, const Hr__OptOut *item)
     for (size_t i = 0; i < count; i++) {
         TRY(item->persons[i].len == HANDLE_BYTES ? STATUS_OK : STATUS_CORRUPT);
     }
+
     const bool is_carried =
         count > 1 &&
         memcmp(item->persons[0].data, item->persons[count - 1].data, HANDLE_BYTES) == 0;
@@ -86,6 +87,7 @@ carried_apply(struct publisher *publisher, const Hr__OptOut *item)
             return STATUS_OK;
         }
     }
+
     return is_carried ? put_carried_row(publisher, item->persons[0].data, text_view(""))
                       : STATUS_OK;
 }

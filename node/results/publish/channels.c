@@ -65,6 +65,7 @@ channels_keep_senders(struct store_txn *txn, const char *network)
     for (size_t at = 0; at < count; at += strlen(names + at) + 1) {
         text_show(text_view(names + at), name + 1, sizeof name - 1);
         TRY(store_kv_put(txn, SPACE_SENDERS, text_view(""), text_view(name), text_view("")));
+
         /* Have the clinics' opt-outs applied again after the upgrade (daemon/assumptions.h). */
         if (text_is_any(text_view(name), "=FHIR|=WST500")) {
             TRY(store_kv_put(txn, SPACE_ASSUMED, text_view(network), text_view(name + 1),
@@ -173,6 +174,7 @@ note_document(struct publisher *publisher, const Hr__Report *report, const Hr__I
     if (report->document[0] == '\0' || !publish_day(report, &day)) {
         return STATUS_OK;
     }
+
     enum status st = read_document(publisher, report->document, name, &document);
     identity_person(publish_identity_key(publisher->context), id, person);
     identity_number(publish_identity_key(publisher->context), report->sending_application,
@@ -184,9 +186,11 @@ note_document(struct publisher *publisher, const Hr__Report *report, const Hr__I
     for (size_t i = 0; !known && st == STATUS_OK && i < document.count; i++) {
         known = memcmp(document.handles[i], handle, HANDLE_BYTES) == 0;
     }
+
     if (st == STATUS_OK && !known) {
         memcpy(document.handles[document.count++], handle, HANDLE_BYTES);
     }
+
     TRY(st);
     return write_document(publisher, name, &document);
 }
@@ -255,7 +259,9 @@ channels_is_replaced(struct publisher *publisher, const Hr__Report *report, bool
     if (report->document[0] == '\0' || strcmp(report->corrects, report->document) == 0) {
         return STATUS_OK;
     }
+
     enum status st = read_document(publisher, report->document, name, &document);
+
     /* A report dated after the replacement is not replaced: a sender may reuse a document
      * id. */
     *replaced = !document.reused &&
@@ -279,6 +285,7 @@ channels_erase(struct publisher *publisher, struct view name,
     for (size_t i = 0; !goes && document.count > 0 && i < persons->count; i++) {
         goes = memcmp(persons->at[i], document.person, PERSON_BYTES) == 0;
     }
+
     for (size_t i = 0; st == STATUS_OK && goes && i < document.count; i++) {
         struct rows rows = {.at = NULL};
         st = standing_rows(publisher, document.handles[i], &rows);
@@ -295,6 +302,7 @@ channels_erase(struct publisher *publisher, struct view name,
         return store_kv_drop(publisher->txn, SPACE_CHANNELS,
                              text_view(publisher->context->network), name);
     }
+
     memset(document.person, 0, sizeof document.person);
     document.count = 0;
     return write_document(publisher, name.bytes, &document);

@@ -48,6 +48,7 @@ read_claim(struct publisher *publisher, const uint8_t *handle, const struct ledg
     if (!row_take_number(&value, CLAIM_HEAD_BYTES, &length) || length > value.count) {
         return STATUS_CORRUPT;
     }
+
     claim->results = view_from(value, length);
     return STATUS_OK;
 }
@@ -86,6 +87,7 @@ note_claim(struct publisher *publisher, const Hr__Report *said, const struct fou
     if (value == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     memset(value, 0, head);
     claim.results.bytes = memcpy(value + head, claim.results.bytes, claim.results.count);
 
@@ -188,6 +190,7 @@ claims_withdraw(struct publisher *publisher, const uint8_t handle[HANDLE_BYTES],
         stays[i] = !find_result(publisher, claim.results,
                                 &(struct result){report, report->items[i]}, hash);
     }
+
     Hr__Report *rest = stays == NULL ? NULL : part_of(publisher->arena, report, stays);
     if (rest == NULL) {
         return STATUS_NO_MEMORY;

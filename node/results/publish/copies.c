@@ -89,6 +89,7 @@ move_identifier_to_persons(struct conversion *conversion, struct view value)
     if (sealed.count <= HANDLE_BYTES || sealed.count > sizeof copy) {
         return STATUS_OK;
     }
+
     sealed.bytes = memcpy(copy, sealed.bytes, sealed.count);
     conversion->row.leaf = NO_LEAF;
     if (conversion->space == SPACE_CLAIMS) {
@@ -101,6 +102,7 @@ move_identifier_to_persons(struct conversion *conversion, struct view value)
         NO_LEAF) { /* No ledger row is left, so the patient was erased. */
         return drop(conversion, value);
     }
+
     TRY(rewrite_row(conversion,
                     (struct view){conversion->row.person,
                                   conversion->space == SPACE_CLAIMS ? 0 : HANDLE_BYTES},

@@ -36,6 +36,7 @@ critical_next(struct store_txn *txn, const char *network,
         value.bytes[24] > CRITICAL_UNKNOWN) {
         return STATUS_CORRUPT;
     }
+
     memcpy(correction->name, name.bytes, name.count);
     correction->log = get_be32(name.bytes);
     correction->leaf = get_be64(value.bytes);
@@ -230,6 +231,7 @@ open_version(struct publisher *publisher, uint64_t leaf, const Hr__Identifier *i
         TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
         publish_act_for(&owner, entry.member);
     }
+
     enum status st = steps_row(publisher, leaf, &row);
     out->row = row;
     publisher->context = &owner;
@@ -250,6 +252,7 @@ critical_note_step(struct publisher *publisher, const struct publish_step *step,
     const bool replaces = plan->what != PUBLISH_NEW;
     const bool withdraws = plan->what == PUBLISH_WITHDRAW;
     const uint64_t earlier = replaces && !plan->reissues ? plan->replaces : plan->follows;
+
     /* Skip a report that was first published in this transaction, since nobody has seen it.  A
      * new group alone does not show that: correcting an entry returned after a restore also
      * starts one. */
@@ -260,6 +263,7 @@ critical_note_step(struct publisher *publisher, const struct publish_step *step,
     }
 
     const struct clinical_table table = table_of(publisher->context);
+
     /* After a withdrawal, even an unchanged critical value must be reported again. */
     if (plan->reissues) {
         const bool is_critical = replaces && report_critical(&table, plan->report);
@@ -271,6 +275,7 @@ critical_note_step(struct publisher *publisher, const struct publish_step *step,
 
     struct reopened old;
     TRY(open_version(publisher, earlier, step->identifier, &old));
+
     /* Each version of a critical culture may change the treatment. */
     const bool is_culture = plan->revises_culture && !withdraws &&
                             new_critical_cause(&table, NULL, plan->report) == CRITICAL_CULTURE;
@@ -292,6 +297,7 @@ critical_note_step(struct publisher *publisher, const struct publish_step *step,
         count_critical(&table, old.report) <= count_remaining(publisher, &table, plan)) {
         return STATUS_OK;
     }
+
     const bool is_gone = withdraws && plan->reason != REASON_CORRECTED;
     return put_row(publisher, row->group, earlier, row->leaf,
                    is_gone ? CRITICAL_WITHDRAWN : CRITICAL_CORRECTED, old.report);

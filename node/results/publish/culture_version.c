@@ -71,6 +71,7 @@ culture_is_same(const struct result *a, const struct result *b)
     if (strcmp(a->report->report_id, b->report->report_id) != 0 || !share_bottle(a, b)) {
         return false;
     }
+
     /* Different programs name orders and tests differently, so compare the catalog items. */
     if (!identity_same_program(a->report, b->report)) {
         return one->code[0] != '\0' && strcmp(one->code, other->code) == 0;
@@ -135,6 +136,7 @@ culture_keeps_apart(const struct culture_row *a, const struct culture_row *b)
     if (one == NULL || other == NULL) {
         return false;
     }
+
     /* Two cultures of one report may have the same organism and drugs.  But a correction may
      * change what identifies its culture, and another program has its own names. */
     if (!culture_is_same(&one->r, &other->r)) {
@@ -212,6 +214,7 @@ find_isolates(struct culture_version version)
         }
         row->organism = culture_organism(item);
         row->sub_id = item->sub_id;
+
         /* A colony count, or a statement that one particular organism was not found, does not
          * count as a finding. */
         const bool is_count =

@@ -38,6 +38,7 @@ read_arrivals(struct publisher *publisher, const Hr__Report *report, struct arri
     if (st != STATUS_OK || row.count != ROW_BYTES) {
         return none_is_fine(st);
     }
+
     out->first = arrival_at(get_be64(row.bytes), (int64_t)get_be64(row.bytes + 8));
     out->last = arrival_at(get_be64(row.bytes + 16), (int64_t)get_be64(row.bytes + 24));
     return STATUS_OK;

@@ -114,6 +114,7 @@ fingerprint_of(const struct result *result)
     for (size_t k = 0; k < sizeof row / sizeof *row; k++) {
         add_text(&hasher, row[k]);
     }
+
     add_time(&hasher, examined_at);
     crypto_generichash_final(&hasher, hash, sizeof hash);
     memcpy(fingerprint.row, hash, sizeof fingerprint.row);
@@ -126,6 +127,7 @@ fingerprint_of(const struct result *result)
     for (size_t k = 0; k < sizeof content / sizeof *content; k++) {
         add_text(&hasher, content[k]);
     }
+
     add_numbers(&hasher, item->value);
     add_numbers(&hasher, item->reference);
     add_time(&hasher, examined_at);
@@ -141,6 +143,7 @@ fingerprint_of(const struct result *result)
             add_text(&hasher, report->attachments[k]->sha256);
         }
     }
+
     crypto_generichash_final(&hasher, fingerprint.content, sizeof fingerprint.content);
     return fingerprint;
 }

@@ -82,6 +82,7 @@ keep_withdrawal(struct publisher *publisher, const struct ledger_row *row,
     if (row->replaced_by == NO_LEAF) {
         return STATUS_OK;
     }
+
     /* The service code was not stored, so let the withdrawal match any service. */
     gone.service = gone.service_code = none;
     enum status st = ledger_entry(publisher->txn, publisher->log, row->replaced_by, &by);
@@ -119,6 +120,7 @@ older_complete_row(struct publisher *publisher, const Hr__Identifier *id,
         /* The earlier release did not store the service code. */
         memset(row->service, 0, sizeof row->service);
     }
+
     identity_number(publish_identity_key(publisher->context), report->sending_application,
                     report->report_id, day, row->handle);
 
@@ -151,11 +153,13 @@ older_complete(struct publisher *publisher, const struct publish_message *messag
     if (publisher->older == 0) {
         return STATUS_OK;
     }
+
     /* Usually no row is incomplete, and then nothing has to be decrypted. */
     enum status st = standing_any(publisher, message->report, id, is_incomplete, &any);
     if (st != STATUS_OK || !any) {
         return st;
     }
+
     st = standing_candidates(publisher, message->report, message->sent_s, id, &list);
     for (size_t i = 0; st == STATUS_OK && i < list.count; i++) {
         struct ledger_row row;
@@ -166,6 +170,7 @@ older_complete(struct publisher *publisher, const struct publish_message *messag
             st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
         }
     }
+
     candidates_free(&list);
     return st;
 }
@@ -183,6 +188,7 @@ older_of_number(struct publisher *publisher, const struct publish_message *messa
           token_day_of_ms(message->sent_s * 1000, &day) == STATUS_OK)) {
         return STATUS_OK;
     }
+
     report_handle1(publish_identity_key(publisher->context), message->report, handle);
     enum status st = standing_rows(publisher, handle, rows);
     for (size_t i = kept; st == STATUS_OK && i < rows->count; i++) {
@@ -191,6 +197,7 @@ older_of_number(struct publisher *publisher, const struct publish_message *messa
             rows->at[kept++] = rows->at[i];
         }
     }
+
     rows->count = kept;
     return st;
 }

@@ -82,6 +82,7 @@ link_twin(const struct linking *linking, const Hr__Identifier *id,
     } else {
         return STATUS_OK;
     }
+
     TRY(linked_add(publisher, other, linking->all));
     struct linked_document *document = document_of(linking->all, other->type);
     if (document != NULL && document->name == 0 && strcmp(document->value, other->value) == 0) {
@@ -103,6 +104,7 @@ link_row(void *ctx, const Hr__Identifier *id, struct ledger_row *row)
         report->patient != NULL) {
         document->name = known_name_hash(linking->publisher->context, report->patient->name);
     }
+
     TRY(ledger_is_complete(row) ? standing_rows(linking->publisher, row->handle, &rows)
                                 : STATUS_OK);
     for (size_t i = 0; i < rows.count; i++) {
@@ -110,6 +112,7 @@ link_row(void *ctx, const Hr__Identifier *id, struct ledger_row *row)
                 ? link_twin(linking, id, &rows.at[i], document->name)
                 : STATUS_OK);
     }
+
     for (size_t i = 0; i < LEDGER_NUMBERS_MAX; i++) {
         TRY(row->numbers[i] == 0 ? STATUS_OK : link_number(linking, row->numbers[i]));
     }

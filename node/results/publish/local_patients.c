@@ -121,6 +121,7 @@ find_by_other_message(struct publisher *publisher, const struct publish_message 
     if (st == STATUS_OK && known->n_persons > 0) {
         return numbers_open(publisher, known->persons[0], id);
     }
+
     uint64_t person = key_of_person(publisher, message->report->patient);
     st = st == STATUS_OK && person != 0 ? numbers_read(publisher, person, &known) : st;
     for (size_t i = 0; st == STATUS_OK && person != 0 && i < known->n_persons && *id == NULL;
@@ -256,6 +257,7 @@ known_note(struct publisher *publisher, const Hr__Patient *patient, const char *
     for (size_t i = 0; i < count && i < NUMBERS_MAX; i++) {
         own[number_count++] = numbers_own(publisher->context, numbers[i]);
     }
+
     for (size_t i = 0; i < patient->n_identifiers && id_count < PUBLISH_IDENTIFIERS_MAX; i++) {
         ids[id_count++] = patient->identifiers[i];
     }
@@ -291,6 +293,7 @@ known_stays_erased(struct publisher *publisher, const Hr__Patient *patient,
         TRY(none_is_fine(st));
         *stays = st == STATUS_OK && !erased_is_lifted(said);
     }
+
     for (size_t i = 0; *stays && i < count; i++) {
         Hr__PatientNumber *known;
         TRY(numbers_read(publisher, numbers_own(publisher->context, numbers[i]), &known));

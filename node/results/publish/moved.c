@@ -83,8 +83,10 @@ is_about_moved(struct publisher *publisher, const struct publish_message *messag
     if (before.stands || names_third_person) {
         return STATUS_OK;
     }
+
     TRY(find_holding(publisher, message, owner, &now));
     *is = now.has_entry;
+
     /* A marked change also follows a move made since the examination: the report may not have
      * arrived yet, or the correction may change its day. */
     int64_t examined_s, last_s;

@@ -85,6 +85,7 @@ toggle_restriction(struct publisher *publisher, const Hr__Identifier *id,
     for (size_t i = 0; i < LEDGER_NUMBERS_MAX && row->numbers[i] != 0; i++) {
         numbers_add(publisher, row->numbers[i]);
     }
+
     st = steps_add(publisher, &step, id, row->handle);
     THEN(st, steps_queue(publisher, &(struct rows){.at = row, .count = 1}));
 
@@ -178,6 +179,7 @@ change_table(struct acting *acting)
         who->at_s = acting->publisher->context->now_s;
         who->size = acting->publisher->next;
     }
+
     state->since_s = acting->action == OPT_IN ? 0 : who->at_s;
     state->identifiers = who->count;
     return state->changed ? opted_out_change(acting->publisher, who, acting->action == OPT_OUT)

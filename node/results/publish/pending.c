@@ -43,6 +43,7 @@ match_waiting_result(const struct publish_message *message, const struct standin
                                     plan_reason(message, said.item) == 0);
         }
     }
+
     *differs = *differs || (named && (is_unclear || !repeated));
     return named;
 }
@@ -127,6 +128,7 @@ enum status
 pending_mark_unnamed(struct publisher *publisher, const struct publish_message *message)
 {
     struct rows rows = {0};
+
     /* Ignore the message's local numbers, whose patient is still unknown. */
     publisher->number_count = 0;
     memset(publisher->numbers, 0, sizeof publisher->numbers);

@@ -40,6 +40,7 @@ persons_put(struct store_txn *txn, const char *network, const struct ledger_row 
     if (sealed.count > PERSONS_SEALED_BYTES_MAX) {
         return STATUS_CORRUPT;
     }
+
     put_be16(value, row->day);
     put_be64(value + LEAF_AT, row->leaf);
     memcpy(value + SEALED_AT, sealed.bytes, sealed.count);

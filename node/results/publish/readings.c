@@ -57,6 +57,7 @@ readings_note(struct publisher *publisher, uint64_t leaf, const struct plan_step
     if (value.count > STORE_KV_VALUE_BYTES_MAX) {
         return STATUS_OK;
     }
+
     return store_kv_put(publisher->txn, SPACE_READINGS, network, reading_key(leaf, name),
                         value);
 }
@@ -171,6 +172,7 @@ readings_note_holder(struct publisher *publisher, const char *number)
         TRY(store_kv_get_u64(publisher->txn, SPACE_MEANINGS, network, source_name(number, name),
                              &numbering));
     }
+
     const bool may_concern_reports =
         publisher->holder_changed &&
         store_kv_next(publisher->txn, SPACE_MEANINGS, network, text_view(""), &first, &value) ==
@@ -182,6 +184,7 @@ readings_note_holder(struct publisher *publisher, const char *number)
     } else if (!may_concern_reports) {
         return STATUS_OK;
     }
+
     TRY(readings_table_changes(publisher->txn, publisher->context->network, &changes));
     return store_kv_put_u64(publisher->txn, SPACE_MEANINGS, network, text_view(changes_name),
                             changes + 1);
@@ -228,6 +231,7 @@ readings_holder(struct publisher *publisher, const struct reopened *reopened, en
         numbers[publisher->number_count] = number;
         publisher->numbers[publisher->number_count] = numbers_own(publisher->context, number);
     }
+
     TRY(set_numbers(publisher, reading, numbers, publisher->number_count));
 
     TRY(numbers_read(publisher, publisher->numbers[0], &known));

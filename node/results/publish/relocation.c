@@ -26,6 +26,7 @@ periods_elsewhere(const Hr__MemberRow *row, const char *node)
         const bool is_hosted_for_good = row->hosts[row->n_hosts - 1]->to[0] == '\0';
         return row->n_hosts - is_hosted_for_good;
     }
+
     const bool began_with_own_node = !charter_is_hosted(row) && row->hosts[0]->from[0] != '\0';
     uint64_t elsewhere = began_with_own_node, before_arrival = 0;
     for (size_t i = 0; i < row->n_hosts; i++) {

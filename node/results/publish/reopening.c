@@ -17,6 +17,7 @@ find_identifier(struct publisher *publisher, const struct ledger_row *row,
     if (st != STATUS_NOT_FOUND) {
         return st == STATUS_OK ? numbers_open_bytes(publisher, sealed, id) : st;
     }
+
     for (size_t i = 0; i < LEDGER_NUMBERS_MAX && row->numbers[i] != 0; i++) {
         Hr__PatientNumber *known;
         TRY(numbers_read(publisher, row->numbers[i], &known));

@@ -191,10 +191,12 @@ casts_doubt(const Hr__Report *other, const struct result *result)
     if (other == result->report || later_s < 0) {
         return false;
     }
+
     const struct result same = counterpart(result, other);
     if (same.item == NULL) {
         return false;
     }
+
     const bool has_note = later_s == 0 && strstr(same.item->note, doubt_note) != NULL;
     if (!may_be_versions(other, result->report)) {
         return has_note && identity_same_moment(result, &same) &&
@@ -203,6 +205,7 @@ casts_doubt(const Hr__Report *other, const struct result *result)
     if (strcmp(other->examined_at, result->report->examined_at) == 0) {
         return has_note;
     }
+
     const bool is_void =
         identity_is_withdrawn(same.item) || strcmp(same.item->status, "registered") == 0;
     return later_s > 0 && (is_void || !identity_values_agree(result, &same));
@@ -237,6 +240,7 @@ moves_result(const struct namesakes *all, const Hr__Identifier *id, const struct
         may_be_versions(message->report, result->report)) {
         return false;
     }
+
     bool moves = false;
     for (size_t i = 0; i < message->report->n_items; i++) {
         const struct result said = {message->report, message->report->items[i]};
@@ -272,6 +276,7 @@ with_doubts(const struct namesakes *all, const Hr__Report *report, const Hr__Ide
         }
         any = any || marks[i];
     }
+
     const Hr__Report *copy = any ? part_with_doubts(arena, report, marks) : report;
     for (size_t i = 0; any && !report_arena_failed(arena) && i < copy->n_items; i++) {
         if (marks[i]) {

@@ -62,6 +62,7 @@ rereading_without_remarks(const struct result *said, const struct result *stands
         strstr(stands->report->impression, added) != NULL) {
         item.specimen_state = stands->item->specimen_state;
     }
+
     for (size_t i = 0; added[0] != '\0' && i < stands->report->n_items; i++) {
         const Hr__Item *other = stands->report->items[i];
         if (other != stands->item && (strstr(other->note, added) != NULL ||
@@ -162,6 +163,7 @@ is_same_drug(const Hr__Item *now, const Hr__Item *then)
     if (strcmp(now->value, then->value) == 0) {
         return strcmp(now->name, then->name) != 0 && strcmp(now->note, then->note) == 0;
     }
+
     const bool had_count =
         culture_is_count(then->value) && ends_with_cell(now->note, then->value);
     return (clinical_is_positive(then->value) || had_count) &&

@@ -32,6 +32,7 @@ held_k(struct store_txn *txn, const uint8_t *ledger_key, uint32_t log, uint64_t 
     if (st != STATUS_NOT_FOUND || ledger_key == NULL) {
         return st;
     }
+
     st = ledger_entry(txn, log, leaf, &entry);
     THEN(st, store_record_get(txn, log, leaf, &entry.sealed, &record));
     THEN(st, store_log_get(txn, log, &of));

@@ -63,6 +63,7 @@ keep_withdrawal(struct publisher *publisher, const struct candidate *candidate,
     if (candidate->state != CANDIDATE_WITHDRAWN || gone == NULL || gone->n_items == 0) {
         return gone == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
+
     enum status st = ledger_entry(publisher->txn, publisher->log, candidate->replaced_by, &by);
     message.withdraw = by.reason;
     identity_person(publish_identity_key(publisher->context), id, person);
@@ -134,6 +135,7 @@ store_match(const struct matching *matching, const struct source *from,
     memcpy(row.handle, from->row.handle, HANDLE_BYTES);
     memcpy(row.numbers, from->row.numbers, sizeof row.numbers);
     ledger_describe(publisher->context, report, matching->id, from->row.version.sent_s, &row);
+
     /* Date any doubt just before this poll, so that the database's current content clears
      * it. */
     if (from->polled && candidate->confirms) {
@@ -175,11 +177,13 @@ store_match(const struct matching *matching, const struct source *from,
 
     publisher->reopened = publisher->reopened || candidate->held;
     publisher->refilled = publisher->refilled || candidate->state == CANDIDATE_LIVE;
+
     /* Withdrawals of restricted reports are restored from the journal instead. */
     if (st == STATUS_OK && !candidate->held) {
         st = keep_withdrawal(publisher, candidate, rest, report, row.version.sent_s,
                              matching->id);
     }
+
     return st == STATUS_OK && candidate->state == CANDIDATE_LIVE
                ? uncoded_note(publisher, &row, report)
                : st;
@@ -201,6 +205,7 @@ try_form(struct matching *matching, const struct source *from, const Hr__Report 
     if (as_sealed == NULL || then.network_key == NULL) {
         return as_sealed == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
+
     held_record_key(then.ledger_key, text_view(then.origin), matching->candidate->leaf, key);
     enum status st = publish_make(&then, &step, key, &made);
     matching->done = st == STATUS_OK && hash_equal(&made.sealed, &matching->candidate->sealed);
@@ -209,6 +214,7 @@ try_form(struct matching *matching, const struct source *from, const Hr__Report 
     } else if (st != STATUS_NO_MEMORY) {
         st = STATUS_OK;
     }
+
     publication_free(&made);
     sodium_memzero(key, sizeof key);
     return st;
@@ -224,6 +230,7 @@ try_report(struct matching *matching, const struct source *from, const Hr__Repor
     if (report == NULL || report->n_items == 0 || matching->done) {
         return report == NULL ? STATUS_NO_MEMORY : STATUS_OK;
     }
+
     if (report->n_attachments > 0) {
         Hr__Report bare = *report;
         bare.n_attachments = 0;
@@ -232,11 +239,13 @@ try_report(struct matching *matching, const struct source *from, const Hr__Repor
             return STATUS_OK;
         }
     }
+
     enum status st = try_form(matching, from, report,
                               matching->untagged ? report_version1(arena, report) : report);
     if (st != STATUS_OK || matching->done || matching->untagged) {
         return st;
     }
+
     Hr__Report flipped = *report;
     flipped.held = !report->held;
     return try_form(matching, from, report,
@@ -279,6 +288,7 @@ try_parts(struct matching *matching, const struct source *from, const Hr__Report
     if (st != STATUS_OK || matching->done || matching->candidate->held) {
         return st == STATUS_OK && !matching->done ? try_all_parts(matching, from, whole) : st;
     }
+
     /* A summary does not show results that are mapped to "-", so also try with those
      * included. */
     struct brief with_uncoded = matching->candidate->brief;
@@ -289,10 +299,12 @@ try_parts(struct matching *matching, const struct source *from, const Hr__Report
     if (part == NULL || wider == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     st = part->n_items < whole->n_items ? try_report(matching, from, part) : STATUS_OK;
     if (st == STATUS_OK && part->n_items < wider->n_items && wider->n_items < whole->n_items) {
         st = try_report(matching, from, wider);
     }
+
     return st == STATUS_OK && matching->candidate->brief.unmapped
                ? try_all_parts(matching, from, part)
                : st;
@@ -330,6 +342,7 @@ try_marked(struct matching *matching, const struct source *from)
     if (marks == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     for (size_t t = 0; t < tries && !matching->done; t++) {
         for (size_t i = 0; i < count; i++) {
             marks[i] = t == 0 || t == i + 1;
@@ -532,6 +545,7 @@ find_replayed(struct publisher *publisher, const struct publish_message *message
         size_t kept = versions.count, first = kept;
         st = add_versions(publisher, message, people->ids[i], &entries->of[i], &versions,
                           &stands);
+
         /* Leave out current entries under a former patient, which are about to be moved. */
         for (size_t k = first; k < versions.count; k++) {
             if (i < people->current || !ledger_is_live(&versions.at[k].row)) {
@@ -567,6 +581,7 @@ find_replayed(struct publisher *publisher, const struct publish_message *message
         each[i] = is_past || holds_result(&versions, message, message->report->items[i],
                                           message->sent_s < restored_s);
     }
+
     *replayed = each;
     return each == NULL ? STATUS_NO_MEMORY : st;
 }
@@ -602,6 +617,7 @@ returned_match(struct publisher *publisher, const struct publish_message *messag
     for (size_t i = 0; st == STATUS_OK && (stands || !barred) && i < people->count; i++) {
         st = match_person(publisher, message->report, people->ids[i], &entries.of[i], &sources);
     }
+
     st = st == STATUS_OK && message->withdraw == 0 && message->sent_s != 0
              ? find_replayed(publisher, message, &entries, replayed)
              : st;
@@ -665,6 +681,7 @@ returned_match_moved(struct publisher *publisher, const Hr__NumberChanged *item)
             }
         }
     }
+
     entries_free(&entries);
     return st;
 }

@@ -134,6 +134,7 @@ rivals_release(struct publisher *publisher)
             return STATUS_OK;
         }
     }
+
     for (size_t i = 0; i < publisher->step_count; i++) {
         if (publisher->steps[i].plan.what == PUBLISH_WITHDRAW) {
             const enum status st =

@@ -53,6 +53,7 @@ adopt_earlier_names(struct publisher *publisher, const Hr__Report *earlier, cons
     for (size_t i = 0; i < report->n_items; i++) {
         is_renamed |= rename_specimen(&report->items[i]->specimen, earlier, reading);
     }
+
     if (is_renamed) {
         *copy = **message;
         copy->report = report;

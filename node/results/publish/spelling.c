@@ -33,9 +33,11 @@ spelling_value(const char *value, char out[SPELLING_CHARS])
     for (; whole > 0 && *at == '0'; whole--) {
         at++;
     }
+
     while (places > 0 && point[places] == '0') {
         places--;
     }
+
     snprintf(out, SPELLING_CHARS, "%.*s%.*s.%.*s", (int)sign, plain, (int)whole, at,
              (int)places, places > 0 ? point + 1 : "");
     return out;

@@ -103,6 +103,7 @@ queue_apart(struct publisher *publisher, const struct plan_step *step, const Hr_
     if (publisher->step_count > 0) {
         publisher->steps[0].plan.confirms = step->confirms;
     }
+
     THEN(st, steps_queue(publisher, &twins));
     publisher->steps = steps;
     publisher->step_count = count;
@@ -239,6 +240,7 @@ replace_leaf(struct publisher *publisher, const struct publish_message *message,
         strcmp(label.number, stand_in_number(publisher, message->report)) != 0) {
         return STATUS_OK;
     }
+
     enum status st = ledger_get(publisher->txn, publisher->log, leaf, &row);
     THEN(st, standing_open(publisher, &row, id, &stand_in));
     const bool waits = message->pending != PENDING_NOT;
@@ -275,6 +277,7 @@ stand_in_replace(struct publisher *publisher, const struct publish_message *mess
     if (message->again != 0 || (publisher->step_count == 0 && !plan_withdraws(message))) {
         return STATUS_OK;
     }
+
     struct link link = link_of(publisher->context, "number", message->report->report_id);
     struct view value;
     const enum status st =
@@ -421,6 +424,7 @@ stand_in_publish(struct publisher *publisher, const struct publish_message *mess
     if (admit_bars(admission)) {
         return STATUS_OK;
     }
+
     for (size_t i = 0; i < found.count; i++) {
         report->held = report->held || found.at[i].report->held;
     }

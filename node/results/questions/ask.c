@@ -364,6 +364,7 @@ ask_check(const struct ask *ask, const json_t *question, struct ask_wrong *wrong
         if (member != NULL && is_right(member, value)) {
             continue;
         }
+
         /* Truncate the name at a character boundary, so that the answer stays valid UTF-8. */
         text_show(text_view(name), wrong->member, sizeof wrong->member);
         if (member == NULL) {
@@ -374,6 +375,7 @@ ask_check(const struct ask *ask, const json_t *question, struct ask_wrong *wrong
         }
         return false;
     }
+
     for (const struct ask_member *member = ask->members; member->name != NULL; member++) {
         if (ask_needs(member) && json_object_get(question, member->name) == NULL) {
             snprintf(wrong->member, sizeof wrong->member, "%s", member->name);

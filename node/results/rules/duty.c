@@ -50,6 +50,7 @@ could_bind(const struct hr_pack *pack, const struct hr_decision *decision)
             return false;
         }
     }
+
     for (size_t i = 0; i < hr_pack_scope_count(pack); i++) {
         enum hr_verdict force;
         (void)hr_pack_scope_rule(pack, i, &force);
@@ -90,6 +91,7 @@ try_pair(const struct mark_issuer_state *issuer, const Hr__PolicyRow *row, const
         *level = input.receiver.level;
         *out = could_bind(pack, &decision);
     }
+
     pb_close(&box);
     return st;
 }

@@ -72,6 +72,7 @@ network_item_derive(struct network_item *item)
     if (kind == NULL || item->name_zh[0] == '\0') {
         return false;
     }
+
     int size = snprintf(meaning, sizeof meaning, "huren item v1\n%s\n%s\n%s\n%s\n%s\n",
                         item->kind, item->name_zh, item->specimen, item->unit, item->loinc);
     sha256((const uint8_t *)meaning, (size_t)size, &hash);

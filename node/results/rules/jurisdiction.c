@@ -34,6 +34,7 @@ jurisdiction_skips(const struct charter *charter, const struct policy_set *polic
     if (charter_pack_count(charter) == 1) {
         return false;
     }
+
     const Hr__MemberRow *member = charter_member(charter, institution);
     const struct hr_pack *pack = policy_set_pack(policy, decision_pack(policy, row));
     const bool is_territorial = hr_pack_check_rule(pack, HR_ISSUER_TERRITORY) != NULL &&
@@ -41,6 +42,7 @@ jurisdiction_skips(const struct charter *charter, const struct policy_set *polic
     if (member == NULL || !is_territorial || jurisdiction_digits(pack, member->territory) > 0) {
         return false;
     }
+
     for (size_t i = 0; i < charter_pack_count(charter); i++) {
         const Hr__PolicyRow *other = charter_pack_at(charter, i);
         if (!pack_has_ended(other, day) &&

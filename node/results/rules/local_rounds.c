@@ -84,6 +84,7 @@ judge_at(const struct question *question, const Hr__Decision__Moment *moment)
     if (policy_moment_read(moment, &at_s)) {
         charter_date(at_s, day);
     }
+
     const Hr__Round *accepted = latest_round(question, day, true);
     if (accepted == NULL) {
         return (struct local_assessment){.standing = LOCAL_IGNORED};
@@ -117,6 +118,7 @@ local_rounds_judge(const struct charter *charter, const struct hr_pack *pack,
         input->result == NULL) {
         return (struct local_assessment){.standing = LOCAL_NONE};
     }
+
     struct question question = {.charter = charter, .issuer = input->issuer->code};
     imaging_modality(input->item, question.modality);
     question.of_item = charter_local_rounds(charter, question.issuer, input->item);
@@ -167,6 +169,7 @@ local_rounds_read_input(const struct charter *charter, const struct hr_pack *pac
     if (rounds == NULL) {
         return memory->trouble;
     }
+
     char day[CHARTER_DATE_CHARS];
     charter_date(out->result.examined_at.second, day);
     rounds[1] = (struct hr_round){HR_PROVINCIAL, hr_date_parse(rule_text(day)), true};

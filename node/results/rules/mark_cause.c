@@ -58,9 +58,11 @@ quality_cause(const struct trial *trial)
     if (has_quality(trial, &better)) {
         return MARK_EVALUATION;
     }
+
     for (size_t i = 0; i < count; i++) {
         rounds[i] = trial->input.quality.rounds[i];
     }
+
     rounds[count] = (struct hr_round){HR_NATIONAL, trial->day, true};
     rounds[count + 1] = (struct hr_round){HR_PROVINCIAL, trial->day, true};
     better.quality.rounds = rounds;
@@ -68,9 +70,11 @@ quality_cause(const struct trial *trial)
     if (!has_quality(trial, &better)) {
         return MARK_LAST_YEAR; /* Even passing a quality round today would not help. */
     }
+
     for (size_t i = 0; i < count; i++) {
         rounds[i].passed = true;
     }
+
     better.quality.round_count = count;
     return has_quality(trial, &better) ? MARK_ROUND_FAILED : MARK_ROUND_MISSING;
 }
@@ -96,6 +100,7 @@ roster_cause(const struct trial *trial)
     if (is_expired(trial, CHARTER_MEMBERS)) {
         return because(trial, MARK_MEMBERS_EXPIRED, HR_ISSUER_TERRITORY);
     }
+
     for (size_t i = 0; i < sizeof checks / sizeof *checks; i++) {
         const bool is_false = trial->marking.checks[checks[i].check] == HR_FALSE;
         if (fails(&trial->marking, checks[i].check)) {
@@ -143,6 +148,7 @@ cause_of(const struct trial *trial)
             trial, is_expired(trial, CHARTER_POLICY) ? MARK_POLICY_EXPIRED : MARK_NOT_IN_FORCE,
             HR_IN_FORCE);
     }
+
     const struct mark_verdict roster = roster_cause(trial);
     if (roster.cause != MARK_GIVEN) {
         return roster;
@@ -215,6 +221,7 @@ try_pack(const struct mark_issuer_state *issuer, const struct mark_probe *probe,
                              probe->at_s > issuer->now_s ? probe->at_s : issuer->now_s, NULL,
                              memory, &quality));
     }
+
     trial.assessed = quality != NULL && quality->rounds != NULL && quality->rounds->n_all > 0;
     const bool list_is_hidden =
         trial.marking.checks[HR_ITEM_LISTED] == HR_UNKNOWN && !trial.input.annex.known;
@@ -223,6 +230,7 @@ try_pack(const struct mark_issuer_state *issuer, const struct mark_probe *probe,
         !annex.listed) {
         trial.marking.checks[HR_ITEM_LISTED] = HR_FALSE;
     }
+
     *out = cause_of(&trial);
     return STATUS_OK;
 }
@@ -251,6 +259,7 @@ mark_cause_find(const struct mark_issuer_state *issuer, const struct mark_probe 
         TRY(st);
         best = one.cause > best.cause ? one : best;
     }
+
     *out = best;
     return STATUS_OK;
 }

@@ -119,6 +119,7 @@ put(struct extended *extended, const char *network, struct network_item item)
         changed = memcmp(held, &merged, sizeof merged) != 0;
         *held = merged;
     }
+
     if (!member) {
         at = member_place(extended, network, number);
         memmove(&extended->members[at + 1], &extended->members[at],
@@ -160,6 +161,7 @@ load(struct extended *extended, const struct hr_catalog *catalog,
             pair_items(extended, extended->members[i].network, nameless);
         }
     }
+
     TRY(network_items_extend(catalog, built_in, extended->items, nameless, extended->count,
                              extended->twins, &extended->texts));
     const char *text = (const char *)extended->texts.compiled.bytes;
@@ -179,10 +181,12 @@ extended_add(struct extended **all, const struct hr_catalog *catalog,
     if (count == 0) {
         return STATUS_OK;
     }
+
     struct extended *extended = copy_with_room(*all, count);
     for (size_t i = 0; i < count; i++) {
         changed = put(extended, network, items[i]) || changed;
     }
+
     enum status st = STATUS_OK;
     if (changed) {
         st = extended->count > NETWORK_ITEMS_MAX ? STATUS_TOO_BIG
@@ -192,6 +196,7 @@ extended_add(struct extended **all, const struct hr_catalog *catalog,
         extended_free(extended);
         return st;
     }
+
     extended->earlier = *all;
     *all = extended;
     return STATUS_OK;

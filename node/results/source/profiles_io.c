@@ -74,6 +74,7 @@ read_all(const char *home, struct profiles *out, json_t *removals, char error[FI
     char path[FILE_PATH_CHARS_MAX];
     uint8_t *bytes;
     size_t count;
+
     /* Read the revision first, because a writer saves it after the profiles. */
     const json_int_t last = last_revision(home);
     out->count = 0;
@@ -85,11 +86,13 @@ read_all(const char *home, struct profiles *out, json_t *removals, char error[FI
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     json_auto_t *file = json_loadb((const char *)bytes, count, 0, NULL);
     free(bytes);
     if (file != NULL && json_number(file, "revision") < last) {
         return refuse_outdated(path, error);
     }
+
     st = decode_all(file, out);
     json_t *stored = json_object_get(file, "removed");
     if (removals != NULL && json_is_object(stored)) {
@@ -127,11 +130,13 @@ encode_changed(const struct profiles *all, json_t *removals, const char *name,
     if (old == NULL && profile == NULL) {
         return STATUS_NOT_FOUND;
     }
+
     if (profile != NULL) {
         (void)json_object_del(removals, name);
     } else {
         json_set_number(removals, name, time(NULL));
     }
+
     json_auto_t *sources = json_array();
     for (size_t i = 0; i < all->count; i++) {
         const struct profile *kept = all->at[i] == old ? profile : all->at[i];
@@ -139,9 +144,11 @@ encode_changed(const struct profiles *all, json_t *removals, const char *name,
             json_array_append_new(sources, profile_encode(kept));
         }
     }
+
     if (old == NULL) {
         json_array_append_new(sources, profile_encode(profile));
     }
+
     json_auto_t *file = json_pack("{s:i,s:I,s:O,s:O}", "version", PROFILES_VERSION, "revision",
                                   revision, "sources", sources, "removed", removals);
     *text = json_dumps(file, JSON_INDENT(1));
@@ -168,6 +175,7 @@ write_locked(const char *home, const char *name, const struct profile *profile,
     } else {
         (void)explain(st, path, error);
     }
+
     free(text);
     TRY(st);
     char digits[24];

@@ -323,6 +323,7 @@ withdraw_entries(struct source_register *sources, const uint8_t *key, bool vanis
     for (size_t i = 0; i < rows.count; i++) {
         bool own = false, others = false;
         uint64_t leaf = NO_LEAF;
+
         /* Check the whole group, including entries under the patient's other identifiers. */
         for (size_t k = 0; k < rows.count; k++) {
             if (rows.at[k].group == rows.at[i].group) {
@@ -344,6 +345,7 @@ withdraw_entries(struct source_register *sources, const uint8_t *key, bool vanis
         TRY(critical_note(publisher));
         TRY(publisher_flush(publisher));
     }
+
     /* This call only deletes the claims that no longer have a current row. */
     return claims_rows(publisher, key, &rows);
 }
@@ -386,11 +388,13 @@ register_vanish(struct source_register *sources, const uint8_t key[SIGHTING_KEY_
     if (!withdraw) {
         next.shape = old.shape;
     }
+
     TRY(replace(sources, key, &old, &next));
     TRY(end_stand_ins(sources, key));
     if (!withdraw || old.shape.count == 0) {
         return STATUS_OK;
     }
+
     TRY(withdraw_entries(sources, key, true));
     return resend_siblings(sources, key);
 }
@@ -432,10 +436,12 @@ forget_content(struct source_register *sources, const uint8_t *key)
             return STATUS_OK;
         }
     }
+
     TRY(get(sources, key, &sighting));
     sighting.shape.count = 0;
     sighting.reported_s = 0;
     sighting.group = 0;
+
     /* The digest of an excluded report stays, or every poll would send the report again. */
     sighting.digest = sighting.counted.fate == FATE_EXCLUDED ? sighting.digest : 0;
     return put_sighting(sources, key, &sighting);
@@ -559,6 +565,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
     struct sighting old;
     uint8_t *key = out->key;
     key_of(sources, &next, key);
+
     /* Make the digest change once the node learns who has this local patient number. */
     if (next.id_type[0] == '\0' && next.id[0] != '\0') {
         Hr__PatientNumber *known;
@@ -568,10 +575,12 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
                          &known));
         next.digest += known->n_persons > 0;
     }
+
     next.digest = blind(key, next.digest) | 1;
     if (next.drugs > 0) {
         next.digest = (next.digest & ~(uint64_t)DRUGS_MASK) | DRUGS_MARK;
     }
+
     TRY(get(sources, key, &old));
     const bool unfinished =
         old.counted.fate == FATE_IN_TRANSIT ||
@@ -586,6 +595,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
                       next.detail == NULL ? "" : next.detail);
         return STATUS_OK;
     }
+
     TRY(next.may_replace && next.shape.count > old.shape.count
             ? find_earlier(sources, next, out)
             : STATUS_OK);
@@ -607,10 +617,12 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
         old.digest = 0;
         return put_sighting(sources, key, &old);
     }
+
     if (fate_keeps_published(next.counted.fate)) {
         next.shape = old.shape;
         next.reported_s = old.reported_s;
     }
+
     const bool is_news = old.last != next.last;
     sources->has_news = sources->has_news || is_news;
     next.counted.at_s = is_news ? sources->now_s : old.counted.at_s;
@@ -618,6 +630,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
         (is_news || old.counted.fate == FATE_UNCONFIRMED)) {
         count_wording(sources, &next);
     }
+
     const bool aged_out = next.day <= sources->aged_until_day && next.first > old.first;
     const bool is_kept =
         lost_rows && (sources->keeps_lost_rows || aged_out) && sighting_is_part(&old, &next);
@@ -625,10 +638,12 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
         sighting_drops_results(&old, &next)) {
         TRY(withdraw_entries(sources, key, false));
     }
+
     TRY(choose_sent(sources, key, &next.sent_s));
     out->sent_s = next.sent_s;
     out->fate = next.counted.fate;
     TRY(replace(sources, key, &old, &next));
+
     /* End the old version's stand-ins now, unless the report is about to be published;
      * register_settle does so then. */
     return next.counted.fate == FATE_IN_TRANSIT ? STATUS_OK : end_stand_ins(sources, key);
@@ -683,6 +698,7 @@ register_count(struct source_register *sources, struct sighting next)
             count_wording(sources, &next);
         }
     }
+
     TRY(replace(sources, key, &old, &next));
     return drop_oldest(sources);
 }

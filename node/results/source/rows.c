@@ -15,6 +15,7 @@ store_line(struct rows *rows, size_t line, const struct view *cells)
         }
         bytes += cells[i].count + 1;
     }
+
     list_grow(&rows->starts, &rows->start_room, (line + 1) * rows->width, sizeof *rows->starts);
     list_grow(&rows->texts, &rows->room, rows->used + bytes, 1);
     for (size_t i = 0; i < rows->width; i++) {

@@ -211,11 +211,13 @@ shapes_of_column(const struct suggest *names, const struct rows *rows, size_t co
     if (distinct == 0) {
         return SHAPE_UNSEEN;
     }
+
     uint32_t shapes = 0;
     for (size_t bit = 0; bit < SHAPE_BITS; bit++) {
         const uint32_t shape = UINT32_C(1) << bit;
         shapes |= when(100 * counts[bit] >= share_needed(shape) * distinct, shape);
     }
+
     /* A column with the same integer throughout holds a code rather than results. */
     const bool constant =
         distinct == 1 && filled > 2 && (shapes & SHAPE_NUMBER) != 0 && !text_has(seen[0], ".");

@@ -45,6 +45,7 @@ sighting_of(const struct imported *imported)
             sighting.id = id->value;
         }
     }
+
     const bool is_laboratory = strcmp(report->kind, "laboratory") == 0;
     for (size_t i = 0; imported->action != IMPORT_WITHDRAW && i < report->n_items; i++) {
         const Hr__Item *item = report->items[i];
@@ -113,6 +114,7 @@ put_result(const struct result *result, uint8_t *out)
     for (size_t k = 0; k < sizeof fixed / sizeof *fixed; k++) {
         hash = hash_more(hash, fixed[k]);
     }
+
     size_t used = row_put_number(out, (hash & ~(uint32_t)RANK_BITS) | identity_rank(result), 4);
     for (uint32_t k = 0; k < sizeof later / sizeof *later; k++) {
         used += later[k][0] == '\0'

@@ -148,12 +148,14 @@ state_age(json_t *state, int64_t now_s)
             (void)json_object_del(days, name);
         }
     }
+
     wordings_age(state, now_s);
     if (sum(state, fates[FATE_UNCONFIRMED].name, 0) == 0) {
         (void)json_object_del(state, "confirm_since");
     } else if (json_number(state, "confirm_since") == 0) {
         json_set_number(state, "confirm_since", now_s);
     }
+
     if (!has_backlog(state, INT64_MAX, now_s)) {
         (void)json_object_del(state, "backlog_since");
     } else if (json_number(state, "backlog_since") == 0) {
@@ -208,6 +210,7 @@ state_describe(const json_t *state, bool silent, int64_t now_s)
                                    json_text(json_object_get(state, "details"), name)));
         }
     }
+
     json_t *object =
         json_pack("{s:I,s:I,s:I,s:I,s:o,s:o}", "read", published + waiting + refused,
                   "published", published, "waiting", waiting, "refused", refused, "reasons",
@@ -318,6 +321,7 @@ state_gap(const json_t *state, bool keeps_waiting, int64_t now_s)
                                         json_says(notice, "kind", "broken")});
         }
     }
+
     const int64_t backlog_s = json_number(state, "backlog_since");
     if (keeps_waiting && backlog_s != 0 && has_backlog(state, now_s - backlog_s, now_s)) {
         /* Date the gap from the first unconfirmed report, if that came less than a day before

@@ -40,6 +40,7 @@ add_sheet(struct rows *rows, const struct sheet *sheet)
     if (!repeats_headings(rows, sheet, header)) {
         return STATUS_OK;
     }
+
     for (size_t row = header + 1; row < sheet->row_count && rows->count < SAMPLE_ROWS_MAX;
          row++) {
         for (size_t i = 0; i < rows->width; i++) {

@@ -21,13 +21,16 @@ own_status(struct layout *layout, const bool *is_void_flag, const struct rows *r
             stated = field;
         }
     }
+
     const struct view *fields = layout_fields(layout, cells, rows->width);
     if (fields == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     if (text_is(fields[COLUMN_STATUS], "withdrawn")) {
         stated = COLUMN_STATUS;
     }
+
     *status = stated == FIELD_OPEN ? text_view("") : fields[stated];
     return STATUS_OK;
 }
@@ -40,6 +43,7 @@ undated_filter(const struct profile *profile, size_t changed, struct rows *rows,
     for (size_t i = 0; i < rows->width; i++) {
         headings[i] = text_view(rows_heading(rows, i));
     }
+
     struct layout *layout = layout_new(profile, NULL, headings, rows->width);
     enum status st = STATUS_OK;
     bool is_void_flag[CSV_COLUMNS_MAX] = {false};
@@ -47,6 +51,7 @@ undated_filter(const struct profile *profile, size_t changed, struct rows *rows,
         is_void_flag[i] = layout_field(layout, i) == COLUMN_STATUS &&
                           (heading_ideas(headings[i]) & IDEA(VOID)) != 0;
     }
+
     size_t kept = 0;
     for (size_t row = 0; st == STATUS_OK && row < rows->count; row++) {
         const bool is_dated = rows_cell(rows, row, changed)[0] != '\0';
@@ -61,6 +66,7 @@ undated_filter(const struct profile *profile, size_t changed, struct rows *rows,
             counts->unclear += !text_is_any(status, "unreviewed|preliminary");
         }
     }
+
     rows->count = kept;
     layout_free(layout);
     return st;

@@ -158,6 +158,7 @@ saved_read(struct saved_entries *entries, const uint8_t seed[KEY_BYTES], const c
         entries->room = entries->count = count - SEAL_BYTES - TIME_BYTES;
         entries->bytes = xmemdup(file + SEAL_BYTES + TIME_BYTES, entries->count);
     }
+
     free(file);
     return opens ? STATUS_OK : STATUS_CORRUPT;
 }

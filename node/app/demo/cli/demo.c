@@ -78,6 +78,7 @@ stop_kept(struct cli *cli, const char *directory)
         struct home *home = NULL;
         pid_t pid = daemon_of(path);
         stopped += pid > 0 && kill(pid, SIGTERM) == 0;
+
         /* The lock is free once the daemon has ended.  Each try waits a few seconds. */
         for (unsigned i = 0; home_io_own(path, &home, &pid, why) == STATUS_BUSY; i++) {
             if (i == STOP_TRIES) {
@@ -86,6 +87,7 @@ stop_kept(struct cli *cli, const char *directory)
         }
         home_io_close(home);
     }
+
     cli_print(cli, "Nodes stopped: %u. You can now delete %s.\n", stopped, directory);
     return CLI_YES;
 }
@@ -129,12 +131,14 @@ play(struct stage *stage, const char *keep, bool once)
     } else {
         prepare_pages(stage);
     }
+
     const bool complete = stage_is_well(stage);
     if (complete && stage->kept) {
         say_where_to_begin(stage->cli);
         trial_print(stage, keep);
         return CLI_YES;
     }
+
     if (complete && !once) {
         fprintf(stage->tour, "\n== %s\n",
                 _("Press Ctrl-C to stop the nodes and delete their data."));
@@ -144,6 +148,7 @@ play(struct stage *stage, const char *keep, bool once)
             (void)nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
         }
     }
+
     for (unsigned node = 0; node < STAGE_NODES; node++) {
         stage_stop(stage, (enum stage_node)node);
     }
@@ -154,6 +159,7 @@ play(struct stage *stage, const char *keep, bool once)
         return cli_error(stage->cli, CLI_TROUBLE, "%s: %s", stage->directory,
                          _(strerror(errno)));
     }
+
     cli_print(stage->cli, "\nThe nodes are stopped, and their data is deleted.\n");
     if (complete && once) {
         cli_print(stage->cli, "To open the pages in a browser, run huren demo.\n");
@@ -178,8 +184,10 @@ cmd_demo(struct cli *cli, int argc, char **argv)
     if (stop != NULL) {
         return stop_kept(cli, stop);
     }
+
     struct stage stage = {
         .cli = cli, .tour = cli->out, .kept = keep != NULL, .now_s = (int64_t)time(NULL)};
+
     /* All nodes share one machine, which may be too slow for the usual timeout. */
     (void)setenv("HUREN_LOOKUP_TIMEOUT_MS", "4000", 0);
     stage_catch_signals();

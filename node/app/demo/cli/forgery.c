@@ -34,6 +34,7 @@ tour_forgery(struct stage *stage)
     if (!stage_is_well(stage)) {
         return;
     }
+
     const size_t head = strlen(EVIDENCE_HEAD);
     char error[FILE_ERROR_CHARS];
     uint8_t *file = NULL;

@@ -32,6 +32,7 @@ execute(struct stage *stage, const char *sql)
     if (!stage_is_well(stage)) {
         return;
     }
+
     *(void **)&open = dlsym(library, "sqlite3_open");
     *(void **)&exec = dlsym(library, "sqlite3_exec");
     *(void **)&close = dlsym(library, "sqlite3_close");

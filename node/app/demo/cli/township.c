@@ -28,6 +28,7 @@ tour_township(struct stage *stage)
     if (mkdir("usb", 0700) != 0 || mkdir("usb/drive", 0700) != 0) {
         stage_fail(stage, "usb", _(strerror(errno)));
     }
+
     stage_write(stage, "usb/hospitals.csv", demo_usb_hospitals);
     stage_write(stage, "usb/quality.csv", demo_usb_quality);
     stage_write(stage, "usb/results.hl7", demo_usb_results);

@@ -97,6 +97,7 @@ pass_draft(struct channel *channel, json_t **draft)
         sample =
             (struct view){(const uint8_t *)json_string_value(file), json_string_length(file)};
     }
+
     char *received = pass_text(channel, &(const char *){text});
     char *bytes = pass_bytes(channel, &sample);
     if (!channel->sending) {
@@ -107,6 +108,7 @@ pass_draft(struct channel *channel, json_t **draft)
     if (text != NULL) {
         sodium_memzero(text, strlen(text));
     }
+
     free(text);
     free(bytes);
 }
@@ -139,6 +141,7 @@ pass_request(struct channel *channel, struct handed_request *request)
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         channel->texts[channel->text_count++] = pass_text(channel, texts[i]);
     }
+
     channel->texts[channel->text_count++] = pass_bytes(channel, &live->query);
     channel->texts[channel->text_count++] = pass_bytes(channel, &live->body);
     pass_draft(channel, &request->session.source_draft);
@@ -189,6 +192,7 @@ receive_answer(struct channel *channel, struct turn *turn)
         }
         (kind == REPLY_PATIENT ? count_patient : keep_draft)(channel, turn);
     }
+
     struct live_answer answer = {0};
     pass(channel, &answer, sizeof answer);
     answer.body = pass_bytes(channel, &(struct view){0});
@@ -196,11 +200,13 @@ receive_answer(struct channel *channel, struct turn *turn)
         free(answer.body);
         return;
     }
+
     if (answer.cookie[0] == '\0') {
         /* Keep the parent's cookie: this request may have begun the session of a proxy's user.
          */
         memcpy(answer.cookie, turn->a->cookie, sizeof answer.cookie);
     }
+
     *turn->a = answer;
     turn->a->type = turn->a->file_type;
 }
@@ -240,6 +246,7 @@ back_office_ask(const char *home, struct turn *turn)
         memset(request.session.views, 0, sizeof request.session.views);
         json_incref(request.session.source_draft);
     }
+
     caller_leave_turn();
     const pid_t pid = start_child(argv, &channel);
     (void)pass_version(&channel);
@@ -249,6 +256,7 @@ back_office_ask(const char *home, struct turn *turn)
         (void)kill(-pid, SIGKILL); /* Also kill the child's decoders and database drivers. */
         (void)kill(pid, SIGKILL);
     }
+
     (void)close(channel.fd);
     const int status = process_wait(pid);
     caller_take_turn();
@@ -299,6 +307,7 @@ answer_request(struct site *site, struct handed_request *request)
         begin_reply(REPLY_DRAFT);
         pass_draft(&parent, &draft);
     }
+
     assert(answer.file == 0 && answer.stream == NULL && answer.allow == NULL &&
            answer.warning == NULL);
     snprintf(answer.file_type, sizeof answer.file_type, "%s",
@@ -327,6 +336,7 @@ back_office_answer(struct cli *cli, struct site_options options)
         return cli_error(cli, CLI_TROUBLE,
                          "the program has been replaced: restart the service");
     }
+
     pass_request(&parent, &request);
     options.institution = request.settings.institution;
     options.url = request.settings.url;
@@ -341,6 +351,7 @@ back_office_answer(struct cli *cli, struct site_options options)
     if (parent.failed) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_UNAVAILABLE));
     }
+
     (void)packs_tables(cli);
     struct site *site = site_open(&options);
     answer_request(site, &request);

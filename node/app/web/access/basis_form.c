@@ -14,6 +14,7 @@ basis_form_for(struct turn *turn, const json_t *question, const char *why)
     if (why == NULL || (strstr(why, "--basis") == NULL && strstr(why, "--person") == NULL)) {
         return NULL;
     }
+
     json_t *args = json_pack("{s:s,s:s,s:O*}", "basis", json_text(question, "basis"), "person",
                              json_text(question, "person"), "network",
                              json_object_get(question, "network"));
@@ -24,6 +25,7 @@ basis_form_for(struct turn *turn, const json_t *question, const char *why)
         answer = order_answer_new();
         answer->basis_form = json_pack("{s:O}", "policy", policy);
     }
+
     site_reply_free(&reply);
     return answer;
 }
@@ -76,12 +78,14 @@ basis_form_put(struct page *page, const struct live_session *session,
         page_html(page, "<p class=alert role=alert>%s</p>",
                   json_text(view->answer->basis_form, "why"));
     }
+
     /* Enter presses a form's first button.  A hidden, disabled button comes first, so that
      * Enter cannot state a consent. */
     page_html(page, "<form method=post action=\"%s/basis\">", session->base);
     if (bases != NULL) {
         page_html(page, "<button hidden disabled>%s</button>", _("Look up"));
     }
+
     html_proof(page, session);
     page_html(page, "<input type=hidden name=view value=\"%s\">", view->id);
     if (json_flag(policy, "needs_user")) {
@@ -95,6 +99,7 @@ basis_form_put(struct page *page, const struct live_session *session,
         }
         page_html(page, "</div>");
     }
+
     for (size_t i = 0; i < json_array_size(bases); i++) {
         put_choice(page, basis_kind_named(json_string_value(json_array_get(bases, i))));
     }
@@ -110,6 +115,7 @@ basis_form_read(const struct turn *turn, const struct live_view *view)
     if (json_flag(policy, "needs_user")) {
         json_set_text(question, "person", turn_field(turn, "person", text, sizeof text));
     }
+
     enum basis_how how = basis_how_named(turn_field(turn, "consent", text, sizeof text));
     enum basis_kind kind = how != BASIS_HOW_NONE
                                ? BASIS_CONSENT
@@ -129,6 +135,7 @@ basis_line_put(struct page *page, const Hr__Answer__Basis *basis)
     if (kind == BASIS_NONE) {
         return;
     }
+
     page_html(page, "<p class=note><span><b class=\"%s\">%s%s</b></span>",
               kind == BASIS_EMERGENCY ? "open" : "", _("Legal basis: "),
               basis_kind_words(kind));

@@ -77,6 +77,7 @@ put_waiting(struct page *page, const json_t *state)
         }
         page_html(page, "</p>");
     }
+
     JSON_EACH (network, json_object_get(state, "copies_in")) {
         page_html(page, "<p class=alert>");
         page_html(page,
@@ -119,6 +120,7 @@ put_choice(struct page *page, const struct turn *turn, const struct whom *whom,
     if (json_number(state, "grants_ended") > 0) {
         page_html(page, " %s", _("Earlier grants to other hospitals were ended."));
     }
+
     page_html(page, " %s</p>",
               json_number(state, "clinics") > 0
                   ? _("It was recorded for the hosted clinics too.")
@@ -130,6 +132,7 @@ put_choice(struct page *page, const struct turn *turn, const struct whom *whom,
                   _("Others may still read some reports. Ask the IT department to run huren "
                     "optout out."));
     }
+
     put_button(page, turn, whom, out);
     page_html(page, "</article>");
 }
@@ -150,6 +153,7 @@ put_holders(struct page *page, const json_t *holders)
                   _("This node knows of no other hospital with results under this document."));
         return;
     }
+
     page_html(page, "<p>%s</p><ul>",
               _("These hospitals hold results too. Go to each of them to refuse sharing or to "
                 "ask who looked:"));
@@ -177,6 +181,7 @@ put_sheet(struct page *page, const struct turn *turn, const struct whom *whom,
     if (state != NULL) {
         put_state(page, state);
     }
+
     page_html(page, "</p>");
     put_waiting(page, state);
     put_holders(page, holders);
@@ -197,6 +202,7 @@ clerk_post(struct turn *turn)
     turn_field(turn, "do", action, sizeof action);
     snprintf(whom.patient, sizeof whom.patient, "%s:%s", whom.type, whom.number);
     snprintf(whom.user, sizeof whom.user, "%s", turn->session->user);
+
     /* Apply the limit on patients here, because the list of accesses does not go through
      * ask.h. */
     if (!gate_patient(turn, whom.patient)) {
@@ -204,6 +210,7 @@ clerk_post(struct turn *turn)
         turn_say(turn, 429, gate_limit_text());
         return;
     }
+
     (void)turn_members(turn);
     json_auto_t *states = turn_list(turn, "optout",
                                     json_pack("{s:b,s:s,s:s,s:s}", "with_clinics",
@@ -238,6 +245,7 @@ clerk_post(struct turn *turn)
         }
         turn_page(turn, &page);
     }
+
     site_reply_free(&who);
     site_reply_free(&holders);
     free(why);

@@ -23,6 +23,7 @@ put_row(struct page *page, const json_t *access, bool open)
         page_html(page, "<input type=checkbox name=id value=\"%s\" aria-label=\"%s\">",
                   json_text(access, "id"), json_text(access, "at"));
     }
+
     page_html(page, "<td>");
     html_time(page, json_text(access, "at"));
     const char *reason = json_flag(access, "erased") ? _("The patient's data were erased.")
@@ -34,6 +35,7 @@ put_row(struct page *page, const json_t *access, bool open)
         page_html(page, "<span class=open>%s</span>", _("TO BE REVIEWED"));
         return;
     }
+
     html_time(page, json_text(access, "reviewed_at"));
     page_html(page, " %s<br><small>%s</small>", json_text(access, "reviewed_by"),
               json_text(access, "review_note"));
@@ -58,12 +60,14 @@ put_open(struct page *page, const struct live_session *session, const json_t *li
     for (size_t i = 0; i < count && i < ASK_TEXTS_MAX; i++) {
         put_row(page, json_array_get(list, i), true);
     }
+
     page_html(page, "</table><div class=fields>");
     if (session->user[0] == '\0') {
         page_html(page,
                   "<label class=short>%s<input name=person required maxlength=21></label>",
                   _("Your staff number"));
     }
+
     page_html(page,
               "<label class=long>%s<input name=note maxlength=160></label><button "
               "class=main>%s</button>"
@@ -82,6 +86,7 @@ emergencies_get(struct turn *turn)
     while (open < count && !json_has_text(json_array_get(list, open), "reviewed_at")) {
         open++;
     }
+
     turn_begin(turn, &page, _("Emergency accesses"));
     html_why(&page, why);
     if (open > 0 && turn->session != NULL) {
@@ -90,6 +95,7 @@ emergencies_get(struct turn *turn)
         page_html(&page, "<p class=done role=status>%s</p>",
                   _("No emergency access waits for review."));
     }
+
     if (count > open) {
         page_html(&page, "<h2>%s</h2>", _("Recently reviewed"));
         put_head(&page);
@@ -98,6 +104,7 @@ emergencies_get(struct turn *turn)
         }
         page_html(&page, "</table>");
     }
+
     turn_page(turn, &page);
     free(why);
 }
@@ -128,6 +135,7 @@ emergencies_post(struct turn *turn)
         turn_say(turn, 400, _("Tick the accesses that you have reviewed."));
         return;
     }
+
     turn_field(turn, "person", person, sizeof person);
     turn_field(turn, "note", note, sizeof note);
     const char *reviewer = turn->session->user[0] != '\0' ? turn->session->user : person;

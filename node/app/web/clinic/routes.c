@@ -46,6 +46,7 @@ send_report(struct turn *turn, const char *type, const char *number, const char 
         turn_say(turn, 429, gate_limit_text());
         return (struct site_reply){0};
     }
+
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT,
                      report_print_own(turn->cli, patient, id, user, with_slip,
@@ -67,6 +68,7 @@ report_post(struct turn *turn)
     if (list == NULL) {
         return;
     }
+
     turn_field(turn, "number", number, sizeof number);
     turn_field(turn, "report", id, sizeof id);
     JSON_EACH (entry, json_object_get(list, "entries")) {
@@ -76,6 +78,7 @@ report_post(struct turn *turn)
             entered = view;
         }
     }
+
     snprintf(turn->back, sizeof turn->back, "/reports");
     struct site_reply reply = send_report(turn, turn_field(turn, "type", type, sizeof type),
                                           number, id, turn_is_ticked(turn, "slip"), entered);
@@ -84,6 +87,7 @@ report_post(struct turn *turn)
     } else if (reply.code != 0) {
         turn_say(turn, 422, turn_reason(reply.why));
     }
+
     site_reply_free(&reply);
     sodium_memzero(number, sizeof number);
 }
@@ -99,12 +103,14 @@ print_post(struct turn *turn)
     if (list == NULL) {
         return;
     }
+
     turn_field(turn, "id", id, sizeof id);
     JSON_EACH (entry, json_object_get(list, "entries")) {
         if (json_says(entry, "id", id) && json_flag(entry, "published")) {
             view = json_object_get(entry, "view");
         }
     }
+
     struct site_reply reply = {.code = TURN_TROUBLE};
     for (int attempt = 0;
          attempt < 2 && reply.code != 0 && view != NULL && turn->session != NULL; attempt++) {
@@ -112,6 +118,7 @@ print_post(struct turn *turn)
         reply = send_report(turn, json_text(view, "type"), json_text(view, "number"),
                             json_text(view, "report_id"), attempt == 0, view);
     }
+
     if (today_done(turn, reply) && turn->a->disposition[0] != '\0') {
         snprintf(turn->a->disposition, sizeof turn->a->disposition, "inline");
     }

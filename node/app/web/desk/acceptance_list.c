@@ -61,11 +61,13 @@ put_gaps(const struct desk *desk, const json_t *unsaved)
               "and %s may be missing.</p>"),
             alerts_moment(file->lost_since, since), alerts_moment(file->lost_until, until));
     }
+
     CAVEATS_EACH (caveat, desk->a->caveats) {
         if (may_hide_acceptance(caveat) || limits_search(caveat)) {
             page_html(desk->p, "<p class=tell>%s</p>", desk_caveat_words(caveat));
         }
     }
+
     JSON_EACH (sentence, unsaved) {
         page_html(desk->p, "<p class=tell>%s</p>", json_string_value(sentence));
     }
@@ -96,6 +98,7 @@ put_marks(struct page *page, const Hr__Answer__Acceptance *one)
     } else if (one->fate == HR__ANSWER__ACCEPTANCE__FATE__withdrawn) {
         put_mark(page, _("Withdrawn since"), one->misfiled);
     }
+
     if (one->lack != HR__ANSWER__ACCEPTANCE__LACK__nothing &&
         (size_t)one->lack < sizeof lacks / sizeof *lacks) {
         put_mark(page, _(lacks[one->lack]), "");

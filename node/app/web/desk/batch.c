@@ -16,6 +16,7 @@ outcome_call(struct turn *turn, struct live_view **view, json_t *args, json_t *i
         json_object_set(args, "person", json_object_get((*view)->asked, "person"));
         json_object_set(args, "department", json_object_get((*view)->asked, "department"));
     }
+
     /* Pass the lists as internal arguments: an order may have more decisions than the API
      * allows. */
     json_object_update(internal, args);
@@ -95,6 +96,7 @@ batch_args(const struct batch *batch)
         return outcome_args(batch->there != NULL ? batch->there : batch->accepted,
                             "recognized");
     }
+
     json_t *args = outcome_args(batch->repeated, "repeated");
     json_set_stated(args, "note", note);
     json_set_stated(args, "title", batch->reason.title);
@@ -133,16 +135,19 @@ record_call(struct turn *turn, struct live_view **view, const struct batch *batc
     if (json_array_size(batch->accepted) + json_array_size(batch->repeated) == 0) {
         return 0;
     }
+
     json_auto_t *args = batch_args(batch), *done = json_copy((*view)->done);
     if (batch->assisted) {
         json_set_flag(args, "assisted", true);
     }
+
     set_done((*view)->done, batch->accepted, json_pack("{s:b}", "waits", 1));
     set_done((*view)->done, batch->repeated, json_pack("{s:b}", "waits", 1));
     int code = outcome_call(turn, view, args, batch_advice(batch), why);
     if (*view == NULL) {
         return code;
     }
+
     json_int_t at = turn->q->now_s;
     if (code == 0) {
         set_done(done, batch->accepted,
@@ -162,6 +167,7 @@ record_call(struct turn *turn, struct live_view **view, const struct batch *batc
                                 CAVEAT_KIND_corrected_after_use, turn_reason(*why));
         }
     }
+
     json_object_clear((*view)->done);
     json_object_update((*view)->done, done);
     return code;
@@ -180,6 +186,7 @@ batch_record(struct turn *turn, struct live_view **view, const struct batch *bat
             json_array_append_new(elsewhere, json_pack("[[O][s]]", decision, there));
         }
     }
+
     struct batch part = *batch;
     part.accepted = here;
     int code = record_call(turn, view, &part, why);

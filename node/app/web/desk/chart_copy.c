@@ -42,6 +42,7 @@ static enum status
 add_order_sheet(struct copy *copy, struct live_view *view)
 {
     const struct site_options *options = &copy->turn->site->options;
+
     /* The file must not contain the secrets of the real session. */
     const struct live_session nobody = {.used_s = copy->turn->q->now_s};
     json_auto_t *elsewhere = doctor_lines_elsewhere(copy->turn->session, view);
@@ -66,6 +67,7 @@ add_order_sheet(struct copy *copy, struct live_view *view)
         page_html(&page, "</main>");
         st = add_text(copy, "sheet.html", page_take(&page));
     }
+
     order_model_free(&order);
     return st;
 }
@@ -116,6 +118,7 @@ add_form(struct copy *copy, const struct order_row *row, Hr__Report report)
         page_html(&page, "<p><b>%s%s</b></p>", _("IDENTITY IN DOUBT: "),
                   alerts_words(row->result->identity_in_doubt, words));
     }
+
     report_page_form(
         &page, &(struct report_form){
                    .report = &report,
@@ -162,6 +165,7 @@ add_attachment(struct copy *copy, const struct order_row *row, const char *hash,
                  type->extension);
         st = folder_add(&copy->folder, name, file);
     }
+
     site_reply_free(&reply);
     return st;
 }
@@ -190,6 +194,7 @@ add_report(struct copy *copy, const struct order_row *row)
             }
         }
     }
+
     THEN(st, add_form(copy, row, report));
     free(report.items);
     return st;
@@ -262,6 +267,7 @@ chart_copy_get(struct turn *turn, struct live_view *view)
         turn_say(turn, 502, reply.typed == NULL ? turn_reason(reply.why) : _(status_text(st)));
         free(copy.folder.bytes);
     }
+
     free(copy.folder.zip.directory);
     order_values_free(&copy.found);
     site_reply_free(&reply);

@@ -11,11 +11,13 @@ is_other_abnormal(const struct desk *desk, const struct order_row *row)
         lines_have(desk->lines, row, ROLE_BESIDE)) {
         return false;
     }
+
     ROWS_EACH (critical, desk->a->unresolved) {
         if (rows_same_value(critical, row) && desk_line_of_critical(desk, critical) != NULL) {
             return false;
         }
     }
+
     LINES_EACH (line, desk->lines) {
         if (line_uses_draw(line, row)) {
             return true;
@@ -47,6 +49,7 @@ put_abnormal(const struct desk *desk)
             last = row;
         }
     }
+
     if (last != NULL) {
         page_html(desk->p, "</div>");
     }

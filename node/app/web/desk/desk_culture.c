@@ -79,6 +79,7 @@ add_test(struct antibiogram *antibiogram, const struct order_row *test)
         category_of(test) != antibiogram->category) {
         return false;
     }
+
     if (antibiogram->in_table++ == 0) {
         if (antibiogram->is_unassigned) {
             page_html(antibiogram->desk->p, "<p><span class=\"tag amber\">%s</span></p>",
@@ -92,6 +93,7 @@ add_test(struct antibiogram *antibiogram, const struct order_row *test)
     } else {
         page_html(antibiogram->desk->p, "%s", _(", "));
     }
+
     put_test(antibiogram->desk, test, antibiogram->category);
     return true;
 }
@@ -184,6 +186,7 @@ put_table(const struct desk *desk, const struct order_row *row, bool is_unassign
         add_unordered_tests(&antibiogram, carrier);
         page_html(desk->p, antibiogram.in_category > 0 ? "</td></tr>" : " ");
     }
+
     if (antibiogram.shared_note != NULL) {
         page_html(desk->p, "<tr><th scope=row>%s</th> <td>%s</td></tr>", _("Remarks"),
                   antibiogram.shared_note);

@@ -24,6 +24,7 @@ put_dates(const struct sheet *sheet)
     if (sheet->flow->earlier) {
         page_html(page, "<th class=day><b>%s</b>", _("Earlier"));
     }
+
     for (const struct flow_column *column = sheet->flow->columns;
          column < sheet->flow->columns + sheet->flow->column_count; column++) {
         page_html(page, "<th class=day><b>");
@@ -65,11 +66,13 @@ put_cell(const struct sheet *sheet, const struct flow_run *line, size_t column)
     while (row < line->at + line->count && flow_column(sheet->flow, row->order_row) != column) {
         row++;
     }
+
     page_html(desk->p, "<td class=v>");
     bool latest = row == line->at;
     if (row == line->at + line->count || (earlier && !latest)) {
         return;
     }
+
     page_html(desk->p, "<a class=\"%s%s\" title=\"", latest ? "last" : "",
               row->order_row->void_value ? " void" : "");
     html_time(desk->p, row->order_row->examined_at);
@@ -79,6 +82,7 @@ put_cell(const struct sheet *sheet, const struct flow_run *line, size_t column)
             remark = true;
         }
     }
+
     page_html(desk->p, "\" href=\"");
     desk_link(desk, row->order_row);
     page_html(desk->p, "\">");
@@ -87,6 +91,7 @@ put_cell(const struct sheet *sheet, const struct flow_run *line, size_t column)
         desk_day(desk, row->order_row->examined_at);
         page_html(desk->p, "</span> ");
     }
+
     desk_number(desk, row->order_row);
     page_html(desk->p, "%s</a>", remark ? "*" : "");
 }
@@ -103,6 +108,7 @@ put_line(const struct sheet *sheet, const struct flow_run *line, json_t *seen)
     if (needs_specimen && strstr(phrase_row(desk, row).text, row->specimen) == NULL) {
         page_html(desk->p, " <small>%s</small>", row->specimen);
     }
+
     desk_qualifiers(desk, row);
     if (row->critical) {
         page_html(desk->p, " <span class=\"tag red\">%s</span>",
@@ -111,13 +117,16 @@ put_line(const struct sheet *sheet, const struct flow_run *line, json_t *seen)
     if (row->corrected) {
         page_html(desk->p, " <span class=\"tag amber\">%s</span>", _("Corrected"));
     }
+
     page_html(desk->p, "<td class=s>%s %s", row->reference, unit_text(row->unit));
     if (sheet->flow->earlier) {
         put_cell(sheet, line, sheet->flow->column_count);
     }
+
     for (size_t i = 0; i < sheet->flow->column_count; i++) {
         put_cell(sheet, line, i);
     }
+
     page_html(desk->p, "<td>");
     desk_trend(desk, &sheet->axis, row);
     page_html(desk->p, "<td>");
@@ -170,6 +179,7 @@ desk_flow(const struct desk *desk, const struct flow *flow)
     for (size_t i = 0; i < flow->line_count; i++) {
         abnormal |= flow->lines[i].folded && flow->lines[i].at->order_row->abnormal;
     }
+
     if (flow->folded_count > 0 && !desk->printed) {
         page_html(desk->p, "<details><summary>%s</summary>",
                   abnormal ? _("Show the other tests, some of them abnormal")
@@ -177,6 +187,7 @@ desk_flow(const struct desk *desk, const struct flow *flow)
         put_table(&sheet, true);
         page_html(desk->p, "</details>");
     }
+
     page_html(desk->p, "<p class=s>%s %s</p></section>",
               _("If a column has several values of a test, it shows the newest. Each test's "
                 "latest value is bold, and * marks a remark. An arrow means that the value is "

@@ -209,6 +209,7 @@ put_attachments(const struct desk *desk, const struct order_row *row)
         desk_button(desk, "/attachment", row->index, _("Request the attachments by USB drive"));
         return;
     }
+
     for (size_t i = 0; i < row->details->n_attachments; i++) {
         const struct attachment_type *type =
             attachment_type_named(row->details->attachments[i]->media_type);

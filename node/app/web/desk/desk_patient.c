@@ -48,6 +48,7 @@ put_sum(const struct desk *desk, const struct flow *flow)
          critical++) {
         has_unclear |= row->unclear;
     }
+
     page_html(desk->p, "<div class=sum><h1>");
     if (critical > 0) {
         page_html(desk->p, "<span class=bad>");
@@ -65,6 +66,7 @@ put_sum(const struct desk *desk, const struct flow *flow)
                   sure ? _("No report of this patient was found")
                        : _("No report of this patient could be read so far"));
     }
+
     page_html(desk->p, "</h1><a class=btn href=\"%s/lookup/%s/print\">%s</a>", desk->s->base,
               desk->v->id, _("Print"));
     const struct live_view *order = desk_order_view(desk);
@@ -75,6 +77,7 @@ put_sum(const struct desk *desk, const struct flow *flow)
                   desk->s->base, order->id, _("Go to the order"));
         return;
     }
+
     page_html(desk->p,
               "<input type=text name=items maxlength=2000 autocomplete=off aria-label=\"%s\" "
               "placeholder=\"%s\"><button class=main>%s</button></div>",
@@ -120,12 +123,14 @@ put_unread_reports(const struct desk *desk, bool critical)
     ROWS_EACH (row, desk->a->results) {
         total += is_unread(row, critical);
     }
+
     bool folds = !critical && total > UNREAD_OPEN;
     if (folds) {
         page_html(desk->p, "<details class=tell><summary>");
         page_html(desk->p, _("%zu reports could not be read"), total);
         page_html(desk->p, "</summary>");
     }
+
     ROWS_EACH (row, desk->a->results) {
         if (is_unread(row, critical)) {
             put_unread(desk, row);
@@ -178,6 +183,7 @@ put_text(const struct desk *desk, const struct flow_run *run)
         /* Title a culture by a row with a catalog item, rather than by an antibiotic. */
         row = run->at[i].order_row->item[0] != '\0' ? run->at[i].order_row : row;
     }
+
     const char *impression = row->impression, *findings = row->findings;
     json_auto_t *seen = json_object();
     page_html(desk->p, "<div class=exam><span class=end>");
@@ -192,10 +198,12 @@ put_text(const struct desk *desk, const struct flow_run *run)
          flow_row++) {
         put_text_row(desk, run, flow_row);
     }
+
     if (impression[0] != '\0' && findings[0] != '\0') {
         page_html(desk->p, "<details><summary>%s</summary><p class=text>%s</p></details>",
                   _("Findings"), findings);
     }
+
     for (const struct flow_row *flow_row = run->at; flow_row < run->at + run->count;
          flow_row++) {
         desk_caveats(desk, flow_row->order_row->caveats, seen);
@@ -245,6 +253,7 @@ desk_patient(const struct desk *desk)
     if (flow.text_count > 0) {
         put_texts(desk, &flow);
     }
+
     page_html(desk->p, "</div>");
     desk_footnotes(desk);
     page_html(

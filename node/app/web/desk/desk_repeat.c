@@ -91,9 +91,11 @@ put_reasons(const struct desk *desk, const struct order_row *row, const struct l
     if (line != NULL && chosen[0] == '\0' && line_repeats_as_emergency(line)) {
         chosen = REASON_EMERGENCY;
     }
+
     for (size_t i = 0; line != NULL && i < line->entry_count; i++) {
         abnormal |= line->entries[i].role == ROLE_OFFERED && line->entries[i].row->abnormal;
     }
+
     for (size_t i = 0; reason_at(row->pack, i, &reason); i++) {
         struct view code = rule_view(reason.code);
         bool likely = text_is(code, REASON_BAD_IMAGES) ||
@@ -113,6 +115,7 @@ desk_reason_fields(const struct desk *desk, const struct order_row *row,
     const enum cause cause = line == NULL ? offer_decide(row->causes)->cause : line->cause;
     const char *advice = advice_code(cause);
     page_html(desk->p, ">");
+
     /* The page may preselect "too old", which is a fact.  The physician must choose any
      * clinical reason herself. */
     if (cause != CAUSE_TOO_OLD) {
@@ -126,6 +129,7 @@ desk_reason_fields(const struct desk *desk, const struct order_row *row,
             phrase_advice(cause, line != NULL && line->expired != NULL ? line->expired : row)
                 .text);
     }
+
     put_reasons(desk, row, line, true);
     put_reasons(desk, row, line, false);
     page_html(desk->p, "</select><input type=text maxlength=1000 autocomplete=off");
@@ -155,6 +159,7 @@ desk_bulk_fields(const struct desk *desk)
     if (undecided == 0 || desk->lines->count == 1) {
         return;
     }
+
     if (unwarned > 0) {
         page_html(desk->p, "<button formnovalidate formaction=\"%s/unwarned\">", desk->s->base);
         page_html(desk->p,
@@ -163,6 +168,7 @@ desk_bulk_fields(const struct desk *desk)
                   unwarned);
         page_html(desk->p, "</button>");
     }
+
     page_html(desk->p, "<select name=rest aria-label=\"%s\"><option value=\"\">%s",
               _("Repeat the rest, because ..."), _("Repeat the rest, because ..."));
     for (size_t i = 0; reason_at(strictest->pack, i, &reason); i++) {

@@ -66,10 +66,12 @@ put_facts(struct page *page, const struct order_row *row)
                      site_in_words(fields_text(row->result, member), ""));
         }
     }
+
     /* Silently omit a department whose name would reveal a diagnosis. */
     if (!text_has_any(text_view(row->report->department), test_words("private department"))) {
         put_fact(page, _("department: "), row->report->department);
     }
+
     put_fact(page, _("report "), row->report_id);
     put_study(page, row);
     for (size_t i = 0; i < row->details->n_marks; i++) {
@@ -108,6 +110,7 @@ put_limits(const struct desk *desk, const Hr__Answer__Row *row)
         phrase_append(&limits, _(", "), "≥");
         phrase_append(&limits, " ", row->critical_high);
     }
+
     if (!text_is_any(text_view(row->limit_unit), "1|[pH]")) {
         phrase_append(&limits, " ", unit_text(row->limit_unit));
     }
@@ -217,6 +220,7 @@ put_why(struct page *page, const struct order_row *row)
     if (row->rules == NULL) {
         return;
     }
+
     page_html(page, "<details><summary class=link>%s</summary>", _("Reasons and duties"));
     for (size_t i = 0; i < row->verdicts->count; i++) {
         const struct hr_decision *one = &row->verdicts->decisions[i];
@@ -225,6 +229,7 @@ put_why(struct page *page, const struct order_row *row)
         page_html(page, "%s%s</h2>", _(": "), hr_verdict_title(one->shown, words_english()));
         put_rules(page, row->verdicts->packs[i], one);
     }
+
     put_duties(page, row, true, _("If the result is recognized"));
     put_duties(page, row, false, _("If the examination is repeated"));
     page_html(page, "<p class=note>");
@@ -261,6 +266,7 @@ put_actions(const struct desk *desk, const struct order_row *row)
         page_html(desk->p, "<button name=what value=recognized class=%s>%s</button></form>",
                   row->offer == OFFER_PRESELECTED ? "main" : "second", _("Accept"));
     }
+
     page_html(desk->p, "<details class=again><summary class=btn>%s</summary>", _("Repeat ..."));
     begin_outcome(desk, row);
     desk_reason_fields(desk, row, NULL);
@@ -270,8 +276,10 @@ put_actions(const struct desk *desk, const struct order_row *row)
     if (row->needs_explanation) {
         desk_informed_field(desk, "");
     }
+
     page_html(desk->p, "<button name=what value=repeated>%s</button></form></details>",
               _("Record the repeat"));
+
     /* Do not offer to dispute a paper report, because its hospital would not know which result
      * is meant. */
     if (!row->result->paper) {
@@ -319,6 +327,7 @@ put_caveats(const struct desk *desk, const struct order_row *row)
             }
         }
     }
+
     if (row->germ[0] != '\0') {
         desk_culture(desk, row);
     }
@@ -375,6 +384,7 @@ put_other_values(const struct desk *desk, const struct order_row *row)
                   desk->s->base, row->index, _("Other values of this report"));
         return;
     }
+
     size_t count = 0;
     page_html(desk->p, "<section class=history><h2>%s</h2><table>",
               _("Other values of this report"));
@@ -395,6 +405,7 @@ put_other_values(const struct desk *desk, const struct order_row *row)
         }
         page_html(desk->p, "<td class=s>%s", other->reference);
     }
+
     page_html(desk->p, "</table><p class=s>%s %s</p></section>",
               count == 0 ? _("No other value can be shown.") : "",
               desk->a->lookup->older_left_out > 0
@@ -427,6 +438,7 @@ put_report(const struct desk *desk, const struct order_row *row, const char *con
     if (row->value[0] != '\0') {
         desk_value(desk, row);
     }
+
     page_html(page, "<span class=source>");
     put_source(page, row);
     page_html(page, "</span></h1><p class=tag>%s</p>",
@@ -462,6 +474,7 @@ desk_result(const struct desk *desk, const struct order_row *row)
         put_report(desk, row, contradiction);
         return;
     }
+
     page_html(desk->p, "<p><a href=\"%s/lookup/%s\">← %s</a></p><article>", desk->s->base,
               desk->v->id, _("Back"));
     page_html(desk->p, "<p class=tag>%s</p>",

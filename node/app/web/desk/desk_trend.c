@@ -165,6 +165,7 @@ draw(const struct desk *desk, const struct desk_axis *axis, const struct order_r
     for (size_t i = 0; i < count; i++) {
         widen(&scale, value_of(points[i].result));
     }
+
     page_html(desk->p, "<svg viewBox=\"0 0 %d %d\" role=img><title>", WIDTH, HEIGHT);
     page_html(desk->p, "%s … %s", points[0].result->value, points[count - 1].result->value);
     page_html(desk->p, "</title>");
@@ -173,17 +174,21 @@ draw(const struct desk *desk, const struct desk_axis *axis, const struct order_r
         page_html(desk->p, "<rect y=%.1f width=%d height=%.1f />", top, WIDTH,
                   height < 1 ? 1 : height);
     }
+
     page_html(desk->p, "<path d=\"");
+
     /* The SVG command "h0" draws a dot at a point that is not joined to the previous one. */
     for (size_t i = 0; i < count; i++) {
         bool joined = i > 0 && has_same_interval(points[i - 1].result, points[i].result);
         page_html(desk->p, "%s%.1f %.1f%s", joined ? "L" : "M", x_of(&points[i], axis),
                   y_of(value_of(points[i].result), scale), joined ? "" : "h0");
     }
+
     page_html(desk->p, "\"/><circle");
     if (row->abnormal) {
         page_html(desk->p, " class=%s", row->side == SIDE_BELOW ? "lo" : "hi");
     }
+
     page_html(desk->p, " cx=%.1f cy=%.1f r=2.3 /></svg>",
               x_of(&(struct point){.at_ms = row->at_ms}, axis), y_of(value_of(row), scale));
 }
@@ -237,12 +242,14 @@ desk_history(const struct desk *desk, const struct order_row *row)
         }
         page_html(desk->p, "</table></section>");
     }
+
     bool is_cut = desk->a->lookup->older_left_out > 0;
     for (size_t i = 0; i < desk->a->lookup->n_items; i++) {
         const Hr__Answer__Asked *item = desk->a->lookup->items[i];
         is_cut |=
             item->older_left_out + item->unread > 0 && strcmp(item->item, row->asked) == 0;
     }
+
     if (is_cut) {
         page_html(desk->p, "<p class=s>%s", _("This trend shows only the latest results."));
         if (!desk->v->unordered) {

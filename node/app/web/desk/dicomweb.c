@@ -21,6 +21,7 @@ read_query(struct view query, struct web_request *request)
             }
         }
     }
+
     if (live_form_value(query, "offset", 0, value, sizeof value) != NULL &&
         text_to_u32(text_view(value), &number)) {
         request->offset = number;
@@ -93,6 +94,7 @@ dicomweb_answer(struct turn *turn)
         turn_plain(turn, 404, _("There is no such page."));
         return;
     }
+
     read_query(turn->q->query, &request);
     snprintf(root, sizeof root, "%s" LIVE_DICOMWEB "%s", turn->site->options.public_url,
              request.handle);

@@ -70,12 +70,15 @@ doctor_post(struct turn *turn, const char *path)
         doctor_post_lookup(turn);
         return;
     }
+
     if (strcmp(path, "/take") == 0 && scan_was_sent(turn)) { /* A scanner has pressed Enter. */
         path = "/scan";
     }
+
     while (i < count && strcmp(forms[i].path, path) != 0) {
         i++;
     }
+
     struct live_view *view = i < count ? find_view(turn) : NULL;
     if (i == count) {
         turn_say(turn, 404, _("There is no such page."));
@@ -86,6 +89,7 @@ doctor_post(struct turn *turn, const char *path)
     } else if (view != NULL) {
         doctor_keep_form(turn, view);
         const bool has_new_paper = paper_form_keep(turn, view);
+
         /* Enter in the fields of a report on paper must not confirm the order. */
         if (has_new_paper && forms[i].post == doctor_post_confirmation) {
             paper_form_post(turn, view);

@@ -79,6 +79,7 @@ doctor_keep_form(const struct turn *turn, struct live_view *view)
         !(confirms || (chosen && !newest->settled))) {
         return;
     }
+
     json_decref(view->form);
     view->form = json_pack("{s:O}", "lines", lines);
     view->settled = false;

@@ -49,6 +49,7 @@ make_asked(const json_t *question, const char *items)
     static const char *const kept[] = {"name", "encounter", "encounter_id", "person",
                                        "department"};
     const char *patient = json_text(question, "patient"), *colon = strchr(patient, ':');
+
     /* A patient number without a "TYPE:" prefix is a resident ID number. */
     json_t *type =
         colon == NULL ? json_string("RI") : json_stringn(patient, (size_t)(colon - patient));
@@ -66,6 +67,7 @@ make_asked(const json_t *question, const char *items)
             json_object_set(asked, kept[i], json_object_get(question, kept[i]));
         }
     }
+
     bool card = json_says(asked, "type", "RI") && number.count == CARD_CHARS;
     if (sex != NULL) {
         sex = person_sex(text_view(sex));
@@ -79,6 +81,7 @@ make_asked(const json_t *question, const char *items)
         (card && person_birth_date((struct view){narrow + BIRTH, 8}, date))) {
         json_set_text(asked, "birth_date", date);
     }
+
     json_set_text(asked, "sex", sex);
     sodium_memzero(narrow, sizeof narrow);
     return asked;
@@ -120,12 +123,14 @@ show_answer(struct turn *turn, const json_t *question, json_t *asked,
             struct order_answer *answer)
 {
     char path[64];
+
     /* Going back and forth to the patient's page must not push the order out of the session. */
     const struct live_view *last = live_view_last(turn->session);
     if (last != NULL && turn->session->launched && last->answer->told.answer->all &&
         is_unordered(question)) {
         turn->session->next = (size_t)(last - turn->session->views);
     }
+
     struct live_view *view = live_view_add(turn->session, turn->q->chance + 32,
                                            json_incref(asked), order_answer_hold(answer));
 
@@ -137,11 +142,13 @@ show_answer(struct turn *turn, const json_t *question, json_t *asked,
     JSON_EACH (given, json_object_get(asked, "sent")) {
         json_set_text(json_array_get(view->lines, given_at), "given", json_string_value(given));
     }
+
     /* A CDS Hooks call supplies a subject for each order. */
     json_t *subjects = json_object_get(question, "subjects");
     for (size_t i = 0; !json_has_text(asked, "items") && i < json_array_size(subjects); i++) {
         json_object_set(json_array_get(view->lines, i), "subject", json_array_get(subjects, i));
     }
+
     turn->session->visit = doctor_visit(turn->session->token, question);
     noted_join_visit(&turn->site->sessions, turn->session->token, view);
     doctor_carry_on(&turn->site->sessions, turn->session, turn->session->token, view);
@@ -188,6 +195,7 @@ refresh_decided(struct turn *turn, const char *patient)
             view->answer->outdated |= has_unopened_report(view->answer->told.answer);
         }
     }
+
     for (size_t i = 0; turn->session != NULL && i < LIVE_VIEWS_MAX; i++) {
         const struct live_view *view = &turn->session->views[i];
         if (is_decided_order(view, patient) && doctor_refresh_page(turn, view) == NULL) {
@@ -208,6 +216,7 @@ look_up(struct turn *turn, const json_t *given, json_t *asked)
         json_decref(asked);
         return;
     }
+
     struct order_answer *answer = doctor_look_up(turn, question, &why);
     if (answer == NULL) {
         ask_again(turn, 422, why, question, asked);
@@ -216,6 +225,7 @@ look_up(struct turn *turn, const json_t *given, json_t *asked)
     } else {
         show_answer(turn, question, asked, answer);
     }
+
     json_decref(asked);
     order_answer_release(answer);
     free(why);
@@ -249,6 +259,7 @@ doctor_post_basis(struct turn *turn, struct live_view *view)
         json_object_set(asked, "person", json_object_get(question, "person"));
         show_answer(turn, question, asked, answer);
     }
+
     order_answer_release(answer);
     free(why);
 }
@@ -334,6 +345,7 @@ read_examinations(const struct turn *turn, const struct live_view *view, json_t 
             chosen |= json_array_set_new(items, line_at, json_string(code)) == 0;
         }
     }
+
     if (chosen) {
         json_object_set(question, "items", items);
     }
@@ -372,6 +384,7 @@ doctor_post_confirmation(struct turn *turn, struct live_view *view)
     char id[LIVE_ID_CHARS];
     const bool goes_on = view->turn > 0 || json_flag(view->question, "switched");
     memcpy(id, view->id, sizeof id);
+
     /* She confirms the page that she saw, and not what has arrived since. */
     json_auto_t *shown = json_incref(view->shown);
     doctor_post_take(turn, view);
@@ -390,6 +403,7 @@ doctor_post_confirmation(struct turn *turn, struct live_view *view)
         json_object_set_new(view->form, "trouble", other_networks_open_text(network));
         return;
     }
+
     json_auto_t *question = json_deep_copy(view->question);
     doctor_switch_network(question, network);
     turn->a->location[0] = '\0';
@@ -416,6 +430,7 @@ doctor_open(struct turn *turn, const char *id)
         doctor_get_last_answer(turn);
         return;
     }
+
     struct live_token doctor = turn->token;
     json_t *question = launch->question;
     struct order_answer *answer = launch->answer;
@@ -436,6 +451,7 @@ doctor_open(struct turn *turn, const char *id)
     } else {
         look_up(turn, question, asked);
     }
+
     order_answer_release(answer);
     json_decref(question);
 }

@@ -32,6 +32,7 @@ fetch_history(struct turn *turn, const struct live_view *view, size_t row)
     if (order_answer_skipped(view->answer, item) == 0) {
         return;
     }
+
     struct order_answer *answer = order_answer_hold(view->answer);
     json_auto_t *question = doctor_question(turn, view->question);
     json_object_del(question, "critical");
@@ -46,6 +47,7 @@ fetch_history(struct turn *turn, const struct live_view *view, size_t row)
     if (later != NULL && !outdated) {
         order_answer_add_history(answer, later);
     }
+
     order_answer_release(answer);
     site_reply_free(&reply);
 }
@@ -71,6 +73,7 @@ fetch_impressions(struct turn *turn, const struct live_view *view)
         answer->impressions =
             reply.typed == NULL ? order_answer_new() : order_answer_hold(reply.typed);
     }
+
     order_answer_release(answer);
     site_reply_free(&reply);
 }
@@ -101,6 +104,7 @@ doctor_go_to_same_result(struct turn *turn, const char *id, size_t row,
     } else {
         snprintf(path, sizeof path, "/lookup/%s/%zu", now->id, same->index);
     }
+
     order_values_free(&before);
     order_values_free(&after);
     turn_go(turn, path);
@@ -115,6 +119,7 @@ put_page(struct turn *turn, const struct desk *desk, const char *part)
         /* The page's banners already cover all unread corrections. */
         turn->session->unread_recalls = 0;
     }
+
     desk_begin(desk, turn_institution(turn), turn->path);
     if (strcmp(part, "/grounds") == 0) {
         desk_grounds(desk);
@@ -171,6 +176,7 @@ serve_view(struct turn *turn, struct live_view *view, const char *part, bool of_
         turn_body(turn, "text/html; charset=utf-8", NULL);
         return;
     }
+
     if (deciding && view->shown == NULL) {
         view->shown = known_after_page(&lines);
     }
@@ -190,6 +196,7 @@ serve_view(struct turn *turn, struct live_view *view, const char *part, bool of_
                                 printed, deciding, elsewhere, whole},
                  part);
     }
+
     order_model_free(&lines);
     turn_body(turn, "text/html; charset=utf-8", page_take(&page));
 }
@@ -216,6 +223,7 @@ doctor_get_page(struct turn *turn, const char *path)
         turn_say(turn, 503, _("The results could not be checked for corrections. Try again."));
         return;
     }
+
     view = turn->session == NULL ? NULL : live_view_find(turn->session, id);
     const bool exists =
         part[0] == '\0' || printed || is_chart || of_result || strcmp(part, "/grounds") == 0;
@@ -223,6 +231,7 @@ doctor_get_page(struct turn *turn, const char *path)
         turn_say(turn, 404, _("This look-up has expired. Look up the patient again."));
         return;
     }
+
     view = part[0] == '\0' ? prepare_order_page(turn, view) : doctor_refresh_page(turn, view);
     if (view == NULL) {
         return;

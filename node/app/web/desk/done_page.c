@@ -33,6 +33,7 @@ put_dropped(const struct desk *desk, const struct line *line)
             report = entry->row->in_words ? entry->row : report;
         }
     }
+
     page_html(desk->p, "%s ",
               normal && !abnormal && !desk->printed ? _("All normal") : _("Accepted"));
     if (abnormal) {
@@ -79,15 +80,18 @@ put_action(const struct desk *desk, const struct line *line)
     } else if (line->action == LINE_KEEP) {
         page_html(desk->p, "%s", _("Order as usual"));
     }
+
     LINE_ENTRIES (entry, line) {
         if (entry->row->outcome == ROW_ACCEPTED && line_keeps_part(line, entry->part)) {
             page_html(desk->p, _("<span class=s>With report no. %s of %s</span>"),
                       entry->row->report_id, entry->row->issuer_name);
         }
     }
+
     if (line->recalled != NULL && line->action != LINE_DROP) {
         page_html(desk->p, "<span class=\"s bad\">%s</span>", line->recalled);
     }
+
     const struct phrase waived = phrase_waived(desk, line);
     if (waived.text[0] != '\0') {
         page_html(desk->p, _("<span class=s>Waived: %s</span>"), waived.text);
@@ -111,6 +115,7 @@ put_list(const struct desk *desk, bool dropped, const char *title, const char *m
             page_html(desk->p, "</p>");
         }
     }
+
     JSON_EACH (name, desk->elsewhere) {
         const json_t *line = desk_line_elsewhere(desk, name_at);
         if (line != NULL && json_says(line, "action", "drop") == dropped) {
@@ -159,6 +164,7 @@ put_confirmed_form(const struct desk *desk, const char *except)
                       fields_at, json_text(fields, of_line[i]));
         }
     }
+
     if (strcmp(except, "informed") == 0) {
         page_html(desk->p,
                   "<input type=hidden name=title value=\"%s\">"
@@ -185,6 +191,7 @@ put_open_duties(const struct desk *desk)
                 !text_is_any(text_view(row->reason.title), "intermediate|associate|chief");
         }
     }
+
     if (unexplained) {
         put_confirmed_form(desk, "informed");
         page_html(desk->p,
@@ -211,9 +218,11 @@ desk_done(const struct desk *desk)
     LINES_EACH (line, desk->lines) {
         dropped += line->action == LINE_DROP;
     }
+
     for (size_t i = 0; i < json_array_size(desk->elsewhere); i++) {
         dropped += json_says(desk_line_elsewhere(desk, i), "action", "drop");
     }
+
     put_open_duties(desk);
     desk_form(desk, "/undo");
     desk_alarms(desk);
@@ -234,6 +243,7 @@ desk_done(const struct desk *desk)
             break;
         }
     }
+
     put_way_back(desk);
     page_html(desk->p, "</div><div class=row><div class=side>");
     put_list(desk, false, _("Order as usual"), _("These stay in the order."));
@@ -267,6 +277,7 @@ desk_sheet(const struct desk *desk)
     page_html(desk->p, "<div class=sum><h1>%s</h1><span class=\"s screen\">%s</span></div>",
               _("Results of other hospitals, for the chart"), _("Press Ctrl+P to print."));
     desk_notes(desk);
+
     /* The head of the table is printed on each page, so each page names its patient. */
     page_html(desk->p, "<table class=\"card sheet\"><thead><tr><th colspan=4>");
     desk_sheet_patient(desk, desk->v->asked);
@@ -280,6 +291,7 @@ desk_sheet(const struct desk *desk)
         page_html(desk->p, "<td>");
         put_action(desk, line);
     }
+
     page_html(desk->p, "<tr><th scope=row>%s<td colspan=3 class=text>",
               _("For the medical record"));
     put_record(desk);

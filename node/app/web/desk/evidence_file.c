@@ -18,12 +18,14 @@ evidence_file_get(struct turn *turn, const char *path)
         turn_say(turn, 404, _("This look-up has expired. Look up the patient again."));
         return;
     }
+
     const Hr__Answer__Result *result = view->answer->told.answer->results[row];
     snprintf(turn->back, sizeof turn->back, "/lookup/%s/grounds", view->id);
     if (!result->has_evidence) {
         turn_say(turn, 403, _("There is no evidence file for this result."));
         return;
     }
+
     snprintf(name, sizeof name, _("evidence-%.64s-%llu.hre"), result->issuer,
              (unsigned long long)result->leaf);
     json_auto_t *question = doctor_question(turn, view->question);

@@ -283,6 +283,7 @@ choose_columns(struct flow *flow, size_t values)
             add_column(flow, flow->rows[i].order_row);
         }
     }
+
     for (size_t i = 0; i < values; i++) {
         const struct order_row *row = flow->rows[i].order_row;
         add_column(flow, row);
@@ -304,6 +305,7 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
                          .lines = xcalloc(count + 1, sizeof *out->lines),
                          .texts = xcalloc(count + 1, sizeof *out->texts)};
     json_auto_t *cultures = find_cultures(answer->results, policy);
+
     /* Fill `rows` with the values from its front, and with the text reports from its back. */
     for (size_t i = 0; i < count; i++) {
         const struct order_row *row = &answer->results.at[i];
@@ -313,6 +315,7 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
                 row, 0, item == NULL ? UINT32_MAX : item->number, flow_group(item)};
         }
     }
+
     choose_columns(out, values);
     qsort(out->rows, values, sizeof *out->rows, in_lines);
     set_scales(out->rows, values);
@@ -323,6 +326,7 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
     for (size_t i = 0; i < out->line_count; i++) {
         out->earlier |= flow_column(out, out->lines[i].at->order_row) == out->column_count;
     }
+
     qsort(out->rows + texts, count - texts, sizeof *out->rows, in_reports);
     out->text_count = make_runs(out->rows + texts, count - texts, by_report, out->texts);
     qsort(out->texts, out->text_count, sizeof *out->texts, newest_run_first);

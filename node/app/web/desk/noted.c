@@ -29,6 +29,7 @@ noted_join_visit(struct live_sessions *sessions, const char *token, struct live_
         text_trim(text_view(json_text(view->question, "encounter_id"))).count == 0) {
         return;
     }
+
     if (sessions->noted == NULL) {
         sessions->noted = json_object();
     }
@@ -41,6 +42,7 @@ noted_join_visit(struct live_sessions *sessions, const char *token, struct live_
         view->noted = json_incref(earlier);
         json_object_del(sessions->noted, key.text);
     }
+
     json_object_set(sessions->noted, key.text, view->noted);
 
     if (json_object_size(sessions->noted) > NOTED_VISITS_MAX) {

@@ -31,6 +31,7 @@ put_line(const struct desk *desk, const struct line *line, const char *result)
                   line->parts->absence);
         return;
     }
+
     snprintf(field, sizeof field, "on_paper%zu", line->index);
     page_html(desk->p, "<p class=whole>");
     desk_tick(desk->p, name.text, field, result != NULL);
@@ -52,6 +53,7 @@ paper_form_put(const struct desk *desk)
         /* The HIS has already sent a paper report, so the form is not needed. */
         return;
     }
+
     page_html(
         page,
         "<details class=\"paper screen\"%s><summary>%s</summary><div class=\"card fields\">",
@@ -68,6 +70,7 @@ paper_form_put(const struct desk *desk)
     LINES_EACH (line, desk->lines) {
         put_line(desk, line, json_string_value(result_of(form, line->index)));
     }
+
     page_html(page, "<button formaction=\"%s/paper\">%s</button></div></details>",
               desk->s->base, _("Use this report for the ticked tests"));
 }
@@ -130,10 +133,12 @@ paper_form_keep(const struct turn *turn, struct live_view *view)
     if (!is_sent) {
         return false;
     }
+
     json_object_del(view->asked, "paper_draft");
     if (json_equal(form, json_object_get(view->question, "paper_form"))) {
         return false;
     }
+
     json_object_set(view->asked, "paper_draft", form);
     return true;
 }
@@ -161,6 +166,7 @@ paper_form_post(struct turn *turn, struct live_view *view)
         turn_go(turn, turn->back);
         return;
     }
+
     json_auto_t *question = json_deep_copy(view->question);
     if (json_object_size(json_object_get(draft, "items")) > 0) {
         json_object_set(question, "paper_form", draft);
@@ -171,6 +177,7 @@ paper_form_post(struct turn *turn, struct live_view *view)
         turn_go(turn, turn->back);
         return;
     }
+
     forget_choices(view, draft);
     forget_choices(view, json_object_get(view->question, "paper_form"));
     if (doctor_amend(turn, view, question)) {

@@ -43,6 +43,7 @@ take_back(struct live_view *view, const char *recalled, const char *why)
             }
         }
     }
+
     order_model_free(&all);
     return ok;
 }
@@ -87,6 +88,7 @@ check(struct turn *turn, const char *session, const json_t *accepted, size_t fir
             return ok && reply.code != TURN_TROUBLE;
         }
     }
+
     return check(turn, session, accepted, first, count / 2) &&
            check(turn, session, accepted, first + count / 2, count - count / 2);
 }
@@ -273,6 +275,7 @@ explain(const struct order_model *now, struct objection objection)
                               "critical value; ask there."),
                             row->issuer_name);
     }
+
     const bool is_warned = caveat_worst(row->caveats) > CAVEAT_INFO;
     return json_sprintf(_("%s now reports %s %s%s%s%s. %s"), row->issuer_name, name.text,
                         row->value[0] == '\0' ? row->impression : row->value,
@@ -344,6 +347,7 @@ clear_unseen_choices(const struct order_model *seen, struct live_view *to, bool 
                                      explain(&now, objection)) == 0;
         }
     }
+
     order_model_free(&now);
     return ok;
 }
@@ -375,6 +379,7 @@ succeed(struct turn *turn, struct live_session *session, struct live_view *view,
             next = NULL;
         }
     }
+
     order_model_free(&seen);
     order_model_free(&now);
     return next;
@@ -414,13 +419,16 @@ doctor_refresh(struct turn *turn, const struct live_session *live_session,
     if (view == NULL) {
         return NULL;
     }
+
     memcpy(id, view->id, sizeof id);
     if (!doctor_look_again(turn, view->question, view->answer, &answer)) {
         return NULL;
     }
+
     view = newest_view(turn, session, id);
     view = view != NULL && check_accepted(turn, session, view) ? newest_view(turn, session, id)
                                                                : NULL;
+
     /* Another request may have refreshed the order meanwhile, or may be recording its
      * choices. */
     if (view != NULL && answer != NULL && strcmp(view->id, id) == 0 &&
@@ -428,6 +436,7 @@ doctor_refresh(struct turn *turn, const struct live_session *live_session,
         view = succeed(turn, live_session_peek(&turn->site->sessions, session, turn->q->now_s),
                        view, answer);
     }
+
     order_answer_release(answer);
     return view;
 }
@@ -459,6 +468,7 @@ doctor_amend(struct turn *turn, const struct live_view *seen, json_t *question)
     } else if (view != NULL) {
         scan_refuse(view->asked, turn_reason(why));
     }
+
     order_answer_release(answer);
     free(why);
     return next != NULL;

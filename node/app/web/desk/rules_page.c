@@ -263,6 +263,7 @@ put_groups(const struct desk *desk)
             }
         }
     }
+
     list_sort(all, count, sizeof *all, compare_grounds);
 
     for (size_t at = 0; at < count;) {
@@ -297,6 +298,7 @@ put_lines_without_verdict(const struct desk *desk)
         }
         page_html(desk->p, "%s%s", count == 1 ? "" : _(", "), phrase_heading(desk, line).text);
     }
+
     if (count > 0) {
         page_html(desk->p, "</p></div></section>");
     }

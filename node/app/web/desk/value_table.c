@@ -98,6 +98,7 @@ put_previous(const struct desk *desk, const struct line *line, const struct orde
         desk_day(desk, before->examined_at);
         page_html(desk->p, "</small>");
     }
+
     page_html(desk->p, "</span>");
     if (desk_has_moved(line, row)) {
         const double percent = 100 * (ratio_to(before, row) - 1);
@@ -140,6 +141,7 @@ desk_value_table(const struct desk *desk, const struct line *line,
         }
         desk_own_source(desk, row, line->draw);
     }
+
     page_html(desk->p, "</table>");
     return looks_back;
 }

@@ -86,11 +86,13 @@ put_reading(struct page *page, const struct turn *turn, const struct drive_visit
             read += json_has_text(file, "state");
         }
     }
+
     if (visit->files != NULL) {
         page_html(page,
                   _("<p class=s>Files read: %zu. With a problem: %zu. For others: %zu.</p>"),
                   read, faults, json_array_size(visit->files) - read - faults);
     }
+
     page_html(page,
               "<p class=acts><progress hidden></progress><label class=\"btn%s\">%s<input "
               "type=file multiple></label></p></form></section>",
@@ -115,10 +117,12 @@ put_writing(struct page *page, const struct turn *turn, const struct drive_visit
                   _("<p class=s>Encrypted files: %zu. If one does not download, click it.</p>"),
                   json_array_size(visit->names));
     }
+
     JSON_EACH (name, visit->names) {
         page_html(page, "<p><a download href=\"/drive/file/%s\">%s</a></p>",
                   json_string_value(name), json_string_value(name));
     }
+
     const char *emphasis = visit->was_read && visit->names == NULL ? "main" : "";
     page_html(page, "<p class=acts><button class=\"%s\"%s>%s</button></p></form></section>",
               emphasis, visit->stop ? " disabled" : "", _("Download our files"));
@@ -154,11 +158,13 @@ put_member(struct page *page, const json_t *member, int64_t now_s)
     JSON_EACH (clinic, json_object_get(member, "clinics")) {
         page_html(page, _(" <span class=s>with %s</span>"), json_string_value(clinic));
     }
+
     page_html(page, "<td>%s<td data-name=\"%s\">", json_text(member, "telephone"),
               _("Data received up to"));
     if (known_s > 0) {
         html_unix_time(page, known_s);
     }
+
     page_html(page, "<td data-name=\"%s\">", _("Our data that it has confirmed"));
     put_acknowledged(page, member);
     if (known_s == 0) {
@@ -187,6 +193,7 @@ put_members(struct page *page, const json_t *members, int64_t now_s)
     JSON_EACH (member, members) {
         put_member(page, member, now_s);
     }
+
     page_html(page, "</table></div></section><p class=s>%s</p>",
               _("Images and attachments are large, so the operator exchanges them at the "
                 "server."));
@@ -199,7 +206,9 @@ put_heading(struct page *page, const struct drive_visit *visit, const json_t *me
     JSON_EACH (member, members) {
         most = json_number(member, "lacks") > most ? json_number(member, "lacks") : most;
     }
+
     page_html(page, "<div class=sum><h1>");
+
     /* Show no count of zero: the drive may have brought things that are not log entries, such
      * as an admission. */
     if (visit->was_read && visit->received == 0) {
@@ -210,6 +219,7 @@ put_heading(struct page *page, const struct drive_visit *visit, const json_t *me
     } else {
         page_html(page, "%s", _("USB exchange"));
     }
+
     if (most > 0) {
         page_html(page, _("; %lld entries of ours are not yet acknowledged by all"), most);
     }
@@ -244,6 +254,7 @@ show(struct turn *turn, const struct drive_visit *visit)
         turn_page(turn, &page);
         turn->a->scripts = true;
     }
+
     free(why);
     free(why_no_tasks);
 }
@@ -297,12 +308,14 @@ post_read(struct turn *turn)
         (void)json_array_append_new(
             files, json_pack("{s:I,s:s}", "bytes", bytes, "name", name + strspn(name, " ")));
     }
+
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_OBJECTS, drive_read(turn->cli, files, &visit.stop));
     JSON_EACH (told, reply.answers) {
         visit.was_read |= reply.code < TURN_TROUBLE && !json_says(told, "state", "refused");
         visit.received += (uint32_t)json_number(told, "entries");
     }
+
     turn->a->failed |= reply.code != 0 && !visit.was_read;
     visit.trouble = reply.why;
     show(turn, &visit);

@@ -83,6 +83,7 @@ form_action(const struct turn *turn)
     if (strcmp(turn->path, "/govern/do") == 0) {
         return govern_form_action(turn);
     }
+
     for (size_t i = 0; i < sizeof buttons / sizeof *buttons; i++) {
         if (strcmp(turn->path, buttons[i].path) == 0 &&
             strcmp(turn_field(turn, "do", pressed, sizeof pressed), buttons[i].action) == 0) {
@@ -157,6 +158,7 @@ name_caller(const struct turn *turn, struct claim *claim, struct event *event)
     } else {
         turn_field(turn, "user", claim->user, sizeof claim->user);
     }
+
     if (claim->launched && claim->user[0] != '\0') {
         /* The HIS supplied this user name, so it is not typed text and may be logged. */
         snprintf(event->user, sizeof event->user, "%s", claim->user);
@@ -164,6 +166,7 @@ name_caller(const struct turn *turn, struct claim *claim, struct event *event)
     } else if (strcmp(claim->user, event->user) != 0) {
         take_typed_name(tokens, text_trim(text_view(claim->user)), event);
     }
+
     /* Always log the peer's own address too, because anybody can forge a proxy's header. */
     const char *client = turn->q->forwarded_for;
     snprintf(event->address, sizeof event->address, "%s%s%s", client,
@@ -175,6 +178,7 @@ request_record(struct turn *turn, void (*answer)(struct turn *turn))
 {
     const struct site_options *options = &turn->site->options;
     struct claim claim = {0};
+
     /* Read the user before and after `answer`, which may end the session or begin one. */
     take_claim(turn->session, &claim);
     const struct live_session *before = turn->session;
@@ -186,12 +190,14 @@ request_record(struct turn *turn, void (*answer)(struct turn *turn))
         (only_reads(turn) && !refused && !signs_in && turn->act == NULL)) {
         return;
     }
+
     struct event event = {.outcome =
                               turn->a->failed || turn->a->status >= 400 ? "failed" : "done"};
     if (refused) {
         event.outcome = "refused";
         event.reason = turn->refusal;
     }
+
     const struct view start = request_logged_path(turn);
     const int used =
         snprintf(event.act, sizeof event.act, "%s ", turn->q->post ? "POST" : "GET");
@@ -200,11 +206,13 @@ request_record(struct turn *turn, void (*answer)(struct turn *turn))
          * spelled. */
         event.act[(size_t)used + i] = (char)tolower(start.bytes[i]);
     }
+
     const char *action = turn->q->post && !refused ? form_action(turn) : "";
     if (action[0] != '\0') {
         const size_t end = strlen(event.act);
         snprintf(event.act + end, sizeof event.act - end, " %s", action);
     }
+
     name_caller(turn, &claim, &event);
     options->record(options->ctx, &event);
 }

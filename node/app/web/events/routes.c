@@ -17,6 +17,7 @@ put_outcome(struct page *page, const json_t *event)
                       _(outcomes[i][2]));
         }
     }
+
     if (json_has_text(event, "reason")) {
         page_html(page, "<small>%s</small> ", _(json_text(event, "reason")));
     }
@@ -62,6 +63,7 @@ show(struct turn *turn, const struct event_search *search)
             page_html(&page, "<option>%s", json_string_value(month));
         }
     }
+
     page_html(&page,
               "</select></label><label>%s<input name=text maxlength=40 value=\"%s\"></label>"
               "<button class=main>%s</button><button name=save value=1>%s</button></form><p>",
@@ -77,6 +79,7 @@ show(struct turn *turn, const struct event_search *search)
     for (size_t i = json_array_size(search->found); i-- > 0;) {
         put_event(&page, json_string_value(json_array_get(search->found, i)));
     }
+
     page_html(&page, "</tbody></table>");
     turn_page(turn, &page);
 }

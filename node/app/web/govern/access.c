@@ -50,6 +50,7 @@ access_rules_show(struct screen *screen)
     if (!screen_begin(screen, 1U << CHARTER_POLICY)) {
         return;
     }
+
     const struct govern_access *now = &screen->view->access;
     page_html(&screen->out, "<div class=sum><h1>%s</h1></div>",
               now->basis_required && now->user_required

@@ -39,10 +39,12 @@ put_summary(struct screen *screen)
     if (state->draft_version == 0 && calls + approved == 0) {
         page_html(page, "<span>%s</span>", _("nothing is waiting for you"));
     }
+
     for (size_t i = 0; i < screen->view->member_count; i++) {
         hospitals +=
             screen->view->members[i].is_hospital && screen->view->members[i].left[0] == '\0';
     }
+
     page_html(page, "</h1><a class=s href=\"/govern/members\">");
     page_html(page, _("Hospitals in the network: %zu"), hospitals);
     page_html(page, "</a></div>");
@@ -72,6 +74,7 @@ put_invite(struct screen *screen)
     for (size_t i = 0; i < sizeof levels / sizeof *levels; i++) {
         page_html(page, "<option value=\"%s\">%s", levels[i][0], _(levels[i][1]));
     }
+
     page_html(page,
               "</select></label><label>%s<select name=ownership><option value=public>%s<option "
               "value=private>%s</select></label></div>",
@@ -80,6 +83,7 @@ put_invite(struct screen *screen)
         page_html(page, "<label>%s<input name=territory required pattern=\"[0-9]{6}\"></label>",
                   _("Six-digit division code of its city or county"));
     }
+
     screen_alliances(screen, "");
     page_html(page,
               "<label>%s<input name=telephone type=tel required maxlength=60></label><button "
@@ -98,6 +102,7 @@ put_invited(struct screen *screen)
         0) {
         return;
     }
+
     page_html(page, "<h3 class=sub>%s</h3><ul class=lines>", _("Invited, no request yet"));
     for (size_t i = 0; i < screen->view->applicant_count; i++) {
         const struct govern_hospital *hospital = &screen->view->applicants[i];
@@ -150,6 +155,7 @@ put_request(struct screen *screen, const struct govern_hospital *hospital)
     } else {
         page_html(page, "%s", _("Call the hospital at the number in your own directory."));
     }
+
     page_html(page, "</p><p class=say>%s</p><p class=code>",
               _("Have them read out the five groups of digits on their screen. Compare the "
                 "first four, and type the last one as you hear it:"));
@@ -158,10 +164,12 @@ put_request(struct screen *screen, const struct govern_hospital *hospital)
         memcpy(group, hospital->fingerprint + at, 4);
         page_html(page, "<span>%s</span>", group);
     }
+
     page_html(page,
               "<input name=heard required inputmode=numeric maxlength=4 autocomplete=off "
               "aria-label=\"%s\"></p><label>%s<input name=note maxlength=80></label></div>",
               _("Last group of the fingerprint"), _("Who answered"));
+
     /* The first button is the one that Enter presses. */
     page_html(
         page,
@@ -181,11 +189,13 @@ put_calls(struct screen *screen)
     } else {
         page_html(page, "</h2><p class=\"in s\">%s</p>", _("No request is waiting."));
     }
+
     for (size_t i = 0; i < screen->view->applicant_count; i++) {
         if (screen->view->applicants[i].state == APPLICANT_REQUESTED) {
             put_request(screen, &screen->view->applicants[i]);
         }
     }
+
     page_html(page, "<details class=in%s><summary>%s</summary>",
               screen->by_drive ? " open" : "", _("Upload a request that came as a file"));
     screen_form(screen, "/govern/do");
@@ -239,6 +249,7 @@ put_approved(struct screen *screen, const struct document_state *state)
                   _("It can be admitted once the draft above is published or discarded."));
         return;
     }
+
     screen_form(screen, "/govern/do");
     page_html(page, "<div class=in><div class=fields>");
     screen_key_fields(screen);
@@ -261,6 +272,7 @@ put_publishing(struct screen *screen)
     if (state->draft_version != 0) {
         screen_draft_state(screen, state, true);
     }
+
     page_html(page, "</h2>");
     if (state->draft_version != 0) {
         put_applicants(screen, APPLICANT_DRAFTED);
@@ -271,6 +283,7 @@ put_publishing(struct screen *screen)
             _("There is no draft. A hospital sees no patient's results until its admission "
               "is published."));
     }
+
     if (approved) {
         put_approved(screen, state);
     }
@@ -284,6 +297,7 @@ admission_show(struct screen *screen)
     if (!screen_begin(screen, 1U << CHARTER_MEMBERS)) {
         return;
     }
+
     put_summary(screen);
     screen_notice(screen);
     page_html(&screen->out, "<div class=row><section class=\"card invite\"><h2><i>1</i>%s</h2>",

@@ -22,6 +22,7 @@ put_document(struct screen *screen, const struct document_state *state)
         page_html(page, "%s<td><td>", _("none yet"));
         return;
     }
+
     charter_date(state->stale_after_s, day);
     page_html(page, "%lld<td>%s ", (long long)state->version, day);
     if (is_due(screen, state)) {
@@ -29,6 +30,7 @@ put_document(struct screen *screen, const struct document_state *state)
                   state->stale_after_s < screen->turn->q->now_s ? _("is overdue")
                                                                 : _("expires soon"));
     }
+
     page_html(page, "<td>");
     if (state->waiting_version != 0) {
         charter_date(state->waiting_from_s, day);
@@ -56,10 +58,12 @@ documents_show(struct screen *screen)
     if (!screen_begin(screen, ~0U)) {
         return;
     }
+
     const struct document_state *all = screen->view->documents;
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
         due += is_due(screen, &all[i]);
     }
+
     page_html(page, "<div class=sum><h1>%s<span class=%s>", _("Renewal: "),
               due > 0 ? "amber" : "green");
     if (due > 0) {
@@ -67,6 +71,7 @@ documents_show(struct screen *screen)
     } else {
         page_html(page, _("no document expires within %d days"), DUE_DAYS);
     }
+
     page_html(page, "</span></h1></div>");
     screen_notice(screen);
     page_html(page,
@@ -77,6 +82,7 @@ documents_show(struct screen *screen)
     for (size_t i = 0; i < CHARTER_KIND_COUNT; i++) {
         put_document(screen, &all[i]);
     }
+
     page_html(page, "</table><p class=\"in s\">%s</p></section>",
               _("If one of these documents expires, Huren stops suggesting results for "
                 "recognition. Renewing a document does not change its contents."));

@@ -25,6 +25,7 @@ list_applicants(const struct govern_view *view, bool have_applied, struct page *
                       hospital->telephone, _(states[hospital->state]));
         }
     }
+
     page_html(page, count > 0 ? "</table>" : "");
     return count;
 }
@@ -41,6 +42,7 @@ judge(const struct govern_view *view, const json_t *progress, struct step steps[
         admitted += !view->members[i].is_own && view->members[i].is_hospital &&
                     view->members[i].left[0] == '\0';
     }
+
     if (invited == 0) {
         steps[APPLY].state = admitted + waiting > 0 ? STEP_DONE : STEP_YOURS;
     } else if (by_drive) {
@@ -49,6 +51,7 @@ judge(const struct govern_view *view, const json_t *progress, struct step steps[
         steps[APPLY].button = _("Upload the requests");
         steps[APPLY].state = admitted + waiting > 0 ? STEP_OTHERS : STEP_YOURS;
     }
+
     if (waiting + admitted > 0) {
         steps[ADMIT].state = waiting > 0 ? STEP_YOURS : STEP_DONE;
     }
@@ -117,12 +120,14 @@ show(struct turn *turn, const struct govern_view *view, const json_t *progress,
     for (size_t i = 0; i < STEPS; i++) {
         done += steps[i].state == STEP_DONE;
     }
+
     turn->path = "/";
     turn_frame(turn, &page, _("Getting started"), NULL);
     page_html(&page, "<div class=first><div class=sum><h1>%s", _("Getting started"));
     if (waiting > 0) {
         page_html(&page, _(": <span class=ask>%zu hospitals to admit</span>"), waiting);
     }
+
     page_html(&page, _("</h1><span class=s>%zu of 5 steps are done</span></div>"), done);
     put_reachability(&page, status);
     steps_put(&page, turn, steps, STEPS);
@@ -138,10 +143,12 @@ first_steps_answer(struct turn *turn)
          (ROUTE_FOR(LIVE_OFFICIAL) | ROUTE_FOR(LIVE_COMMISSION))) == 0) {
         return false;
     }
+
     json_auto_t *progress = steps_progress(turn);
     if (!json_flag(progress, "is_authority") || !json_flag(progress, "is_unused")) {
         return false;
     }
+
     struct govern_view *view = NULL;
     struct site_reply status = turn_call(turn, "status", json_object());
     struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, govern_show(turn->cli, 0, &view));
@@ -149,6 +156,7 @@ first_steps_answer(struct turn *turn)
     if (is_shown) {
         show(turn, view, progress, json_array_get(status.answers, 0));
     }
+
     govern_view_free(view);
     site_reply_free(&status);
     site_reply_free(&reply);

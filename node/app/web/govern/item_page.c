@@ -128,6 +128,7 @@ put_owner(struct screen *screen, const struct govern_table *sent)
         }
         page_html(page, "</select></label>");
     }
+
     page_html(page, "<label>%s<input name=territory value=\"%s\" placeholder=\"%s\"></label>",
               _("Division code of the territory (for a local list)"), sent->territory,
               is_first ? screen->view->territory : "");
@@ -194,6 +195,7 @@ put_clinical_task(struct screen *screen, const struct govern_table *sent, bool m
     } else if (screen->view->own_clinical_table) {
         whose = _("The network has changed some rows of the built-in clinical table.");
     }
+
     page_html(&screen->out,
               "<section class=\"card%s\"><h2>%s</h2><div class=in><p class=s>%s</p><a "
               "class=btn href=\"/govern/clinical.xlsx\">%s</a> ",
@@ -235,6 +237,7 @@ put_start_task(struct screen *screen, const struct govern_table *sent)
     if (!screen->view->starts[START_PROVINCE] && !screen->view->starts[START_ALL]) {
         return;
     }
+
     page_html(&screen->out, "<section class=card><h2>%s</h2><div class=in><p class=s>%s</p>",
               _("Put the townships under the duty"),
               _("A consortium's own list binds members of every level. You need no file, and "
@@ -250,6 +253,7 @@ put_start_task(struct screen *screen, const struct govern_table *sent)
                       item_start_names[start], _(labels[start]));
         }
     }
+
     end_form(screen);
     page_html(&screen->out, "</div></section>");
 }
@@ -264,6 +268,7 @@ item_page_put(struct screen *screen, const struct govern_table *sent)
     for (size_t i = 0; i < screen->view->pack_count; i++) {
         put_list(screen, i);
     }
+
     if (item_page_count(screen) == 0) {
         page_html(&screen->out, "<p class=\"card empty\">%s</p>",
                   _("No item list is in force."));

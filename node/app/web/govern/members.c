@@ -139,12 +139,14 @@ put_editor(struct screen *screen, const struct govern_hospital *hospital)
         put_input(page, _("Address of its node"), "addresses", hospital->addresses, false);
         put_choice(page, _("Witness"), "witness", hospital->is_witness ? "yes" : "no", witness);
     }
+
     page_html(page, "</div>");
     screen_change_buttons(screen, "edit", _("Add to the draft"));
     if (!hospital->is_own) {
         page_html(page, "<button class=\"small bad\" name=do value=remove>%s</button>",
                   _("Remove from the list"));
     }
+
     page_html(page, "</div></div></form>");
     if (!is_hosted(hospital)) {
         put_new_keys(screen, hospital);
@@ -174,10 +176,12 @@ put_member(struct screen *screen, const struct govern_hospital *hospital)
     if (hospital->is_drafted) {
         page_html(page, " <span class=\"tag amber\">%s</span>", _("In the draft"));
     }
+
     page_html(page, "<td>");
     if (hospital->is_hospital) {
         screen_facts(screen, hospital);
     }
+
     page_html(page, "<td>%s<td class=r>", hospital->telephone);
     if (has_left) {
         page_html(page, _("left on %s"), hospital->left);
@@ -225,10 +229,12 @@ put_new_clinic(struct screen *screen)
                   _("Switch the network to format 5 first."));
         return;
     }
+
     for (size_t i = 0; i < screen->view->member_count && strchr(clinic.alliances, ':') == NULL;
          i++) {
         memcpy(clinic.alliances, screen->view->members[i].alliances, sizeof clinic.alliances);
     }
+
     screen_form(screen, "/govern/do");
     page_html(page, "<div class=in><div class=fields>");
     put_input(page, _("Institution code"), "subject", "", true);
@@ -259,6 +265,7 @@ put_restored(struct screen *screen)
                   _("Its node has begun a new log. Ask by telephone whether it was restored."),
                   hospital->new_log, _("Accept the log"));
     }
+
     page_html(page, "<details class=in><summary>%s</summary>",
               _("If a hospital has restored a backup and its new log is not listed above, "
                 "enter the log here"));
@@ -283,6 +290,7 @@ put_summary(struct screen *screen)
             hospital->is_hospital && hospital->left[0] == '\0';
         logs += hospital->new_log[0] != '\0';
     }
+
     page_html(page, "<div class=sum><h1>");
     page_html(page, _("Hospitals: %zu; hosted clinics: %zu"), hospitals, clinics);
     if (view->documents[CHARTER_MEMBERS].draft_version != 0 ||
@@ -291,6 +299,7 @@ put_summary(struct screen *screen)
     } else if (logs > 0) {
         page_html(page, "<span class=ask>%s</span>", _("; a restored log waits for you"));
     }
+
     page_html(page, "</h1><a class=btn href=\"/govern/clinic\">%s</a>", _("Add a clinic"));
     page_html(page, " <a class=btn href=\"/govern/notice.html\">%s</a>",
               _("Download the public notice"));
@@ -308,6 +317,7 @@ members_show(struct screen *screen)
     if (!screen_begin(screen, 1U << CHARTER_MEMBERS | 1U << CHARTER_ROOT)) {
         return;
     }
+
     put_summary(screen);
     screen_notice(screen);
     page_html(page,
@@ -327,6 +337,7 @@ members_show(struct screen *screen)
         signers_card(screen);
         put_restored(screen);
     }
+
     page_html(page, "</div></div>");
     screen_end(screen);
 }

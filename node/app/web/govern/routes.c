@@ -162,11 +162,13 @@ read_change(const struct turn *turn, struct change_fields *fields,
         request->edit.cells[i] =
             turn_field(turn, member_cell_names[i], fields->cells[i], sizeof fields->cells[i]);
     }
+
     if (request->action == GOVERN_EDIT && fields->cells[MEMBER_CELL_NAME][0] != '\0' &&
         fields->cells[MEMBER_CELL_TELEPHONE][0] == '\0') {
         request->edit.cells[MEMBER_CELL_TELEPHONE] =
             "-"; /* The official has emptied the field. */
     }
+
     request->edit.witness =
         turn_field(turn, "witness", fields->witness, sizeof fields->witness);
     turn_field(turn, "status", request->standing.status, sizeof request->standing.status);
@@ -206,9 +208,11 @@ post_action(struct turn *turn)
         turn_say(turn, 400, _("This form is incomplete. Open the page again."));
         return;
     }
+
     request.action = actions[i].action;
     read_hospital(turn, &hospital);
     read_change(turn, &fields, &request);
+
     /* The secrets are not copied: they stay in the request's body, which the server wipes. */
     (void)turn_file(turn, "key", &request.key);
     (void)turn_file(turn, "passphrase", &request.passphrase);

@@ -25,6 +25,7 @@ signers_card(struct screen *screen)
                   official->name, _("Replace the official"), official->name,
                   _("Replace the official"));
     }
+
     page_html(page, "</ul><details class=in><summary>%s</summary>",
               _("Change the number of signatures"));
     screen_form(screen, "/govern/do");

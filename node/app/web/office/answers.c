@@ -60,6 +60,7 @@ answers_task(struct office *office)
         }
         return;
     }
+
     office_task(office, worst->answers_too_few ? "warn" : "act",
                 office_html(office, _("%s: %p"), _("Unanswered look-ups"), NUMBER(count).html),
                 office_html(office, _("%s has the highest share, %s."), worst->name,
@@ -79,6 +80,7 @@ answers_card(struct office *office)
             rows[count++] = member;
         }
     }
+
     qsort(rows, count, sizeof(const struct office_member *), worst_first);
     office_card(office, "", _("Unanswered look-ups"),
                 TEXT(office_month(office->view.month).text), NOTHING);
@@ -87,6 +89,7 @@ answers_card(struct office *office)
     } else {
         put_table(office, rows, count);
     }
+
     page_html(&office->out, "</section>");
     free(rows);
 }

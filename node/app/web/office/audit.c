@@ -23,6 +23,7 @@ audit_put_state(struct office *office)
     if (!office->query.commission) {
         return;
     }
+
     page_html(&office->out, "<p class=\"in %s\">",
               office->query.now_s - view->audited_s > OVERDUE_S ? "ask" : "s");
     if (view->audited_s == 0) {
@@ -32,11 +33,13 @@ audit_put_state(struct office *office)
         page_html(&office->out, _("The last audit was on %s."),
                   office_time(view->audited_s).text);
     }
+
     page_html(&office->out, "</p>");
     if (view->audit_error[0] != '\0') {
         page_html(&office->out, "<p class=\"in bad\">%p</p>",
                   office_html(office, _("The last audit failed: %s"), view->audit_error).html);
     }
+
     for (size_t i = 0; i < view->finding_count; i++) {
         const struct office_finding *finding = &view->findings[i];
         const bool fits = office->query.hospital == NULL ||
@@ -75,6 +78,7 @@ audit_task(struct office *office)
                         button);
         }
     }
+
     office_task_rest(office, count, _("What the audit could not check"),
                      office_month_url(office, "ledger", NULL));
 }
@@ -127,6 +131,7 @@ put_entries(struct office *office, const json_t *order)
     if (json_object_get(first, "entry") == NULL) {
         return;
     }
+
     html_form(&office->out, office->turn->session, "/entry.proof");
     page_html(&office->out, "<input type=hidden name=exch value=\"%s\">%s",
               json_text(first, "log"), _("Log entries: "));
@@ -152,6 +157,7 @@ put_order(struct office *office, const json_t *order)
     JSON_EACH (finding, order) {
         state = problem_state(finding) < state ? problem_state(finding) : state;
     }
+
     page_html(&office->out, "<tr><td>%s",
               happened_s > 0 ? office_time(happened_s).text : json_text(first, "month"));
     static const char *const members[] = {"item", "department", "what"};
@@ -159,11 +165,13 @@ put_order(struct office *office, const json_t *order)
         page_html(&office->out, "<td class=w>");
         put_distinct(office, order, members[i]);
     }
+
     if (json_number(first, "base") > 0 && json_number(first, "limit") > 0) {
         page_html(&office->out, _(": %lld of %lld, where %lld%% are tolerated"),
                   json_number(first, "count"), json_number(first, "base"),
                   json_number(first, "limit"));
     }
+
     page_html(&office->out, "<td class=w>%s <span class=s>", problem_state_name(state));
     put_distinct(office, order, "note");
     page_html(&office->out, "</span><td class=\"s w\">");
@@ -188,6 +196,7 @@ audit_put_orders(struct office *office, const json_t *problem)
                       office_number(n).text, _("Evidence"), office_number(n).text);
         }
     }
+
     OFFICE_TABLE(office, _("Cases"), _("Time"), office_key_name(OFFICE_ITEM),
                  office_key_name(OFFICE_DEPARTMENT), _("Problem"), _("Progress"),
                  _("Evidence"));
@@ -195,6 +204,7 @@ audit_put_orders(struct office *office, const json_t *problem)
     JSON_EACH (order, office->view.orders) {
         put_order(office, order);
     }
+
     office_table_end(office);
     office_pager(office, "ledger", office_html(office, "x.%s", office->id).html,
                  office->view.order_count);
@@ -247,6 +257,7 @@ log_get(struct office *office)
     if (!office_fetch(office, 0)) {
         return;
     }
+
     struct site_reply reply = TURN_SERVICE(
         turn, SITE_TEXT,
         log_archive(turn->cli, office->query.network, (size_t)LOG_MEGABYTES_MAX * 1000000));
@@ -276,6 +287,7 @@ evidence_get(struct office *office)
         turn_say(turn, 404, _("The audit has kept no such evidence of this finding."));
         return;
     }
+
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT,
                      office_evidence(turn->cli, office->id, (unsigned)office->page + 1, name));

@@ -75,16 +75,19 @@ cases_sheet(struct office *office, struct office_sheet *sheet, const char *what)
         length += (size_t)snprintf(title + length, sizeof title - length, "%s ",
                                    office->query.network);
     }
+
     for (size_t k = 0; k < OFFICE_MONTH; k++) {
         if (office->query.filter.is[k] != NULL) {
             length += (size_t)snprintf(title + length, sizeof title - length, "%s ",
                                        office->view.names[k]);
         }
     }
+
     if (office->query.filter.duty != OFFICE_ANY_DUTY) {
         length += (size_t)snprintf(title + length, sizeof title - length, "%s ",
                                    office_duty_name(office->query.filter.duty));
     }
+
     snprintf(title + length, sizeof title - length,
              caveats(office, lines) == 0 ? _("%s (as of %s)")
                                          : _("%s (as of %s; incomplete, see the last sheet)"),
@@ -195,12 +198,14 @@ put_case(struct office *office, const struct office_case *office_case, bool name
     } else {
         page_html(&office->out, "<tr><td>%s", office_date(office_case->at_s).text);
     }
+
     if (office->query.commission || named) {
         page_html(&office->out,
                   office->query.commission ? "<td class=w>%s" : "<td class=\"w visit\">%s",
                   office->query.commission ? office_case->names[OFFICE_HOSPITAL]
                                            : office_case->encounter);
     }
+
     page_html(&office->out,
               "<td class=w>%s <span class=s>%s</span><td class=w>%s<td class=w>%s",
               office_case->names[OFFICE_PERSON], office_case->names[OFFICE_DEPARTMENT],
@@ -210,6 +215,7 @@ put_case(struct office *office, const struct office_case *office_case, bool name
         page_html(&office->out, days == 0 ? _(", same day") : _(", %s d before"),
                   office_number((uint64_t)days).text);
     }
+
     page_html(&office->out, "<td class=w><span class=\"tag %s\">%s</span> %s",
               looks[office_case->state], cases_title(OFFICE_BIT(office_case->state)),
               office_case->names[OFFICE_REASON]);
@@ -238,6 +244,7 @@ cases_table(struct office *office)
                                                 : _("Visit number"),
                        false);
     }
+
     office_heading(
         office, office_key_name(office->query.commission ? OFFICE_DEPARTMENT : OFFICE_PERSON),
         false);
@@ -247,6 +254,7 @@ cases_table(struct office *office)
     if (office->view.prices != NULL) {
         office_heading(office, _("Price, yuan"), true);
     }
+
     page_html(&office->out, "<tbody>");
     for (size_t i = 0; i < office->view.case_count; i++) {
         put_case(office, &office->view.cases[i], named);
@@ -277,6 +285,7 @@ static void
 give_workbook(struct office *office)
 {
     struct office_sheet sheet = {.name = NULL};
+
     /* First fetch only the count, so that too large a list is refused quickly. */
     office->query.room = 0;
     if (!office_fetch_figures(office, 0, _("Cases"))) {
@@ -289,6 +298,7 @@ give_workbook(struct office *office)
               "or item, or ask the IT department for huren audit export."));
         return;
     }
+
     office_view_free(&office->view);
     office->query.room = WORKBOOK_CASES_MAX;
     if (office_fetch_figures(office, OFFICE_CASES, _("Cases"))) {
@@ -344,6 +354,7 @@ cases_post(struct office *office)
         office_refuse(office, 400, _("Tick the repeats, and enter who signed them."));
         return;
     }
+
     snprintf(done, sizeof done,
              _("Signatures recorded: %zu. The list will show them in about a minute."), count);
     turn_begin(turn, &office->out, _("Cases"));
@@ -360,6 +371,7 @@ cases_get(struct office *office)
         give_workbook(office);
         return;
     }
+
     office->query.from = office->page * OFFICE_PAGE_ROWS;
     office->query.room = OFFICE_PAGE_ROWS;
     if (!office_fetch_figures(office, OFFICE_CASES, _("Cases"))) {
@@ -369,6 +381,7 @@ cases_get(struct office *office)
         give_evidence(office);
         return;
     }
+
     office_begin(office, _("Cases"));
     office_headline(office,
                     office_html(office, "%s › %p%p", office_month(office->view.month).text,
@@ -393,6 +406,7 @@ cases_get(struct office *office)
     } else {
         cases_table(office);
     }
+
     if (office->query.filter.states == OFFICE_SAVINGS && office->view.prices != NULL) {
         page_html(&office->out, "<p class=in>%p</p>",
                   office_html(office, _("Saved in all: %s yuan. Items without a price: %s."),
@@ -400,6 +414,7 @@ cases_get(struct office *office)
                               office_number(office->view.total.unpriced).text)
                       .html);
     }
+
     office_pager(office, "cases", "", office->view.case_total);
     page_html(&office->out, "</section>");
     office_end(office);

@@ -128,6 +128,7 @@ put_savings(struct office *office, const struct office_row *row)
                            amount(office, year_fen, unit_for(year_fen)).html,
                            unit_name(office, unit_for(year_fen)).html);
     }
+
     put_figure(office, _("Money saved"),
                office_cases(office, office_all(office), OFFICE_SAVINGS,
                             amount(office, row->fen, unit_for(row->fen))),
@@ -154,6 +155,7 @@ put_improper(struct office *office, const struct office_row *row)
                 office_html(office, _("%s: %s of them"), one->name, office_number(most).text);
         }
     }
+
     put_figure(office, cases_title(OFFICE_BIT(OFFICE_VIOLATION)),
                office_counted(office, office_all(office), row, OFFICE_BIT(OFFICE_VIOLATION)),
                TEXT(words_english() ? "" : "项"), cause);
@@ -252,6 +254,7 @@ scale_of(const struct office_view *view)
         scale.most_fen =
             table->rows[i].fen > scale.most_fen ? table->rows[i].fen : scale.most_fen;
     }
+
     /* The axis spans at least 20 points, so that a small change does not look like a leap. */
     scale.low = scale.low > 800 ? 800 : scale.low / 100 * 100;
     scale.high = scale.high < scale.low + 200 ? scale.low + 200 : (scale.high + 99) / 100 * 100;
@@ -287,6 +290,7 @@ put_month(struct office *office, const struct scale *scale, int month)
                   BASE - high, high, x, BASE - high - 4);
         page_html(&office->out, "%p</text>", saved.html);
     }
+
     page_html(&office->out, "<text class=month x=%d y=%d>%s</text></a>", x, BASE + 17,
               month == 0 || (month > 1 && filter.month % 12 == 0)
                   ? office_month_code(filter.month).text
@@ -312,6 +316,7 @@ chart_card(struct office *office)
                     "already examined."));
         return;
     }
+
     page_html(&office->out,
               "<div class=scroll><svg class=months viewBox=\"0 0 850 144\" role=group "
               "aria-label=\"%s\">",
@@ -323,6 +328,7 @@ chart_card(struct office *office)
                   "<path class=rule d=\"M%d %dH%d\"/><text class=axis x=%d y=%d>%d%%</text>",
                   AXIS + 6, y, RIGHT, AXIS, y + 4, rate / 10);
     }
+
     page_html(&office->out, "<path class=base d=\"M%d %dH%d\"/><path class=line d=\"", AXIS + 6,
               BASE, RIGHT);
     for (int i = 0; i < OFFICE_MONTHS; i++) { /* a month without a rate breaks the line */
@@ -332,12 +338,14 @@ chart_card(struct office *office)
                       height_of(&scale, office_rate(&table->rows[i])));
         }
     }
+
     page_html(&office->out, "\"/>");
     if (office->view.prices != NULL) {
         page_html(&office->out, "<text class=unit x=12 y=%d>", BASE - 4);
         page_html(&office->out, _("Saved, %p"), unit_name(office, scale.unit).html);
         page_html(&office->out, "</text>");
     }
+
     for (int i = 0; i < OFFICE_MONTHS; i++) {
         put_month(office, &scale, i);
     }

@@ -75,6 +75,7 @@ office_doubts(struct office *office, bool as_html, const char *out[OFFICE_DOUBTS
             misdated += member->misdated;
         }
     }
+
     if (on_screen && listed > HOSPITALS_NAMED) {
         page_html(&names, _(" and others (%s in all)"), office_number(listed).text);
     }
@@ -118,6 +119,7 @@ office_doubts(struct office *office, bool as_html, const char *out[OFFICE_DOUBTS
     if (view->trouble[0] != '\0') {
         out[count++] = as_html ? TEXT(view->trouble).html : view->trouble;
     }
+
     for (size_t i = 0; i < sizeof doubts / sizeof *doubts; i++) {
         if (doubts[i].applies) {
             out[count++] = doubts[i].sentence.html;
@@ -149,6 +151,7 @@ put_months(struct office *office, const char *page)
                   office_url(office, page, &filter, by).html,
                   office_month_short(filter.month).text);
     }
+
     filter.month += 2;
     if (filter.month <= now) {
         page_html(&office->out, "<a href=\"%p\">%s ›</a>",
@@ -234,6 +237,7 @@ office_pager(struct office *office, const char *page, const char *word, size_t c
     if (pages < 2 && office->page == 0) {
         return;
     }
+
     page_html(&office->out, "<p class=pager><span>%p</span>",
               office_html(office, _("%s rows, %s on a page:"), office_number(count).text,
                           office_number(rows).text)

@@ -47,6 +47,7 @@ loss_words(struct office *office, const struct office_row *row)
     if (loss == OFFICE_JUSTIFIED) {
         return office_html(office, _("%p items were repeated with a reason"), markup.html);
     }
+
     return office_html(
         office,
         loss == OFFICE_GREY
@@ -63,6 +64,7 @@ say_low(struct office *office, const struct office_row *row, struct remark *out)
     if (!row->low) {
         return false;
     }
+
     const struct office_filter filter = hospital_of(office, row);
     const struct office_table *table = &office->view.tables[OFFICE_HOSPITAL];
     const struct markup notice = office_html(office, "<a class=n href=\"%p\">%s</a>",
@@ -89,6 +91,7 @@ say_high(struct office *office, const struct office_row *row, struct remark *out
     if (!row->high) {
         return false;
     }
+
     const bool is_doubtful = office_is_doubtful(row);
     struct office_filter filter = hospital_of(office, row);
     filter.states = OFFICE_BIT(OFFICE_RECOGNIZED);
@@ -134,6 +137,7 @@ say_reorders(struct office *office, const struct office_row *row, struct remark 
     if (!row->reorders_often) {
         return false;
     }
+
     const struct portion others = office_without(
         office->view.tables[OFFICE_HOSPITAL].total.cross_checked, row->cross_checked);
     struct office_filter filter = hospital_of(office, row);

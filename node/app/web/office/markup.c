@@ -43,12 +43,14 @@ office_url(struct office *office, const char *page, const struct office_filter *
     if (filter != NULL) {
         page_html(&url, "/%s", office_month_code(filter->month).text);
     }
+
     for (size_t k = 0; filter != NULL && k < OFFICE_MONTH; k++) {
         const char letter[2] = {office_key_letters[k], '\0'};
         if (filter->is[k] != NULL) {
             page_html(&url, "/%s.%s", letter, filter->is[k]);
         }
     }
+
     if (filter != NULL && filter->states != OFFICE_PROMPTS) {
         page_html(&url, "/s.%d", (int)filter->states);
     }

@@ -53,6 +53,7 @@ silence(struct office *office, const struct office_member *member)
                         : _("It is online, but has published no result since %p."),
             since.html);
     }
+
     return office_html(office,
                        member->has_log
                            ? _("%s entries of its log are missing or unreadable.")
@@ -83,12 +84,14 @@ silent_summary(struct office *office)
                            office_number(members).text,
                            office_number(office->view.reach_unknown).text);
     }
+
     for (size_t i = 0; silent == 0 && i < office->view.member_count; i++) {
         if (office->view.members[i].by_drive) {
             return office_html(office, _("Data from all %s hospitals arrives on time"),
                                office_number(members).text);
         }
     }
+
     return office_html(office,
                        silent == 0 ? _("All %s hospitals are reachable")
                                    : _("Hospitals: %s; no longer sending data: %s"),
@@ -134,6 +137,7 @@ silent_tasks(struct office *office)
                         office_details(office, members_url(office)));
         }
     }
+
     office_task_rest(office, count, _("Hospitals that have stopped sending data"),
                      members_url(office));
 
@@ -210,6 +214,7 @@ silent_card(struct office *office)
                 member->name, member->telephone, silence(office, member).html);
         }
     }
+
     page_html(&office->out, count > 0 ? "</ul>" : "<p class=empty>%p<br>%p</p>",
               silent_summary(office).html, publishing(office).html);
     put_drive_date(office);
@@ -257,6 +262,7 @@ quality_tasks(struct office *office)
                         office_details(office, members_url(office)));
         }
     }
+
     office_task_rest(office, failed, _("Hospitals that failed a quality assessment"),
                      members_url(office));
 
@@ -278,6 +284,7 @@ quality_card(struct office *office)
     for (size_t i = 0; i < view->member_count; i++) {
         kinds[quality_of(&view->members[i])] += !view->members[i].left;
     }
+
     office_card(
         office, "", _("Quality assessment"),
         office_html(
@@ -303,6 +310,7 @@ quality_card(struct office *office)
             put_quality(office, member);
         }
     }
+
     if (count > 0) {
         office_table_end(office);
     }

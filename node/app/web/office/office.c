@@ -32,6 +32,7 @@ read_option(struct office *office, char letter, const char *value)
         office->query.filter.duty = (enum office_duty)number;
         return true;
     }
+
     office->page = letter == 'n' ? number - 1 : office->page;
     office->query.filter.states = letter == 's' ? number : office->query.filter.states;
     return letter == 'n' || (letter == 's' && number < OFFICE_BIT(OFFICE_STATES));
@@ -51,12 +52,14 @@ read_segment(struct office *office, const char *segment)
     if (segment[1] == '.') {
         return read_option(office, segment[0], segment + 2);
     }
+
     for (enum office_key key = 0; key < OFFICE_KEYS; key++) {
         if (strcmp(segment, office_key_word(key)) == 0) {
             office->by = key;
             return key != (office->query.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
         }
     }
+
     const bool first = office->word[0] == '\0';
     snprintf(office->word, sizeof office->word, "%.64s", segment);
     return first;
@@ -93,6 +96,7 @@ office_run(struct turn *turn, void (*answer)(struct office *office))
     } else {
         office_not_found(office);
     }
+
     office_view_free(&office->view);
     json_decref(office->kept);
     json_decref(office->typed);
@@ -137,13 +141,16 @@ office_fetch(struct office *office, unsigned parts)
     if (!office_succeeded(office, &reply, 403)) {
         return false;
     }
+
     office->query.filter.month = office->view.month;
     office_choose(&office->query, &office->view);
+
     /* Show the service's warning on the page. */
     if (office->view.trouble[0] == '\0' && reply.why != NULL && reply.why[0] != '\0') {
         text_show(text_view(turn_reason(reply.why)), office->view.trouble,
                   sizeof office->view.trouble);
     }
+
     site_reply_free(&reply);
     return true;
 }
@@ -195,6 +202,7 @@ office_refuse(struct office *office, unsigned status, const char *why)
             page_html(&typed, "%s\n", text);
         }
     }
+
     office->turn->a->status = status;
     turn_begin(office->turn, &office->out, _("Not done"));
     page_html(&office->out, "<div class=office><p class=\"tell stop\" role=alert>%s</p>", why);
@@ -203,6 +211,7 @@ office_refuse(struct office *office, unsigned status, const char *why)
                   "<label class=field>%s<textarea readonly rows=10>%p</textarea></label>",
                   _("What you entered"), ((struct markup){typed.bytes}).html);
     }
+
     page_html(&office->out, "<p>%p</p></div>",
               office_link(office,
                           TEXT(office->turn->back[0] != '\0' ? office->turn->back : "/"),

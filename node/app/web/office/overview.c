@@ -25,6 +25,7 @@ title_of(struct office *office)
                            _("%p: no order had a result to recognize, so there is no rate"),
                            month.html);
     }
+
     return office_html(office,
                        office->query.commission ? _("%p: recognition in the region")
                                                 : _("%p: recognition at this hospital"),
@@ -65,6 +66,7 @@ put_tasks(struct office *office)
          *subject != NULL; subject++) {
         (*subject)(office);
     }
+
     char *tasks = page_take(&office->out);
     office->out = outer;
 
@@ -112,6 +114,7 @@ overview_get(struct office *office)
         parts |= OFFICE_BIT(OFFICE_KIND) |
                  (office->query.commission ? 0 : OFFICE_BIT(OFFICE_PERSON));
     }
+
     office->query.groups = 1; /* The ledger's task names its most urgent problem. */
     office->query.filter =
         (struct office_filter){.month = office->query.filter.month, .states = OFFICE_PROMPTS};
@@ -128,6 +131,7 @@ overview_get(struct office *office)
     if (office->query.commission) {
         steps_put_unsent(&office->out, office->turn);
     }
+
     figures_card(office);
     page_html(&office->out, "<div class=\"row overview\"><div class=\"col wide\">");
     ranking_card(office);
@@ -137,6 +141,7 @@ overview_get(struct office *office)
                   "<p class=\"s screen\"><a href=\"/govern/notice.html\">%s</a></p>",
                   _("Download the public notice"));
     }
+
     page_html(&office->out, "</div>");
     put_tasks(office);
     page_html(&office->out, "</div>");

@@ -78,6 +78,7 @@ office_put_standing(struct office *office)
     if (office->query.commission) {
         return;
     }
+
     struct site_reply reply =
         turn_call(office->turn, "standing",
                   json_pack("{s:s*}", "network",

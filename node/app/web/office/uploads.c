@@ -51,6 +51,7 @@ put_account(struct office *office, const json_t *table, bool open)
     if (refused == 0) {
         return;
     }
+
     page_html(&office->out, "<details%p><summary class=in>%p</summary>",
               ((struct markup){open ? " open" : ""}).html,
               office_html(office,
@@ -65,6 +66,7 @@ put_account(struct office *office, const json_t *table, bool open)
                   json_number(refusal, "line"), json_text(refusal, "text"),
                   words_text(json_text(refusal, "why")));
     }
+
     office_table_end(office);
     page_html(&office->out, "</details>");
 }
@@ -91,6 +93,7 @@ put_list(struct office *office, enum office_list list)
     if (table != NULL) {
         put_account(office, table, list_of(office) == list);
     }
+
     office_form_begin(office, url, true, NULL);
     page_html(&office->out,
               "<div class=fields><label class=field>%s<input type=file name=file "
@@ -124,6 +127,7 @@ uploads_get(struct office *office)
         give_list(office, list_of(office));
         return;
     }
+
     office_begin(office, title);
     office_headline(office,
                     TEXT(office->query.commission
@@ -168,6 +172,7 @@ uploads_post(struct office *office)
     if (!office_uploaded(office, office_list_is_heading, &file)) {
         return;
     }
+
     const struct ordered_book *orders = site->orders(site->ctx);
     text_show(text_trim(text_view(file.why == NULL ? "" : file.why)), sheets, sizeof sheets);
     if (orders == NULL) {
@@ -188,6 +193,7 @@ uploads_post(struct office *office)
                         .html);
         }
     }
+
     sheet_free(&sheet);
     site_reply_free(&file);
 }

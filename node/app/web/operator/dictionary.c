@@ -26,6 +26,7 @@ put_question(const struct desk *desk, struct page *page, const json_t *question,
         asked = _("is which examination?");
         other = _("Its usual name, such as 胸部CT平扫");
     }
+
     const json_t *examples = json_object_get(question, "examples");
     page_html(page,
               "<tr><th scope=row><input type=hidden name=%s%zu value=\"%s\"><h2><b>%s</b> "
@@ -35,19 +36,23 @@ put_question(const struct desk *desk, struct page *page, const json_t *question,
         page_html(page, "%s%s", example_at == 0 ? _("As in: ") : _(", "),
                   json_string_value(example));
     }
+
     page_html(page, "</p><td><div class=choices>");
     JSON_EACH (code, json_object_get(question, "choices")) {
         put_choice(page, index, "checkbox", json_string_value(code),
                    phrase_item(desk, json_string_value(code)).text);
     }
+
     if (!is_word) {
         put_choice(page, index, "checkbox", "-", _("It is not a test"));
     } else if (!json_flag(question, "needed")) {
         put_choice(page, index, "radio", "ignore", _("Ignore this word"));
     }
+
     if (is_word) {
         put_choice(page, index, "radio", "-", _("Ask about each name"));
     }
+
     page_html(page,
               "<input name=means%zu maxlength=300 placeholder=\"%s\" "
               "aria-label=\"%s\"></div><td class=r>%lld",
@@ -71,10 +76,12 @@ put_questions(const struct desk *desk, struct page *page, const json_t *question
     if (has_uses) {
         page_html(page, "<th scope=col class=r>%s", _("Times ordered"));
     }
+
     page_html(page, "<tbody>");
     for (size_t i = 0; i < json_array_size(questions) && i < DICTIONARY_QUESTIONS_SHOWN; i++) {
         put_question(desk, page, json_array_get(questions, i), i, has_uses);
     }
+
     page_html(page, "</table><p class=\"s empty\">%s",
               _("Skip a question if you are unsure. If Huren does not understand an order, it "
                 "shows the physician the names of other hospitals' recent reports."));
@@ -133,10 +140,12 @@ put_survey(struct turn *turn, struct page *page, const json_t *survey)
         page_html(page, _("%lld orders, <span class=ok>%zu understood</span>"),
                   json_number(survey, "orders"), json_array_size(understood));
     }
+
     if (json_number(survey, "open") > 0) {
         page_html(page, _("; <span class=ask>answer %zu questions</span> to settle %lld more"),
                   json_array_size(questions), json_number(survey, "open"));
     }
+
     page_html(page, "</h1><a href=#table>%s</a>", _("Upload again"));
     if (json_array_size(questions) > 0) {
         page_html(page, "<button class=main>%s</button></div>", _("Save the answers"));
@@ -145,9 +154,11 @@ put_survey(struct turn *turn, struct page *page, const json_t *survey)
     } else {
         page_html(page, "</div>");
     }
+
     page_html(page, "<details class=card><summary>%s",
               _("Show the orders that are understood"));
     put_folded(desk, page, understood, _("Correct it"));
+
     /* List the skipped rows only on request: they are the majority, and can take megabytes. */
     const bool lists_skipped = turn_is_ticked(turn, "skipped");
     page_html(
@@ -174,6 +185,7 @@ show(struct turn *turn, struct page *news, const char *changed)
     JSON_EACH (name, json_object_get(json_array_get(status.answers, 0), "unknown_orders")) {
         json_array_append_new(sent, json_pack("{s:O}", "name", name));
     }
+
     site_reply_free(&status);
     struct page page = {0};
     struct site_reply reply =
@@ -186,6 +198,7 @@ show(struct turn *turn, struct page *news, const char *changed)
     } else {
         turn_begin(turn, &page, _("Order dictionary"));
     }
+
     page_markup(&page, markup);
     html_why(&page, reply.code == 0 ? NULL : reply.why);
     if (turn->session != NULL && has_orders) {
@@ -203,6 +216,7 @@ show(struct turn *turn, struct page *news, const char *changed)
                     "and \"category\" are optional. It takes effect immediately."),
                   _("Upload"));
     }
+
     turn_page(turn, &page);
     site_reply_free(&reply);
     free(markup);
@@ -244,6 +258,7 @@ read_answer(const struct turn *turn, size_t index, char text[FIELD_CHARS],
             return false; /* The answer is longer than the form's fields allow. */
         }
     }
+
     snprintf(field, sizeof field, "word%zu", index);
     const bool is_word = turn_field(turn, field, text, FIELD_CHARS)[0] != '\0';
     snprintf(field, sizeof field, "%s%zu", is_word ? "word" : "name", index);
@@ -283,6 +298,7 @@ save_category(struct turn *turn, struct page *news)
     if (turn_field(turn, "category", category, sizeof category)[0] == '\0') {
         return 0;
     }
+
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT, dictionary_show(turn->cli, "", NULL, &survey));
     site_reply_free(
@@ -296,6 +312,7 @@ save_category(struct turn *turn, struct page *news)
         const char *const row[CODEMAP_CELLS] = {"", "order", name, "-", "", ""};
         memcpy(cells + CODEMAP_CELLS * count++, row, sizeof row);
     }
+
     const size_t saved = count == 0 ? 0 : save_rows(turn, cells, count, news);
     free(cells);
     return saved;
@@ -312,6 +329,7 @@ dictionary_post(struct turn *turn)
     for (size_t i = 0; i < DICTIONARY_QUESTIONS_SHOWN; i++) {
         count += read_answer(turn, i, texts[i][0], texts[i][1], cells + count * CODEMAP_CELLS);
     }
+
     size_t saved = count == 0 ? 0 : save_rows(turn, cells, count, &news);
     saved += save_category(turn, &news);
     free(texts);

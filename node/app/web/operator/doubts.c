@@ -48,6 +48,7 @@ put_doubt(const struct desk *desk, const struct turn *turn, const json_t *doubt,
 {
     struct page *page = desk->p;
     const char *name = json_text(doubt, "name");
+
     /* Only an operator sees notes and report numbers: notes quote values, and a number leads to
      * a patient. */
     const bool is_operator = live_session_has(turn->session, LIVE_OPERATOR);
@@ -58,6 +59,7 @@ put_doubt(const struct desk *desk, const struct turn *turn, const json_t *doubt,
         page_html(page, " <a href=\"/today/report/%s\">%s</a>", json_text(doubt, "doubt"),
                   _("Open the report"));
     }
+
     page_html(page, "<td>%s<td class=s>",
               name[0] == '\0' ? json_text(doubt, "institution") : name);
     html_time(page, json_text(doubt, "doubted_at"));

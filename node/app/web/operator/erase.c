@@ -34,6 +34,7 @@ erase_put(struct turn *turn, struct page *page, const json_t *list, const char *
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
         page_html(page, "<option value=%s>%s", reasons[i][0], _(reasons[i][1]));
     }
+
     page_html(page, "</select></label><button class=main>%s</button></form>",
               _("Show what is stored"));
 }
@@ -66,6 +67,7 @@ put_counts(struct page *page, const json_t *erasure)
                     "data too:"),
                   html_card_name(json_text(one, "type")), json_text(one, "value"));
     }
+
     JSON_EACH (one, json_object_get(erasure, "copies_in")) {
         page_html(page, "<p class=alert>");
         page_html(page,
@@ -74,6 +76,7 @@ put_counts(struct page *page, const json_t *erasure)
                   json_string_value(one));
         page_html(page, "</p>");
     }
+
     JSON_EACH (one, json_object_get(erasure, "others")) {
         page_html(page, "<p class=note>%s", json_text(one, "name"));
         page_html(page,
@@ -81,6 +84,7 @@ put_counts(struct page *page, const json_t *erasure)
                   (long long)json_number(one, "results"));
         page_html(page, "</p>");
     }
+
     page_html(
         page, "<p class=note>%s",
         _("Imported files are not erased. Remove this patient's data from them yourself."));
@@ -119,6 +123,7 @@ erase_post(struct turn *turn)
         turn_say(turn, 429, gate_limit_text());
         return;
     }
+
     json_auto_t *list =
         turn_rows(TURN_SERVICE(turn, SITE_OBJECTS,
                                erase_one_patient(turn->cli, patient, whom.reason, user, !sure)),
@@ -150,6 +155,7 @@ erase_post(struct turn *turn)
     if (erasure != NULL && !sure) {
         put_question(turn, &page, &whom);
     }
+
     page_html(&page, "<p><a href=/erase>%s</a></p>", _("Back"));
     turn_page(turn, &page);
     free(why);

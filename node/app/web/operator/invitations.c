@@ -80,6 +80,7 @@ invitations_put_physicians(struct page *page, struct turn *turn, const json_t *t
                 office_list_cell(row, OFFICE_EXTRA));
         }
     }
+
     page_html(page, "<p class=\"note whole\">");
     page_html(page,
               _("Physicians without an account: %zu. The names come from the table that "
@@ -104,12 +105,14 @@ invitations_post_physicians(struct turn *turn, const char *person)
         return (struct site_reply){.code = TURN_TROUBLE,
                                    .why = xstrdup(_("Tick at least one physician."))};
     }
+
     /* A form that is sent again must neither clear a password nor restore revoked access. */
     struct site_reply listed = TURN_SERVICE(turn, SITE_OBJECTS, token_list_all(turn->cli));
     if (listed.code >= TURN_TROUBLE) {
         json_array_clear(listed.answers);
         return listed;
     }
+
     json_auto_t *known = find_known(turn, listed.answers);
     site_reply_free(&listed);
     const char *name;
@@ -125,6 +128,7 @@ invitations_post_physicians(struct turn *turn, const char *person)
             .code = TURN_TROUBLE,
             .why = xstrdup(_("These physicians were already invited. Nothing was changed."))};
     }
+
     const struct live_token like = {.role = LIVE_DOCTOR};
     return TURN_SERVICE(turn, SITE_OBJECTS,
                         token_invite_staff(turn->cli, staff, &like, person));
@@ -137,6 +141,7 @@ invitations_put_codes(struct page *page, struct turn *turn, const json_t *made)
     JSON_EACH (row, json_object_get(table, "rows")) {
         json_object_set_new(by_number, office_list_cell(row, OFFICE_KEY), json_deep_copy(row));
     }
+
     page_html(page, "<p class=done role=status>%s %s/login/invitation</p>",
               _("Give each person their code now, because it is not shown again. It lets them "
                 "set a password once, within seven days, at:"),
@@ -148,6 +153,7 @@ invitations_put_codes(struct page *page, struct turn *turn, const json_t *made)
               "operator, who invites the same person. The holder types both, joined at the "
               "dots. Without a second operator, run huren token invite on the server."));
     }
+
     page_html(
         page,
         "<table class=card id=invitations><tr><th scope=col>%s<th scope=col>%s<th scope=col>%s",

@@ -29,6 +29,7 @@ judge_admission(const struct readiness *readiness, const json_t *progress, struc
     if (json_flag(progress, "has_charter")) {
         return; /* The step keeps the to-do task's text, which says what is wrong. */
     }
+
     step->text =
         _("The authority will telephone to check the request, and will then admit this node.");
     step->state = STEP_OTHERS;
@@ -71,6 +72,7 @@ judge(const struct readiness *readiness, const json_t *todo, const json_t *progr
             steps_put_command(&step->more, "huren doctor --setup");
         }
     }
+
     if (json_flag(progress, "awaits_first")) {
         steps[RESULTS].text = _("Type a report or upload a table. A laboratory system can be "
                                 "connected later, under Sources.");
@@ -175,6 +177,7 @@ readiness_put(struct turn *turn, struct page *page, json_t *shown)
             }
         }
     }
+
     site_reply_free(&settings);
     site_reply_free(&status);
 }

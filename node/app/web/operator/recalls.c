@@ -64,6 +64,7 @@ put_values(struct page *page, const json_t *use, const json_t *next)
         page_html(page, "%s", _(", "));
         return;
     }
+
     if (now[0] != '\0') {
         page_html(page, " → <b>%s</b>", quantity_text(now).text);
     }
@@ -117,6 +118,7 @@ recalls_put_notice(const struct turn *turn, struct page *page, const json_t *not
         page_html(page, "%s", phrase_item(&desk, json_text(one, "item")).text);
         put_values(page, one, json_array_get(uses, one_at + 1));
     }
+
     page_html(
         page, "<td>%s%s", json_text(row, json_has_text(row, "name") ? "name" : "institution"),
         json_says(use, "state", "withdrawn") ? _(" withdrew it on ") : _(" corrected it on "));
@@ -164,6 +166,7 @@ put_notice(struct page *page, const struct turn *turn, const json_t *notice)
                       json_text(use, "decided"));
         }
     }
+
     recalls_put_notice(turn, page, notice);
     if (json_has_text(first, "read_at")) {
         page_html(page, "%s", _("read on "));
@@ -196,6 +199,7 @@ static void
 put_heard(struct page *page, const struct turn *turn, const json_t *list)
 {
     size_t used = 0, seen = 0, unchanged = 0, lost = 0;
+
     /* The decisions already listed.  A report that was corrected twice names its uses twice. */
     json_auto_t *listed = json_object();
     json_auto_t *notices = json_object();
@@ -224,13 +228,16 @@ put_heard(struct page *page, const struct turn *turn, const json_t *list)
             recalls_add_use(notices, row, use);
         }
     }
+
     for (void *at = json_object_iter(notices); at != NULL;
          at = json_object_iter_next(notices, at)) {
         put_notice(page, turn, json_object_iter_value(at));
     }
+
     if (used == 0) {
         page_html(page, "<h2>%s</h2>", _("Corrections that this hospital received"));
     }
+
     page_html(page, used > 0 ? "</table><p class=note>" : "<p class=note>");
     if (used > 0) {
         page_html(page, "%s",
@@ -240,6 +247,7 @@ put_heard(struct page *page, const struct turn *turn, const json_t *list)
         page_html(page, "%s",
                   _("No correction so far has changed a value that physicians here used. "));
     }
+
     if (lost > 0) {
         page_html(page,
                   _("A restore lost some decisions, so this node cannot tell whether the "
@@ -348,10 +356,12 @@ recalls_put(struct turn *turn, struct page *page, const json_t *list, const char
             page_html(page, "<p class=alert>%s</p>", json_text(row, "caveat"));
         }
     }
+
     if (why == NULL || json_array_size(list) > 0) {
         put_heard(page, turn, list);
         put_told(page, turn, list);
     }
+
     const json_t *last = json_array_get(list, json_array_size(list) - 1);
     if (json_object_get(last, "left_out") != NULL) {
         page_html(page, "<p class=alert>");
@@ -378,6 +388,7 @@ recalls_post(struct turn *turn)
         turn_go_back(turn, turn_call(turn, "recall-done", args));
         return;
     }
+
     char decision[80];
     json_t *decisions = json_array();
     while (live_form_value(turn->q->body, "decision", json_array_size(decisions), decision,

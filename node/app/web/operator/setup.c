@@ -48,6 +48,7 @@ setup_get(struct turn *turn)
     if (!is_clinic(turn)) {
         readiness_put(turn, &page, NULL);
     }
+
     put_upload(&page, turn, "/setup/results", _("Publish results"),
                _("Upload an HL7, FHIR, WS/T 500, Excel or CSV file of at most 16 MiB. "
                  "Uploading a file twice publishes its reports once."));
@@ -65,6 +66,7 @@ setup_get(struct turn *turn)
         turn_page(turn, &page);
         return;
     }
+
     page_html(&page,
               "<h2>%s</h2><p class=note>%s</p>"
               "<form class=do method=post action=/setup/test>",
@@ -158,6 +160,7 @@ upload_post(struct turn *turn)
         turn_say(turn, 400, _("Choose a file that is not empty."));
         return;
     }
+
     bool hold = turn_is_ticked(turn, "hold");
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT, import_by_hand(turn->cli, file, patients, hold));
@@ -170,6 +173,7 @@ upload_post(struct turn *turn)
         page_html(&page, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
                   _("Codes"), _("Messages in quarantine"));
     }
+
     page_html(&page, "</p>");
     turn_page(turn, &page);
 }

@@ -55,6 +55,7 @@ put_charter(struct page *page, const json_t *network)
         long long until = json_number(one, "stale_after");
         first = until > 0 && (first == 0 || until < first) ? until : first;
     }
+
     begin_row(page, _("Charter"));
     if (first > 0) {
         charter_date(first, day);
@@ -77,6 +78,7 @@ put_state(struct page *page, const json_t *status)
         put_members(page, network);
         put_charter(page, network);
     }
+
     begin_row(page, _("Results of laboratory systems"));
     if (json_has_text(json_object_get(status, "listen"), "mllp")) {
         page_html(page, "%s%s", _("are received at "),
@@ -84,6 +86,7 @@ put_state(struct page *page, const json_t *status)
     } else {
         page_html(page, "%s", _("come from connected sources or imported files"));
     }
+
     begin_row(page, _("Storage"));
     page_html(page, _("%lld %% used"), json_number(space, "used_percent"));
     page_html(page, "</tbody></table>");

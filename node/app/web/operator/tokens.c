@@ -71,6 +71,7 @@ put_actions(struct page *page, const struct turn *turn, const json_t *token)
         page_html(page, "%s", _("revoked"));
         return;
     }
+
     if (expires_s != 0 && expires_s <= turn->q->now_s) {
         page_html(page, "<span class=no>%s</span> ", _("expired"));
     }
@@ -81,6 +82,7 @@ put_actions(struct page *page, const struct turn *turn, const json_t *token)
         page_html(page, "%s", _("you are signed in with it"));
         return;
     }
+
     if (json_has_text(token, "account")) {
         put_action(page, "again", id, _("Invite again"));
     }
@@ -114,6 +116,7 @@ put_token(struct page *page, const struct turn *turn, const json_t *token)
         page_html(page, "<br><small>%s</small> ", _("Awaiting a second operator:"));
         put_roles(page, json_text(token, "proposed"));
     }
+
     put_time(page, _("Last use"), json_number(token, "used"), _("not yet"));
     put_time(page, _("Expires"), expires_s, _("never"));
     put_actions(page, turn, token);
@@ -152,6 +155,7 @@ put_new_form(struct page *page, const struct turn *turn, size_t seen, bool invit
                       _(role_words[role].use));
         }
     }
+
     page_html(
         page,
         "</fieldset><label>%s<input name=name required maxlength=%d autocomplete=off></label>"
@@ -163,6 +167,7 @@ put_new_form(struct page *page, const struct turn *turn, size_t seen, bool invit
                   _("Invite a person"));
         return;
     }
+
     page_html(page,
               "<label class=tick><input type=checkbox name=shared value=1> "
               "%s</label><button>%s</button></form>",
@@ -212,6 +217,7 @@ put_tokens(struct page *page, const struct turn *turn, const json_t *list, size_
                   "<button name=search value=1>%s</button></p>",
                   _("Holder or ID"), wanted, _("Find tokens"));
     }
+
     page_html(page,
               "<table class=\"card stacked\"><thead><tr><th scope=col>%s<th scope=col>%s"
               "<th scope=col>%s<th scope=col>%s<th scope=col>%s</thead><tbody>",
@@ -225,6 +231,7 @@ put_tokens(struct page *page, const struct turn *turn, const json_t *list, size_
             put_token(page, turn, token);
         }
     }
+
     page_html(page, "</tbody></table></form>");
     if (found > SHOWN) {
         page_html(page, "<p class=note>");
@@ -253,6 +260,7 @@ put_made(struct page *page, struct turn *turn, const json_t *made)
             page_html(page, "<p class=done role=status>%s</p>", _(outcomes[i][1]));
         }
     }
+
     if (json_has_text(first, "invitation")) {
         invitations_put_codes(page, turn, made);
     } else if (json_has_text(first, "token")) {
@@ -277,6 +285,7 @@ show(struct turn *turn, const json_t *made, const char *refusal)
     if (refusal != NULL) {
         page_html(&page, "<p class=alert>%s</p>", refusal);
     }
+
     html_why(&page, why);
     put_made(&page, turn, made);
     if (turn->session != NULL) {
@@ -291,6 +300,7 @@ show(struct turn *turn, const json_t *made, const char *refusal)
         put_changes(&page, changes);
         html_why(&page, why_no_changes);
     }
+
     turn_page(turn, &page);
     free(why);
     free(why_no_changes);
@@ -373,17 +383,20 @@ create(struct turn *turn, bool invites, const char *user)
     if (!read_roles(turn, &chosen)) {
         return refusal_of(_("Choose roles of a person, or one role of a system."));
     }
+
     const unsigned long count = strtoul(turn_field(turn, "days", days, sizeof days), &end, 10);
     if (turn_field(turn, "name", name, sizeof name)[0] == '\0' || chosen.role == LIVE_NOBODY ||
         *end != '\0' || count > 3650 || (count == 0 && days[0] != '\0')) {
         return refusal_of(
             _("Enter the holder and a role. The number of days must be 1 to 3650, or empty."));
     }
+
     turn_field(turn, "member", chosen.member, sizeof chosen.member);
     if (invites) {
         chosen.expires_s = count == 0 ? 0 : turn->q->now_s + (int64_t)count * 86400;
         return invite(turn, text_trim(text_view(name)), &chosen, user);
     }
+
     return TURN_SERVICE(turn, SITE_OBJECTS,
                         token_create(turn->cli, live_token_role_names(&chosen, roles), name,
                                      (uint32_t)count, is_bound(turn, &chosen), user,
@@ -401,6 +414,7 @@ is_repeated(struct turn *turn, const char *action, const char *id)
     if (!text_to_u32(text_view(turn_field(turn, "seen", name, sizeof name)), &seen)) {
         return false;
     }
+
     json_auto_t *changes =
         turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, token_list_changes(turn->cli)), &why);
     free(why);
@@ -421,6 +435,7 @@ tokens_post(struct turn *turn)
 {
     char id[LIVE_TOKEN_ID_CHARS], user[LIVE_USER_CHARS];
     struct site_reply reply = {0};
+
     /* Copy the user's name, because the session may end during a service call. */
     memcpy(user, turn->session->user, sizeof user);
     const char *action = tokens_action(turn);
@@ -440,6 +455,7 @@ tokens_post(struct turn *turn)
     } else if (strcmp(action, "search") != 0) {
         reply = create(turn, strcmp(action, "invite") == 0, user);
     }
+
     turn->a->failed |= reply.code != 0;
     show(turn, reply.answers, reply.code == 0 ? NULL : turn_reason(reply.why));
     site_reply_free(&reply);

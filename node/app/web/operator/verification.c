@@ -137,6 +137,7 @@ describe_report(struct verdict *verdict, const json_t *answer)
             json_sprintf("%s%s%s", json_text(row, "value"), unit_gap(unit), unit_text(unit));
         add_fact(verdict, _("Result"), json_string_value(value));
     }
+
     add_fact(verdict, _("Diagnostic impression"), json_text(answer, "impression"));
     add_fact(verdict, _("Sampled or examined"),
              time_text(json_text(first, "examined_at")).text);
@@ -158,6 +159,7 @@ describe_result(struct verdict *verdict, const json_t *answer)
         add_point(&verdict->unproven, _("The patient, the result and the verdict"), "%s",
                   _("The report was removed from this file. Ask for the whole file."));
     }
+
     add_standing(verdict, answer);
     add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
@@ -203,6 +205,7 @@ describe_log(struct verdict *verdict, const json_t *answer)
                   verdict->author);
         return;
     }
+
     if (verdict->grade != GRADE_PASSED) {
         page_html(&verdict->sentence,
                   _("%s signed this log of %lld entries, but it has the faults below"),
@@ -219,6 +222,7 @@ describe_log(struct verdict *verdict, const json_t *answer)
                   _("%s signed this log of %lld entries, and none was altered or left out"),
                   verdict->author, size);
     }
+
     add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
     if (held > 0) {
@@ -230,6 +234,7 @@ describe_log(struct verdict *verdict, const json_t *answer)
                   _("This node has no copy of %lld entries, so it could not compare them."),
                   size - held);
     }
+
     add_limits_of_log(verdict);
     add_point(
         &verdict->unproven, _("That the hospital logged nothing else"),
@@ -247,6 +252,7 @@ describe_entry(struct verdict *verdict, const json_t *answer)
     } else {
         page_html(&verdict->sentence, _("%s wrote this entry into its log"), verdict->author);
     }
+
     add_fact(verdict, _("Time"), time_text(json_text(entry, "at")).text);
     if (json_has_text(entry, "item")) {
         add_fact(verdict, _("Examination"),
@@ -259,6 +265,7 @@ describe_entry(struct verdict *verdict, const json_t *answer)
     } else if (json_says(entry, "kind", "outcome")) {
         add_fact(verdict, _("The physician's choice"), _("Accepted the result"));
     }
+
     add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
     add_witnesses(verdict, json_number(answer, "cosigned_by"));
@@ -273,6 +280,7 @@ describe_repeat(struct verdict *verdict, const json_t *answer)
     JSON_EACH (line, json_object_get(answer, "statement")) {
         add_fact(verdict, json_text(line, "label"), json_text(line, "text"));
     }
+
     add_point(&verdict->checked, _("Nothing was altered"), "%s",
               _("The content matches the hospital's electronic signature."));
     if (json_flag(answer, "confirmed")) {
@@ -282,6 +290,7 @@ describe_repeat(struct verdict *verdict, const json_t *answer)
     } else {
         verdict->grade = GRADE_LIMITED;
     }
+
     add_witnesses(verdict, json_number(answer, "cosigned_by"));
     JSON_EACH (line, json_object_get(answer, "not_proven")) {
         add_point(&verdict->unproven, json_text(line, "label"), "%s", json_text(line, "text"));
@@ -409,11 +418,13 @@ put_verdict(struct page *page, struct verdict *verdict, const json_t *answers)
                       json_text(file_answer, "what"));
         }
     }
+
     if (verdict->facts.size > 0) {
         page_html(page, "<div class=\"card stated\">");
         page_markup(page, verdict->facts.bytes);
         page_html(page, "</div>");
     }
+
     page_html(page, "<div class=row>");
     put_part(page, "proven", _("What was checked"), &verdict->checked);
     put_part(page, "", _("What is not proven"), &verdict->unproven);
@@ -433,6 +444,7 @@ verification_post(struct turn *turn)
         turn_say(turn, 400, _("Choose a file first."));
         return;
     }
+
     json_auto_t *status = turn_list(turn, "status", json_object(), &why);
     struct site_reply found = TURN_SERVICE(turn, SITE_OBJECTS, verify_upload(turn->cli, file));
     struct site_reply printed = TURN_SERVICE(turn, SITE_TEXT, verify_upload(turn->cli, file));

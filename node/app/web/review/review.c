@@ -35,6 +35,7 @@ put_search(struct turn *turn, struct page *page, const struct review_query *quer
                 _(lists[i].title), json_number(shown, lists[i].name));
         }
     }
+
     page_html(page, "</form>");
     put_form(turn, page, query->list, "card fields");
     page_html(page,
@@ -73,6 +74,7 @@ put_row(struct page *page, const json_t *row, size_t index)
             index, json_text(row, "suggestion"), _("Suggestion: "),
             json_text(row, "suggestion"));
     }
+
     page_html(page, "<td data-name=\"%s\">", _("Confirmation"));
     if (json_object_get(row, "at") != NULL) {
         page_html(page, "<span class=ok>%s</span><br><small>", json_text(row, "by"));
@@ -98,6 +100,7 @@ put_rows(struct turn *turn, struct page *page, const struct review_query *query,
         page_html(page, "<p class=\"card empty\">%s</p>", _("This list has no such rows."));
         return;
     }
+
     put_form(turn, page, query->list, "");
     page_html(
         page,
@@ -111,6 +114,7 @@ put_rows(struct turn *turn, struct page *page, const struct review_query *query,
     JSON_EACH (row, rows) {
         put_row(page, row, row_at);
     }
+
     page_html(page, "</table><p class=do><button class=main>%s</button> ",
               _("Save the ticked and changed rows"));
     if (first > 0) {
@@ -119,6 +123,7 @@ put_rows(struct turn *turn, struct page *page, const struct review_query *query,
     if (end < json_number(shown, "found")) {
         page_html(page, "<button name=turn value=on>%s</button> ", _("Next rows"));
     }
+
     page_html(page, "</p><p class=note>");
     page_html(page, _("Rows %lld to %lld of %lld"), first + 1, end,
               json_number(shown, "found"));
@@ -155,6 +160,7 @@ put_share(struct turn *turn, struct page *page, const struct review_query *query
                   100 * json_number(shown, "confirmed_results") /
                       json_number(shown, "results"));
     }
+
     page_html(page, " %s</p>",
               json_flag(shown, "is_partial")
                   ? _("The published reports are still being read, so more rows may follow.")
@@ -193,6 +199,7 @@ put_list(struct turn *turn, struct page *page, size_t gone, bool has_repaired)
     } else if (strcmp(field, "back") == 0) {
         query.first = first > ROWS_SHOWN ? first - ROWS_SHOWN : 0;
     }
+
     json_auto_t *shown = put_share(turn, page, &query);
     if (shown != NULL && turn->session != NULL) {
         put_search(turn, page, &query, shown);
@@ -228,6 +235,7 @@ decide(struct turn *turn, json_t *decisions, enum review_mode mode)
         reply = TURN_SERVICE(turn, SITE_TEXT,
                              review_decide(turn->cli, decisions, person, mode, &is_pending));
     }
+
     turn->a->failed |= reply.code > 1;
     turn_begin(turn, &page, _("Codes"));
     page_html(&page, "<pre role=status>%s</pre><pre class=no>%s</pre>", reply.text, reply.why);
@@ -248,6 +256,7 @@ decide(struct turn *turn, json_t *decisions, enum review_mode mode)
         put_list(turn, &page, mode == REVIEW_CONFIRM ? json_array_size(decisions) : 0,
                  mode == REVIEW_APPLY);
     }
+
     turn_page(turn, &page);
     site_reply_free(&reply);
 }

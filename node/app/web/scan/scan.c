@@ -67,11 +67,13 @@ add_typed(const struct turn *turn, struct scan *scan, json_t *texts)
         scan_was_sent(turn)) {
         return STATUS_TOO_BIG;
     }
+
     const size_t count =
         text_narrow(text_trim(text_view(scan->typed)), (uint8_t *)scan->narrow);
     for (size_t i = 0; i < count; i++) {
         scan->narrow[i] = (char)toupper((uint8_t)scan->narrow[i]);
     }
+
     for (const char *one = strtok_r(scan->narrow, ",", &rest); one != NULL;
          one = strtok_r(NULL, ",", &rest)) {
         (void)json_array_append_new(texts, json_string(one));
@@ -91,6 +93,7 @@ join(struct scan *scan, json_t *texts, json_t *asked, json_t *whole)
     JSON_EACH (one, texts) {
         TRY(codes_add(&scan->codes, text_view(json_string_value(one))));
     }
+
     while ((st = codes_next(&scan->codes, &next, scan->slip, &slip)) == STATUS_OK) {
         if (slip.missing > 0) {
             (void)json_object_set(asked, "scan_parts", texts);
@@ -138,6 +141,7 @@ scan_question(const struct turn *turn, struct live_view *view)
     if (st != STATUS_OK || json_array_size(whole) <= json_array_size(known)) {
         return NULL;
     }
+
     json_t *question = json_deep_copy(view->question);
     (void)json_object_set(question, "qr_codes", whole);
     return question;

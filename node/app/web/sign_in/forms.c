@@ -101,6 +101,7 @@ forms_sign_in(struct turn *turn, const char *alert, const char *done)
             _("Staff number, if colleagues use the same token"),
             has_accounts ? "" : " class=main", _("Sign in"));
     }
+
     page_html(
         &page, "<p class=note>%s</p>",
         _("Physicians open this page from the order in the hospital's system. If you need "
@@ -196,6 +197,7 @@ forms_invitation(struct turn *turn, const struct live_token *account, const char
         end_with_new_password(turn, &page, true, account);
         return;
     }
+
     /* The secret's QR code is drawn in the next step, once the account is known. */
     put_secret(turn, &page, secret);
     page_html(&page, "<button class=main name=next value=1>%s</button></form>",

@@ -41,6 +41,7 @@ read_attempt(struct turn *turn, const struct accounts *all, const struct live_to
         attempt->token = *token;
         memcpy(turn->shown, token->id, sizeof turn->shown);
     }
+
     const json_t *row = json_object_get(all->rows, attempt->token.id);
     snprintf(attempt->credential, sizeof attempt->credential, "%s",
              json_text(row, "credential"));
@@ -54,10 +55,12 @@ read_attempt(struct turn *turn, const struct accounts *all, const struct live_to
     if (attempt->level == LEVEL_2) {
         return;
     }
+
     char *blank = strchr(sign_in_field(turn, "code", attempt->code, sizeof attempt->code), ' ');
     if (blank != NULL) { /* Remove the blank, because apps show a code as "123 456". */
         memmove(blank, blank + 1, strlen(blank));
     }
+
     attempt->enrols =
         attempt->secret[0] == '\0' && (attempt->level == LEVEL_3 || attempt->code[0] != '\0');
     if (attempt->enrols) {
@@ -78,6 +81,7 @@ find_lack(const struct attempt *attempt)
     if (strcmp(attempt->fresh, attempt->again) != 0) {
         return _("The two new passwords differ.");
     }
+
     const char *fault =
         attempt->changes ? password_fault(attempt->fresh, attempt->token.name) : NULL;
     if (fault != NULL) {
@@ -152,6 +156,7 @@ save_attempt(const char *home, void *attempt)
         THEN(accepted->saved,
              accounts_change(home, replace_credential, accepted, accepted->error));
     }
+
     accepted->sets_level = accepted->level == LEVEL_3_PENDING && runs_node &&
                            accepted->matches && accepted->step != 0;
     if (accepted->sets_level) {
@@ -215,11 +220,13 @@ find_refusal(const struct attempt *attempt, bool is_open)
         return attempt->hash[0] == '\0' ? N_("its account has no password")
                                         : N_("its password is wrong");
     }
+
     const bool needs_code =
         !attempt->enrols && (attempt->level == LEVEL_3 || attempt->code[0] != '\0');
     if (!needs_code || attempt->step != 0) {
         return NULL;
     }
+
     for (int64_t drift_s = -DRIFT_S; drift_s <= DRIFT_S; drift_s += 60) {
         if (totp_step(attempt->secret, attempt->code, attempt->now_s + drift_s) != 0) {
             return drift_s > 0 ? N_("its code is early, so the server's clock may be slow")
@@ -266,6 +273,7 @@ sign_in(struct turn *turn, struct attempt *attempt)
     if (attempt->was_locked) { /* Attempts during a lock do not prolong it. */
         json_object_del(turn->site->gate.attempts, attempt->credential);
     }
+
     const char *refusal = find_refusal(attempt, is_open);
     if (refusal != NULL) {
         refuse_password(turn, refusal);
@@ -277,22 +285,27 @@ sign_in(struct turn *turn, struct attempt *attempt)
                       NULL);
         return;
     }
+
     if (attempt->changes || attempt->enrols) {
         turn->act = "/login/password/change";
     }
+
     const char *lack = find_lack(attempt);
     if (lack == NULL && !save(turn, attempt, refuse_password)) {
         return;
     }
+
     json_object_del(turn->site->gate.attempts, attempt->credential);
     if (lack != NULL) {
         turn->a->status = 422;
         forms_renewal(turn, &attempt->token, lack);
         return;
     }
+
     if (attempt->sets_level) {
         record_level(turn, attempt);
     }
+
     sign_in_begin(turn, attempt->step != 0 ? SIGNED_IN_BY_CODE : SIGNED_IN_BY_PASSWORD);
     memcpy(turn->session->credential, attempt->credential, sizeof attempt->credential);
     turn->session->password_ends_s =
@@ -350,6 +363,7 @@ post_invitation(struct turn *turn)
         forms_invitation(turn, &turn->token, NULL);
         return;
     }
+
     read_attempt(turn, all, &turn->token, &attempt);
     attempt.changes = true;
     const char *lack = find_lack(&attempt);

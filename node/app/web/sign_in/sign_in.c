@@ -24,10 +24,12 @@ sign_in_admit_member(struct turn *turn)
     if (!left) {
         return true;
     }
+
     if (turn->session != NULL) {
         live_session_end(turn->session);
         turn->session = NULL;
     }
+
     turn->token = (struct live_token){.role = LIVE_NOBODY};
     turn->refusal = N_("its clinic has left the network");
     return false;
@@ -81,6 +83,7 @@ sign_in_by_token(struct turn *turn)
                       NULL);
         return;
     }
+
     sign_in_begin(turn, SIGNED_IN_BY_TOKEN);
     if (!turn->token.bound && sign_in_field(turn, "user", user, sizeof user)[0] != '\0') {
         snprintf(turn->session->user, sizeof turn->session->user, "%s", user);
@@ -129,11 +132,13 @@ sign_in_by_proxy(struct turn *turn)
         if (turn->session_id[0] != '\0') { /* The cookie names a session that has ended. */
             delete_cookie(turn);
         }
+
         /* The first page gets status 200, because browsers would report a 401 as an error. */
         turn->a->status = strcmp(turn->q->path, "/") == 0 ? 200 : 401;
         forms_sign_in(turn, NULL, NULL);
         return false;
     }
+
     const struct live_token *account = sign_in_proxied_account(turn);
     const struct live_token named = account == NULL ? turn->token : *account;
     turn->act = "/login/proxy";
@@ -145,6 +150,7 @@ sign_in_by_proxy(struct turn *turn)
                    "valid token. Ask the IT department."));
         return false;
     }
+
     sign_in_begin(turn, SIGNED_IN_BY_PROXY);
     return true;
 }

@@ -88,6 +88,7 @@ try_draft(struct turn *turn, json_t *draft)
                    TURN_SERVICE(turn, SITE_TEXT, source_try_draft(turn->cli, draft, false)))) {
         return false;
     }
+
     size_t i;
     json_t *test;
     json_array_foreach(json_object_get(json_object_get(draft, "trial"), "tests"), i, test)
@@ -157,12 +158,14 @@ try_new_sample(struct turn *turn, json_t *draft)
         (void)try_draft(turn, draft);
         return;
     }
+
     json_set_text(settings, "changed", "");
     bool stays = !try_draft(turn, draft);
     JSON_EACH (column, json_object_get(json_object_get(draft, "trial"), "columns")) {
         stays = stays || text_is_nocase(text_view(json_text(column, "heading")),
                                         json_string_value(changed));
     }
+
     if (stays) {
         json_object_set(settings, "changed", changed);
     }
@@ -177,6 +180,7 @@ setup_sample(struct turn *turn)
     if (draft == NULL) {
         return;
     }
+
     if (!json_flag(draft, "exists")) {
         take_field(turn, draft, "name");
     }
@@ -187,10 +191,12 @@ setup_sample(struct turn *turn)
     } else {
         take_field(turn, settings, "folder");
     }
+
     if (turn_file(turn, "file", &file)) {
         json_object_set_new(draft, "file",
                             json_stringn_nocheck((const char *)file.bytes, file.count));
     }
+
     try_new_sample(turn, draft);
     keep(turn, draft);
 }
@@ -261,6 +267,7 @@ take_layout(const struct turn *turn, json_t *draft)
                           choice);
         }
     }
+
     if (turn_field(turn, "constant", choice, sizeof choice)[0] != '\0') {
         json_set_text(json_object_get(draft, "constants"), choice,
                       turn_field(turn, "constant_text", text, sizeof text));
@@ -284,6 +291,7 @@ take_codes_tests_and_notes(const struct turn *turn, json_t *draft)
             json_set_text(json_object_get(draft, "codes"), json_string_value(key), choice);
         }
     }
+
     char text[FIELD_CHARS];
     const char *equals =
         strchr(turn_field(turn, "further_meaning", choice, sizeof choice), '=');
@@ -291,18 +299,21 @@ take_codes_tests_and_notes(const struct turn *turn, json_t *draft)
         json_auto_t *key = json_sprintf("%.*s:%s", (int)(equals - choice), choice, text);
         json_set_text(json_object_get(draft, "codes"), json_string_value(key), equals + 1);
     }
+
     JSON_EACH (test, json_object_get(trial, "tests")) {
         json_auto_t *key = key_of_test(test);
         if (chosen(turn, "test", test_at, choice)) {
             json_set_text(json_object_get(draft, "tests"), json_string_value(key), choice);
         }
     }
+
     JSON_EACH (note, json_object_get(trial, "notes")) {
         if (chosen(turn, "note", note_at, choice)) {
             json_set_flag(json_object_get(draft, "notes"), json_text(note, "text"),
                           strcmp(choice, "routine") == 0);
         }
     }
+
     JSON_EACH (wording, json_object_get(trial, "wordings")) {
         if (chosen(turn, "wording", wording_at, choice)) {
             json_set_flag(json_object_in(draft, "wordings"), json_text(wording, "text"),
@@ -331,6 +342,7 @@ setup_answer(struct turn *turn)
     if (draft == NULL) {
         return;
     }
+
     /* Count the tests before the answers apply: defining a status can admit rows with tests
      * that the operator has not seen yet. */
     size_t tests_seen = count_tests(draft);
@@ -343,6 +355,7 @@ setup_answer(struct turn *turn)
     if (strcmp(turn_field(turn, "do", action, sizeof action), "next") == 0) {
         json_set_number(draft, "report", json_number(draft, "report") + 1);
     }
+
     const bool tried = try_draft(turn, draft);
     if (table_changed) {
         const size_t report =
@@ -353,6 +366,7 @@ setup_answer(struct turn *turn)
         keep(turn, draft);
         return;
     }
+
     bool stored = false;
     if (setup_open_questions(draft) > 0) {
         json_set_text(draft, "error",

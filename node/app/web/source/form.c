@@ -93,12 +93,15 @@ setup_open_questions(const json_t *draft)
     JSON_EACH (column, json_object_get(trial, "columns")) {
         open += json_has_text(column, "suggestion");
     }
+
     JSON_EACH (code, json_object_get(trial, "codes")) {
         open += !json_has_text(code, "meaning");
     }
+
     JSON_EACH (test, json_object_get(trial, "tests")) {
         open += state_of_test(test) == TEST_OPEN;
     }
+
     JSON_EACH (note, json_object_get(trial, "notes")) {
         open += note_is_open(note);
     }
@@ -172,6 +175,7 @@ put_login(struct page *page, const json_t *draft)
         html_option(page, json_string_value(driver), json_string_value(driver),
                     json_text(login, "driver"));
     }
+
     page_html(page, "</select></label>");
     put_input(page, _("Address"), login, "address",
               json_flag(draft, "exists") ? _("as before") : _("HOST:PORT/DATABASE"));
@@ -205,6 +209,7 @@ put_origin(struct page *page, const struct live_session *session)
                    _("Excel, CSV, XML, JSON or HL7. Give an HL7 source the name that its "
                      "messages have in MSH-3."));
     }
+
     if (read && database) {
         page_html(page, "<span class=\"s ok\">✓ %s</span>", _("Connected"));
     }
@@ -214,6 +219,7 @@ put_origin(struct page *page, const struct live_session *session)
                   database ? _("Use a sample file or HL7 messages instead")
                            : _("Use a database instead"));
     }
+
     page_html(
         page,
         "</div><div class=fields><label>%s<input name=name value=\"%s\" required%s></label>",
@@ -227,6 +233,7 @@ put_origin(struct page *page, const struct live_session *session)
         put_input(page, _("Watched folder on this node (optional)"),
                   json_object_get(draft, "settings"), "folder", _("Full path"));
     }
+
     put_hidden_fields(page, session);
     page_html(page, "<button class=%s>%s</button></div></section></form>", read ? "" : "main",
               _("Read a sample"));
@@ -242,6 +249,7 @@ put_layout_options(struct page *page, const json_t *draft, const json_t *trial)
         page_html(page, "<tr><th>%s<td>%s<td>%s", _("Constant"), json_string_value(text),
                   field_label(field_find(text_view(field))));
     }
+
     page_html(
         page,
         "<tr><th>%s<td class=set><input name=constant_text maxlength=200 aria-label=\"%s\"><td "
@@ -250,6 +258,7 @@ put_layout_options(struct page *page, const json_t *draft, const json_t *trial)
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
         html_option(page, field_name(i), field_label(i), "");
     }
+
     html_option(page, field_name(FIELD_INSTITUTION), field_label(FIELD_INSTITUTION), "");
     page_html(page, "</select>");
     if (json_flag(trial, "asks_numbers") || json_flag(trial, "hospital_numbers")) {
@@ -305,6 +314,7 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
         page_html(page, "</div></section>");
         return;
     }
+
     begin_step(page, 3, _("Meaning of the columns"),
                json_array_size(missing) == 0 ? _("All required columns were found") : "");
     const json_t *questions = json_object_get(trial, "questions");
@@ -312,15 +322,18 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
         page_html(page, "<p class=warn>%s %s</p>", json_text(questions, "name"),
                   json_text(questions, "drugs"));
     }
+
     begin_table(page, _("Heading"), _("Values read"));
     JSON_EACH (heading, json_object_get(trial, "dropped")) {
         page_html(page, "<tr class=fails><td colspan=3>");
         page_html(page, _("The sample lacks the column %s, which will no longer be read.\n"),
                   json_string_value(heading));
     }
+
     JSON_EACH (sentence, missing) {
         page_html(page, "<tr class=fails><td colspan=3>%s", json_string_value(sentence));
     }
+
     JSON_EACH (column, json_object_get(trial, "columns")) {
         const char *heading = json_text(column, "heading"), *slash = strrchr(heading, '/');
         bool is_path = slash != NULL && json_says(trial, "kind", "document");
@@ -346,6 +359,7 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
             page_html(page, "<tr class=low><td class=s colspan=3>%s", json_text(column, "why"));
         }
     }
+
     put_layout_options(page, draft, trial);
     page_html(page, "</table></section>");
 }
@@ -401,6 +415,7 @@ put_codes(struct page *page, const json_t *codes)
         }
         page_html(page, "</select>");
     }
+
     put_further_code(page);
     page_html(page, "</table></section>");
 }
@@ -434,6 +449,7 @@ put_test(struct page *page, const struct policy_set *policy, const json_t *test,
         html_option(page, "no", _("Show under its own name"), json_text(test, "choice"));
         page_html(page, "</select>");
     }
+
     if (state == TEST_CONTRADICTED) {
         page_html(page, "<tr class=fails><td class=s colspan=6>%s", json_text(test, "reason"));
     }
@@ -447,6 +463,7 @@ put_tests(struct page *page, const struct policy_set *policy, const json_t *test
     JSON_EACH (test, tests) {
         counts[state_of_test(test)]++;
     }
+
     plural_snprintf(
         hint, sizeof hint,
         _("%zu tests: %zu mapped, %zu to confirm, %zu do not fit, %zu without an item"),
@@ -565,11 +582,13 @@ put_meaning(struct page *page, const json_t *trial, const json_t *row, size_t in
         put_examples(page, column);
         page_html(page, "</span></div>");
     }
+
     if (json_array_size(columns) == 0) {
         page_html(page, "<b>%s</b> %s",
                   json_has_text(row, "constant") ? _("Constant") : _("No column"),
                   json_text(row, "constant"));
     }
+
     JSON_EACH (heading, json_object_get(row, "suggested")) {
         page_html(page, "<div class=warn>%s<code>%s</code></div>",
                   _("suggested, but not read: "), json_string_value(heading));
@@ -639,6 +658,7 @@ setup_show(struct turn *turn)
         turn_go(turn, "/sources");
         return;
     }
+
     turn_frame(turn, &page, _("Set up a source"), NULL);
     page_html(&page, "<div class=sources><div class=sum><h1>");
     if (trial == NULL) {
@@ -655,6 +675,7 @@ setup_show(struct turn *turn)
         }
         page_html(&page, "</span>");
     }
+
     page_html(&page, "</h1><span class=s>%s</span></div>",
               json_flag(draft, "exists") ? _("Nothing changes until you confirm")
                                          : _("Nothing is published until you confirm"));
@@ -662,10 +683,12 @@ setup_show(struct turn *turn)
         page_html(&page, "<div class=row><p class=\"tell stop\" role=alert>%s</p></div>",
                   json_text(draft, "error"));
     }
+
     put_origin(&page, turn->session);
     if (trial != NULL) {
         put_trial(&page, turn, draft, trial);
     }
+
     page_html(&page, "</div>");
     turn_page(turn, &page);
 }

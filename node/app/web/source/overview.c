@@ -84,6 +84,7 @@ put_headline(struct page *page, const struct turn *turn, const json_t *sources)
     JSON_EACH (source, sources) {
         counts[health_of(source)]++;
     }
+
     page_html(page, "<div class=sum><h1>");
     if (json_array_size(sources) == 0) {
         page_html(page, "%s", _("No source is set up yet"));
@@ -91,12 +92,14 @@ put_headline(struct page *page, const struct turn *turn, const json_t *sources)
         page_html(page, _("Sources: %zu in all, <span class=ok>%zu working</span>"),
                   json_array_size(sources), counts[HEALTHY]);
     }
+
     if (counts[INTERRUPTED] > 0) {
         page_html(page, _(", <span class=bad>%zu interrupted</span>"), counts[INTERRUPTED]);
     }
     if (counts[ASKING] > 0) {
         page_html(page, _(", <span class=warn>%zu to confirm</span>"), counts[ASKING]);
     }
+
     page_html(page, "</h1><span class=s>%s", _("As of "));
     put_time(page, turn->q->now_s);
     page_html(page, "</span><a class=\"btn main\" href=/sources/new/database>%s</a></div>",
@@ -245,6 +248,7 @@ put_table(struct page *page, const struct turn *turn, const json_t *sources,
             put_source(page, turn, source);
         }
     }
+
     size_t hosted = 0;
     JSON_EACH (source, sources) {
         if (!json_has_text(source, "member")) {
@@ -256,6 +260,7 @@ put_table(struct page *page, const struct turn *turn, const json_t *sources,
         }
         put_source(page, turn, source);
     }
+
     page_html(page, "<tfoot><tr><th colspan=4>%s", _("Total"));
     put_counts(page, total, "");
     page_html(page, "<td></table></section></div>");
@@ -293,6 +298,7 @@ put_reasons(struct page *page, const json_t *sources, enum count kind, long long
                 json_text(source, "name"), json_number(source, "undated"));
         }
     }
+
     if (quarantined) {
         page_html(page, "<li><a href=/quarantine>%s</a>", _("Show details"));
     }
@@ -340,6 +346,7 @@ put_tools(struct page *page, const struct turn *turn, const json_t *source)
     if (!database) {
         put_button(page, "results", _("Upload and publish"));
     }
+
     put_button(page, "patients", _("Upload a patient table"));
     if (!database) {
         put_button(page, "token", _("Create a token for posting"));
@@ -347,6 +354,7 @@ put_tools(struct page *page, const struct turn *turn, const json_t *source)
     if (database || json_says(source, "way", "folder")) {
         put_button(page, "read", _("Read now"));
     }
+
     page_html(page, "</div><details><summary>%s</summary>%s", _("Remove this source"),
               _("This deletes the source's settings. Its published reports remain."));
     put_button(page, "remove", _("Remove this source"));
@@ -366,11 +374,13 @@ put_sources(struct page *page, const struct turn *turn, const json_t *sources,
         }
         put_wordings_notice(page, turn, source);
     }
+
     page_html(page, "</div>");
     put_table(page, turn, sources, total);
     if (turn->rest[0] != '\0') {
         put_tools(page, turn, json_array_get(sources, 0));
     }
+
     page_html(page, "<div class=row>");
     put_reasons(page, sources, WAITING, total[WAITING]);
     put_reasons(page, sources, REFUSED, total[REFUSED]);
@@ -410,6 +420,7 @@ sources_get(struct turn *turn)
             network = one;
         }
     }
+
     bool unmapped = false;
     JSON_EACH (source, json_object_get(network, "sources")) {
         if (turn->rest[0] == '\0' ||
@@ -418,11 +429,13 @@ sources_get(struct turn *turn)
             unmapped = unmapped || json_number(source, "unmapped") > 0;
         }
     }
+
     if (unmapped) {
         codes =
             turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, import_list_unmapped(turn->cli, true)),
                       &why_no_codes);
     }
+
     turn_frame(turn, &page, _("Sources"), NULL);
     html_why(&page, why != NULL ? why : why_no_codes);
     page_html(&page, "<div class=sources>");
@@ -433,6 +446,7 @@ sources_get(struct turn *turn)
     if (turn->session != NULL && json_array_size(sources) > 0) {
         put_sources(&page, turn, sources, codes);
     }
+
     page_html(&page, "</div>");
     turn_page(turn, &page);
     free(why);
@@ -456,6 +470,7 @@ show_reply(struct turn *turn, struct site_reply reply, const char *success)
                   "<pre class=chart>POST %s/api/v1/results\nAuthorization: Bearer %s</pre>",
                   turn->site->options.public_url, json_text(made, "token"));
     }
+
     page_html(&page, "<p><a class=btn href=\"%s\">%s</a></p>", turn->back, _("Back"));
     turn_page(turn, &page);
     site_reply_free(&reply);

@@ -40,6 +40,7 @@ setup_put_preview(struct page *page, const json_t *draft)
                   _("With these choices, the sample has no report to show."));
         return;
     }
+
     const json_t *report = json_array_get(reports, (size_t)json_number(draft, "report") %
                                                        json_array_size(reports));
     page_html(page, "<table><tr class=group><th colspan=4>%s <span class=s>%s　%s%s　%s　",
@@ -65,6 +66,7 @@ setup_put_preview(struct page *page, const json_t *draft)
             put_text_row(page, _("note"), json_text(result, "note"));
         }
     }
+
     put_text_row(page, _("Findings"), json_text(report, "findings"));
     put_text_row(page, _("Impression"), json_text(report, "impression"));
     page_html(page, "<tr><td class=s colspan=4>%s ", json_text(report, "reviewer"));
@@ -91,9 +93,11 @@ setup_put_balance(struct page *page, const json_t *trial)
         }
         page_html(page, "</ul></section></div>");
     }
+
     JSON_EACH (line, json_object_get(trial, "unmarked")) {
         page_html(page, "<p class=tell>%s</p>", json_string_value(line));
     }
+
     long long results = 0, mapped = 0;
     JSON_EACH (test, json_object_get(trial, "tests")) {
         results += json_number(test, "count");
@@ -101,6 +105,7 @@ setup_put_balance(struct page *page, const json_t *trial)
             mapped += json_number(test, "count");
         }
     }
+
     page_html(page, "<div class=foot><p>");
     page_html(page,
               _("Trial: <b>%lld</b> read = <b>%lld</b> to publish + <b>%lld</b> waiting + "
@@ -112,6 +117,7 @@ setup_put_balance(struct page *page, const json_t *trial)
         page_html(page, "　%s <b class=%s>%lld.%lld%%</b>", _("Mapping rate"),
                   permille >= 800 ? "ok" : "warn", permille / 10, permille % 10);
     }
+
     const json_t *changes = json_object_get(trial, "changes");
     if (json_flag(changes, "repairs")) {
         page_html(page, "<br><b class=warn>");
@@ -123,6 +129,7 @@ setup_put_balance(struct page *page, const json_t *trial)
                       : _("Only the rows that were read now are counted. Other reports are "
                           "repaired when their rows are read again.\n"));
     }
+
     page_html(page, "</p><button class=main name=do value=confirm>%s</button></div>",
               _("Confirm and enable"));
 }

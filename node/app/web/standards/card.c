@@ -219,6 +219,7 @@ put_dangers(struct found *found)
             weigh(found, row, DANGER_GRAVE);
         }
     }
+
     LINE_ENTRIES (entry, line) {
         weigh(found, entry->row, danger_of_row(desk->a, entry->row));
         /* An abnormal value that can still be accepted needs a warning at any age. */
@@ -227,6 +228,7 @@ put_dangers(struct found *found)
             weigh(found, entry->row, DANGER_NOTABLE);
         }
     }
+
     for (size_t i = 0; i < line->other_count; i++) {
         weigh(found, line->others[i].row, danger_of_other(desk->a, line, line->others[i].row));
     }
@@ -275,6 +277,7 @@ put_recent(struct found *found)
     if (!line_lists_news(desk->a, found->line) || !is_first_unknown(desk, found->line)) {
         return;
     }
+
     page_put(page, "\n%s\n\n", _("Other recent reports"));
     for (size_t at = 0; desk_recent_day(desk, &at, &recent);) {
         page_put(page, "- %s ", recent.day);
@@ -298,6 +301,7 @@ put_line(struct found *found)
             card_put_result(&found->draft, row, false);
         }
     }
+
     put_results(found, true);
     for (size_t i = 0; i < found->line->other_count; i++) {
         const struct line_entry *entry = &found->line->others[i];
@@ -308,12 +312,14 @@ put_line(struct found *found)
         }
         found->draft.hides_verdict = found->notable = true;
         card_put_result(&found->draft, entry->row, entry->row->superseded);
+
         /* Say how the report differs.  One that may be the ordered test already has a
          * caveat. */
         if (!row_may_be_ordered(entry->row)) {
             page_put(&found->draft.detail, "  - ⚠ %s\n", entry->compared.words);
         }
     }
+
     card_put_other_reports(&found->draft, found->line);
     LINE_PARTS (part, found->line) {
         bool warns = card_first_caveat(part->caveats) != NULL;
@@ -333,6 +339,7 @@ put_line(struct found *found)
         }
         found->notable |= warns;
     }
+
     put_recent(found);
     follow_danger(found);
 }
@@ -370,6 +377,7 @@ summarize_value(const struct found *found, const struct order_row *row, bool saf
     if (line->part_count > 1 || row->offer == OFFER_NOTHING) {
         used = (size_t)snprintf(out, HEADLINE_BYTES, "%s · ", name_of_order(found, name));
     }
+
     snprintf(out + used, HEADLINE_BYTES - used, _("%s%s %s%s%s (%s, %.10s)"), lead,
              card_shorten(phrase_row(found->draft.desk, row).text, SHORT_CHARS, name),
              card_shorten(row->value, SHORT_CHARS / 2, value), unit_gap(row->unit),
@@ -519,6 +527,7 @@ suggestion(const struct cards *cards, const struct found *found, json_t *rest)
                                         json_text(rest, "text"), name),
                            "resource", request);
     }
+
     card_id_write(&found->id, cards->caller, true, uuid);
     return json_pack("{s:s,s:s,s:b,s:[o]}", "label", json_text(action, "description"), "uuid",
                      uuid, "isRecommended", (int)is_recommended(found), "actions", action);
@@ -610,16 +619,19 @@ order_card(const struct cards *cards, const struct desk *desk, const struct line
                  card_shorten(order->name, SHORT_CHARS, name));
         return finish(cards, &found.draft, summary);
     }
+
     put_line(&found);
     if (!found.notable || is_settled(desk, line)) {
         return discard(&found.draft);
     }
+
     take_results(&found);
     json_auto_t *rest = remaining_parts(&found);
     bool take = found.first != NULL && json_array_size(order->more) == 0;
     if (json_array_size(order->more) > 0) {
         put_more(&found.draft.detail, order->more);
     }
+
     put_rereading(&found);
     summarize(&found, take && is_recommended(&found), summary);
     json_t *card = finish(cards, &found.draft, summary);
@@ -655,6 +667,7 @@ reports_card(const struct cards *cards, const struct desk *desk)
             left++;
         }
     }
+
     if (restriction != NULL) {
         page_put(&draft.detail, "%s", draft.last == NULL ? "" : "\n");
         card_put_caveat(&draft, restriction, NULL);
@@ -663,6 +676,7 @@ reports_card(const struct cards *cards, const struct desk *desk)
         page_put(&draft.detail, "\n");
         page_put(&draft.detail, _("%u more reports are on the page."), (unsigned)left);
     }
+
     plural_snprintf(
         summary, sizeof summary,
         cards->of_patient
@@ -687,6 +701,7 @@ lookup_card(const struct cards *cards)
     if (first == NULL) {
         return NULL;
     }
+
     const struct caveat *head = cards->answer->told.caveats.first;
     const bool summary_says_all = head->next == NULL && head->kind == CAVEAT_KIND_by_drive;
     if (!summary_says_all) {
@@ -707,6 +722,7 @@ cards_make(const struct cards *making)
             sent, json_pack("{s:O*,s:s,s:o}", "parts", order->foreign ? NULL : order->parts,
                             "given", order->name, "subject", order_subject_json(order)));
     }
+
     struct order_model all;
     const struct desk desk = {.lines = &all, .a = &all.answer, .policy = making->policy};
     const struct order_state state = {.lines = sent, .encounter = making->encounter};
@@ -714,14 +730,17 @@ cards_make(const struct cards *making)
         order_model_free(&all);
         return NULL;
     }
+
     json_t *cards = json_array();
     struct lapsed_card lapsed = {0};
     LINES_EACH (line, &all) { /* Appending NULL does nothing. */
         (void)json_array_append_new(cards, order_card(making, &desk, line, cards, &lapsed));
     }
+
     if (making->of_patient || orders_test) {
         (void)json_array_append_new(cards, reports_card(making, &desk));
     }
+
     order_model_free(&all);
     (void)json_array_insert_new(cards,
                                 caveat_worst(&making->answer->told.caveats) == CAVEAT_CRITICAL

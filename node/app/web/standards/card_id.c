@@ -19,11 +19,13 @@ card_id_add(struct card_id *id, const char *decision, size_t packs)
     if (sscanf(decision, "%8x/%" SCNu64, &log, &entry) != 2 || entry >> ENTRY_BITS != 0) {
         return false;
     }
+
     if (id->which == 0) {
         id->log = log;
         id->first = entry;
         id->step = packs >= 1 && packs <= CARD_STEP_MAX ? (unsigned)packs : 1;
     }
+
     uint64_t first = entry < id->first ? entry : id->first;
     uint64_t back = (id->first - first) / id->step, bit = (entry - first) / id->step;
     if (log != id->log || entry % id->step != id->first % id->step ||
@@ -31,6 +33,7 @@ card_id_add(struct card_id *id, const char *decision, size_t packs)
         bit >= CARD_DECISIONS_MAX) {
         return false;
     }
+
     id->first = first;
     id->which = id->which << back | (uint64_t)1 << bit;
     return true;
@@ -73,6 +76,7 @@ card_id_read(const char *text, struct view caller, struct card_id *out)
         end != CARD_ID_CHARS - 1) {
         return CARD_ID_FOREIGN;
     }
+
     uint64_t upper = (uint64_t)high << 12 | middle;
     if (variant == 0xa && (last & 1) != 0) {
         *out = (struct card_id){
@@ -82,6 +86,7 @@ card_id_read(const char *text, struct view caller, struct card_id *out)
     if (variant != 8) {
         return CARD_ID_FOREIGN;
     }
+
     unsigned sum = (low & 0xff) << 8 | (unsigned)(last >> 40);
     *out = (struct card_id){.log = log,
                             .step = (sum >> CHECKSUM_BITS) + 1,

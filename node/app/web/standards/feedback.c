@@ -37,11 +37,13 @@ reason_question(const json_t *entry, bool coded)
         const char *words = json_text(coding, "display");
         (void)text_show(text_view(words[0] == '\0' ? code : words), note, sizeof note / 2);
     }
+
     if (comment[0] != '\0') {
         size_t used = strlen(note);
         used += (size_t)snprintf(note + used, sizeof note - used, "%s", used == 0 ? "" : ": ");
         (void)text_show(text_view(comment), note + used, sizeof note - used);
     }
+
     json_set_stated(question, "note", note);
     return question;
 }
@@ -59,13 +61,16 @@ record(struct turn *turn, const json_t *entry, bool accepted, const struct card_
     if (!card_id_next(id, &at, decision)) {
         return;
     }
+
     while (card_id_next(id, &at, other)) {
         json_array_append_new(also, json_string(other));
     }
+
     for (int coded = !accepted; reply.code != 0 && coded >= 0; coded--) {
         json_auto_t *question = accepted ? json_pack("{s:s}", "what", "recognized")
                                          : reason_question(entry, coded == 1);
         site_reply_free(&reply);
+
         /* CDS Hooks feedback names no user, so the outcome is attributed to the user of the
          * look-up. */
         json_object_set_new(question, "same_person", json_true());
@@ -73,6 +78,7 @@ record(struct turn *turn, const json_t *entry, bool accepted, const struct card_
         json_set_if_any(question, "also", json_incref(also));
         reply = turn_ask(turn, "outcome", question, NULL);
     }
+
     tally->recorded += reply.code == 0 ? 1 + json_array_size(also) : 0;
     tally->failed = tally->failed || reply.code >= TURN_TROUBLE;
     if (reply.code == 1) {
@@ -131,6 +137,7 @@ check(struct turn *turn, const json_t *list, struct view caller)
             return false;
         }
     }
+
     if (!ok) {
         live_problem(turn->a, 400, "feedback",
                      "send a list of 1 to 256 objects, each with the card's uuid as `card` and "
@@ -148,6 +155,7 @@ hooks_feedback(struct turn *turn, struct view caller, const json_t *body)
     if (!check(turn, list, caller)) {
         return;
     }
+
     JSON_EACH (entry, list) {
         bool accepted = json_says(entry, "outcome", "accepted");
         struct card_id id;
@@ -158,6 +166,7 @@ hooks_feedback(struct turn *turn, struct view caller, const json_t *body)
             record(turn, entry, accepted, &id, &tally);
         }
     }
+
     char *refusals = page_take(&tally.refusals);
     if (tally.failed) {
         live_problem(turn->a, 503, NULL,

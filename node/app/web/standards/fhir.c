@@ -57,6 +57,7 @@ metadata(struct turn *turn)
         json_array_append_new(resources, json_pack("{s:s,s:[{s:s}]}", "type", types[i],
                                                    "interaction", "code", "create"));
     }
+
     json_t *reports = json_array_get(resources, 0);
     json_array_append_new(json_object_get(reports, "interaction"),
                           json_pack("{s:s}", "code", "search-type"));
@@ -70,6 +71,7 @@ metadata(struct turn *turn)
                               json_pack("{s:s,s:s,s:s}", "name", stated[i][0], "type", "string",
                                         "documentation", stated[i][1]));
     }
+
     json_t *rest =
         json_pack("{s:s,s:s,s:o,s:[{s:s},{s:s}]}", "mode", "server", "documentation", no_read,
                   "resource", resources, "interaction", "code", "transaction", "code", "batch");

@@ -33,8 +33,10 @@ add(json_t *object, const char *name, const char *text)
     if (text == NULL || text[0] == '\0') {
         return;
     }
+
     size_t room = SHOWN_PER_BYTE * strlen(text) + 8, length = 0;
     char *shown = xmalloc(room);
+
     /* Escape line by line, so that line breaks are kept. */
     for (const char *at = text; *at != '\0';) {
         size_t count = strcspn(at, "\n");
@@ -45,6 +47,7 @@ add(json_t *object, const char *name, const char *text)
             shown[length++] = *at++;
         }
     }
+
     json_object_set_new(object, name, json_stringn(shown, length));
     free(shown);
 }
@@ -248,10 +251,12 @@ notes_of(const struct order_row *row)
         json_object_set_new(one, "extension", caveat_extension(caveat));
         json_array_append_new(notes, one);
     }
+
     for (size_t at = 0; row_fact(row, &at, &label, &text);) {
         json_auto_t *line = json_sprintf("%s%s", label, text);
         json_array_append_new(notes, object_with("text", json_string_value(line)));
     }
+
     struct printed_number value;
     if (row->unit[0] != '\0' && row->value[0] != '\0' && !read_quantity(row, &value)) {
         /* valueString cannot carry a unit, so a note repeats the value with its unit. */
@@ -261,6 +266,7 @@ notes_of(const struct order_row *row)
     if (row_verdict_words(row)[0] != '\0') {
         json_array_append_new(notes, object_with("text", row_verdict_words(row)));
     }
+
     const char *reason = text_against_issuer(row->verdicts, row->result);
     if (reason[0] != '\0') {
         json_array_append_new(notes, object_with("text", reason));
@@ -293,6 +299,7 @@ interpretation_of(const struct order_row *row)
                       "http://terminology.hl7.org/CodeSystem/v3-ObservationInterpretation",
                       "code", code, "text", code));
     }
+
     for (size_t i = 0; i < row->measured->n_flags; i++) {
         const char *flag = row->measured->flags[i];
         if (flag != NULL && flag[0] != '\0' && strcmp(flag, code) != 0) {
@@ -335,6 +342,7 @@ result_observation(const struct fhir_found *found, const struct order_row *row)
                             json_pack("[{s:s,s:b}]", "url", "urn:huren:preselected",
                                       "valueBoolean", row->offer == OFFER_PRESELECTED));
     }
+
     json_set_if_any(resource, "interpretation", interpretation_of(row));
     json_set_if_any(resource, "note", notes_of(row));
     const char *side = row->report->side, *site = row->report->body_site;
@@ -365,6 +373,7 @@ report(const struct fhir_found *found, const struct order_row *row, const char *
         issued.precision >= CIVIL_SECOND && issued.has_offset) {
         add(resource, "issued", row->report->reported_at);
     }
+
     add(resource, "conclusion", row->impression);
     if (row->issuer_name[0] != '\0') {
         json_object_set_new(resource, "performer",
@@ -400,11 +409,13 @@ add_result(const struct fhir_found *found, const struct order_row *row, json_t *
     for (char *at = id; *at != '\0'; at++) {
         *at = *at == '_' ? '-' : *at; /* A FHIR id may not contain an underscore. */
     }
+
     bool fresh = json_object_get(reports, id) == NULL;
     if (fresh) {
         json_object_set_new(reports, id,
                             json_pack("{s:o}", "resource", report(found, row, id)));
     }
+
     json_t *entry = json_object_get(reports, id),
            *resource = json_object_get(entry, "resource");
     json_array_append_new(json_array_in(entry, row->result->unjudged ? "beside" : "asked"),
@@ -579,6 +590,7 @@ fhir_found(const struct fhir_found *found)
                                                  fhir_outcome(json_incref(found->issues)),
                                                  "search", "mode", "outcome"));
     }
+
     json_auto_t *bundle =
         json_pack("{s:s,s:s,s:i,s:[{s:s,s:o}]}", "resourceType", "Bundle", "type", "searchset",
                   "total", (int)total, "link", "relation", "self", "url",

@@ -40,9 +40,11 @@ fhir_identifier(const char *system, const char *type, const char *value,
                      strcmp(type, documents[i].code) == 0;
         wide = named ? documents[i].type : wide;
     }
+
     /* Many clients send no type, and no system or a local one.  The check digit then
      * decides. */
     bool open = wide == NULL && (type[0] == '\0' || strcmp(type, "NI") == 0);
+
     /* Try "RI" and then "RP", because clients send residence permits as resident cards. */
     static const char *const cards[] = {"RI", "RP"};
     for (size_t i = 0; i < sizeof cards / sizeof *cards; i++) {
@@ -66,6 +68,7 @@ find_name(const json_t *patient, char out[NAME_CHARS])
     JSON_EACH (one, names) {
         name = json_says(one, "use", "official") ? one : name;
     }
+
     const char *family = json_text(name, "family");
     const char *given = json_string_value(json_array_get(json_object_get(name, "given"), 0));
     given = given == NULL ? "" : given;
@@ -97,6 +100,7 @@ fhir_patient(const json_t *patient, json_t *question)
     if (found[0] == '\0') {
         return false;
     }
+
     json_set_text(question, "patient", found);
     if (find_name(patient, name)) {
         json_set_text(question, "name", name);
@@ -104,6 +108,7 @@ fhir_patient(const json_t *patient, json_t *question)
     if (strcmp(gender, "male") == 0 || strcmp(gender, "female") == 0) {
         json_object_set_new(question, "sex", json_string(gender[0] == 'm' ? "M" : "F"));
     }
+
     json_set_stated(question, "birth_date", birth);
     return true;
 }

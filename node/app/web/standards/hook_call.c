@@ -141,11 +141,13 @@ read_orders(const json_t *selections, const struct order_context *context,
             known += is_known;
         }
     }
+
     /* A request has only one side for all its items, so pass it only for a single known
      * order. */
     if (known == 1 && side[0] != '\0') {
         json_object_set_new(out->question, "order", json_pack("{s:s}", "side", side));
     }
+
     json_object_set_new(out->question, "items", items);
     json_object_set_new(out->question, "subjects", subjects);
     return known > 0;
@@ -201,6 +203,7 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
         *why = "the context has no draftOrders: a Bundle of the orders";
         return 400;
     }
+
     const struct order_context order_context = {book, json_object_get(context, "draftOrders"),
                                                 id_of(id), now_s};
     size_t entries = json_array_size(json_object_get(order_context.bundle, "entry"));
@@ -209,8 +212,10 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
         *why = "draftOrders has more than 1000 entries";
         return 413;
     }
+
     *out = (struct hook_call){.question = json_pack("{s:b}", "compact", 1),
                               .orders = xcalloc(entries + 1, sizeof *out->orders)};
+
     /* Only order-select has `selections`; order-sign covers all draft orders. */
     const bool selects = strcmp(hook->name, "order-select") == 0;
     size_t unknown = 0;
@@ -219,6 +224,7 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
                                     &order_context, out, &unknown);
     const json_t *patient = find_patient(json_object_get(body, "prefetch"), id);
     const bool has_patient = patient != NULL && fhir_patient(patient, out->question);
+
     /* An order that is not understood is still a reason to search for critical values and
      * recent reports. */
     if (hook->orders && !any_known && !(unknown > 0 && has_patient)) {
@@ -244,6 +250,7 @@ hook_read(const struct hook *hook, const json_t *body, const struct ordered_book
                "emergency_reason and encounter";
         return 400;
     }
+
     json_object_set_new(out->question, "purpose",
                         json_string(hook->orders ? "order" : "treatment"));
     add_kept(context, "userId", "person", out->question);

@@ -55,6 +55,7 @@ call(struct turn *turn, const struct hook *hook, const struct hook_call *request
         visit_recall(&turn->site->visits, turn->token.member, request->question,
                      turn->q->now_s);
         json_auto_t *question = json_copy(request->question);
+
         /* Tell lookup/cli/lookup.c that a person is waiting for this answer. */
         json_object_set_new(question, "hurried", json_true());
         if (hook->orders) {
@@ -78,12 +79,14 @@ call(struct turn *turn, const struct hook *hook, const struct hook_call *request
             _("The network's policy requires a legal basis or a named user. Open the "
               "link and state it, once for this visit.");
     }
+
     making.policy = options->policy(options->ctx);
     making.encounter = json_string_value(json_object_get(request->question, "encounter"));
     struct order_answer *shown = form != NULL ? form : reply.typed;
     if (making.answer == NULL) {
         making.answer = reply.typed = order_answer_new();
     }
+
     json_t *cards = cards_make(&making);
     if (shown != NULL && json_array_size(cards) > 0) {
         const char *id = live_launch_add(&turn->site->sessions, &turn->token, turn->q->chance,
@@ -91,6 +94,7 @@ call(struct turn *turn, const struct hook *hook, const struct hook_call *request
                                          order_answer_hold(shown), turn->q->now_s);
         cards_link(cards, ticket_url(turn, id, url));
     }
+
     turn_json(turn, value_type, json_pack("{s:o}", "cards", cards));
     order_answer_release(form);
     site_reply_free(&reply);
@@ -111,6 +115,7 @@ read_call(struct turn *turn, const char *id, const json_t *body)
         live_problem(turn->a, status, member, why);
         return;
     }
+
     if (request.question == NULL ||
         gate_patient(turn, json_text(request.question, "patient"))) {
         call(turn, hook, &request);
@@ -141,6 +146,7 @@ hooks_answer(struct turn *turn, const char *path)
                      "this call needs a token of another role: integration");
         return;
     }
+
     snprintf(id, sizeof id, "%.*s", count < sizeof id ? (int)count : 0, path + !discovery);
     if (!discovery &&
         (hook_find(id, NULL) == NULL || (rest[0] != '\0' && strcmp(rest, "/feedback") != 0))) {

@@ -47,6 +47,7 @@ jwt_clients_check(const json_t *clients, const char **issuer)
     if (!json_is_object(clients)) {
         return false;
     }
+
     json_object_foreach((json_t *)(uintptr_t)clients, *issuer, set)
     {
         const json_t *keys = json_object_get(set, "keys");
@@ -153,6 +154,7 @@ use_once(const char *issuer, const char *id, int64_t now_s, int64_t until_s,
     if (place == JWT_USED_MAX) {
         return false;
     }
+
     memcpy(used->at[place].name, name, sizeof name);
     used->at[place].until_s = until_s;
     return true;
@@ -204,6 +206,7 @@ jwt_check(struct view token, const json_t *clients, const struct jwt_call *call,
     if (token.count > JWT_BYTES_MAX || !split(token, parts)) {
         return NULL;
     }
+
     json_auto_t *head = read_part(parts[0]), *payload = read_part(parts[1]);
     const char *name = json_text(payload, "iss"), *id = json_text(payload, "jti"),
                *issuer = NULL;
@@ -214,6 +217,7 @@ jwt_check(struct view token, const json_t *clients, const struct jwt_call *call,
     if (head == NULL || payload == NULL) {
         return NULL;
     }
+
     if (jws_algorithm(json_text(head, "alg")) == JWS_NONE ||
         json_object_get(head, "crit") != NULL) {
         *why = N_("it is signed in another way than ES384 or RS384: alg");

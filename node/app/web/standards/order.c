@@ -44,10 +44,12 @@ order_coded(const struct ordered_book *book, const char *system, const char *cod
     if (book == NULL || code[0] == '\0') {
         return false;
     }
+
     const struct catalog *catalog = codemap_catalog(ordered_map(book));
     bool loinc = strcmp(system, "http://loinc.org") == 0;
     bool ours = strcmp(system, "urn:huren:item") == 0;
     bool local = !ours && ordered_is_local(book, text_view(system), text_view(code));
+
     /* A catalog code is unambiguous in any system, and so is a LOINC code without one, unless
      * the hospital's code map gives it another meaning. */
     bool by_loinc = (loinc || (system[0] == '\0' && !local)) &&
@@ -57,6 +59,7 @@ order_coded(const struct ordered_book *book, const char *system, const char *cod
     if (by_loinc || by_catalog) {
         return snprintf(text, ORDER_CODE_CHARS, "%s", code) < ORDER_CODE_CHARS;
     }
+
     return local && strchr(system, '|') == NULL &&
            snprintf(text, ORDER_CODE_CHARS, "%s|%s", system, code) < ORDER_CODE_CHARS;
 }
@@ -113,6 +116,7 @@ read_code(const struct order_context *context, const json_t *code, struct order 
             display = json_text(one, "display");
         }
     }
+
     json_auto_t *named = json_array();
     if (order->asked == NULL) {
         order->asked = order->name;
@@ -125,6 +129,7 @@ read_code(const struct order_context *context, const json_t *code, struct order 
                               : repeats && (text[0] != '\0' || display[0] == '\0'));
         order->name = order->name[0] == '\0' ? order->asked : order->name;
     }
+
     if (!plain) {
         add_once(order->more, "code");
     }
@@ -319,10 +324,12 @@ order_read(const struct order_context *context, const json_t *request, struct or
         snprintf(out->reference, sizeof out->reference, "%.60s/%s",
                  json_text(request, "resourceType"), id);
     }
+
     read_code(context, json_object_get(request, "code"), out);
     if (out->asked[0] != '\0' && strlen(out->asked) <= NAME_BYTES_MAX) {
         out->parts = order_parts(context->book, out->asked);
     }
+
     out->side = side_in_name(out->name);
     json_object_foreach((json_t *)(uintptr_t)request, name, value)
     {

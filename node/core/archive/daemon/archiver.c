@@ -75,6 +75,7 @@ limit_of(struct engine *engine, struct store_txn *txn, const struct store_log *l
         *limit = log->size - log->size % ARCHIVE_BLOCK_ENTRIES;
         return STATUS_OK;
     }
+
     TRY(archive_due(txn, log, engine_now_ms() / 1000 - days * SECONDS_A_DAY, &due));
     archiver->needs_note[log->id] = due.needs_note;
     *limit = due.to;
@@ -124,6 +125,7 @@ archive_one(struct engine *engine, bool all, uint32_t *id)
     } else if (st == STATUS_OK && last_block) {
         ++*id; /* Go to the next log, because a growing log would hold up the pass forever. */
     }
+
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         archiver->failure = st;
         archiver->failure_errno = errno;
@@ -182,6 +184,7 @@ measure(const struct engine *engine, struct sizes *out)
         out->entries += archived.to;
         out->use.archive_bytes += (int64_t)archived.bytes;
     }
+
     out->has_daily = forecast_daily(txn, &out->use, &out->daily) == STATUS_OK;
     store_abort(txn);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -209,12 +212,14 @@ on_status(const struct engine *engine, json_t *status)
     if (measure(engine, &sizes) != STATUS_OK) {
         return;
     }
+
     if (sizes.entries > 0 && store_block_next(engine->store, &first) == STATUS_OK) {
         first.to = first.to < TILE_HASHES ? first.to : TILE_HASHES;
         if (store_block_verify(engine->store, &first, folder) != STATUS_OK) {
             /* The store records the failure, and alarm_text below reports it. */
         }
     }
+
     folder_of(engine, folder);
     json_t *disks = json_array();
     if (sizes.has_daily) {
@@ -232,6 +237,7 @@ on_status(const struct engine *engine, json_t *status)
                                                        sizes.daily.archive_bytes));
         }
     }
+
     json_object_set_new(status, "disks", disks);
     const char *alarm = alarm_text(engine, text);
     const struct archiver *archiver = engine_state(engine, &engine_archive_part);
@@ -241,6 +247,7 @@ on_status(const struct engine *engine, json_t *status)
                                        .command = "huren archive --verify"},
                       "%s", alarm);
     }
+
     json_object_set_new(status, "archive",
                         json_pack("{s:s,s:I,s:I,s:s}", "folder", folder, "entries",
                                   (json_int_t)sizes.entries, "bytes",
@@ -296,10 +303,12 @@ on_tick(struct engine *engine, int64_t now_ms)
     if (!engine->daemon || now_ms < archiver->next_ms) {
         return;
     }
+
     archiver->next_ms = now_ms + LOOK_MS;
     if (archiver->noting || engine->asking_until_ms != 0) {
         return;
     }
+
     const bool failed_before = archiver->failure != STATUS_OK;
     const enum status st = archive_one(engine, false, &archiver->log);
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
@@ -353,6 +362,7 @@ archive_call(struct engine *engine, const struct call *call, struct call_sink *s
         json_set_text(answer, "error", alarm_text(engine, text));
         archiver->next_ms = store_poisoned(engine->store) ? 0 : archiver->next_ms;
     }
+
     engine_answer(sink, answer);
     sink->done(sink->ctx, 0);
 }

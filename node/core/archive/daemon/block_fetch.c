@@ -89,6 +89,7 @@ select_block(struct engine *engine, struct block_fetch *fetch, const stored_file
         fetch->network = engine_network(engine, origin.network);
         fetch->next_peer = 0;
     }
+
     store_abort(txn);
     return st;
 }
@@ -171,12 +172,14 @@ on_answer(struct network *network, const struct net_event *ev)
         ev->frame.request != fetch->request) {
         return;
     }
+
     fetch->session = 0;
     fetch->next_ms =
         0; /* Unless a request follows, the next tick turns to another peer or block. */
     if (!take_entries(fetch, ev->frame.raw) || net_time_ms() - fetch->began_ms > BLOCK_MS) {
         return;
     }
+
     if (fetch->block.from + fetch->received < fetch->block.to) {
         fetch->session = ev->session;
         (void)ask(engine, fetch);

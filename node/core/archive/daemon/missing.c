@@ -136,10 +136,12 @@ step(const struct engine *engine, int64_t slice_ms, bool continues_pass)
         store_block_at(engine->store, part.log, part.from, &block) == STATUS_OK) {
         check_file(engine, &block);
     }
+
     recheck_listed(engine, missing, net_time_ms() + slice_ms);
     if (continues_pass) {
         continue_pass(engine, missing, net_time_ms() + slice_ms);
     }
+
     missing->misses = store_miss_count();
     if (missing->unsaved) {
         missing_save(engine->path, missing->list);

@@ -56,6 +56,7 @@ download_one(struct download *download, const Hr__Answer__Result *result, size_t
         }
         return false;
     }
+
     const struct attachment_type *type = attachment_type_named(attachment->media_type);
     snprintf(download->path, sizeof download->path, "%s/%s.%s", folder, attachment->sha256,
              type == NULL ? "bin" : type->extension);
@@ -63,6 +64,7 @@ download_one(struct download *download, const Hr__Answer__Result *result, size_t
     if (!request(download, result, "attachment", attachment->sha256) || !download->saved) {
         return false;
     }
+
     fprintf(download->cli->json ? download->cli->err : download->cli->out,
             _("attachment saved: %s\n"), download->path);
     return true;

@@ -51,6 +51,7 @@ store_one(struct network *network, struct store_txn *txn, const char *sha256,
     if (st == STATUS_NOT_FOUND) {
         return STATUS_OK;
     }
+
     THEN(st, attachment_matches(content, sha256) ? STATUS_OK : STATUS_MALFORMED);
     THEN(st, vault_path(network->engine->path, name, path));
     TRY(st);
@@ -59,6 +60,7 @@ store_one(struct network *network, struct store_txn *txn, const char *sha256,
         sweep->refused_s = sweep->refused_s == 0 ? engine_now_ms() / 1000 : sweep->refused_s;
         return STATUS_NO_SPACE;
     }
+
     sweep->written = sweep->written == NULL ? json_array() : sweep->written;
     json_array_append_new(sweep->written, json_string(name));
     st = vault_write(path, network->ledger_key, sha256, content, error);
@@ -76,6 +78,7 @@ attachments_store(struct network *network, struct store_txn *txn, struct view re
     if (contents.count == 0) {
         return STATUS_OK;
     }
+
     struct pb_box box;
     enum status st = pb_open(&box, &hr__report__descriptor, report, REPORT_BYTES_MAX);
     const Hr__Report *unpacked = box.message;
@@ -86,6 +89,7 @@ attachments_store(struct network *network, struct store_txn *txn, struct view re
         st = store_one(network, txn, attachment->sha256, (struct view){contents.bytes, count});
         contents = view_from(contents, count);
     }
+
     pb_close(&box);
     return st;
 }

@@ -45,6 +45,7 @@ write_digest(struct network *network, struct store_txn *txn)
                                  due->until_s, &made);
     const struct view entry = {made.entry, made.entry_count};
     THEN(st, engine_pub_append(network, txn, entry, &leaf));
+
     /* The digest is stored without a proof, which is built on request. */
     if (st == STATUS_OK) {
         const struct digest_item item = {.origin = text_view(network->pub.origin),
@@ -53,6 +54,7 @@ write_digest(struct network *network, struct store_txn *txn)
                                          .set = {made.set, made.set_count}};
         st = digest_keep(txn, network->name, &item, engine_now_ms() / 1000);
     }
+
     digest_made_free(&made);
     return st;
 }
@@ -149,9 +151,11 @@ tidy(struct network *network, int64_t now_ms)
                                               : digests_in(network)->tidy_ms + OLD_LOOK_MS)) {
         return;
     }
+
     struct tidy_job *tidy_job = xcalloc(1, sizeof *tidy_job);
     charter_settings(network->charter, &settings);
     digests_in(network)->tidy_ms = now_ms;
+
     /* `tidied` sets the real time when this step has ended. */
     digests_in(network)->tidied_ms = INT64_MAX;
     digests_in(network)->untidy = false;

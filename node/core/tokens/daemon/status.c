@@ -86,6 +86,7 @@ add_expiry(json_t *status, json_t *list, const struct live_token *token,
     if (token->revoked_s != 0 || token->expires_s == 0) {
         return true;
     }
+
     const int64_t left_s = token->expires_s - now_s;
     const bool near = live_token_ends_soon(token, now_s);
     const bool forgotten =
@@ -97,6 +98,7 @@ add_expiry(json_t *status, json_t *list, const struct live_token *token,
     if (!of_system && json_array_size(list) >= PERSONS_NAMED_MAX) {
         return false;
     }
+
     add(list, token, left_s > 0 ? "expiring" : "expired", token->expires_s);
     warn_of_expiry(status, token, left_s);
     return true;
@@ -223,18 +225,22 @@ on_status(const struct engine *engine, json_t *status)
         file_changed(path, &usage_seen)) {
         usage_load(engine->path, &usage);
     }
+
     for (size_t i = 0; i < tokens.count; i++) {
         unnamed += !add_expiry(status, list, &tokens.at[i], &usage, now_s);
     }
+
     if (unnamed > 0) {
         warning_raise(status,
                       (struct warning){WARNING_SOON, "token_expiry", .about = "others",
                                        .command = "huren token list"},
                       _("%zu more tokens expire soon or have expired."), unnamed);
     }
+
     for (size_t i = 0; i < usage.token_count; i++) {
         add_limit(status, list, &tokens, &usage.tokens[i], now_s);
     }
+
     json_set_if_any(status, "tokens", list);
     add_unknown_codes(status, &usage);
     warn_of_accounts(status, accounts_current(engine->path));

@@ -47,6 +47,7 @@ show(struct cli *cli, const json_t *answer, void *ctx)
     } else {
         cli_print(cli, "not opted out: this hospital shares the patient's results\n");
     }
+
     cli_print(cli, "  identifiers: %lld; current reports: %lld, of which restricted: %lld\n",
               (long long)json_number(answer, "identifiers"),
               (long long)json_number(answer, "reports"),
@@ -54,18 +55,22 @@ show(struct cli *cli, const json_t *answer, void *ctx)
     JSON_EACH (one, json_object_get(answer, "documents")) {
         cli_print(cli, "  document: %s\n", json_string_value(one));
     }
+
     JSON_EACH (one, json_object_get(answer, "networks")) {
         cli_print(cli, "  holds in the network %s\n", json_string_value(one));
     }
+
     JSON_EACH (one, json_object_get(answer, "waits_in")) {
         show_waiting(cli, answer, json_string_value(one));
     }
+
     JSON_EACH (one, json_object_get(answer, "copies_in")) {
         cli_print(cli,
                   "  NOT RESTRICTED: other members' copies in %s, which is no longer in "
                   "config.yaml\n",
                   json_string_value(one));
     }
+
     if (json_number(answer, "clinics") > 0) {
         cli_print(cli, "  hosted clinics for which it was recorded too: %lld\n",
                   (long long)json_number(answer, "clinics"));

@@ -47,6 +47,7 @@ carried_warn(const struct network *network, struct store_txn *txn, json_t *statu
     while (carried_next(txn, network->name, person, &member, &sealed) == STATUS_OK) {
         count++;
     }
+
     if (count > 0) {
         warning_raise(status,
                       (struct warning){WARNING_SOON, "opt_out_carried",

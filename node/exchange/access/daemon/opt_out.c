@@ -72,9 +72,11 @@ queue_for(struct opting *opting, const char *member, struct store_txn *txn,
         state->since_s = who->at_s;
         return STATUS_OK;
     }
+
     if (opting->action == OPT_OUT) {
         state->since_s = who->at_s != 0 ? who->at_s : engine_now_ms() / 1000;
     }
+
     state->changed =
         opting->action == OPT_OUT ? who->incomplete || who->at_s == 0 : who->at_s != 0;
     TRY(opted_out_note_ending(txn, opting->network->name, who, opting->action == OPT_IN));
@@ -95,6 +97,7 @@ opt_for(struct opting *opting, const char *member, struct store_txn *txn)
     if (opting->waits || (opting->network->deleted && opting->action == OPT_OUT_STATUS)) {
         return queue_for(opting, member, txn, &id);
     }
+
     TRY(engine_publisher_for(opting->network, member, txn, &publisher));
     opting->state = (struct opt_out_state){.since_s = 0};
     TRY(snapshot_link_others(opting->network, publisher, &id, &opting->state.patient));
@@ -103,6 +106,7 @@ opt_for(struct opting *opting, const char *member, struct store_txn *txn)
     if (opting->action == OPT_OUT && member[0] != '\0') {
         TRY(assumptions_obey_opt_out(opting->network, txn, &id));
     }
+
     const bool had_effect = opting->state.changed || opting->state.grants_ended > 0;
     return had_effect ? log_change(opting, member, txn) : STATUS_OK;
 }
@@ -140,6 +144,7 @@ answer_of(const struct opting *opting, const char *member, json_int_t clinics)
     if (opting->waits && opting->action == OPT_OUT_STATUS) {
         json_set_flag(answer, "uncertain", true);
     }
+
     acting_add_other_hosts(opting->network, member, answer);
     const Hr__MemberRow *clinic;
     for (size_t place = 0; opting->with_clinics &&
@@ -244,6 +249,7 @@ read_opting(struct rpc *rpc, struct store_txn *txn)
     if (!opting->waits && !network->deleted && !engine_may_publish(network, rpc->sink)) {
         return STATUS_REFUSED;
     }
+
     opting->network = network;
     opting->with_clinics = opting->action == OPT_OUT && rpc->member[0] == '\0' &&
                            json_flag(rpc->args, "with_clinics");
@@ -254,6 +260,7 @@ read_opting(struct rpc *rpc, struct store_txn *txn)
     if (why != NULL) {
         return rpc_refuse(rpc, 2, CALL_PATIENT_NUMBER, json_pack("{s:s}", "why", why));
     }
+
     memcpy(opting->type, type, strlen(type) + 1);
     return engine_stated(network, rpc->args, &opting->stated, rpc->sink) ? STATUS_OK
                                                                          : rpc_end(rpc, 2);
@@ -277,6 +284,7 @@ combine(json_t *all, json_t *objects, const json_t *args)
         json_object_del(one, "reports");
         json_object_del(one, "restricted");
     }
+
     json_object_update_missing_new(
         one, json_pack("{s:[s]}", "networks", json_text(args, "network")));
     fan_out_sum(all, objects, args);
@@ -291,6 +299,7 @@ write_confirmed(struct rpc *rpc, struct store_txn *txn)
     if (!engine_may_publish(network, rpc->sink)) {
         return STATUS_REFUSED;
     }
+
     const Hr__MemberRow *row =
         charter_member(network->charter, acting_institution(network, rpc->member));
     bool moved = false, lost = false;
@@ -306,6 +315,7 @@ write_confirmed(struct rpc *rpc, struct store_txn *txn)
         lost |= st == STATUS_OK;
         TRY(none_is_fine(st));
     }
+
     return rpc_answer(
         rpc, json_pack("{s:s,s:b}", "network", network->name, "changed", moved || lost));
 }
@@ -334,10 +344,12 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
                                        .in_alarms = true},
                       "%s", engine_journal_lost_text());
     }
+
     const Hr__MemberRow *row = charter_member(network->charter, network->engine->institution);
     for (size_t place = 0; row != NULL; row = acting_next_clinic(network, &place)) {
         warn_of_move(network, txn, row, status);
     }
+
     carried_warn(network, txn, status);
     if (network == network->engine->networks &&
         store_kv_get(txn, SPACE_HOME, text_view(""), text_view(REQUESTS_APART_NAME),

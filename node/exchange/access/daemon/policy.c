@@ -14,11 +14,13 @@ policy_call(struct network *network, const struct call *call, struct call_sink *
     if (network->charter != NULL) {
         charter_settings(network->charter, &policy);
     }
+
     for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
         if (basis_is_accepted(&policy, kind)) {
             json_array_append_new(bases, json_string(basis_kind_name(kind)));
         }
     }
+
     stated.kind = basis_kind_named(json_text(call->args, "basis"));
     stated.named = true;
     engine_answer(sink, json_pack("{s:b,s:b,s:o}", "needs_basis",

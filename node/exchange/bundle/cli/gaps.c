@@ -66,6 +66,7 @@ missing_note(struct applied *applied, const struct bundle_contents *contents,
     for (size_t i = 0; i < bundle_contents_log_count(contents); i++) {
         add_spans(applied, contents, bundle_contents_log(contents, i)->origin);
     }
+
     applied->span_count = applied->log_count;
     if (state != NULL &&
         bundle_state_open(state->message, state->raw, applied->file.label.network,
@@ -78,6 +79,7 @@ missing_note(struct applied *applied, const struct bundle_contents *contents,
             }
         }
     }
+
     for (size_t i = 0; i < bundle_contents_log_count(contents); i++) {
         const struct bundle_log *log = bundle_contents_log(contents, i);
         add_shown(applied, &bundle_state, text_view(log->origin), log->size);
@@ -132,6 +134,7 @@ absent_parts(const struct run *run, const struct applied *applied,
             behind = part < behind ? part : behind;
         }
     }
+
     uint32_t end = behind != UINT32_MAX ? behind : last + goes_on + 1;
     for (uint32_t p = before + 1; p < end && json_array_size(parts) < PARTS_NAMED_MAX; p++) {
         if (!is_here(run, applied, p)) {
@@ -174,6 +177,7 @@ add_gap(const struct run *run, const struct wanted *wanted, size_t count,
             teller = json_array_size(parts) > 0 ? wanted[i].file : teller;
         }
     }
+
     json_array_append_new(teller->missing,
                           json_pack("{s:s,s:s,s:I,s:I,s:I,s:I,s:o,s:[]}", "origin", gap->origin,
                                     "what", gap->records ? "reports" : "entries", "have",
@@ -247,6 +251,7 @@ find_records(const struct run *run, struct store_txn *txn, const struct wanted *
             many++;
         }
     }
+
     if (many > 0) {
         add_gap(run, wanted, count, &gap, log.size, many);
     }
@@ -278,6 +283,7 @@ find_in_log(const struct run *run, const struct charter *charter, struct store_t
     if (here < 0 || (size == NULL && !would_follow(charter, origin))) {
         return; /* This node keeps at most the checkpoint of this log. */
     }
+
     find_entries(run, wanted, count, (uint64_t)here, shown);
     if (records != NULL) {
         shown_records = shown_records < (uint64_t)here ? shown_records : (uint64_t)here;
@@ -358,6 +364,7 @@ find_in_network(const struct run *run, struct store_txn *txn, size_t first)
     for (size_t i = first; i < run->count; i++) {
         room += run->files[i].log_count - run->files[i].span_count;
     }
+
     struct wanted *all = xcalloc(room + 1, sizeof *all);
     if (charter_store_load(txn, network, &charter, reason) == STATUS_OK) {
         for (size_t i = first; i < run->count; i++) {
@@ -380,6 +387,7 @@ find_in_network(const struct run *run, struct store_txn *txn, size_t first)
         }
         name_holders(run, charter, txn);
     }
+
     charter_free(charter);
     free(all);
 }
@@ -392,6 +400,7 @@ missing_find(struct run *run)
     for (size_t i = 0; i < run->count; i++) {
         any = any || run->files[i].log_count > 0;
     }
+
     if (any && beside_open(run->cli, &beside) == STATUS_OK) {
         for (size_t i = 0; i < run->count; i++) {
             bool seen = run->files[i].log_count == 0;

@@ -105,11 +105,13 @@ obstacle_of(const struct cli *cli, const struct config *config, const char *path
     if (stat(path, &sb) != 0 || sb.st_size != bytes) {
         return _("It was not uploaded completely. Choose it again.");
     }
+
     const enum status st = bundle_input_open(path, cli->home, &in, error);
     bool of_our_network = false;
     for (size_t i = 0; st == STATUS_OK && i < config->network_count; i++) {
         of_our_network |= strcmp(config->networks[i].name, in.label.network) == 0;
     }
+
     const bool for_us =
         of_our_network && text_lists(in.label.for_whom, text_view(config->institution));
     bundle_input_close(&in);
@@ -131,6 +133,7 @@ drive_read(struct cli *cli, json_t *files, bool *stop)
     if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     /* Visit every file number, to delete the leftovers of an earlier upload too. */
     for (size_t i = 0; i < DRIVE_FILES_MAX; i++) {
         json_t *file = json_array_get(files, i);
@@ -144,11 +147,13 @@ drive_read(struct cli *cli, json_t *files, bool *stop)
         (void)json_set_text(file, "reason",
                             obstacle != NULL ? obstacle : _("It could not be opened here."));
     }
+
     config_free(config);
     int code = prepare(cli, "in", 0);
     if (code == CLI_YES) {
         code = bundle_apply(cli, (char *[]){folder.path}, 1, NULL, stop);
     }
+
     for (size_t i = 0; i < json_array_size(cli->answers); i++) {
         json_t *told = json_array_get(cli->answers, i);
         const char *path = json_text(told, "file");
@@ -157,6 +162,7 @@ drive_read(struct cli *cli, json_t *files, bool *stop)
             (void)json_object_update(json_array_get(files, number), told);
         }
     }
+
     (void)sweep(staged_file(cli, "in", "*").path, 0);
     return code;
 }

@@ -132,6 +132,7 @@ is_instance(struct packing *packing, uint32_t number)
         place -=
             json_array_size(json_object_get(series_at(packing, series_index++), "instances"));
     }
+
     const json_t *uid =
         json_array_get(json_object_get(series_at(packing, series_index), "instances"), place);
     FILE *file = scratch_file();
@@ -156,6 +157,7 @@ pack_one(struct packing *packing, uint32_t number)
     if (parcel_bytes(&packing->parcel, number) > 0 && is_instance(packing, number)) {
         return IMAGES_SHOWN;
     }
+
     FILE *file = scratch_file();
     json_t *question = json_copy(json_object_get(packing->wanted, "question"));
     json_set_number(question, "instance", number);
@@ -169,6 +171,7 @@ pack_one(struct packing *packing, uint32_t number)
     if (file != NULL) {
         (void)fclose(file);
     }
+
     json_decref(question);
     return why;
 }
@@ -190,6 +193,7 @@ pack_first(struct packing *packing)
             there += parcel_bytes(&packing->parcel, number++);
         }
     }
+
     packing->total = number - 1;
     const uint64_t left = free_bytes(packing->parcel.folder, NULL);
     if (why == IMAGES_SHOWN && wanted > there && wanted - there > left) {
@@ -213,6 +217,7 @@ pack_all(struct packing *packing)
                  &packing->shown_s);
         why = pack_one(packing, number);
     }
+
     sync(); /* Flush, then read every image back, because USB drives can lose data. */
     for (number = 1; why == IMAGES_SHOWN && number <= packing->total; number++) {
         if (parcel_open(&packing->parcel, number, NULL, NULL, packing->error) != STATUS_OK) {
@@ -221,6 +226,7 @@ pack_all(struct packing *packing)
             why = IMAGES_NOT_LOGGED;
         }
     }
+
     bundle_progress_end(packing->cli, &packing->shown_s);
     return why;
 }
@@ -276,6 +282,7 @@ pack_list(struct packing *packing, struct caller *caller, const char *network,
         json_object_set(args, "series", series);
         json_object_set(args, "study", json_object_get(packing->list, "study"));
     }
+
     json_object_set(args, "attachments", json_object_get(packing->wanted, "attachments"));
     json_auto_t *done = json_copy(args);
     json_set_flag(done, "done", true);
@@ -286,6 +293,7 @@ pack_list(struct packing *packing, struct caller *caller, const char *network,
                                0644, true, packing->error) == STATUS_OK;
         code = good ? CLI_YES : cli_error(packing->cli, CLI_TROUBLE, "%s", packing->error);
     }
+
     bundle_answer_free(&answer);
     if (code == CLI_YES) {
         code = ask(packing->cli, caller, "images-pack", json_incref(done),
@@ -320,6 +328,7 @@ say_packed(struct packing *packing, enum images_reason why)
     } else if (attachment_count(packing->wanted) == 0) {
         cli_print(cli, _("%s asked for images that cannot be given, and is told why\n"), to);
     }
+
     if (attachment_count(packing->wanted) > 0) {
         cli_print(cli, "%s: %zu attachments for %s\n", packing->parcel.folder,
                   attachment_count(packing->wanted), to);
@@ -345,6 +354,7 @@ pack_wanted(struct packing *packing, struct caller *caller, const char *folder,
         return cli_error(packing->cli, CLI_TROUBLE, "write %s: %s", packing->parcel.folder,
                          strerror(errno));
     }
+
     if (packing->archive != NULL) {
         archive_consult(packing->archive, images_ask_own, packing->cli);
     }
@@ -354,6 +364,7 @@ pack_wanted(struct packing *packing, struct caller *caller, const char *folder,
                                                       false, &packing->list);
         why = why == IMAGES_SHOWN ? pack_all(packing) : why;
     }
+
     int code = CLI_YES;
     if (may_pass(why)) { /* The request stays open for the next USB drive. */
         (void)rmdir(packing->parcel.folder);
@@ -372,6 +383,7 @@ pack_wanted(struct packing *packing, struct caller *caller, const char *folder,
                 json_text(packing->wanted, "to"), missing);
         }
     }
+
     json_decref(packing->list);
     packing->list = NULL;
     return code;
@@ -386,6 +398,7 @@ images_pack(struct cli *cli, const char *folder, const char *network, const char
     if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     struct caller *caller = caller_open(cli);
     int worst = ask(cli, caller, "images-wanted",
                     json_pack("{s:s}", "network", network == NULL ? "" : network),
@@ -396,6 +409,7 @@ images_pack(struct cli *cli, const char *folder, const char *network, const char
     if (packing.http == NULL && json_array_size(list) > 0) {
         worst = cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
+
     packing.archive = packing.http == NULL ? NULL : images_connect(cli->home, config);
     for (size_t i = 0; packing.http != NULL && i < json_array_size(list); i++) {
         packing.wanted = json_array_get(list, i);
@@ -407,6 +421,7 @@ images_pack(struct cli *cli, const char *folder, const char *network, const char
             worst = code > worst ? code : worst;
         }
     }
+
     sodium_memzero(&packing.parcel, sizeof packing.parcel);
     archive_close(packing.archive);
     http_close(packing.http);
@@ -452,12 +467,14 @@ copy_images(struct taking *taking, const struct parcel *from, const char *to, co
                          " MB here, and there is room for %" PRIu64 " MB",
                          name, wanted / 1000000 + 1, left / 1000000);
     }
+
     for (; st == STATUS_OK && number <= taking->total; number++) {
         progress(taking->cli, name, number, taking->total, &taking->shown_s);
         if (parcel_open(&here, number, NULL, NULL, error) != STATUS_OK) {
             st = parcel_open(from, number, NULL, to, error);
         }
     }
+
     bundle_progress_end(taking->cli, &taking->shown_s);
     sodium_memzero(&here, sizeof here);
     if (st == STATUS_NOT_FOUND || st == STATUS_CORRUPT) {
@@ -467,6 +484,7 @@ copy_images(struct taking *taking, const struct parcel *from, const char *to, co
             "them again",
             (unsigned)number - 1, taking->total, name);
     }
+
     return st == STATUS_OK ? CLI_YES
                            : cli_error(taking->cli, CLI_TROUBLE, "%s",
                                        error[0] == '\0' ? status_text(st) : error);
@@ -495,6 +513,7 @@ copy_attachments(struct taking *taking, const char *from, const char *to, const 
             return cli_error(taking->cli, CLI_TROUBLE, "%s", error);
         }
     }
+
     if (attachment_count(told) > 0) {
         cli_print(taking->cli, "%s: %zu attachments arrived; they open from the result\n",
                   json_text(told, "name"), attachment_count(told));
@@ -520,14 +539,17 @@ take_parcel(struct taking *taking, const char *folder, struct view list, const j
         home_io_path(to, PARCEL_LIST, path) != STATUS_OK || !file_make_folders(path)) {
         return cli_error(taking->cli, CLI_TROUBLE, "write %s: %s", to, strerror(errno));
     }
+
     bool same = file_read_own(path, LIST_BYTES_MAX, &known, &count, error) == STATUS_OK &&
                 count == list.count && memcmp(known, list.bytes, count) == 0;
     free(known);
     if (same) {
         return CLI_YES;
     }
+
     bool shown = json_says(told, "reason", images_reason_name(IMAGES_SHOWN));
     taking->total = shown ? (size_t)json_number(told, "images") : 0;
+
     /* Remove the list of any earlier package here, whose images may now be overwritten. */
     (void)unlink(path);
     int code = copy_images(taking, &from, to, name);
@@ -539,6 +561,7 @@ take_parcel(struct taking *taking, const char *folder, struct view list, const j
     if (code != CLI_YES) {
         return code;
     }
+
     if (taking->cli->json) {
         cli_answer_new(taking->cli, json_pack("{s:s,s:I,s:O}", "images_of", name, "images",
                                               (json_int_t)taking->total, "reason",
@@ -595,6 +618,7 @@ look_at(void *ctx, const char *path, const char *name)
         say_unfinished(taking, path, name);
         return;
     }
+
     struct bundle_answer told = {.data = NULL};
     enum status st = file_read(list, LIST_BYTES_MAX, &bytes, &count, error);
     int code = st != STATUS_OK ? cli_error(taking->cli, CLI_TROUBLE, "%s", error)
@@ -610,6 +634,7 @@ look_at(void *ctx, const char *path, const char *name)
     } else if (st == STATUS_OK && code == CLI_NO) {
         code = cli_error(taking->cli, CLI_NO, "%s: %s", name, json_text(told.data, "why"));
     }
+
     taking->code = code > taking->code ? code : taking->code;
     bundle_answer_free(&told);
     free(bytes);
@@ -646,6 +671,7 @@ images_take(struct cli *cli, const char *folder, bool clears)
     if (home_io_path(cli->home, "images", here) == STATUS_OK) {
         walk(here, drop_old, NULL);
     }
+
     walk(folder, look_at, &taking);
     caller_close(taking.caller);
     return taking.code;

@@ -72,6 +72,7 @@ add_member(struct network *network, struct store_txn *txn, const Hr__MemberRow *
             lacks_charter(network->charter, &state));
         st = json_array_append_new(members, row) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
     }
+
     bundle_state_close(&state);
     return st;
 }
@@ -99,6 +100,7 @@ add_network(struct network *network, struct store_txn *txn, json_t *members, jso
             TRY(add_member(network, txn, member, coverage, members));
         }
     }
+
     if (has_drive) {
         json_array_append_new(networks, json_string(network->name));
     }
@@ -195,6 +197,7 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
     if (!network_is_authority(network)) {
         return;
     }
+
     const struct edition edition = edition_of(network, txn);
     struct name_list unsent = {0}, unconfirmed = {0};
     for (size_t i = 0; i < charter_member_count(network->charter); i++) {
@@ -215,6 +218,7 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
             name_list_add(&unconfirmed, member);
         }
     }
+
     static const char command[] = "huren bundle exchange FOLDER";
     if (unsent.count > 0) {
         warning_raise(status,

@@ -29,6 +29,7 @@ has_results(const struct network *network, struct store_txn *txn,
     if (state->m->withholds && strcmp(institution, state->m->institution) == 0) {
         return false;
     }
+
     struct view rest = state->lines, text;
     while (line_take(&rest, &text) == STATUS_OK) {
         struct frontier_line line;
@@ -68,6 +69,7 @@ border_say(struct network *network, struct store_txn *txn, struct pb_arena *memo
     if (state->by_line == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     for (size_t i = 0; i < network->heard.count && state->n_by_line < LINE_MEMBERS_MAX; i++) {
         const struct coverage_member *member = &network->heard.members[i];
         const int64_t copy_s = network->heard.copy_s[i];
@@ -123,6 +125,7 @@ border_note(struct network *network, struct store_txn *txn, const struct bundle_
         state->m->n_by_line > LINE_MEMBERS_MAX) {
         return STATUS_OK;
     }
+
     for (size_t i = 0; i < state->m->n_by_line; i++) {
         const Hr__StateLine *line = state->m->by_line[i];
         const Hr__MemberRow *member = charter_member(network->charter, line->institution);
@@ -160,6 +163,7 @@ keep_state(struct store_txn *txn, void *ctx)
         THEN(st, heard_note(txn, network->name, state.m->institution, HEARD_PASSED_ON,
                             place.now_ms / 1000, (int64_t)(state.m->at_ms / 1000)));
     }
+
     THEN(st, border_note(network, txn, &state, news));
     bundle_state_close(&state);
     return st;
@@ -257,6 +261,7 @@ follow_states(struct network *network, struct store_txn *txn)
             date_again(network, txn, i);
         }
     }
+
     for (size_t i = 0; sum != border->passed_sum && i < gossip_peer_count(network->gossip);
          i++) {
         struct gossip_peer_state peer;

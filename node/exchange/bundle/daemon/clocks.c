@@ -79,15 +79,18 @@ clocks_say(struct network *network, struct store_txn *txn, struct pb_arena *memo
     if (state->ahead == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     for (size_t i = 0; i < charter_member_count(network->charter) && state->n_ahead < AHEAD_MAX;
          i++) {
         Hr__StateAhead *one = state->ahead[state->n_ahead];
         one->institution = charter_member_at(network->charter, i)->institution;
+
         /* Keep reporting until a later state is accepted.  The refused one becomes acceptable
          * after some hours even if the clock is still wrong. */
         one->number = refused_number(network, txn, one->institution, 1);
         state->n_ahead += one->number != 0;
     }
+
     if (state->number == 1 || clock_went_back(network, txn)) {
         TRY(row_put(network, txn, "", REPAIRED, state->number));
     }
@@ -128,6 +131,7 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
             count++;
         }
     }
+
     if (count == 1) {
         warning_raise(
             status, (struct warning){WARNING_WATCH, "clocks", other, .command = "timedatectl"},

@@ -76,22 +76,26 @@ print_erasure(struct cli *cli, const json_t *answer)
             "NOT ERASED: the linked document %s:%s; if it is this patient's, erase it too\n",
             json_text(one, "type"), json_text(one, "value"));
     }
+
     JSON_EACH (one, json_object_get(answer, "others")) {
         cli_print(cli, "not here: %lld results of %s, which only that hospital can erase\n",
                   (long long)json_number(one, "results"), json_text(one, "name"));
     }
+
     JSON_EACH (one, json_object_get(answer, "copies_in")) {
         cli_print(cli,
                   "NOT ERASED: other members' copies in %s remain, because that network is no "
                   "longer in config.yaml\n",
                   json_string_value(one));
     }
+
     if (json_has_text(answer, "only_in")) {
         cli_print(cli,
                   "This deletes only in the network %s. All networks of this node refuse the "
                   "patient's earlier reports after an erasure.\n",
                   json_text(answer, "only_in"));
     }
+
     JSON_EACH (one, json_object_get(answer, "also_in")) {
         cli_print(cli,
                   "NOT ERASED: this node also has data of the patient in another network; "
@@ -231,6 +235,7 @@ confirm_and_erase(struct cli *cli, const json_t *args, const struct cli_values *
                   json_text(answer, "entry"));
         print_erasure(cli, answer);
     }
+
     json_decref(answer);
     return code;
 }

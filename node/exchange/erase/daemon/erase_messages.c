@@ -128,6 +128,7 @@ is_patient(const struct seeking *seeking, const Hr__Patient *patient, const bool
     for (size_t i = 0; i < patient->n_identifiers; i++) {
         const Hr__Identifier *id = patient->identifiers[i];
         uint8_t person[HANDLE_BYTES];
+
         /* An unusable identifier may be a local number, or the patient's ID card under an
          * unknown type. */
         if (!usable[i]) {
@@ -239,6 +240,7 @@ cut_patient_from_message(void *ctx, const char *sender, uint8_t *message, size_t
     if (next_patient(message, bytes, header) == bytes) {
         return match_message(seeking, (struct view){message, bytes}) ? 0 : bytes;
     }
+
     uint8_t *one = xmalloc(bytes);
     memcpy(one, message, header);
     size_t kept = header;
@@ -250,6 +252,7 @@ cut_patient_from_message(void *ctx, const char *sender, uint8_t *message, size_t
             kept += end - at;
         }
     }
+
     free(one);
     return kept == header ? 0 : kept;
 }

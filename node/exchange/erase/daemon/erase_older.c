@@ -73,6 +73,7 @@ check_leaf_covered(const struct erase_search *search, struct store_txn *txn,
     if (st != STATUS_OK || row.what == PUBLISH_WITHDRAW || row.type == LEDGER_ERASED) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     if (who->older_s != 0) {
         *does = time_of(&row) != 0 && time_of(&row) < who->older_s;
     } else if (erased_has(&who->persons, row.person, HANDLE_BYTES)) {
@@ -135,6 +136,7 @@ erase_older_results(const struct erase_search *search, struct store_txn *txn,
                                 engine_now_ms() / 1000));
         search->network->pub.dirty = true;
     }
+
     at->place = at->entry >= log.indexed_to ? ERASE_ROWS : ERASE_RESULTS;
     at->entry = at->place == ERASE_ROWS ? 0 : at->entry;
     return st;

@@ -73,6 +73,7 @@ erase_who_fill(const struct network *network, struct store_txn *txn, struct eras
     for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
         st = add_tokens(network, who->named[i].type, who->named[i].value, who, &room);
     }
+
     for (size_t i = 0; st == STATUS_OK && i < who->persons.count; i++) {
         patients_want(&who->search, patients_tag_of_person(who->persons.at[i]));
     }
@@ -153,6 +154,7 @@ take_own(struct under *under, uint64_t leaf)
     if (needed && stands && under->search->look) {
         erase_keep(under->search->who, leaf);
     }
+
     const bool is_unindexed = !under->search->look && leaf >= under->indexed_to;
     under->counts->left += (needed && stands) || is_unindexed;
     needed = needed || is_unindexed;
@@ -190,12 +192,14 @@ take_copy(struct under *under, uint32_t log, uint64_t leaf)
     if (network->charter != NULL) {
         charter_settings(network->charter, &settings);
     }
+
     enum status st = settings.replication == CHARTER_FULL && !network->left
                          ? STATUS_NOT_FOUND
                          : store_record_has(under->txn, log, leaf);
     if (st != STATUS_OK) {
         return none_is_fine(st);
     }
+
     under->counts->copies++;
     if (!under->search->look) {
         under->copies[under->copy_count].log = log;
@@ -256,9 +260,11 @@ erase_results_slice(const struct erase_search *search, struct store_txn *txn,
                                     engine_now_ms() / 1000));
             search->network->pub.dirty = true;
         }
+
         /* Stay on this pseudonym if a batch was full, because it may have more hits. */
         at->token += under.own_count < ERASED_AT_ONCE && under.copy_count < ERASED_AT_ONCE;
     }
+
     at->place = at->token == search->who->token_count ? ERASE_ROWS : ERASE_RESULTS;
     return st;
 }
@@ -276,10 +282,12 @@ erase_sightings_slice(const struct erase_search *search, struct store_txn *txn,
         at->place = ERASE_TEXTS;
         return STATUS_OK;
     }
+
     memcpy(patients, at->rows.numbers, count * sizeof *patients);
     for (size_t i = 0; i < search->who->persons.count; i++) {
         patients[count++] = get_be64(search->who->persons.at[i]);
     }
+
     TRY(engine_publisher_for(search->network, search->who->member, txn, &sources.publisher));
     const enum status st =
         register_erase(&sources, patients, count, search->who->older_s, at->sighting);
@@ -312,6 +320,7 @@ is_patient(const struct reading_text *text)
         identity_person(who->key, &id, person);
         return erased_has(&who->persons, person, sizeof person);
     }
+
     /* The first release kept only the salt of a question, so recompute the question's hash with
      * each of the patient's identifiers. */
     const Hr__Decided *decided = text->exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED
@@ -368,6 +377,7 @@ has_unread_correction(const struct reading_text *text)
     if (decided == NULL || decided->leaf == NULL) {
         return false;
     }
+
     struct recall_row heard =
         recall_row_of(RECALL_HEARD, "", decided->leaf->origin, decided->leaf->index);
     struct recall_row outcome = {
@@ -390,6 +400,7 @@ expire_outcome(const struct reading_text *text)
         text->exchange->what_case != HR__EXCH_ENTRY__WHAT_DECIDED) {
         return STATUS_OK;
     }
+
     const Hr__Leaf *used = text->exchange->decided->leaf;
     struct recall_row outcome = {
         .kind = RECALL_OUTCOME, .exch_log = text->log, .exch = text->entry};
@@ -399,8 +410,10 @@ expire_outcome(const struct reading_text *text)
          correction_is_unread(network, text->txn, used->origin, used->index, &outcome))) {
         return none_is_fine(st);
     }
+
     outcome.what = 0;
     TRY(outcomes_put(text->txn, network->name, &outcome));
+
     /* Also drop the separate row that an outcome had up to data format 7. */
     return none_is_fine(recall_row_drop(text->txn, network->name, &outcome));
 }
@@ -476,6 +489,7 @@ take_text(const struct reading_text *text, const struct hash *leaf, struct erase
         text->exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED &&
         emergency_awaits_review(text->search->network, text->txn,
                                 text->exchange->decided->at_ms, text->entry);
+
     /* Keep the texts while an emergency access is unreviewed or a correction is unread.  A
      * deleted network is the exception, because it has no pages on which to settle them. */
     if (!text->search->network->deleted && (unreviewed || has_unread_correction(text))) {
@@ -487,6 +501,7 @@ take_text(const struct reading_text *text, const struct hash *leaf, struct erase
     if (text->search->look) {
         return STATUS_OK;
     }
+
     const struct access_log log = {text->txn, text->search->network->ledger_key, text->log,
                                    (uint64_t)engine_now_ms()};
     TRY(expire_outcome(text));
@@ -544,6 +559,7 @@ examine_entry_texts(struct reading_text *text, struct erase_state *at)
     sodium_memzero(salt, sizeof salt);
     pb_close(&kept_box);
     TRY(store_archive_status(text->txn));
+
     /* Skip data that a newer release wrote, because this release cannot tell whom it
      * concerns. */
     return st == STATUS_NEWER ? STATUS_OK : none_is_fine(st);

@@ -64,6 +64,7 @@ on_tick(struct engine *engine, int64_t now_ms)
     if (!engine->daemon) {
         return;
     }
+
     if (erase_of(engine)->keep_years != engine->config->keep_years ||
         erase_of(engine)->expire_ms == 0) {
         /* This is the first tick, or a new run is needed, as when keep_years has changed. */
@@ -74,6 +75,7 @@ on_tick(struct engine *engine, int64_t now_ms)
         erase_of(engine)->erasings != NULL || !engine_clock_is_trusted(engine)) {
         return;
     }
+
     erase_of(engine)->expire_ms = now_ms + DAY_MS;
     for (size_t i = 0; i < engine_stored_count(engine); i++) {
         if (!engine_erase_older(&engine->networks[i])) {

@@ -118,6 +118,7 @@ must_stay_open(struct network *network, struct store_txn *txn, uint64_t leaf, bo
     if (!*must || entry.epoch != network->current_key->epoch) {
         return STATUS_OK;
     }
+
     enum status st;
     *must = false;
     while ((st = next_reader(network, txn, &reader, &begun)) == STATUS_OK) {
@@ -167,6 +168,7 @@ restrict_row(struct publisher *publisher, struct erase_who *who, struct ledger_r
             return opt_out_restrict_row(publisher, &id, row);
         }
     }
+
     struct reopened opened;
     const enum status st = persons_open(publisher, row, &opened);
     if (st != STATUS_OK) {
@@ -185,10 +187,12 @@ restrict_result(struct network *network, struct publisher *publisher, struct era
     if (st != STATUS_OK || !ledger_is_live(&row) || row.held) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     TRY(must_stay_open(network, publisher->txn, leaf, &stays_open));
     if (stays_open) {
         return STATUS_OK;
     }
+
     publisher_forget(publisher);
     TRY(restrict_row(publisher, who, &row));
     TRY(ledger_get(publisher->txn, publisher->log, leaf, &row));
@@ -196,6 +200,7 @@ restrict_result(struct network *network, struct publisher *publisher, struct era
         TRY(ledger_get(publisher->txn, publisher->log, row.replaced_by, &row));
         TRY(row.held ? grant_to_readers(network, publisher, &row) : STATUS_OK);
     }
+
     network->pub.dirty = true;
     return publisher_flush(publisher);
 }

@@ -64,6 +64,7 @@ erase_other_holders(const struct network *network, const struct erase_who *who,
         sodium_memzero(keys, sizeof keys);
         candidates_free(&found);
     }
+
     THEN(st, add_by_digest(network, who, txn, all));
     THEN(st, store_archive_status(txn));
 
@@ -74,6 +75,7 @@ erase_other_holders(const struct network *network, const struct erase_who *who,
                                               member == NULL ? name : member->name, "results",
                                               count));
     }
+
     json_decref(all);
     return st;
 }

@@ -56,6 +56,7 @@ drop_records_slice(struct network *owner, struct store_txn *txn)
         st = store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
                               (uint64_t)engine_now_ms());
     }
+
     /* Reset the fetch position, so that a return to `full` replication fetches all records
      * again. */
     if (st == STATUS_OK && state->complete) {
@@ -127,6 +128,7 @@ find_log(struct network *network, struct store_txn *txn)
             select_if_stale(stale_state, txn, network->name, state.origin);
         }
     }
+
     select_in_left_network(stale_state, txn, network);
     for (size_t i = engine->network_count;
          network == engine->networks && i < engine_stored_count(engine); i++) {

@@ -103,6 +103,7 @@ on_close(struct engine *engine)
     if (wipe_of(engine)->wipe_at_end) {
         progress_begin();
     }
+
     for (int round = 0; wipe_of(engine)->wipe_at_end && round < 2; round++) {
         struct store_txn *txn;
         enum status st = store_begin_write(engine->store, STORE_EXCHANGE, 4096, &txn);

@@ -187,12 +187,14 @@ put_data_sets(struct serving *serving)
            batch[most].place == batch->place + most) {
         most++;
     }
+
     json_auto_t *all = NULL;
     enum images_reason why = originals_headers(&serving->originals, batch->place, most, &all);
     const size_t count = json_array_size(all);
     if (why == IMAGES_SHOWN && (count == 0 || count > most)) {
         return IMAGES_BROKEN;
     }
+
     for (size_t i = 0; why == IMAGES_SHOWN && i < count; i++, serving->next++) {
         json_t *data_set = json_array_get(all, i);
         const bool sound = strcmp(dicom_text(data_set, TAG_INSTANCE), batch[i].uid) == 0;
@@ -293,6 +295,7 @@ put_frames(struct serving *serving)
     if (why != IMAGES_SHOWN) {
         return why;
     }
+
     why = open_acceptable_frames(serving, &file, &frames);
     for (const char *list = serving->request.frames; why == IMAGES_SHOWN && *list != '\0';
          list += *list == ',') {
@@ -301,6 +304,7 @@ put_frames(struct serving *serving)
         why = found ? IMAGES_SHOWN : IMAGES_NO_STUDY;
         list += strcspn(list, ",");
     }
+
     frames_close(&frames);
     (void)fclose(file);
     return why;
@@ -351,6 +355,7 @@ put_zip_entry(struct serving *serving)
     if (why != IMAGES_SHOWN) {
         return why;
     }
+
     snprintf(name, sizeof name, missing ? "缺少文件 MISSING %08zu.txt" : "DICOM/%08zu.dcm",
              serving->next);
     const bool filled = !missing || dprintf(fileno(file), "%s\n", one->uid) > 0;
@@ -372,6 +377,7 @@ locate_viewer(struct serving *serving, const char *url)
     if (out == NULL) {
         return IMAGES_NO_STUDY;
     }
+
     while (*url != '\0') {
         if (text_begins(text_view(url), "{dicomweb}")) {
             fputs(serving->request.root, out);
@@ -415,12 +421,14 @@ begin_body(struct serving *serving, const char *viewer)
     if (why != IMAGES_SHOWN) {
         return why;
     }
+
     serving->originals.sends_headers =
         json_flag(json_array_get(serving->manifest, 0), "headers");
     choose(serving, serving->manifest);
     if (serving->count == 0 && serving->request.resource > WEB_INSTANCES) {
         return IMAGES_NO_STUDY;
     }
+
     switch (serving->request.resource) {
     case WEB_FILES:
         serving->end = serving->count;
@@ -526,6 +534,7 @@ serving_open(const char *home, const struct web_request *request)
         free(serving);
         return NULL;
     }
+
     serving->stream = (struct live_stream){next_piece, serving_close};
     serving->request = *request;
     serving->out = fileno(serving->body);
@@ -533,6 +542,7 @@ serving_open(const char *home, const struct web_request *request)
         snprintf(serving->network, sizeof serving->network, "%s", caller_network());
         serving->originals.network = serving->network;
     }
+
     memcpy(serving->originals.handle, request->handle, sizeof request->handle);
     randombytes_buf(chance, sizeof chance);
     sodium_bin2hex(serving->boundary, sizeof serving->boundary, chance, sizeof chance);
@@ -569,6 +579,7 @@ images_dicomweb(struct cli *cli, struct web_request *request)
         config_free(config);
         return CLI_TROUBLE;
     }
+
     caller_leave_turn();
     bool lacked_memory = false;
     dcmtk_note_shortage(&lacked_memory);
@@ -576,11 +587,13 @@ images_dicomweb(struct cli *cli, struct web_request *request)
     if (serving->request.why == IMAGES_SHOWN) {
         serving->request.why = put_piece(serving);
     }
+
     dcmtk_note_shortage(NULL);
     if (lacked_memory) {
         serving->request.why = IMAGES_BUSY;
         serving->request.unacceptable = false;
     }
+
     serving->request.why = confirm_answer(serving);
     caller_take_turn();
     config_free(config);

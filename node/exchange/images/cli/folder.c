@@ -155,6 +155,7 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
             (void)unlink(path);
         }
     }
+
     long strangers = code == CLI_YES ? count_files(tally, inside) : 0;
     if (strangers != 0) {
         return strangers < 0 ? cli_error(cli, CLI_TROUBLE,
@@ -162,6 +163,7 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
                              : cli_error(cli, CLI_TROUBLE,
                                          "%s has other images: name another folder", inside);
     }
+
     for (size_t i = 0; code == CLI_YES && i < tally->count; i++) {
         bool empty = false;
         snprintf(name, sizeof name, "%08zu", i + 1);
@@ -174,6 +176,7 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
         tally->at[i].empty = empty && !tally->counted;
         say_progress(cli, i + 1, tally->count);
     }
+
     (void)count_files(tally, inside);
     return code;
 }
@@ -199,6 +202,7 @@ list_files(const char *folder)
     for (size_t i = 0; i < out.count; i++) {
         count += out.bytes[i] == '\n';
     }
+
     free(out.bytes);
     return count;
 }
@@ -217,6 +221,7 @@ finish(struct cli *cli, const struct tally *tally, const char *folder)
     if (count < total) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", folder, text);
     }
+
     size_t listed = list_files(folder);
     if (listed < count) {
         return cli_error(cli, CLI_NO,
@@ -224,6 +229,7 @@ finish(struct cli *cli, const struct tally *tally, const char *folder)
                          "folder DICOM itself",
                          folder, count, listed);
     }
+
     cli_print(cli, _("%s: %zu images, with a DICOMDIR, as on a CD\n"), folder, count);
     if (!tally->counted) {
         fprintf(cli->out, "%s\n", text);
@@ -240,6 +246,7 @@ images_folder(struct cli *cli, json_t *args, const char *folder)
     struct call_sink sink = {.ctx = &film, .data = call_keep_last};
     const struct call call = {.command = "images", .args = args};
     struct tally tally = {0};
+
     /* dcmtk would not take an argument that begins with +, - or @ for a path. */
     snprintf(base, sizeof base, "%s%s", strchr("+-@", folder[0]) != NULL ? "./" : "", folder);
     int code = home_io_path(base, "DICOM", inside) != STATUS_OK ||
@@ -253,6 +260,7 @@ images_folder(struct cli *cli, json_t *args, const char *folder)
         int ended = finish(cli, &tally, base);
         code = code == CLI_YES ? ended : code;
     }
+
     tally_free(&tally);
     json_decref(args);
     caller_close(caller);

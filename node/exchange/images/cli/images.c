@@ -96,6 +96,7 @@ write_original(const struct worker *worker, struct http *http, json_t *question,
     if (most == 0) {
         return archive_original(worker->archive, http, question, fileno(file));
     }
+
     json_auto_t *headers = NULL;
     const struct pacs_source source = {worker->archive, http, question};
     const enum images_reason why = headers_read(
@@ -121,6 +122,7 @@ give_original(const struct worker *worker, struct http *http, const json_t *take
         rewind(file);
         count = fread(part, 1, most, file);
     }
+
     while (why == IMAGES_SHOWN && count > 0) {
         json_t *full;
         const bool answered = call_daemon(
@@ -134,6 +136,7 @@ give_original(const struct worker *worker, struct http *http, const json_t *take
         why = answered ? why : IMAGES_BROKEN;
         json_decref(full);
     }
+
     free(part);
     if (file != NULL) {
         (void)fclose(file);
@@ -167,6 +170,7 @@ has_archive(struct worker *worker, const char *settings)
         }
         config_free(config);
     }
+
     bool same = worker->archive != NULL && strcmp(settings, worker->settings) == 0;
     pthread_mutex_unlock(&worker->lock);
     return same;
@@ -198,11 +202,13 @@ answer_one(struct worker *worker, struct http *http, const json_t *taken)
         why = archive_list(worker->archive, http, question, true, &list);
         json_object_set_new(list, "series", images_list(json_object_get(list, "series")));
     }
+
     json_t *args = json_pack("{s:O,s:s}", "job", json_object_get(taken, "job"), "reason",
                              images_reason_name(why));
     if (list != NULL) {
         json_object_set_new(args, "list", list);
     }
+
     (void)call_daemon(worker, "images-done", args, (struct view){picture, count}, &nothing);
     json_decref(nothing);
     free(picture);
@@ -254,12 +260,14 @@ ask_archive(struct cli *cli)
         return cli_error(cli, CLI_TROUBLE,
                          "no node runs here; huren serve starts this command by itself");
     }
+
     scratch_use(cli->home);
     for (int i = 0; i < THREADS; i++) {
         if (pthread_create(&thread, NULL, work, &worker) != 0) {
             _exit(CLI_TROUBLE);
         }
     }
+
     for (;;) { /* This loop runs until a worker thread ends the process. */
         sleep(EXPIRE_S);
         pthread_mutex_lock(&worker.lock);
@@ -283,6 +291,7 @@ show_series(struct cli *cli, const json_t *answer, void *ctx)
             json_text(answer, "name"));
         return;
     }
+
     cli_print(cli, _("%s shows these images for 20 minutes, by --from %s --door %s\n"),
               json_text(answer, "name"), json_text(answer, "institution"),
               json_text(answer, "door"));
@@ -293,6 +302,7 @@ show_series(struct cli *cli, const json_t *answer, void *ctx)
     if (wording_left_out(json_object_get(answer, "study"), text)[0] != '\0') {
         fprintf(cli->out, "%s\n", text);
     }
+
     JSON_EACH (series, json_object_get(answer, "series")) {
         cli_print(cli, _("series %zu: %s %s, %lld slices\n"), series_at,
                   json_text(series, "modality"), json_text(series, "text"),
@@ -322,6 +332,7 @@ show_task(struct cli *cli, const json_t *task, void *ctx)
                   json_number(task, "task"));
         return;
     }
+
     if (ctx == NULL) {
         cli_print(cli, _("%lld of %lld: %s\n"), json_number(task, "done"),
                   json_number(task, "total"), json_text(task, "state"));
@@ -422,6 +433,7 @@ cmd_images(struct cli *cli, int argc, char **argv)
             "no node runs here, and only one that runs remembers what was looked up: "
             "start huren serve, look up the patient, and try again");
     }
+
     json_t *args =
         door == NULL ? json_pack("{s:s,s:s,s:o}", "do", by_stick ? "ask" : "open", "origin",
                                  argv[1], "leaf", number_of(argv[2]))
@@ -440,6 +452,7 @@ cmd_images(struct cli *cli, int argc, char **argv)
     if (door == NULL) {
         return call_run_shown(cli, "images", args, show_series, NULL);
     }
+
     struct target target = {cli, file, CLI_YES};
     struct call_sink sink = {.ctx = &target, .blob = take_slice};
     const struct call call = {.command = "images", .args = args};

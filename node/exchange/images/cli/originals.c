@@ -112,16 +112,19 @@ originals_manifest(const struct originals *originals, bool fresh, json_t **out)
         }
         return why;
     }
+
     const enum images_reason why = fetch_json(originals, 0, 0, out);
     if (why != IMAGES_SHOWN) {
         return why;
     }
+
     pthread_mutex_lock(&lock);
     if (known == NULL) {
         known = json_object();
     } else if (json_object_size(known) == MANIFESTS_MAX) {
         json_object_del(known, json_object_iter_key(json_object_iter(known)));
     }
+
     json_object_set(known, originals->handle, *out);
     pthread_mutex_unlock(&lock);
     return IMAGES_SHOWN;

@@ -80,6 +80,7 @@ parcel_seal(const struct parcel *parcel, uint32_t number, FILE *plain,
         free(block);
         return STATUS_TOO_BIG;
     }
+
     rewind(plain);
     remove_image(path); /* An earlier attempt may have left files. */
     randombytes_buf(salt, sizeof salt);
@@ -153,6 +154,7 @@ open_image(struct opening *opening, const struct parcel *parcel, uint32_t number
     if (got != sizeof salt) {
         return got < 0 ? STATUS_IO : STATUS_CORRUPT;
     }
+
     if (opening->copies) {
         remove_image(to);
         if (!partfile_make(&opening->out, to, true) ||
@@ -160,6 +162,7 @@ open_image(struct opening *opening, const struct parcel *parcel, uint32_t number
             return STATUS_IO;
         }
     }
+
     key_of(parcel, number, salt, &stream);
     enum status st = open_chunks(opening, &stream);
     sodium_memzero(&stream, sizeof stream);
@@ -178,6 +181,7 @@ parcel_open(const struct parcel *parcel, uint32_t number, FILE *plain, const cha
         free(opening);
         return STATUS_TOO_BIG;
     }
+
     opening->out.fd = -1;
     opening->plain = plain;
     opening->copies = copy != NULL;
@@ -194,6 +198,7 @@ parcel_open(const struct parcel *parcel, uint32_t number, FILE *plain, const cha
     if (st != STATUS_OK && opening->copies) {
         remove_image(to);
     }
+
     sodium_memzero(opening->block, sizeof opening->block);
     free(opening);
 

@@ -19,6 +19,7 @@ find(const json_t *series, size_t series_index, size_t slice, uint32_t *number, 
     for (size_t i = 0; i < series_index; i++) {
         before += json_array_size(json_object_get(json_array_get(series, i), "frames"));
     }
+
     const json_t *frames = json_object_get(json_array_get(series, series_index), "frames");
     for (size_t i = 0; i < json_array_size(frames); i++) {
         json_int_t count = json_integer_value(json_array_get(frames, i));
@@ -64,6 +65,7 @@ open_image(const json_t *question, struct opened *opened, uint32_t *frame)
         memcmp(opened->parcel.secret, parcel.secret, KEY_BYTES) == 0) {
         return STATUS_OK;
     }
+
     render_open(&opened->source, NULL);
     *opened = (struct opened){.parcel = parcel, .number = number, .file = scratch_file()};
     enum status st = opened->file == NULL

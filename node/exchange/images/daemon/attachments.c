@@ -44,6 +44,7 @@ send_part(struct transfer *transfer, const struct images_asker *who, uint32_t pa
         images_refuse(who, IMAGES_BROKEN);
         return;
     }
+
     const struct view rest = {transfer->content + offset, transfer->count - offset};
     transfer->used_ms = net_time_ms();
     if (who->run == 0 && rest.count > ATTACHMENT_PART_BYTES) {
@@ -51,6 +52,7 @@ send_part(struct transfer *transfer, const struct images_asker *who, uint32_t pa
                            (struct view){rest.bytes, ATTACHMENT_PART_BYTES});
         return;
     }
+
     viewing_log(&transfer->viewing, OPENED_IMAGES_SHOWN);
     engine_images_tell(who, IMAGES_SHOWN, NULL, rest);
     end_transfer(transfer);
@@ -115,22 +117,26 @@ begin_transfer(const struct images_asker *who, const Hr__ImageAsk *ask)
         images_refuse(who, why == IMAGES_FORBIDDEN ? why : IMAGES_NO_RESULT);
         return;
     }
+
     struct transfer *transfer = free_place(who);
     if (transfer == NULL) {
         images_refuse(who, IMAGES_BUSY);
         return;
     }
+
     *transfer = (struct transfer){.who = *who, .basis = basis_copy(ask->basis)};
     if (attachments_read(who->network, ask->attachment, &transfer->content, &transfer->count) !=
         STATUS_OK) {
         images_refuse(who, IMAGES_NO_STUDY);
         return;
     }
+
     /* The issuer's own access was already logged with its RPC. */
     if (engine_images_is_issuer(who, ask->leaf->index)) {
         send_part(transfer, who, 0);
         return;
     }
+
     randombytes_buf(transfer->handle, sizeof transfer->handle);
     transfer->viewing = viewing_by(who, ask->leaf->index, ask->asked);
     transfer->viewing.attachment = true;
@@ -145,6 +151,7 @@ attachments_asked(const struct images_asker *who, const Hr__ImageAsk *ask)
         begin_transfer(who, ask);
         return;
     }
+
     struct transfer *all = transfers_of(who->network->engine);
     for (struct transfer *transfer = all;
          ask->door.len == IMAGES_DOOR_BYTES && transfer < all + TRANSFERS_MAX; transfer++) {

@@ -100,6 +100,7 @@ engine_images_keep(struct network *network, const char *origin, uint64_t leaf,
     if (images_of(engine)->images_tasks == NULL) {
         images_of(engine)->images_tasks = xcalloc(1, sizeof *images_of(engine)->images_tasks);
     }
+
     struct images_tasks *all = images_of(engine)->images_tasks;
     struct task *task =
         NULL; /* the slot to use: a free one, or else the oldest finished task */
@@ -109,6 +110,7 @@ engine_images_keep(struct network *network, const char *origin, uint64_t leaf,
     if (task == NULL) {
         return 0;
     }
+
     task_free(task);
     *task = (struct task){.id = ++all->last,
                           .network = network,
@@ -183,6 +185,7 @@ engine_images_stored_call(struct engine *engine, const struct call *call,
         sink->done(sink->ctx, task == NULL ? 2 : 0);
         return;
     }
+
     storing->task = *task;
     storing->sink = sink;
     engine_write(engine, &storing->job, STORE_EXCHANGE, 1024, write_stored, stored, storing);

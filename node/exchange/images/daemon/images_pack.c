@@ -72,6 +72,7 @@ engine_images_letter(struct letter_part *part)
                           row_name(part->sender, ask->leaf->index, name),
                           (struct view){row, 8 + message.count});
     }
+
     pb_close(&box);
     return st;
 }
@@ -109,6 +110,7 @@ read_wanted(struct network *network, const char *to, const Hr__ImageAsk *asked)
             break;
         }
     }
+
     sodium_memzero(k, sizeof k);
     return json_pack("{s:o*,s:s*,s:o*}", "question", report, "reason",
                      report == NULL ? images_reason_name(why) : NULL, "attachments", files);
@@ -137,6 +139,7 @@ wanted_json(struct network *network, struct view name, struct view row)
     if (row.count <= 8 || name.count < sizeof "for " + LEAF_DIGITS) {
         return NULL;
     }
+
     snprintf(to, sizeof to, "%.*s", (int)(name.count - sizeof "for " - LEAF_DIGITS),
              (const char *)name.bytes + sizeof "for " - 1);
     if (!is_open(network, to, row)) {
@@ -147,6 +150,7 @@ wanted_json(struct network *network, struct view name, struct view row)
         pb_close(&box);
         return NULL;
     }
+
     const Hr__ImageAsk *ask = box.message;
     secret_of(network, row, to, secret);
     crypto_generichash(id, sizeof id, secret, sizeof secret, NULL, 0);
@@ -240,8 +244,10 @@ make_list(const struct packing *packing, const json_t *args, struct frame_queue 
          crypto_box_seal(sealed, plain.bytes, plain.count, keys->box.data) != 0)) {
         st = STATUS_BAD_KEY;
     }
+
     letter.from = (char *)(uintptr_t)network->exch.origin;
     letter.to = (char *)(uintptr_t)packing->to;
+
     /* This letter is outside the numbered sequence of ordinary letters. */
     letter.number = INT64_MAX;
     letter.at_ms = (uint64_t)engine_now_ms();
@@ -299,6 +305,7 @@ find_wanted(const struct network *network, struct store_txn *txn, struct packing
         packing->basis = basis_copy(ask->basis);
         secret_of(network, row, packing->to, packing->secret);
     }
+
     pb_close(&box);
     return found;
 }
@@ -318,6 +325,7 @@ seal_attachment(struct rpc *rpc, const char *sha256)
                       _("an attachment that it requested cannot be read here; see huren help "
                         "attachments")));
     }
+
     uint8_t *file = vault_seal(packing->secret, sha256, (struct view){content, count});
     engine_answer(rpc->sink, json_object());
     rpc->sink->blob(rpc->sink->ctx, "attachment",
@@ -386,6 +394,7 @@ engine_images_came_call(struct engine *engine, const struct call *call, struct c
         network = &engine->networks[i];
         st = engine_parcel_open(network, call->blobs[0], true, &list);
     }
+
     if (st == STATUS_OK && !was_asked(network, list)) {
         st = STATUS_REFUSED;
     }
@@ -396,11 +405,13 @@ engine_images_came_call(struct engine *engine, const struct call *call, struct c
         sink->done(sink->ctx, 1);
         return;
     }
+
     const Hr__MemberRow *member = charter_member(network->charter, json_text(list, "from"));
     json_int_t images = 0;
     JSON_EACH (series, json_object_get(list, "series")) {
         images += (json_int_t)json_array_size(json_object_get(series, "frames"));
     }
+
     engine_parcel_name(json_text(list, "origin"), (uint64_t)json_number(list, "leaf"), folder);
     engine_answer(sink, json_pack("{s:s,s:s,s:s,s:s,s:I,s:O*}", "name",
                                   member == NULL ? json_text(list, "from") : member->name,

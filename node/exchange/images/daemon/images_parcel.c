@@ -90,6 +90,7 @@ read_list(struct view plain, const char *sender, json_t **list)
     if (st != STATUS_OK || frame.kind != (FRAME_IMAGE | FRAME_ANSWER)) {
         return STATUS_MALFORMED;
     }
+
     st = pb_open(&box, &hr__image_tell__descriptor, frame.message, MESSAGE_BYTES_MAX);
     const Hr__ImageTell *tell = box.message;
     json_auto_t *o_list = json_loadb((const char *)frame.raw.bytes, frame.raw.count, 0, NULL);
@@ -103,6 +104,7 @@ read_list(struct view plain, const char *sender, json_t **list)
         json_set_text(o_list, "reason", images_reason_name(tell->answer - 1));
         *list = json_incref(o_list);
     }
+
     pb_close(&box);
     return st;
 }
@@ -119,6 +121,7 @@ engine_parcel_open(const struct network *network, struct view file, bool check, 
     if (st != STATUS_OK || frame.kind != BUNDLE_LETTER) {
         return STATUS_MALFORMED;
     }
+
     st = letter_open(frame.message, frame.raw, network->name, &letter);
     if (st == STATUS_OK && strcmp(letter.m->to, network->engine->institution) != 0) {
         st = STATUS_BAD_KEY;
@@ -128,6 +131,7 @@ engine_parcel_open(const struct network *network, struct view file, bool check, 
                  ? STATUS_UNKNOWN_KEY
                  : letter_check(&letter, network->charter, engine_now_ms() / 1000);
     }
+
     THEN(st, engine_unseal(network, letter.raw, &plain, &count));
     THEN(st, read_list((struct view){plain, count}, letter.sender, list));
     free_secret(plain, count);
@@ -153,6 +157,7 @@ engine_parcel_of(const struct network *network, const char *origin, uint64_t lea
     } else {
         json_set_text(list, "parcel", path);
     }
+
     free(bytes);
     return list;
 }
@@ -216,6 +221,7 @@ engine_parcel_ask(const struct network *network, struct store_txn *txn, const ch
         crypto_box_seal(sealed, k, KEY_BYTES, keys->box.data) != 0) {
         return STATUS_BAD_KEY;
     }
+
     which.origin = (char *)(uintptr_t)origin;
     which.index = leaf;
     ask.what = IMAGES_TRAVEL;

@@ -93,6 +93,7 @@ note_shown(struct network *network, const struct lookup *lookup, const struct lo
             shown = &here->shown[i];
         }
     }
+
     here->next = (here->next + (shown == &here->shown[here->next])) % SHOWN_MAX;
     here->shown_count += shown == &here->shown[here->shown_count];
     *shown = (struct shown){
@@ -122,6 +123,7 @@ way_by_stick(struct network *network, const struct lookup_leaf *leaf, struct pb_
         store_begin_read(network->engine->store, &txn) != STATUS_OK) {
         return online;
     }
+
     const bool courier = bundle_has_courier(txn, network->name, leaf->c.node, engine_now_ms());
     const int64_t asked_ms =
         (int64_t)engine_parcel_asked(network, txn, leaf->c.origin, leaf->c.leaf);
@@ -129,10 +131,12 @@ way_by_stick(struct network *network, const struct lookup_leaf *leaf, struct pb_
     if (!courier) {
         return online;
     }
+
     char *date = asked_ms == 0 ? NULL : pb_take(memory, CHARTER_DATE_CHARS);
     if (date == NULL) {
         return not_asked;
     }
+
     charter_date(asked_ms / 1000, date);
     return date;
 }
@@ -146,6 +150,7 @@ engine_images_shown(struct network *network, const struct lookup *lookup,
     if (report == NULL || leaf->paper || leaf->in_doubt) {
         return;
     }
+
     answer_attachments(leaf, memory, row);
     if (row->n_attachments > 0) {
         json_auto_t *parcel = engine_parcel_of(network, leaf->c.origin, leaf->c.leaf);
@@ -153,6 +158,7 @@ engine_images_shown(struct network *network, const struct lookup *lookup,
             row->attachments_by_stick = way_by_stick(network, leaf, memory);
         }
     }
+
     const bool has_images = strcmp(report->kind, "imaging") == 0 &&
                             (report->study_uid[0] != '\0' || report->accession[0] != '\0');
     if (has_images && engine_parcel_is_here(network, leaf->c.origin, leaf->c.leaf)) {
@@ -162,6 +168,7 @@ engine_images_shown(struct network *network, const struct lookup *lookup,
         row->images_here =
             engine_images_offered(network, leaf->c.node) && row->images_by_stick[0] == '\0';
     }
+
     const bool automatic =
         lookup->question.basis != NULL && lookup->question.basis->kind == BASIS_CORRECTION;
     if ((row->images_here || row->images_by_stick[0] != '\0' || row->n_attachments > 0) &&

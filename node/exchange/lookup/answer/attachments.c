@@ -12,15 +12,18 @@ answer_attachments(const struct lookup_leaf *leaf, struct pb_arena *memory,
     for (size_t i = 0; offered && i < report->n_attachments; i++) {
         offered = attachment_is_valid(report->attachments[i]);
     }
+
     char *note = offered ? pb_take(memory, strlen(report->note) + 1) : NULL;
     if (note == NULL) {
         return;
     }
+
     row->attachments = report->attachments;
     row->n_attachments = report->n_attachments;
     if (attachment_notices(report) > report->n_attachments) {
         return; /* At least one file really is missing, so the notices stay. */
     }
+
     row->report_note = attachment_strip_notices(report->note, note);
     Hr__Item *item = row->report->items[0];
     if (attachment_is_notice(text_view(item->value))) {

@@ -74,6 +74,7 @@ add_late_drives(struct caveat_list *list, const Hr__Answer__Lookup *answer)
                      date_of(drive->known_until).text);
         }
     }
+
     if (late > LATE_NAMED_MAX) {
         page_put(&names, _("; %zu more hospitals"), late - LATE_NAMED_MAX);
     }

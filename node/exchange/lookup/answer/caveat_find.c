@@ -115,6 +115,7 @@ add_critical(struct caveat_list *list, const Hr__Answer__Lookup *answer,
         found->in_notice = caveat_is_awaited(answer, critical);
         found->retry = true;
     }
+
     found->see_all = true;
     found->quoted = (struct quoted_value){critical->origin, critical->item, critical->leaf};
 }
@@ -217,6 +218,7 @@ caveats_of_lookup(const Hr__Answer__Lookup *answer, struct pb_arena *memory)
     for (size_t i = 0; i < answer->n_critical_values; i++) {
         add_critical(&list, answer, answer->critical_values[i]);
     }
+
     if (answer->omitted != NULL && answer->omitted->critical) {
         add_omitted_critical(&list, answer->omitted);
     } else if (answer->omitted != NULL) {
@@ -237,6 +239,7 @@ caveats_of_lookup(const Hr__Answer__Lookup *answer, struct pb_arena *memory)
             add_unseen(&list, unseen);
         }
     }
+
     if (distant > 0) {
         caveat_add(&list, CAVEAT_KIND_distant,
                    _("Hospitals in other cities that are out of contact: %zu. None is known to "
@@ -259,6 +262,7 @@ caveats_of_lookup(const Hr__Answer__Lookup *answer, struct pb_arena *memory)
     for (size_t i = 0; i < answer->n_as_of; i++) {
         behind += answer->as_of[i]->behind != 0;
     }
+
     if (behind > 0) {
         caveat_add(&list, CAVEAT_KIND_behind,
                    _("The newest entries of %zu logs are still on their way here; look up "
@@ -291,12 +295,14 @@ was_all_searched(const Hr__Answer__Lookup *answer, const Hr__Answer__Asked *item
             return false;
         }
     }
+
     for (size_t i = 0; i < answer->n_unseen; i++) {
         const Hr__Answer__Unseen *unseen = answer->unseen[i];
         if (!unseen->distant && (unseen->reports == 0 || !item->not_among_unmapped)) {
             return false;
         }
     }
+
     for (size_t i = 0; i < answer->n_results; i++) {
         if (answer->results[i]->not_after != 0 && answer->results[i]->asked[0] == '\0') {
             return false;
@@ -362,6 +368,7 @@ caveat_item_state_nearby(const Hr__Answer__Lookup *answer, const Hr__Answer__Ask
         *text = _("no result so far, but the search was not complete");
         return ITEM_NOT_ASKED;
     }
+
     *text = describe_unsearched_reports(answer);
     if (*text != NULL) {
         return ITEM_NOT_ASKED;

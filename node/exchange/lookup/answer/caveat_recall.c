@@ -14,6 +14,7 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
 {
     const Hr__Answer__Recalled *recalled = result->recalled;
     const struct quantity_text used = quantity_text(recalled->used_value);
+
     /* After the correction was acknowledged, rows without a new value omit the old value, so
      * that they share one sentence. */
     const bool names_value =
@@ -58,6 +59,7 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
 
     found->acknowledge =
         recalled->read_at == 0 && recalled->decision[0] != '\0' ? recalled->decision : NULL;
+
     /* Match by log and item too, because the correction notice may name a decision on another
      * version of the report. */
     for (size_t i = 0; found->acknowledge != NULL && i < answer->n_corrections; i++) {
@@ -95,6 +97,7 @@ caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
     if (result->change == HR__ANSWER__RESULT__CHANGE__unchanged) {
         return; /* The correction concerned other values of the report. */
     }
+
     if (recalled != NULL && recalled->used_at != 0) {
         add_recall_after_use(list, answer, result);
     } else if (is_withdrawn(result)) {

@@ -46,6 +46,7 @@ is_unmentioned_critical(const Hr__Answer__Lookup *answer, const Hr__Answer__Resu
         !items_are_related(other->item, result->item)) {
         return false;
     }
+
     const bool is_beside = other->examined_ms == result->examined_ms &&
                            (result->row->abnormal || result->row->related_abnormal[0] != '\0');
     return !is_beside && !caveat_may_follow(other, result) &&

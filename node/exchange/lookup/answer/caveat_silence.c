@@ -80,6 +80,7 @@ add_unread(struct caveat_list *list, const Hr__Answer__Lookup *answer,
                             _("NOT READ: %s has %s (%s).%s"), hospital, report,
                             alerts_words(alerts_status(result), why), danger);
     }
+
     caveat->footnote = left || !recent;
     caveat->retry = !left;
 }
@@ -108,6 +109,7 @@ caveat_add_silence(struct caveat_list *list, const Hr__Answer__Lookup *answer)
             add_unread(list, answer, result);
         }
     }
+
     for (size_t i = 0; i < answer->n_silent; i++) {
         const char *code = answer->silent[i];
         if (newest_unread(answer, code) != NULL || has_left(answer, code) ||

@@ -18,6 +18,7 @@ description_of_day(struct lookup *lookup, char *institution, uint16_t examined_d
     if (description == NULL || day == NULL) {
         return NULL;
     }
+
     charter_date((int64_t)examined_day * DAY_S, day);
     description->examined_at = day;
     description->issuer = description->issuer_name = institution;

@@ -19,16 +19,19 @@ grouping_drop_history(Hr__Answer__Lookup *answer)
     for (size_t i = 0; i < answer->n_results; i++) {
         any |= is_mere_history(answer->results[i]);
     }
+
     for (size_t i = 0; any && i < answer->n_results; i++) {
         const Hr__Answer__Result *result = answer->results[i];
         const Hr__Answer__Result *named =
             is_mere_history(result) ? NULL : caveat_newer_result(answer, result);
+
         /* Drop nothing if a caveat cites a result that would go, or cites one that is no valid
          * recheck, because an older result may then be the recheck. */
         if (named != NULL && (is_mere_history(named) || !named->row->counts_as_recheck)) {
             return;
         }
     }
+
     size_t kept = 0;
     for (size_t i = 0; i < answer->n_results; i++) {
         if (!is_mere_history(answer->results[i])) {
@@ -114,6 +117,7 @@ grouping_open(struct grouping *grouping, const struct lookup_told *told)
             join_report(grouping, told->answer->results, row++);
         }
     }
+
     grouping->caveat_by_text = json_object();
     return true;
 }

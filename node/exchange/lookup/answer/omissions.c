@@ -80,6 +80,7 @@ omissions_list_unresolved(const struct values *all, Hr__Answer__Lookup *answer)
             answer->unresolved[answer->n_unresolved++] = description_of_value(lookup, value);
         }
     }
+
     for (size_t i = 0; answer->unresolved != NULL && i < lookup->leaf_count; i++) {
         struct lookup_leaf *leaf = &lookup->leaves[i];
         const bool matters = leaf->use.related || !choose_is_recent(lookup, &leaf->c);
@@ -137,6 +138,7 @@ describe_omitted(const struct values *all, struct candidate *candidate)
             repeated = repeated && value_was_measured_again(all, value);
         }
     }
+
     Hr__Answer__Critical *report = omits ? description_of_report(all->lookup, candidate) : NULL;
     if (report != NULL) {
         report->repeated = repeated;
@@ -154,6 +156,7 @@ omissions_most_urgent(struct lookup *lookup)
         if (!may_be_omitted(lookup, &lookup->candidates.at[i])) {
             continue;
         }
+
         /* Collect the values only when needed; most patients never get here. */
         if (all.lookup == NULL) {
             all = values_collect(lookup);
@@ -163,6 +166,7 @@ omissions_most_urgent(struct lookup *lookup)
             worst = found;
         }
     }
+
     free(all.at);
     return worst;
 }

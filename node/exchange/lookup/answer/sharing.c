@@ -41,6 +41,7 @@ sharing_fold(Hr__Answer__Lookup *answer)
         }
         stated[result->verdicts] = result->verdicts != 0;
     }
+
     for (size_t i = answer->n_results; i-- > 1;) {
         Hr__Answer__Result *result = answer->results[i];
         if (has_same_head(answer->results[i - 1], result)) {

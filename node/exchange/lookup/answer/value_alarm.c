@@ -103,6 +103,7 @@ value_was_measured_again(const struct values *all, const struct value *value)
     if (value_has_recheck(all, value)) {
         return true;
     }
+
     const struct hr_item *item = policy_set_item(lookup->place.policy, value->item->code);
     for (size_t i = 0; item != NULL && i < lookup->candidates.count; i++) {
         const struct candidate *candidate = &lookup->candidates.at[i];

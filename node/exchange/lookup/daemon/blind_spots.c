@@ -75,10 +75,12 @@ update_member_coverage(struct network *network, struct member_spots *out)
         const struct coverage cover = coverage_of(&network->heard.us, &facts);
         out->line_down[i] = !cover.by_drive && cover.late;
         out->any_by_drive |= cover.by_drive;
+
         /* For an online member, the probes decide instead. */
         out->withholds[i] &= cover.by_drive;
         out->cut_off[i] =
             !network->left && (out->line_down[i] || blind_spots_miss_results(network, i));
+
         /* An empty log carries no date.  It counts as current while its author is watched and
          * has not failed a probe. */
         const int64_t copy_s = network->heard.copy_s[i];
@@ -228,6 +230,7 @@ blind_spots_tell(struct network *network, struct pb_arena *memory, Hr__Answer__L
     for (size_t i = 0; answer->drives != NULL && i < count; i++) {
         const Hr__MemberRow *member = charter_member_at(network->charter, i);
         const struct coverage cover = engine_coverage(network, txn, member->institution);
+
         /* A member with known_s == 0 is listed in answer->unseen instead. */
         if (cover.by_drive && cover.known_s != 0 && charter_is_hospital(member) &&
             charter_is_member(member, answer->at)) {

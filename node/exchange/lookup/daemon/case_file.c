@@ -56,6 +56,7 @@ lack_of_version(const struct candidate *candidate, const struct lookup_leaf *lea
     if (leaf == NULL || leaf->report == NULL) {
         return HR__ANSWER__ACCEPTANCE__LACK__unreachable;
     }
+
     return leaf->withheld ? HR__ANSWER__ACCEPTANCE__LACK__sensitive
                           : HR__ANSWER__ACCEPTANCE__LACK__nothing;
 }
@@ -104,6 +105,7 @@ set_fate(const struct lookup_run *run, struct store_txn *txn,
     if (!correction_matters(&correction)) {
         return;
     }
+
     to->fate = correction.state == CORRECTION_WITHDRAWN
                    ? HR__ANSWER__ACCEPTANCE__FATE__withdrawn
                    : HR__ANSWER__ACCEPTANCE__FATE__corrected;
@@ -215,6 +217,7 @@ case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer)
         file->lost_since = (int64_t)(gap.since_ms / 1000);
         file->lost_until = (int64_t)(gap.until_ms / 1000);
     }
+
     THEN(lookup->memory.trouble, store_archive_status(txn));
     store_abort(txn);
 }

@@ -143,6 +143,7 @@ note_lookup(const struct lookup_run *run, struct store_txn *txn, uint64_t entry)
     const struct headcount headcount = {txn, network->name};
     struct store_log log;
     int64_t from_ms;
+
     /* The log in the store lacks the entries that this transaction has gathered. */
     TRY(store_log_get(txn, network->exch.id, &log));
     TRY(node_start(network, &headcount, entry < log.size ? entry : log.size, &from_ms));
@@ -291,6 +292,7 @@ search_index(struct search *search)
                                  ? candidate->leaf < search->leaf
                                  : arrived_s * 1000 <= search->examination->published_ms;
     }
+
     candidates_free(&found);
     return st;
 }

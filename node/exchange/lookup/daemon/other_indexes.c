@@ -39,6 +39,7 @@ read_network(struct lookup_run *run, struct network *network, const struct looku
         json_set_flag(issuers, digests->questions[i].institution, true);
         version += digests->questions[i].count;
     }
+
     places_free(digests);
     json_object_del(issuers, place->institution);
     indexes->all[indexes->count++] = network->name;

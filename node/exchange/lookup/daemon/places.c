@@ -118,6 +118,7 @@ next_holder(struct lookup_run *run, size_t index)
     if (asking->tried == 0) {
         return issuer;
     }
+
     size_t count =
         charter_witnesses(network->charter, issuer, engine_now_ms() / 1000, witnesses);
     size_t first = count == 0 ? 0 : randombytes_uniform((uint32_t)count);
@@ -189,6 +190,7 @@ engine_places_search(const struct lookup_run *run, struct network *network, stru
     TRY(st);
 
     const int64_t last_s = INT64_C(65535) * DAY_S;
+
     /* An invalid question finds nothing here, and the look-up itself reports the error. */
     bool valid =
         network->epoch_count > 0 && run->question.at_s >= 0 && run->question.at_s <= last_s;
@@ -204,6 +206,7 @@ engine_places_search(const struct lookup_run *run, struct network *network, stru
         valid = token_patient_keys(&network->epochs[i], run->question.type, run->question.value,
                                    &patients[i]) == STATUS_OK;
     }
+
     if (valid) {
         THEN(st, places_search(txn, network->name, patients, network->epoch_count, first, last,
                                from_s, out));
@@ -223,6 +226,7 @@ engine_places_begin(struct lookup_run *run, void (*then)(struct lookup_run *run)
     if (st != STATUS_OK || places == NULL) {
         return st;
     }
+
     struct places_run *places_run = xcalloc(1, sizeof *places_run);
     places_run->places = places;
     places_run->asking = xcalloc(places->question_count, sizeof *places_run->asking);
@@ -259,11 +263,13 @@ verify_checkpoint_cached(void *ctx, const char *origin, struct view note)
         memset(here->heads, 0, sizeof here->heads);
         here->since_ms = net_time_ms();
     }
+
     for (size_t i = 0; i < HEADS_MAX; i++) {
         if (hash_equal(&here->heads[i], &hash)) {
             return checkpoint_has_origin(note, origin);
         }
     }
+
     bool is = gossip_is_head(network->gossip, text_view(origin), note, engine_now_ms() / 1000);
     if (is) {
         here->heads[here->next++ % HEADS_MAX] = hash;
@@ -295,6 +301,7 @@ take_answer(struct lookup_run *run, size_t index, const char *institution,
                     "keeps them back",
                     network->name, question->institution);
     }
+
     if (places_open(question, true)) {
         ask_next(run, index);
     } else {
@@ -453,6 +460,7 @@ on_places_request(struct network *network, const struct net_event *ev)
             places_told_free(&told); /* The empty answer makes the peer ask another holder. */
         }
     }
+
     send_answer(network, ev->session, frame->request, &told);
     places_told_free(&told);
 }

@@ -41,14 +41,17 @@ take_records(struct lookup_run *run, struct lookup_holder *lookup_holder,
         lookup_replaced(run->lookup, lookup_holder->holder, answered->corrected[i]->origin,
                         answered->corrected[i]->index, true);
     }
+
     for (size_t i = 0; i < answered->n_withdrawn; i++) {
         lookup_replaced(run->lookup, lookup_holder->holder, answered->withdrawn[i]->origin,
                         answered->withdrawn[i]->index, false);
     }
+
     for (size_t i = 0; i < answered->n_held; i++) {
         lookup_restricted(run->lookup, lookup_holder->holder, answered->held[i]->origin,
                           answered->held[i]->index);
     }
+
     for (size_t i = 0; i < answered->n_missing; i++) {
         lookup_overflowed(run->lookup, lookup_holder->holder, answered->missing[i]->origin,
                           answered->missing[i]->index);
@@ -109,6 +112,7 @@ handle_refusal(struct lookup_run *run, struct lookup_holder *lookup_holder, uint
         (void)listing_take(&run->lookup->candidates, run->lookup->patients,
                            lookup_holder->holder, NULL, (struct view){NULL, 0});
     }
+
     for (size_t i = 0; i < run->lookup->leaf_count; i++) {
         const struct candidate *candidate = &run->lookup->leaves[i].c;
         if (&run->holders[run->lookup->leaves[i].question] != lookup_holder) {
@@ -150,6 +154,7 @@ take_entry(struct network *network, uint32_t session, uint32_t request,
         ok = engine_receipt_expect(network, lookup_holder->node, tell->exch_origin,
                                    tell->exch_index[index], &leaf);
     }
+
     ok = ok && lookup_holder != NULL;
 
     if (ok && answered) {
@@ -170,6 +175,7 @@ take_entry(struct network *network, uint32_t session, uint32_t request,
                            : refused->reason,
                        paid);
     }
+
     pb_close(&box);
     return ok;
 }
@@ -200,6 +206,7 @@ engine_lookup_frame(struct network *network, const struct net_event *ev)
     for (size_t i = 0; ok && i < tell->n_answered; i++) {
         ok = take_entry(network, ev->session, frame->request, tell, i, &raw, paid);
     }
+
     /* A frame without records counts only if it is the last, since the next may have some. */
     if (frame->last || lookups_in(network)->records_given > given) {
         patience_answered(&lookups_in(network)->patience, ev->institution, ev->session,

@@ -146,6 +146,7 @@ awaits_fetch(const struct network *network, struct store_txn *txn, uint64_t leaf
     }
 
     TRY(erased_pending_since(txn, network->name, network->pub.id, leaf, &erased_s));
+
     /* Full replication delivers an unrestricted result, but only until its erasure begins. */
     const bool is_replicated = settings.replication == CHARTER_FULL && !row.held;
     bool was_kept = false;
@@ -153,6 +154,7 @@ awaits_fetch(const struct network *network, struct store_txn *txn, uint64_t leaf
         st = erased_keeps(txn, network->name, row.person, leaf, &was_kept);
         TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     }
+
     /* If the erasure did not keep this result, an acknowledgement within the same second must
      * have preceded it. */
     const int64_t waiting_s = is_replicated && !was_kept ? erased_s + 1 : erased_s;

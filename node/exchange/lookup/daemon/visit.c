@@ -55,6 +55,7 @@ add_outcome(const struct lookup_run *run, struct store_txn *txn, const Hr__Decid
         lookup->visit.has_erased |= outcome.is_accepted && !outcome.is_of_other_visit;
         return STATUS_OK;
     }
+
     TRY(st);
     if (strcmp(kept->type, lookup->question.type) != 0 ||
         strcmp(kept->value, lookup->question.value) != 0) {
@@ -115,6 +116,7 @@ read_outcome(const struct lookup_run *run, struct store_txn *txn, const struct r
                                                 .is_of_other_visit = is_of_other_visit,
                                                 .is_on_page = is_on_page});
     }
+
     pb_close(&box);
     return st;
 }
@@ -138,6 +140,7 @@ read_spans(const struct lookup_run *run, struct store_txn *txn, struct use_spans
     if (spans->count == 0) {
         return STATUS_OK;
     }
+
     qsort(spans->at, spans->count, sizeof *spans->at, compare_spans);
 
     bool has_old_rows; /* Up to format 7, each outcome had a row of its own. */
@@ -256,9 +259,11 @@ visit_read(struct lookup_run *run, struct store_txn *txn)
     JSON_EACH (id, json_object_get(run->args, "accepted_on_pages")) {
         THEN(st, read_page_decision(run, txn, json_is_string(id) ? json_string_value(id) : ""));
     }
+
     if (run->stated.encounter[0] != '\0') {
         THEN(st, read_encounter(run, txn));
     }
+
     kept_reading_end();
     return st;
 }

@@ -51,6 +51,7 @@ put_state(struct page *page, const json_t *recall, const json_t *use)
                      : "",
                  recall_contacts_words(contacts, (char[RECALL_CONTACTS_CHARS]){0}));
     }
+
     page_put(page, "\n");
 
     if (json_has_text(use, "new_impression")) {

@@ -111,6 +111,7 @@ decide_older(const struct network *network, const Hr__Older *older, struct decis
     if (policy_moment_read(older->result->examined_at, &examined_s)) {
         charter_time_text(examined_s, examined);
     }
+
     decision_case.issuer = newer->issuer->code;
     report.examined_at = examined;
     item.code = newer->item == NULL ? item.code : newer->item;
@@ -275,6 +276,7 @@ engine_decision_log(struct network *network, struct store_txn *txn, const char *
     for (size_t i = 0; i < list.n_picked; i++) {
         picked[i] = list.picked[i];
     }
+
     picked[list.n_picked++] = &one;
     list.picked = picked;
     TRY(st = kept_drop(txn, network->ledger_key, log, in.entry));

@@ -143,12 +143,14 @@ duplicates_note(const struct network *network, struct store_txn *txn,
     if (json_equal(json_object_get(uses, json_string_value(id)), state)) {
         return;
     }
+
     json_object_set(uses, json_string_value(id), state);
 
     for (const struct network *other = network->engine->networks;
          other < network->engine->networks + network->engine->network_count; other++) {
         const char *key;
         uses = json_object_get(json_object_get(duplicates_table(other), value.text), "uses");
+
         /* The leaf touched last.  Most uses of one visit share a leaf, so repeats are
          * skipped. */
         uint64_t touched = UINT64_MAX;

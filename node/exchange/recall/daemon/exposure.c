@@ -40,9 +40,11 @@ add_user(const struct search *search, const struct recall_row *row)
     } else if (row->then_ms / 1000 > (uint64_t)json_number(user, "acknowledged_s")) {
         json_set_number(user, "acknowledged_s", row->then_ms / 1000);
     }
+
     if (misses_reissue(search, row)) {
         json_set_flag(user, "misses_reissue", true);
     }
+
     struct recall_row named = recall_row_of(RECALL_NAMED, row->who, row->origin, row->leaf);
     bool begun = false;
     enum status st;
@@ -178,11 +180,13 @@ find_restriction(const struct search *search, struct ledger_row row)
         }
         row = row_of(search, row.replaced_by);
     }
+
     struct opted_out patient = {0};
     search->out->restricted = row.held && row.what != PUBLISH_WITHDRAW;
     if (search->out->restricted && was_open) {
         TRY(opted_out_add(search->txn, search->network->name, row.person, &patient));
     }
+
     search->out->restricted_s = patient.at_s;
     return STATUS_OK;
 }

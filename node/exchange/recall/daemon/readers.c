@@ -33,6 +33,7 @@ recall_reader_note(const struct recall_reader *reader, struct store_txn *txn,
     if (patient->value[0] == '\0') {
         return STATUS_OK;
     }
+
     snprintf(leaf, sizeof leaf, "%" PRIu64, by);
     const char *const texts[] = {"recall reader",
                                  origin,
@@ -47,6 +48,7 @@ recall_reader_note(const struct recall_reader *reader, struct store_txn *txn,
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
+
     json_t *who = json_pack("{s:s,s:s}", "type", patient->type, "value", patient->value);
     return json_object_set_new(reader->unlogged, name, who) == 0 ? STATUS_OK : STATUS_NO_MEMORY;
 }
@@ -115,6 +117,7 @@ recall_reader_end(const struct recall_reader *reader, struct call_sink *sink, in
         sink->done(sink->ctx, code);
         return;
     }
+
     struct logging *logging = xmalloc(sizeof *logging);
     *logging = (struct logging){.network = reader->network,
                                 .sink = sink,

@@ -131,6 +131,7 @@ add_question(struct store_txn *txn, const struct recall_row *use, json_t *json)
         store_entry_get(txn, use->exch_log, use->exch, &bytes) != STATUS_OK) {
         return;
     }
+
     engine_entry_name(txn, use->exch_log, use->exch, name);
     json_object_set_new(json, "decided", json_string(name));
     if (exch_open(&box, bytes) == STATUS_OK) {
@@ -207,6 +208,7 @@ add_values_and_visit(const struct correction *correction, const char *item_name,
                                     : json_string(texts[i].text));
         }
     }
+
     if (size > 2 * ENDS) {
         json_object_set_new(json, "patient",
                             hidden ? json_null()
@@ -270,12 +272,14 @@ list_uses_of_leaf(const struct recall_reader *reader, struct store_txn *txn,
         char name[CORRECTION_NAME_BYTES];
         add_values_and_visit(&correction, correction_item_name(network, use.item, name), hidden,
                              json);
+
         /* The page's banner names the visit, even though values are hidden. */
         if (json_flag(reader->args, "visits")) {
             json_set_text(json, "encounter", correction.kept->encounter);
         }
         const bool listed =
             !only_own || is_own_acceptance(reader, json, correction.kept->token);
+
         /* The web server uses the full identifier to open the patient; no page shows it. */
         if (only_own) {
             json_object_set_new(

@@ -63,6 +63,7 @@ list_open_recalls(struct network *network, struct store_txn *txn, json_t *status
         }
         count_notice(&uncalled, &row, is_overdue);
     }
+
     add_open(network, status, list, &recalls, &uncalled);
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -97,6 +98,7 @@ add_restored(const struct network *network, struct store_txn *txn, json_t *statu
     if (!restored_lately(txn, network->name, network->engine->institution, now_ms, &gap)) {
         return STATUS_OK;
     }
+
     while ((st = recall_row_next(txn, network->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
         if (row.at_ms + RECALL_FRESH_MS >= now_ms && !recall_row_is_quiet(&row) &&
             unread_may_be_lost(network, txn, &row, &gap)) {
@@ -118,6 +120,7 @@ add_restored(const struct network *network, struct store_txn *txn, json_t *statu
          unexplained > 0 && (member = acting_next_clinic(network, &place)) != NULL;) {
         recall_warn_lost_at_clinic(status, member->institution, unexplained, gap.until_ms);
     }
+
     json_object_set_new(object, "restored",
                         json_pack("{s:o,s:o,s:I}", "at", engine_recall_time(gap.until_ms),
                                   "unanswered", silent, "unexplained", unexplained));
@@ -153,6 +156,7 @@ engine_recall_inspect(struct network *network, struct store_txn *txn, json_t *st
         engine_warn(network->engine, "%s: recalls: %s", network->name, status_text(st));
         warning_unreadable(status, _("the corrections"));
     }
+
     recall_warn_unread(status, unread, details, counts.used_ms);
 
     json_t *object = json_pack(
@@ -165,6 +169,7 @@ engine_recall_inspect(struct network *network, struct store_txn *txn, json_t *st
     if (json_object_size(unread) > 0) {
         json_object_set(more, "unread_at_clinics", unread);
     }
+
     (void)json_object_update_new(object, more);
     json_object_set_new(status, "recalls", object);
 }

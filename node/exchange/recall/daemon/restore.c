@@ -74,12 +74,14 @@ on_changed(struct network *network, unsigned what)
         store_begin_read(network->engine->store, &txn) != STATUS_OK) {
         return;
     }
+
     const size_t count =
         find_gap(network, txn, &gap) ? charter_member_count(network->charter) : 0;
     bool due = false;
     for (size_t i = 0; !due && i < count; i++) {
         due = is_due(network, txn, i, gap);
     }
+
     store_abort(txn);
     if (due) {
         struct ask_job *ask_job = xmalloc(sizeof *ask_job);

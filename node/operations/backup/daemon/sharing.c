@@ -133,6 +133,7 @@ read_codemap(const char *home, json_t *digests)
     if (st != STATUS_OK) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     for (char *row = strtok_r((char *)text, "\r\n", &rest); row != NULL;
          row = strtok_r(NULL, "\r\n", &rest)) {
         if (row[0] != '#' && (strstr(row, "sensitive") != NULL ||
@@ -140,6 +141,7 @@ read_codemap(const char *home, json_t *digests)
             digest = hash_chain(digest, text_view(row));
         }
     }
+
     free(text);
     return digest == 0 ? STATUS_OK : set_digest(digests, SETTING_OF_ALL, CODEMAP_FILE, digest);
 }
@@ -185,15 +187,18 @@ follow_file(struct comparison *comparison, struct store_txn *txn, const struct s
     if (must_wait || (agrees && !stored->replayed)) {
         return STATUS_OK;
     }
+
     comparison->differences++;
     if (!comparison->writes) {
         return STATUS_OK;
     }
+
     comparison->confirmed += stored->replayed;
     TRY(settings_put(txn, comparison->network->name, stored->name, digest, false));
     if (agrees || !comparison->journals) {
         return STATUS_OK;
     }
+
     TRY(engine_publisher(comparison->network, txn, &publisher));
     journal_add_setting(publisher, stored->name, digest);
     return publisher_flush(publisher);
@@ -214,6 +219,7 @@ compare(struct store_txn *txn, void *ctx)
             TRY(follow_file(comparison, txn, &setting));
         }
     }
+
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     for (void *at = json_object_iter(unknown); at != NULL;
          at = json_object_iter_next(unknown, at)) {
@@ -235,12 +241,14 @@ compared(void *ctx, enum status st)
     } else if (comparison->journals) {
         comparison->network->pub.dirty = true;
     }
+
     if (comparison->sink != NULL && st != STATUS_OK) {
         engine_fail(comparison->sink, CALL_NOT_CHANGED, "{s:s}", "why", status_text(st));
     } else if (comparison->sink != NULL) {
         engine_answer(comparison->sink, json_pack("{s:I}", "confirmed", comparison->confirmed));
         comparison->sink->done(comparison->sink->ctx, 0);
     }
+
     json_decref(comparison->digests);
     free(comparison);
 }
@@ -278,6 +286,7 @@ begin_comparison(struct network *network, struct call_sink *sink)
         compared(comparison, st);
         return;
     }
+
     comparison->writes = true;
     comparison->journals = may_have_backup(engine);
     engine_write(engine, &comparison->job, STORE_EXCHANGE, WRITE_BYTES, compare, compared,
@@ -355,6 +364,7 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
                 subject);
         }
     }
+
     const bool awaits_journal = !engine_is_rebuilt(network, txn);
     if (awaits_journal && network->engine->restored && history.restored_s != 0 &&
         network->current_key != NULL) {

@@ -113,6 +113,7 @@ find_decisions(const struct loss_search *search, const char *network)
         uint64_t count = 0;
         TRY(count_differences(search->now, search->before, tables[i].space, network, false,
                               &count));
+
         /* Revoking a grant deletes its row, so also count the rows that only the old store
          * has. */
         if (tables[i].space == SPACE_RELEASE) {
@@ -137,6 +138,7 @@ find_entries(const struct loss_search *search)
             *(origin_is_pub(log.origin) ? &published : &exchanged) += log.size - old.size;
         }
     }
+
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     TRY(count_differences(search->now, search->before, SPACE_QUARANTINE, "", true, &waiting));
     const char *us = search->config->institution;
@@ -179,6 +181,7 @@ find_settings(const struct loss_search *search)
                          strstr((const char *)bytes, line) != NULL;
         THEN(st, add_loss(search, "setting", added[i].name, set, refused));
     }
+
     const bool mail_over_tls = text_begins(text_view(search->config->alarm_smtp), "smtps:");
     THEN(st, add_loss(search, "setting", "alarm_smtp", search->format == 4 && mail_over_tls,
                       refused));
@@ -202,10 +205,12 @@ find_sources(const struct loss_search *search)
                             "hospital's, so a result may reach the wrong patient. Answer the "
                             "question of huren source add first.")));
     }
+
     profiles_free(&profiles);
     if (st != STATUS_OK || search->format >= 6) {
         return st;
     }
+
     return add_loss(
         search, "sources", PROFILES_FILE, count,
         search->format >= 5
@@ -279,6 +284,7 @@ cut_tokens(const struct loss_search *search)
     if (search->format >= 6 || all->count <= EARLIER_MAX) {
         return STATUS_OK;
     }
+
     for (unsigned rank = RANK_ESSENTIAL; rank < RANKS; rank++) {
         for (size_t i = 0; i < all->count && kept.count < KEPT; i++) {
             if (rank_of(&all->at[i], now_s) == rank) {
@@ -286,6 +292,7 @@ cut_tokens(const struct loss_search *search)
             }
         }
     }
+
     const enum status st = add_loss(
         search, "tokens", "tokens", all->count - kept.count,
         _("The earlier release holds only 512 access tokens, so all but 480 are deleted: "
@@ -315,6 +322,7 @@ find_accounts(const struct loss_search *search)
             page_put(&holders, "%s %s (%s)", count++ == 0 ? "" : ",", token->id, token->name);
         }
     }
+
     char *text = page_take(&holders);
     const enum status st = add_loss(search, "accounts", ACCOUNTS_FILE, count, text);
     free(text);
@@ -328,6 +336,7 @@ find_tokens(const struct loss_search *search)
     if (!tokens_load(search->home, tokens, search->error)) {
         return STATUS_MALFORMED;
     }
+
     TRY(find_accounts(search));
     const size_t all = tokens->count;
     struct page holders = {0};
@@ -350,6 +359,7 @@ find_tokens(const struct loss_search *search)
     if (tokens->count == all) {
         return cut_tokens(search);
     }
+
     char *list = page_take(&holders);
     json_auto_t *text =
         json_sprintf(_("These access tokens are deleted, because the earlier release cannot "
@@ -391,9 +401,11 @@ draft_changes_officials(const char *home, const struct charter *charter)
         file_read(path, CHARTER_FILE_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
         return false;
     }
+
     for (size_t lines = 0; lines < DRAFT_HEADER_LINES && start < count; start++) {
         lines += bytes[start] == '\n';
     }
+
     const struct view file = {bytes + start, count - start};
     struct charter_document draft;
     struct officials before, after;
@@ -405,6 +417,7 @@ draft_changes_officials(const char *home, const struct charter *charter)
             officials_read(&draft, &after) == STATUS_OK && !officials_equal(&before, &after);
         charter_document_free(&draft);
     }
+
     free(bytes);
     return changes;
 }
@@ -454,6 +467,7 @@ find_policy(const struct loss_search *search, const char *network,
             network);
         return STATUS_REFUSED;
     }
+
     const bool restricts_access =
         policy.basis_required || policy.user_required || policy.basis_count > 0;
     TRY(add_loss(
@@ -507,6 +521,7 @@ find_age_columns(const struct loss_search *search)
             count += is_age && field_of_age(text_view(column->heading)) != column->field;
         }
     }
+
     profiles_free(&profiles);
     return add_loss(
         search, "age_columns", PROFILES_FILE, count,
@@ -572,6 +587,7 @@ find_erasures_elsewhere(const struct loss_search *search, const char *network)
         count += st == STATUS_OK && said->bars_only && !erased_is_lifted(said);
         pb_close(&box);
     }
+
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     return add_loss(
         search, "erased_elsewhere", network, count,
@@ -590,6 +606,7 @@ find_item_lists(const struct loss_search *search)
                      _("Release 0.8.0 would publish the draft of a local list without its "
                        "rules. Publish or discard that draft first.")));
     }
+
     size_t lists = 0;
     struct cursor cursor = cursor_under(search->now, SPACE_PACKS, "", text_view(""));
     while (cursor_next(&cursor) && cursor.name.count == HASH_BYTES) {
@@ -600,6 +617,7 @@ find_item_lists(const struct loss_search *search)
         lists += store_blob_get(search->now, &address, &lines) == STATUS_OK &&
                  pack_header_decode(lines, &header) == STATUS_OK && header.annex;
     }
+
     TRY(cursor.status);
     return add_loss(search, "item_lists", search->config->institution,
                     lists >= ANNEXES_OF_0_8_MAX,
@@ -686,18 +704,22 @@ losses_find(const struct loss_search *search)
     if (search->format >= 10) {
         return STATUS_OK;
     }
+
     TRY(find_losses_since_0_9(search));
     if (search->format >= 9) {
         return STATUS_OK;
     }
+
     TRY(find_losses_since_0_8(search));
     if (search->format >= 8) {
         return STATUS_OK;
     }
+
     TRY(find_losses_since_0_7(search));
     if (search->format >= 7) {
         return STATUS_OK;
     }
+
     TRY(find_rows(search, SPACE_STAND_INS, "stand_ins",
                   _("Other hospitals are no longer told that reports wait here: their "
                     "stand-ins are withdrawn.")));
@@ -709,12 +731,14 @@ losses_find(const struct loss_search *search)
         TRY(find_tokens(search));
         return find_sources(search);
     }
+
     if (search->before == NULL) {
         TRY(find_rows(
             search, SPACE_WORKLIST, "worklists",
             _("The earlier release has no page for clinics, so it neither publishes nor erases "
               "the reports on that page. Let clinics publish what waits there first.")));
     }
+
     TRY(find_rows(search, SPACE_CLAIMS, "channels",
                   _("A database no longer corrects or withdraws the reports that another "
                     "channel brought first.")));
@@ -730,6 +754,7 @@ losses_find(const struct loss_search *search)
         TRY(find_tokens(search));
         return find_sources(search);
     }
+
     for (size_t i = 0; i < search->config->network_count; i++) {
         const char *network = search->config->networks[i].name;
         bool unreadable;
@@ -743,9 +768,11 @@ losses_find(const struct loss_search *search)
                      _("Results are shared again, although the opt-outs under the lost seed "
                        "have not been repeated.")));
     }
+
     if (search->before != NULL) {
         TRY(find_entries(search));
     }
+
     TRY(find_attachments(search));
     TRY(find_settings(search));
     TRY(find_tokens(search));

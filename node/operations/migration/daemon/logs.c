@@ -54,6 +54,7 @@ find_group(struct store_txn *txn, const struct converted *converted, struct ledg
         row->group = st == STATUS_OK ? other.group : row->leaf;
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     for (uint64_t back = 1; st == STATUS_OK && back <= SIBLINGS && back <= row->leaf; back++) {
         st = ledger_get(txn, converted->id, row->leaf - back, &other);
         if (st == STATUS_OK && memcmp(other.handle, row->handle, HANDLE_BYTES) == 0 &&
@@ -97,6 +98,7 @@ convert_row(struct store_txn *txn, const struct converted *converted, uint64_t l
     if (!row1_read(own.rank, &old)) {
         return converted->clears ? clear_row(txn, converted->id, leaf, any) : STATUS_OK;
     }
+
     struct ledger_row row = {
         .leaf = leaf,
         .what = old.what,
@@ -251,6 +253,7 @@ next_log(struct store *store, const char *name, struct converted *converted, boo
             break;
         }
     }
+
     store_abort(txn);
     return st;
 }

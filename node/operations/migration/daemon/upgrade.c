@@ -52,6 +52,7 @@ clone_store(const struct engine *engine, const char *draft)
     if (home_io_path(engine->path, "store/data.mdb", from) != STATUS_OK) {
         return false;
     }
+
     snprintf(to, sizeof to, "%s/data.mdb", draft);
     int in = open(from, O_RDONLY | O_CLOEXEC);
     int out = in < 0 ? -1 : open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -100,6 +101,7 @@ make_copy(struct engine *engine, uint64_t more, char *error, size_t error_bytes)
     if (mkdir(draft, 0700) != 0) {
         return file_trouble(errno, _("make folder"), draft, error);
     }
+
     if (!clone_store(engine, draft)) {
         if (room.disk_free_bytes < more + room.used_bytes) {
             (void)rmdir(draft);
@@ -157,14 +159,17 @@ put_form(struct engine *engine, bool converting)
                  ? upgrade_values(&engine->networks[i], txn)
                  : st;
     }
+
     for (size_t i = 0;
          !converting && store_form(engine->store).number < 7 && i < engine->network_count;
          i++) {
         THEN(st, channels_keep_senders(txn, engine->networks[i].name));
     }
+
     if (!converting && store_form(engine->store).number < 9) {
         THEN(st, note_requests_apart(engine, txn));
     }
+
     THEN(st, store_form_put(txn, converting));
     return store_finish(txn, st);
 }
@@ -220,6 +225,7 @@ upgrade(struct engine *engine, const struct store_form *form, char *error, size_
     for (size_t i = 0; form->number < 7 && i < engine->network_count; i++) {
         THEN(st, upgrade_identifiers(&engine->networks[i]));
     }
+
     THEN(st, put_form(engine, false));
     if (st == STATUS_OK) {
         engine_say(
@@ -253,6 +259,7 @@ upgrade_home(struct engine *engine, char *error, size_t error_bytes)
     if (form.number == FORMAT_HOME && !form.converting) {
         return STATUS_OK;
     }
+
     engine->say = say == NULL ? say_on_stderr : say;
     home_io_converts(engine->home, true);
     enum status st = upgrade(engine, &form, error, error_bytes);

@@ -19,6 +19,7 @@ convert_release(struct store_txn *txn, const struct network *network,
     if (cursor->value.count != sizeof value || cursor->name.count <= HANDLE_BYTES) {
         return STATUS_CORRUPT;
     }
+
     memcpy(value, cursor->value.bytes, sizeof value);
     enum status st = ledger_get(txn, network->pub.id, get_be64(value + 8), &row);
     if (st != STATUS_OK) {
@@ -30,6 +31,7 @@ convert_release(struct store_txn *txn, const struct network *network,
     if (memcmp(name, cursor->name.bytes, HANDLE_BYTES) == 0) {
         return STATUS_OK;
     }
+
     TRY(store_kv_put(txn, SPACE_RELEASE, text_view(network->name),
                      (struct view){name, cursor->name.count},
                      (struct view){value, sizeof value}));

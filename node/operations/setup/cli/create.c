@@ -69,6 +69,7 @@ vet_options(struct cli *cli, struct create *creation)
             cli, CLI_TROUBLE,
             "--region is the six digits of the administrative division, as 420581");
     }
+
     if (founding->network == NULL) {
         snprintf(creation->network, sizeof creation->network, "huren-%s", creation->region);
         founding->network = creation->network;
@@ -79,6 +80,7 @@ vet_options(struct cli *cli, struct create *creation)
                          "as yx-county.hb.cn",
                          founding->network, NETWORK_CHARS_MAX);
     }
+
     founding->open_summaries = founding->open_summaries || creation->offline;
     if (founding->replication != NULL &&
         !text_lists(text_view("index,full,digest"), text_view(founding->replication))) {
@@ -111,6 +113,7 @@ vet_options(struct cli *cli, struct create *creation)
     if (strlen(creation->name) >= sizeof founding->authority.name) {
         return cli_error(cli, CLI_TROUBLE, "--%s is too long", "name");
     }
+
     creation->folder = creation->folder != NULL ? creation->folder : ".";
     return vet_officials(cli, creation);
 }
@@ -125,6 +128,7 @@ ask_about_network(struct cli *cli, struct create *creation)
     for (size_t i = 0; i < creation->list.count; i++) {
         lacks_alliance = lacks_alliance || creation->list.at[i].alliances[0] == '\0';
     }
+
     /* The code of a province or city ends in 00. */
     const bool is_county = strcmp(creation->region + REGION_DIGITS - 2, "00") != 0;
     if (creation->alliance == NULL && lacks_alliance &&
@@ -172,6 +176,7 @@ take_own_row(struct create *creation)
             memmove(&list->at[i], &list->at[i + 1], (--list->count - i) * sizeof *list->at);
         }
     }
+
     creation->is_hospital =
         creation->is_listed && (own->roles[0] == '\0' || strstr(own->roles, "hospital"));
 }
@@ -204,6 +209,7 @@ vet_members(struct cli *cli, struct create *creation)
     if (own->institution[0] == '\0') {
         snprintf(own->institution, sizeof own->institution, "%s000", creation->region);
     }
+
     snprintf(own->name, sizeof own->name, "%s", creation->name);
 
     struct enrol_record taken = {.hospital = *own};
@@ -245,22 +251,27 @@ plan_members(struct cli *cli, struct create *creation)
             cli, CLI_TROUBLE,
             "nothing was created: answer y or n, or give --replication full or index");
     }
+
     for (size_t i = 0; i < creation->list.count; i++) {
         give_alliance(creation, &creation->list.at[i]);
     }
+
     if (creation->is_listed) {
         give_alliance(creation, own);
     }
+
     snprintf(own->roles, sizeof own->roles, "%sauthority;witness%s",
              creation->is_hospital ? "hospital;" : "", creation->no_auditor ? "" : ";auditor");
     if (!creation->is_hospital) {
         strcpy(own->level, "none");
         strcpy(own->ownership, "public");
     }
+
     const bool unlisted = creation->is_hospital && own->listings[0] == '\0';
     for (size_t i = 0; unlisted && i < founding->pack_count; i++) {
         hospital_list_under(own, founding->packs[i].id, founding->packs[i].since);
     }
+
     hospital_complete(own, creation->region, false);
     return hospital_vet(own, error) == STATUS_OK ? CLI_YES
                                                  : cli_error(cli, CLI_TROUBLE, "%s", error);
@@ -281,6 +292,7 @@ show_privacy(struct cli *cli, const struct create *creation)
         cli_print(cli, "Summaries are private. If a hospital will exchange by USB drive, add "
                        "--replication full, or at least --open-summaries.\n");
     }
+
     if (!founding->basis_required || !founding->user_required) {
         cli_print(cli, "Look-ups need not state both a legal basis and a user. Recommended: "
                        "--require-basis --require-user\n");
@@ -306,6 +318,7 @@ show_plan(struct cli *cli, const struct create *creation)
     for (size_t i = 0; i < creation->list.count; i++) {
         clinics += creation->list.at[i].host[0] != '\0';
     }
+
     const size_t members = creation->list.count - clinics + 1;
     const size_t witnesses =
         members < ENROL_WITNESSES_WANTED ? members : ENROL_WITNESSES_WANTED;
@@ -320,6 +333,7 @@ show_plan(struct cli *cli, const struct create *creation)
         cli_print(cli, "Officials: %zu; signatures needed for a change: %u\n",
                   creation->signers.names.count, (unsigned)creation->signers.threshold);
     }
+
     for (const struct founding_pack *pack = founding->packs;
          pack < founding->packs + founding->pack_count; pack++) {
         if (!creation->is_short || pack->items == 0) {
@@ -333,6 +347,7 @@ show_plan(struct cli *cli, const struct create *creation)
                       "  They have no items yet: add the list with huren network items.\n");
         }
     }
+
     if (!creation->is_short || witnesses < WITNESSES_WITH_RESERVE) {
         cli_print(cli,
                   "Witnesses: %zu (the authority and the first hospitals, at most one on each "
@@ -344,6 +359,7 @@ show_plan(struct cli *cli, const struct create *creation)
                   "  Until there are four, new results lack a cosignature while any node is "
                   "down.\n");
     }
+
     show_privacy(cli, creation);
     if (!creation->is_short) {
         cli_print(cli, "Hospitals to invite: %zu\n", creation->list.count - clinics);
@@ -387,6 +403,7 @@ vet_places(struct cli *cli, const struct create *creation)
     if (!creation->dry_run && (mkdir(creation->folder, 0700) != 0 && errno != EEXIST)) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", creation->folder, _(strerror(errno)));
     }
+
     struct stat folder, home;
     if (stat(creation->folder, &folder) == 0 && stat(cli->home, &home) == 0 &&
         folder.st_dev == home.st_dev && folder.st_ino == home.st_ino) {
@@ -411,6 +428,7 @@ say_founded(struct cli *cli, const struct create *creation, const struct charter
     if (!cli->json) {
         cli_print(cli, "\nThe network is founded, with its data directory in %s.\n", cli->home);
     }
+
     for (const struct signer *signer = creation->signers.at;
          signer < creation->signers.at + creation->signers.count; signer++) {
         if (signer->present) {
@@ -426,10 +444,12 @@ say_founded(struct cli *cli, const struct create *creation, const struct charter
                 signer->path);
         }
     }
+
     const struct recovery *recovery = &creation->founding.recovery;
     if (recovery->path[0] == '\0') {
         return;
     }
+
     json_object_set_new(
         answer, "recovery",
         json_pack("{s:s,s:s}", "key", recovery->path, "passphrase", recovery->passphrase));
@@ -463,9 +483,11 @@ found(struct cli *cli, struct create *creation, json_t *answer)
     if (st != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home, _(status_text(st)));
     }
+
     if (good) {
         say_founded(cli, creation, charter, answer);
     }
+
     good = good &&
            invite_write(cli, charter, founding->authority.institution, &creation->list,
                         creation->folder, answer) &&
@@ -500,9 +522,11 @@ create(struct cli *cli, struct create *creation)
         !setup_ask(cli, &creation->setup)) {
         return CLI_TROUBLE;
     }
+
     if (!cli->json) {
         show_plan(cli, creation);
     }
+
     invite_show(cli, &creation->list, creation->region, creation->numbered, creation->is_short);
     if (creation->offline && strcmp(creation->founding.replication, "full") != 0) {
         cli_error(cli, CLI_YES,
@@ -517,12 +541,15 @@ create(struct cli *cli, struct create *creation)
             "items)",
             creation->region);
     }
+
     json_t *answer = plan_json(creation);
     const int code = creation->dry_run ? CLI_YES : found(cli, creation, answer);
+
     /* Print newly issued tokens even if a later step failed. */
     if (cli->json && (code == CLI_YES || json_object_get(answer, "tokens") != NULL)) {
         cli_answer(cli, answer);
     }
+
     json_decref(answer);
     return code;
 }
@@ -564,6 +591,7 @@ cmd_network_create(struct cli *cli, int argc, char **argv)
         creation->is_short = !creation->dry_run && short_form_is_wanted(cli, form);
         code = create(cli, creation);
     }
+
     signers_wipe(&creation->signers);
     sodium_memzero(&creation->founding.recovery, sizeof creation->founding.recovery);
     free(creation->list.at);

@@ -47,6 +47,7 @@ founding_find_packs(struct cli *cli, struct founding *founding, const char *regi
     if (policy_set_load_embedded(&set, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     for (size_t i = 0; i < policy_set_count(set) && founding->pack_count < FOUNDING_PACKS_MAX;
          i++) {
         const struct hr_pack *pack = policy_set_pack(set, i);
@@ -65,6 +66,7 @@ founding_find_packs(struct cli *cli, struct founding *founding, const char *regi
             snprintf(founding_pack->since, sizeof founding_pack->since, "%s", since);
         }
     }
+
     policy_set_free(set);
     return true;
 }
@@ -131,15 +133,18 @@ build_policy(struct founding *founding, struct files *files, char *error)
         hr__policy_row__init(&rows[i]);
         list[i] = &rows[i].base;
     }
+
     for (size_t i = 0; i < founding->pack_count; i++) {
         rows[i].pack = founding->packs[i].id;
         rows[i].hash = (ProtobufCBinaryData){HASH_BYTES, founding->packs[i].hash};
         rows[i].in_force_from = founding->packs[i].since;
     }
+
     settings.replication = strcpy(replication, founding->replication);
     if (strcmp(replication, "digest") == 0) {
         settings_use_digests(&settings);
     }
+
     settings.format = CHARTER_FORMAT_5;
     settings.open_summaries = founding->open_summaries;
     rows[founding->pack_count].settings = &settings;
@@ -168,12 +173,14 @@ build_members(const struct cli *cli, const struct founding *founding, const stru
 {
     char days[WORD_CHARS];
     struct sheet_builder table = {0};
+
     /* Find an official whose private key is at hand.  That key decrypts the network key if the
      * authority is also a hospital. */
     const struct signer *present = all->at;
     while (!present->present) {
         present++;
     }
+
     snprintf(days, sizeof days, "%d", VALID_DAYS);
     const struct charter_source_options options = {.kind = CHARTER_MEMBERS,
                                                    .path = join_path,
@@ -210,11 +217,13 @@ founding_adopt(struct cli *cli, struct founding *founding, struct signers *all,
     if (!good) {
         cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     for (enum charter_kind kind = 0; good && kind < CHARTER_KIND_COUNT; kind++) {
         good =
             signers_sign(cli, all, founding->network, &files.bytes[kind], &files.count[kind]);
         views[kind] = (struct view){files.bytes[kind], files.count[kind]};
     }
+
     good = good && setup_adopt(cli, NULL, views, CHARTER_KIND_COUNT) == CLI_YES;
     for (enum charter_kind kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
         free(files.bytes[kind]);

@@ -35,6 +35,7 @@ authority_open(struct cli *cli, const char *given, struct authority *authority)
     if (!charter_beside(cli, given, &beside, network)) {
         return false;
     }
+
     enum status st = charter_store_load(beside.txn, network, &authority->charter, error);
     beside_close(&beside);
     THEN(st, config_read(cli->home, &config, error, sizeof error));
@@ -46,6 +47,7 @@ authority_open(struct cli *cli, const char *given, struct authority *authority)
         st = enrol_list(cli->home, authority->charter, time(NULL), &authority->records,
                         &authority->count, error);
     }
+
     config_free(config);
     if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : _(status_text(st)));
@@ -75,6 +77,7 @@ invite_read(struct cli *cli, const char *path, const struct cli_values *means,
                         dialogue.unanswered ? _(" (or explain it with --means TEXT=ANSWER)")
                                             : "");
     }
+
     if (list->remark[0] != '\0') {
         cli_error(cli, CLI_YES, "%s", list->remark);
     }
@@ -168,6 +171,7 @@ invite_show(struct cli *cli, const struct hospitals *list, const char *region, s
             cli_print(cli, "      hosted by %s\n", hospital->host);
         }
     }
+
     fflush(cli->out);
     if (numbered > 0) {
         cli_error(cli, CLI_YES, "hospitals that had no code and were given one: %zu", numbered);
@@ -230,10 +234,12 @@ invite_write(struct cli *cli, const struct charter *charter, const char *authori
         }
         progress_done(1);
     }
+
     progress_end();
     if (!recorded) {
         cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     free(made);
     const size_t written = json_array_size(all);
     json_object_set_new(answer, "invitations", all);
@@ -305,6 +311,7 @@ keep_uninvited(struct cli *cli, const struct authority *authority, struct hospit
             list->at[kept++] = *hospital;
         }
     }
+
     if (kept < list->count) {
         cli_error(cli, CLI_YES,
                   "left unchanged: %zu of %zu rows (in the members document: %zu; with an open "
@@ -326,13 +333,16 @@ one_hospital(struct cli *cli, const struct authority *authority, const char *nam
         hospital->institution[0] = '\0';
         text_show(text_view(named), hospital->name, sizeof hospital->name);
     }
+
     const struct enrol_record *before = find_record(authority, hospital);
     const Hr__MemberRow *member = charter_member(authority->charter, hospital->institution);
     if (member != NULL && charter_is_member(member, time(NULL)) && !charter_is_hosted(member)) {
         return cli_fail(cli, "%s is a member already; if it lost its keys, see huren help init",
                         hospital->institution);
     }
+
     *hospital = before != NULL ? before->hospital : *hospital;
+
     /* A hosted clinic is getting its own node, and keeps the details in its member row. */
     if (member != NULL && charter_is_hosted(member)) {
         *hospital = (struct enrol_hospital){0};
@@ -344,6 +354,7 @@ one_hospital(struct cli *cli, const struct authority *authority, const char *nam
         snprintf(hospital->ownership, sizeof hospital->ownership, "%s", member->ownership);
         snprintf(hospital->territory, sizeof hospital->territory, "%s", member->territory);
     }
+
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
         const struct hospital_field *field = &hospital_fields[i];
         if (given[i] != NULL && (size_t)snprintf((char *)hospital + field->offset, field->room,
@@ -384,6 +395,7 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
         {"--out", .value = &folder},
         {"--hospitals", .value = &table},
         {"--means", .values = &means, .most = CLI_VALUES_MAX}};
+
     /* Field 0, the institution code, is the operand and has no option. */
     for (size_t i = 1; i < HOSPITAL_FIELDS; i++) {
         snprintf(names[i], OPTION_CHARS, "--%s", hospital_fields[i].name);
@@ -392,6 +404,7 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
+
     bool has_facts = false;
     for (size_t i = 0; i < HOSPITAL_FIELDS; i++) {
         has_facts = has_facts || given[i] != NULL;
@@ -401,6 +414,7 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
                          "usage: huren network invite CODE [--name NAME ...], or huren network "
                          "invite --hospitals WORKBOOK");
     }
+
     struct authority authority;
     struct enrol_hospital one = {0};
     struct hospitals list = {.at = table == NULL ? &one : NULL, .count = 1};
@@ -422,6 +436,7 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
     if (good && cli->json) {
         cli_answer(cli, answer);
     }
+
     json_decref(answer);
     free(table != NULL ? list.at : NULL);
     authority_close(&authority);
@@ -459,6 +474,7 @@ list_one(struct cli *cli, const struct enrol_record *record, bool left)
                                       record->note));
         return;
     }
+
     fprintf(cli->out, "%s  %s  %s\n", hospital->institution, hospital->name,
             left ? _("has left the network") : enrol_state_text(record->state));
     if (record->state == ENROL_INVITED) {
@@ -484,11 +500,13 @@ cmd_network_list(struct cli *cli, int argc, char **argv)
         waiting += authority.records[i].state == ENROL_REQUESTED;
         admitted += authority.records[i].state == ENROL_ADMITTED && !left;
     }
+
     if (good && !cli->json) {
         cli_print(cli,
                   "hospitals invited: %zu; admitted: %zu; awaiting the telephone call: %zu\n",
                   authority.count, admitted, waiting);
     }
+
     authority_close(&authority);
     return good ? CLI_YES : CLI_TROUBLE;
 }
@@ -504,12 +522,14 @@ check_not_drafted(struct cli *cli, const char *network, const struct enrol_recor
     if (code == CLI_YES) {
         code = draft_charter(&drafts, &drafted);
     }
+
     const Hr__MemberRow *member = charter_member(drafted, record->hospital.institution);
     if (member != NULL && charter_is_member(member, (int64_t)time(NULL))) {
         code =
             cli_error(cli, CLI_NO, "a draft admits %s; run huren network discard members first",
                       record->hospital.name);
     }
+
     charter_free(drafted);
     drafts_close(&drafts);
     return code;
@@ -531,6 +551,7 @@ cmd_network_refuse(struct cli *cli, int argc, char **argv)
         authority_close(&authority);
         return CLI_TROUBLE;
     }
+
     enum status st = enrol_find(cli->home, authority.charter, argv[1], now_s, &record, error);
     const bool is_approved = st == STATUS_OK && record.state == ENROL_APPROVED;
     const int code = is_approved ? check_not_drafted(cli, network, &record) : CLI_YES;
@@ -538,6 +559,7 @@ cmd_network_refuse(struct cli *cli, int argc, char **argv)
         authority_close(&authority);
         return code;
     }
+
     THEN(st, enrol_refuse(cli->home, authority.charter, record.id, reason, now_s, error));
     THEN(st, enrol_find(cli->home, authority.charter, argv[1], now_s, &record, error));
     authority_close(&authority);
@@ -546,6 +568,7 @@ cmd_network_refuse(struct cli *cli, int argc, char **argv)
                          st == STATUS_NOT_FOUND || st == STATUS_REFUSED ? CLI_NO : CLI_TROUBLE,
                          "%s", error);
     }
+
     list_one(cli, &record, false);
     return CLI_YES;
 }

@@ -112,6 +112,7 @@ vet(struct cli *cli, enum operation_setting setting, const char *value)
     if (setting == OPERATION_HTTP && value[0] != '\0' && !is_host_and_port(value)) {
         return cli_fail(cli, "%s is no address like 127.0.0.1:8420", value);
     }
+
     const bool is_folder = setting == OPERATION_BACKUP && value[0] == '/';
     if (is_folder && (stat(value, &sb) != 0 || !S_ISDIR(sb.st_mode))) {
         return cli_fail(cli, "%s is not a directory: mount the backup disk first", value);
@@ -175,6 +176,7 @@ operation_ask(struct cli *cli, struct operation *operation, const char *proposed
             fflush(cli->err);
         }
     }
+
     const char *target = operation->values[OPERATION_BACKUP];
     const bool may_ask =
         proposed_http != NULL && !cli->json && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
@@ -203,6 +205,7 @@ set_backup(const char *home, char **text, const char *target, char *error)
         set_value(text, OPERATION_BACKUP, target);
         return STATUS_OK;
     }
+
     snprintf(folder, sizeof folder, "%s/" BACKUP_SUBFOLDER, target);
     const bool failed = mkdir(folder, 0700) == 0
                             ? lchown(folder, owner.st_uid, owner.st_gid) != 0
@@ -211,6 +214,7 @@ set_backup(const char *home, char **text, const char *target, char *error)
         snprintf(error, FILE_ERROR_CHARS, "%.300s: %s", folder, _(strerror(errno)));
         return STATUS_IO;
     }
+
     set_value(text, OPERATION_BACKUP, folder);
     return STATUS_OK;
 }
@@ -278,11 +282,13 @@ add_fed_network(char **text, const struct config *config, const char *network)
     const char *at = old != NULL ? old : find_line(*text, "networks:");
     at = at != NULL ? at : *text;
     const char *end = at;
+
     /* Find the end of the old publish_to entry, which may span several lines. */
     while (old != NULL && (end == at || *end == ' ' || *end == '-')) {
         end += strcspn(end, "\n");
         end += *end != '\0';
     }
+
     struct page page = {0};
     page_put(&page, "%.*spublish_to: [", (int)(at - *text), *text);
     for (size_t i = 0; i < config->network_count; i++) {
@@ -290,6 +296,7 @@ add_fed_network(char **text, const struct config *config, const char *network)
             page_put(&page, "%s, ", config->networks[i].name);
         }
     }
+
     page_put(&page, "%s]\n%s", network, end);
     free(*text);
     *text = page_take(&page);
@@ -337,11 +344,13 @@ operation_apply(struct cli *cli, const struct operation *operation)
     if (st == STATUS_OK && strcmp(text, (const char *)before) != 0) {
         st = file_write(path, text_view(text), 0600, true, error);
     }
+
     /* Give the new files to the node's user now, because a running node reads them at once. */
     (void)owner_io_keep(cli->home);
     if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : _(status_text(st)));
     }
+
     free(text);
     free(before);
     config_free(config);
@@ -356,15 +365,18 @@ operation_revise(struct cli *cli, struct operation *operation)
     if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     operation->has_passphrase = config->backup.passphrase_file[0] != '\0';
     const bool asked =
         operation_vet(cli, operation) &&
         operation_ask(cli, operation, config->http[0] != '\0' ? config->http : "-");
+
     /* Apply the current address again, so that a missing certificate is created. */
     if (operation->values[OPERATION_HTTP] == NULL) {
         snprintf(operation->typed[OPERATION_HTTP], DIALOGUE_CHARS, "%s", config->http);
         operation->values[OPERATION_HTTP] = operation->typed[OPERATION_HTTP];
     }
+
     config_free(config);
     char before[CERTIFICATE_PEM_CHARS], after[CERTIFICATE_PEM_CHARS];
     (void)pages_root_read(cli->home, PAGES_CERTIFICATE, before);
@@ -389,6 +401,7 @@ operation_root(struct cli *cli, const char *step)
     if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     const struct operation operation = {.values[OPERATION_HTTP] = config->http,
                                         .switches_root = strcmp(step, "switch") == 0};
     int code = CLI_YES;
@@ -401,10 +414,12 @@ operation_root(struct cli *cli, const char *step)
     } else if (pages_root_prepare(cli->home, host, error) != STATUS_OK) {
         code = cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     config_free(config);
     if (code != CLI_YES || cli->json) {
         return code;
     }
+
     if (operation.switches_root) {
         cli_print(cli, "The pages now use the new root. Remove the earlier certificate from "
                        "each PC and the HIS, and make a backup.\n");
@@ -445,6 +460,7 @@ operation_show(struct cli *cli, struct readiness *out)
     if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     out->has_certificate = config->http_certificate[0] != '\0' &&
                            pages_root_offered(cli->home, config->http_certificate, pem) &&
                            fputs(pem, cli->bytes) != EOF;

@@ -68,6 +68,7 @@ mark_siblings(struct port_range *range, const char *home)
     if (folder != NULL) {
         (void)closedir(folder);
     }
+
     free(copy);
     free(own);
 }

@@ -53,12 +53,14 @@ host_towards(const char *url, char out[HOST_CHARS])
     if (from == NULL || port <= from + 4) {
         return false;
     }
+
     from += 3;
     int brackets = from[0] == '[';
     snprintf(host, sizeof host, "%.*s", (int)(port - from) - 2 * brackets, from + brackets);
     if (getaddrinfo(host, port + 1, &hints, &list) != 0) {
         return false;
     }
+
     int fd = socket(list->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     bool found = fd >= 0 && connect(fd, list->ai_addr, list->ai_addrlen) == 0 &&
                  getsockname(fd, (struct sockaddr *)&own, &size) == 0 &&
@@ -66,6 +68,7 @@ host_towards(const char *url, char out[HOST_CHARS])
     if (fd >= 0) {
         (void)close(fd);
     }
+
     freeaddrinfo(list);
     return found;
 }
@@ -108,6 +111,7 @@ vet_addresses(struct cli *cli, struct config_network network)
     snprintf(error, sizeof error, "%s", _(status_text(STATUS_TOO_BIG)));
     bool good = config_write(&config, text, sizeof text, &count) == STATUS_OK &&
                 config_parse(text_view(text), "", &parsed, error, sizeof error) == STATUS_OK;
+
     /* Skip the error's line number, which refers to generated text that the user never sees. */
     const char *reason = strstr(error, ": ");
     config_free(parsed);
@@ -129,11 +133,13 @@ setup_ask(struct cli *cli, struct setup *setup)
     } else if (!only_host(host)) {
         strcpy(host, "127.0.0.1");
     }
+
     snprintf(proposal, sizeof proposal, "%s:%u", host,
              asks && isatty(STDIN_FILENO) ? ports_choose(cli->home, host, PAGES_PORT)
                                           : PAGES_PORT);
     const bool good = operation_ask(cli, &setup->operation, asks ? proposal : NULL);
     setup->http = setup->operation.values[OPERATION_HTTP];
+
     /* Adding a network to a node does not change the address of its pages. */
     if (home_io_is_home(cli->home)) {
         setup->operation.values[OPERATION_HTTP] = NULL;
@@ -152,6 +158,7 @@ setup_addresses(struct cli *cli, struct setup *setup, bool online, const char *p
     char host[HOST_CHARS];
     struct config *config = NULL;
     char error[CONFIG_ERROR_CHARS];
+
     /* Further networks share the port of the first. */
     if (setup->listen == NULL && online && home_io_is_home(cli->home) &&
         config_read(cli->home, &config, error, sizeof error) == STATUS_OK &&
@@ -159,6 +166,7 @@ setup_addresses(struct cli *cli, struct setup *setup, bool online, const char *p
         snprintf(setup->own_listen, sizeof setup->own_listen, "%s", config->networks[0].listen);
         setup->listen = setup->own_listen;
     }
+
     config_free(config);
     if (setup->listen == NULL && online) {
         if (peer != NULL ? !host_towards(peer, host) : !only_host(host)) {
@@ -171,6 +179,7 @@ setup_addresses(struct cli *cli, struct setup *setup, bool online, const char *p
                  ports_choose(cli->home, host, MEMBERS_PORT));
         setup->listen = setup->own_listen;
     }
+
     const struct config_network given = {.listen = setup->listen != NULL ? setup->listen : "",
                                          .advertise =
                                              setup->advertise != NULL ? setup->advertise : ""};
@@ -238,6 +247,7 @@ run_init(struct cli *cli, const struct setup *setup, const char *institution, co
             argv[argc++] = given[i][1];
         }
     }
+
     quiet.json = true; /* In JSON mode, cmd_init prints only errors. */
     int code = cmd_init(&quiet, argc, (char **)(uintptr_t)argv);
     cli->said = quiet.said;
@@ -261,6 +271,7 @@ setup_home(struct cli *cli, struct setup *setup, const char *institution, const 
     if (config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     const struct config_network *configured = config_network(config, network);
     snprintf(setup->address, sizeof setup->address, "%s", reach_address(configured));
     if (setup->listen != NULL && setup->listen != setup->own_listen &&
@@ -268,6 +279,7 @@ setup_home(struct cli *cli, struct setup *setup, const char *institution, const 
         cli_error(cli, CLI_YES,
                   "--listen was not used: %s/config.yaml sets the address already", cli->home);
     }
+
     config_free(config);
     return setup_join_path(cli, network, setup->join_path);
 }
@@ -342,10 +354,12 @@ setup_tokens(struct cli *cli, const enum live_role *roles, unsigned more_roles, 
         config_read(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     if (config->http[0] != '\0') {
         snprintf(pages, sizeof pages, "http%s://%s/",
                  config->http_certificate[0] != '\0' ? "s" : "", config->http);
     }
+
     config_free(config);
     json_t *tokens = json_object();
     json_set_text(answer, "pages", pages);
@@ -360,9 +374,11 @@ setup_tokens(struct cli *cli, const enum live_role *roles, unsigned more_roles, 
     if (had.count == 0 && invite_operator(cli, more_roles)) {
         return true;
     }
+
     if (!cli->json && had.count == 0) {
         cli_print(cli, "Sign in with one of these tokens. They are shown only now.\n");
     }
+
     for (; had.count == 0 && *roles != LIVE_NOBODY; roles++) {
         char text[LIVE_TOKEN_CHARS];
         struct live_token made;
@@ -430,6 +446,7 @@ setup_service(struct cli *cli, const struct setup *setup)
     if (cli->json) {
         return true;
     }
+
     if (enabled) {
         cli_print(cli, "\nThe node runs as %s, and starts at every boot.\n", unit);
     } else if (installed) {
@@ -439,6 +456,7 @@ setup_service(struct cli *cli, const struct setup *setup)
         cli_print(cli, "\nStart the node, and keep it running: huren --home %s serve\n",
                   cli->home);
     }
+
     if (setup->restart && !enabled) {
         cli_print(cli, "If it runs already, restart it: it has a further network.\n");
     }

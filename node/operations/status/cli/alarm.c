@@ -77,6 +77,7 @@ tell_news(struct cli *cli, const struct config *config, const char *path)
     if (code != CLI_YES || status == NULL) {
         return CLI_TROUBLE;
     }
+
     probe_pages(status);
     json_auto_t *todo = todo_list(status), *known = read_known(path);
     char *text = alarm_message(known, todo, config->name, now_s);
@@ -85,9 +86,11 @@ tell_news(struct cli *cli, const struct config *config, const char *path)
     } else if (text != NULL) {
         code = CLI_TROUBLE;
     }
+
     if (code == CLI_TROUBLE && (alarm_failed(known, now_s) || isatty(STDERR_FILENO) == 1)) {
         (void)cli_error(cli, CLI_TROUBLE, "the alarm could not be sent: %s", reply);
     }
+
     const int kept = write_known(cli, path, known);
     free(text);
     return code == CLI_YES ? kept : code;
@@ -150,6 +153,7 @@ test(struct cli *cli, const struct config *config)
                   cli->err);
         }
     }
+
     json_decref(answer);
     return code;
 }

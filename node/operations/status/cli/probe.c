@@ -52,6 +52,7 @@ request_health(const struct addrinfo *to, const char *authority)
     if (fd < 0) {
         return errno;
     }
+
     const bool answered = setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) == 0 &&
                           setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) == 0 &&
                           connect(fd, to->ai_addr, to->ai_addrlen) == 0 &&
@@ -71,6 +72,7 @@ times_out(const char *url)
     if (sscanf(url, "http://%255[^/]", authority) != 1) {
         return times_out_with_tls(url);
     }
+
     const bool has_host = sscanf(authority, "[%255[^]]]:%5s", host, port) > 0 ||
                           sscanf(authority, "%255[^:]:%5s", host, port) > 0;
     struct addrinfo *all;
@@ -78,6 +80,7 @@ times_out(const char *url)
         getaddrinfo(host, port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &all) != 0) {
         return false;
     }
+
     int error = ECONNREFUSED;
     bool late = false;
     for (const struct addrinfo *address = all; address != NULL && error != 0 && !late;
@@ -85,6 +88,7 @@ times_out(const char *url)
         error = request_health(address, authority);
         late = error == EAGAIN || error == EINPROGRESS || error == ETIMEDOUT;
     }
+
     freeaddrinfo(all);
     return late;
 }

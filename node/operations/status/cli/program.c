@@ -22,10 +22,12 @@ program_run(const char *const *argv, const char *input, int seconds, char *out, 
         pid = process_start(
             &(struct process){argv, .in = in, .out = reply, .err = reply, .detached = true});
     }
+
     for (long ms = 0; pid > 0 && ended == 0 && ms < seconds * 1000L; ms += LOOK_MS) {
         ended = waitpid(pid, &status, WNOHANG);
         (void)usleep(ended != 0 ? 0 : LOOK_MS * 1000);
     }
+
     if (pid > 0 && ended == 0) {
         (void)kill(-pid, SIGKILL); /* Kill the program's whole process group. */
         (void)waitpid(pid, NULL, 0);
@@ -34,6 +36,7 @@ program_run(const char *const *argv, const char *input, int seconds, char *out, 
         const ssize_t got = pread(reply, out, cap - 1, 0);
         out[got < 0 ? 0 : got] = '\0';
     }
+
     (void)(in < 0 ? 0 : close(in));
     (void)(reply < 0 ? 0 : close(reply));
     return code;

@@ -16,6 +16,7 @@ write_verdict(struct cli *cli, const json_t *status, const json_t *todo)
     JSON_EACH (task, todo) {
         urgent += json_says(task, "level", "now");
     }
+
     if (urgent > 0) {
         cli_print(cli, "%s: %zu tasks are URGENT\n", name, urgent);
     } else if (json_array_size(todo) > 0) {
@@ -47,6 +48,7 @@ write_tasks(struct cli *cli, const json_t *todo, bool names_network)
         }
         todo_print(cli, shown, names_network);
     }
+
     if (alike > 0) {
         cli_print(cli, "WATCH  %zu more of these kinds: huren todo\n", alike);
     }
@@ -70,6 +72,7 @@ write_network(struct cli *cli, const json_t *network)
     } else if (!json_flag(network, "member")) {
         cli_print(cli, ", not a member yet");
     }
+
     fputc('\n', cli->out);
     if (members > by_drive) {
         cli_print(cli, "Members\t%zu of %zu connected\n", connected, members - by_drive);
@@ -93,11 +96,13 @@ short_status_write(struct cli *cli, const json_t *status, const json_t *todo)
     if (http[0] != '\0') {
         cli_print(cli, "Pages\t%s\n", http);
     }
+
     const json_t *space = json_object_get(status, "space");
     if (space != NULL) {
         cli_print(cli, "Storage\t%.1f MiB used\n",
                   (double)json_number(space, "used_bytes") / (1 << 20));
     }
+
     JSON_EACH (network, networks) {
         write_network(cli, network);
     }

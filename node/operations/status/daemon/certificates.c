@@ -71,6 +71,7 @@ warn_of_key(const struct engine *engine, json_t *status)
         !file_beside(base, config->http_key, path)) {
         return;
     }
+
     bool fits = file_read_secret(path, PEM_BYTES_MAX, &key, &count, error) == STATUS_OK;
     if (fits) {
         fits = certificate_has_key(text_view(pem), (struct view){key, count});
@@ -103,6 +104,7 @@ on_status(const struct engine *engine, json_t *status)
                                                  all[i].file, "until", until));
         }
     }
+
     json_object_set_new(status, "certificates", out);
     warn_of_key(engine, status);
 }

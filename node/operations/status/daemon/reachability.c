@@ -117,6 +117,7 @@ on_network_status(struct network *network, json_t *status)
     if (network->charter == NULL || !network->engine->daemon) {
         return;
     }
+
     json_t *unknown = json_array(), *counts = json_object(), *report;
     json_auto_t *steady = steady_reports(network, unknown);
     struct name_list askers = {0}, issuers = {0};
@@ -139,6 +140,7 @@ on_network_status(struct network *network, json_t *status)
             name_list_add(&askers, charter_member(network->charter, asker));
         }
     }
+
     json_object_set_new(status, "unreached", counts);
     json_object_set_new(status, "reach_unknown", unknown);
     if (issuers.count > 0) {
@@ -163,10 +165,12 @@ report_if_due(struct network *network, const char *to, uint32_t session)
         !reports_to(network, network->engine->institution, to)) {
         return;
     }
+
     const int64_t now_s = engine_now_ms() / 1000;
     if (reachability->told_ms == 0 || net_time_ms() > reachability->told_ms + CURRENT_MS) {
         reachability->online_since_s = now_s;
     }
+
     reachability->told_ms = net_time_ms();
     char *codes[UNREACHED_MAX];
     Hr__Reach report = HR__REACH__INIT;
@@ -181,6 +185,7 @@ report_if_due(struct network *network, const char *to, uint32_t session)
         keep_report(network, to, &report);
         return;
     }
+
     uint8_t *bytes = xmalloc(hr__reach__get_packed_size(&report) + 1);
     const struct view message = {bytes, hr__reach__pack(&report, bytes)};
     const enum status st = net_send(network->engine->net, session, 0, FRAME_REACH, true,

@@ -41,6 +41,7 @@ releases_call(struct network *network, const struct call *call, struct call_sink
             engine_dial(network, member);
         }
     }
+
     engine_answer(sink, *releases_in(network) == NULL ? json_object()
                                                       : json_copy(*releases_in(network)));
     sink->done(sink->ctx, 0);

@@ -44,6 +44,7 @@ on_network_status(struct network *network, json_t *status)
     if (!network_is_authority(network) || !has_copy(network->engine, path)) {
         return;
     }
+
     charter_settings(network->charter, &settings);
     if (settings.format < CHARTER_FORMAT_5) {
         warning_raise(

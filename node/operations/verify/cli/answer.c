@@ -111,6 +111,7 @@ verify_answer(struct cli *cli, const char *path, const struct trust *trust, json
     JSON_EACH (caveat, json_object_get(safe, "caveats")) {
         fprintf(cli->out, "  %s\n", json_text(caveat, "text"));
     }
+
     verify_print_root(cli, json_object_get(safe, "root"));
 
     if (trust->is_short) {
@@ -134,6 +135,7 @@ verify_report_signed(struct cli *cli, const char *path, const struct trust *trus
     if (cosigned < witnesses) {
         lead = _("FAILED: authentic, but seen by too few witnesses");
     }
+
     json_object_set_new(answer, "headline",
                         json_sprintf("%s%s%s", lead, _(": "), json_text(answer, "conclusion")));
 
@@ -141,6 +143,7 @@ verify_report_signed(struct cli *cli, const char *path, const struct trust *trus
     if (cosigned >= witnesses) {
         return CLI_YES;
     }
+
     return cli_error(cli, CLI_NO, "%s: cosigned by %zu witnesses, %" PRIu64 " are wanted", path,
                      cosigned, witnesses);
 }

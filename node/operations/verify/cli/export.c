@@ -141,10 +141,12 @@ verify_export(struct cli *cli, const char *path, const char *log, const struct d
     if (origin_parse(text_view(log), &origin) != STATUS_OK) {
         return audit_export_by(cli, path, NULL, &trust, more);
     }
+
     struct carried *carried = xcalloc(1, sizeof *carried);
     const bool carries =
         carry(carried, path, LOGFILE_MEMBERS, CHARTER_FILE_BYTES_MAX) || carried->damaged;
     int code = trust_find(cli, path, origin.network, carries, more, &trust);
+
     /* Close the store here, because audit_logs opens it again. */
     beside_close(&trust.store);
     if (code == CLI_YES && carries && trust.known.root != NULL) {
@@ -153,12 +155,14 @@ verify_export(struct cli *cli, const char *path, const char *log, const struct d
         cli_error(cli, CLI_YES,
                   "a log cannot vouch for itself: name the network's root with --root");
     }
+
     const struct charter *charter = joined != NULL ? joined : trust.node;
     code = code == CLI_YES ? trust_keys(cli, path, charter, log, more, &keys) : code;
     code = code == CLI_YES ? audit_export_by(cli, path, charter, &trust, more) : code;
     while (carried->count > 0) {
         charter_opened_free(&carried->files[--carried->count]);
     }
+
     free(carried);
     charter_free(joined);
     trust_close(&trust);

@@ -99,6 +99,7 @@ state_outcome(const struct repeat *repeat, const struct hr_pack *pack,
         what = "recognized";
         words = _("Accepted the result");
     }
+
     add_line(description, "statement", label,
              json_sprintf(_("%s (%s, entry %" PRIu64 ")"), words, office_time(at_s).text,
                           one->index));
@@ -112,11 +113,13 @@ state_outcome(const struct repeat *repeat, const struct hr_pack *pack,
                      objection(repeat, pack, code));
         }
     }
+
     if (is_improper(repeat, entry) && entry->outcome->n_codes == 0) {
         add_line(
             description, "statement", _("Why it is not accepted"),
             json_string(_("The rules allow this repeat only for a reason that they list.")));
     }
+
     return json_pack("{s:s,s:I,s:s,s:o,s:b}", "log", one->log, "entry", (json_int_t)one->index,
                      "what", what, "reasons", codes, "improper", is_improper(repeat, entry));
 }
@@ -133,9 +136,11 @@ add_limits(const struct repeat *repeat, const Hr__Decided *decided, json_t *desc
         add_line(description, "not_proven", label,
                  json_string(_("The file lacks a document of that time.")));
     }
+
     for (size_t i = 0; i < repeat->faults.count; i++) {
         add_line(description, "not_proven", label, json_string(repeat->faults.faults[i].what));
     }
+
     add_line(
         description, "not_proven", _("What the chart says"),
         json_string(_("The chart may give a reason that was not logged. Ask the hospital.")));
@@ -154,6 +159,7 @@ conclusion(const struct repeat *repeat, const char *item, const char *day)
         return json_sprintf(_("%s logged a repeat of %s on %s that the rules do not accept"),
                             hospital, item, day);
     }
+
     for (size_t i = 1; i < repeat->count; i++) {
         if (is_improper(repeat, repeat->entries[i].entry)) {
             return json_sprintf(
@@ -162,6 +168,7 @@ conclusion(const struct repeat *repeat, const char *item, const char *day)
                 hospital, item, day);
         }
     }
+
     return json_sprintf(_("%s logged a choice on %s on %s, and no repeat against the rules"),
                         hospital, item, day);
 }
@@ -216,15 +223,18 @@ repeat_describe(const struct repeat *repeat)
                      cited(hr_pack_scope_rule(pack, i, &force)));
         }
     }
+
     for (size_t i = 1; i < repeat->count; i++) {
         json_t *outcome = state_outcome(repeat, pack, &repeat->entries[i],
                                         _("The physician's choice"), description);
         json_array_append_new(json_array_in(description, "outcomes"), outcome);
     }
+
     json_object_set_new(description, "later_outcome", json_null());
     if (repeat->later.entry != NULL) {
         add_later(repeat, pack, description);
     }
+
     add_limits(repeat, decided, description);
     return description;
 }

@@ -43,6 +43,7 @@ short_verify_repeat(struct cli *cli, const json_t *answer)
     if (json_number(answer, "cosigned_by") == 0) {
         fprintf(cli->out, "  %s\n", _("cosigned by no witness"));
     }
+
     JSON_EACH (line, json_object_get(answer, "not_proven")) {
         cli_print(cli, "  Not proven: %s. %s\n", json_text(line, "label"),
                   json_text(line, "text"));

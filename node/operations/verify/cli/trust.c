@@ -133,6 +133,7 @@ trust_keys(struct cli *cli, const char *path, const struct charter *charter, con
         audit_keys_set(out, &key);
         return CLI_YES;
     }
+
     for (size_t i = 0; i < out->log_count; i++) {
         if (memcmp(out->keys[i].public_key, key.public_key, KEY_BYTES) == 0) {
             return CLI_YES;

@@ -93,6 +93,7 @@ open_decision(struct maker *maker, const json_t *finding, struct pb_box *box, js
     if (entry->what_case != HR__EXCH_ENTRY__WHAT_DECIDED || entry->decided->input == NULL) {
         return STATUS_MALFORMED;
     }
+
     *places = json_array_in(maker->places, decision_key_of(log, leaf.bytes).text);
     if (json_array_size(*places) == 0) {
         json_array_append_new(*places, json_pack("[sI]", log, json_number(at, "entry")));
@@ -133,6 +134,7 @@ note_adoption_or_outcome(void *ctx, uint64_t index, struct view entry)
         glance.kind != HR__EXCH_ENTRY__WHAT_UNDONE) {
         return;
     }
+
     if (exch_open(&box, entry) == STATUS_OK) {
         const Hr__ExchEntry *exchange = box.message;
         const ProtobufCBinaryData *decided = glance.kind == HR__EXCH_ENTRY__WHAT_UNDONE
@@ -202,6 +204,7 @@ add_facts(struct maker *maker, const struct origin *origin, const json_t *place,
         maker->versions[kind] =
             adopted.kinds[kind].now != 0 ? adopted.kinds[kind].now : UINT64_MAX;
     }
+
     TRY(replay_decided(&replay, &replay_case, &found));
 
     for (enum charter_kind kind = CHARTER_MEMBERS; kind < CHARTER_KIND_COUNT; kind++) {
@@ -225,6 +228,7 @@ add_facts(struct maker *maker, const struct origin *origin, const json_t *place,
         if (kind == CHARTER_MEMBERS) {
             making_add_roots(to);
         }
+
         /* Each of these calls adds rows only if to->charter holds the kind of document that the
          * call reads. */
         making_add_row_of(to, CHARTER_MEMBERS, replay_case.receiver, NULL);
@@ -280,6 +284,7 @@ add_rules(const struct maker *maker, const Hr__Decided *decided, struct making *
         again_rules(maker->built_in, decided->pack_hash) != NULL) {
         return STATUS_OK;
     }
+
     TRY(policy_set_file(maker->policy,
                         policy_set_find_hash(maker->policy, decided->pack_hash.data), &pack));
     return pack_file_encode(&pack, NULL, &file->pack.data, &file->pack.len);
@@ -402,6 +407,7 @@ repeats_write(struct cli *cli, const json_t *findings, const json_t *logs, const
         snprintf(error, sizeof error, "%s", _("it needs the charter of a data directory"));
         st = STATUS_NOT_FOUND;
     }
+
     THEN(st, sources_rules(maker.charters.store, &maker.policy, &unused));
     THEN(st, sources_rules(NULL, &maker.built_in, &unused));
     THEN(st, list_logs(cli, &maker, logs));
@@ -413,6 +419,7 @@ repeats_write(struct cli *cli, const json_t *findings, const json_t *logs, const
         THEN(st, open_decision(&maker, finding, &box, &places));
         pb_close(&box);
     }
+
     THEN(st, scan_logs(&maker, findings));
 
     JSON_EACH (finding, findings) {
@@ -438,6 +445,7 @@ repeats_write(struct cli *cli, const json_t *findings, const json_t *logs, const
     if (st == STATUS_OK) {
         return code;
     }
+
     return cli_error(cli, CLI_TROUBLE, "the evidence of a repeat could not be made: %s",
                      error[0] != '\0' ? error : _(status_text(st)));
 }

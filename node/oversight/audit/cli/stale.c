@@ -56,10 +56,12 @@ stale_sentence_now(const char *home, int32_t month, int64_t now_ms)
     if ((is_recent && sentence == NULL) || update_figures(home, now_ms, &result) != STATUS_OK) {
         return sentence;
     }
+
     if (overview_read(home, NULL, &overview, error) == STATUS_OK) {
         free(sentence);
         sentence = stale_sentence(&overview, month);
     }
+
     overview_free(&overview);
     return sentence;
 }

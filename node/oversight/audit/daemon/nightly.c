@@ -86,6 +86,7 @@ on_status(const struct engine *engine, json_t *status)
     if (run.finished_s > 0) {
         charter_time_text(run.finished_s, finished);
     }
+
     const int64_t age_s =
         engine_now_ms() / 1000 - (run.finished_s > 0 ? run.finished_s : since_s);
     json_object_set_new(status, "audit",

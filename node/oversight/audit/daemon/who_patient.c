@@ -104,6 +104,7 @@ find_other_identifiers(struct who_patient *patient, struct store_txn *txn, bool 
         .patient = patient, .txn = txn, .linking = linking, .status = STATUS_OK};
     const size_t count = patient->found.count;
     enum status st = STATUS_OK;
+
     /* Newest first, so that an entry is described by the current version of its report. */
     for (size_t i = count; st == STATUS_OK && i > 0; i--) {
         pair.of = i - 1;
@@ -170,6 +171,7 @@ follow_move(struct who_patient *patient, struct store_txn *txn, size_t of)
     if (st != STATUS_OK || row.type <= LEDGER_ERASED) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     st = store_index_find(txn, row.handle, take_sibling, &siblings);
     THEN(st, siblings.status);
     for (size_t i = 0; st == STATUS_OK && i < siblings.rows.count; i++) {
@@ -179,6 +181,7 @@ follow_move(struct who_patient *patient, struct store_txn *txn, size_t of)
             add_versions_before_move(patient, of, &siblings.rows.at[i], &siblings.rows);
         }
     }
+
     free(siblings.rows.at);
     return st;
 }
@@ -202,6 +205,7 @@ add_document(struct who_patient *patient, struct store_txn *txn,
     for (size_t i = 0; st == STATUS_OK && i < more.count; i++) {
         add_candidate(&patient->found, more.at[i], more.at[i].leaf);
     }
+
     candidates_free(&more);
     return st;
 }
@@ -229,13 +233,16 @@ who_patient_find(struct who_patient *patient, struct store_txn *txn, const Hr__I
             TRY(add_document(patient, txn, &patient->documents.at[i]));
         }
     }
+
     TRY(find_other_identifiers(patient, txn, true));
     TRY(find_other_identifiers(patient, txn, false));
+
     /* follow_move appends to the list during this loop, so a result is followed through several
      * moves. */
     for (size_t i = 0; i < patient->found.count; i++) {
         TRY(follow_move(patient, txn, i));
     }
+
     add_search_tags(patient);
     return STATUS_OK;
 }

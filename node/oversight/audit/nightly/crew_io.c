@@ -64,10 +64,12 @@ run_worker(void *ctx)
         }
         st = crew->job(crew->ctx, hand, i);
     }
+
     if (hand->facts != NULL) {
         /* Sort on this thread, in parallel with the others. */
         THEN(st, sorter_spill(hand->facts));
     }
+
     hand->trouble = st;
     hand->error = errno;
     if (st != STATUS_OK) {
@@ -93,6 +95,7 @@ crew_run(struct read_plan *plan, crew_job *job, void *ctx)
                0) {
         begun++;
     }
+
     if (begun == 0) {
         (void)run_worker(crew.hands);
     }

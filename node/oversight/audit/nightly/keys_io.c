@@ -46,6 +46,7 @@ keys_append(struct keys *keys, const char *home, int32_t month, const struct key
             return STATUS_IO;
         }
     }
+
     keys->checksum = add_to_checksum(keys->checksum, row);
     return fwrite(row, sizeof *row, 1, keys->file) == 1 ? STATUS_OK : STATUS_IO;
 }

@@ -112,9 +112,11 @@ trail_count_asked(struct trail *trail, const struct trail_fact *fact)
     if (issuer == NULL || fact->role == ROLE_LISTED || month >= TRAIL_MONTHS_MAX) {
         return;
     }
+
     if (issuer->months == NULL) {
         issuer->months = xcalloc(TRAIL_MONTHS_MAX, sizeof *issuer->months);
     }
+
     issuer->months[month].by_drive += fact->role == ROLE_BY_DRIVE;
     issuer->months[month].asked += fact->role != ROLE_BY_DRIVE;
     issuer->months[month].unanswered += fact->role == ROLE_SILENT;

@@ -123,6 +123,7 @@ can_report_finding(const struct trail *trail, const struct trail_finding *findin
     if (trail->night.closing != NULL) {
         return !trail->night.closing->is_interim || !is_judged_again(trail, finding);
     }
+
     /* Among the statistical patterns, only `emergency` and `browsing` have all their facts
      * carried over between audits. */
     if (finding->hospital != NULL) {

@@ -29,6 +29,7 @@ clinical_export(struct cli *cli, const struct charter *charter, const char *path
     } else {
         fwrite(book, 1, bytes, cli->bytes);
     }
+
     free(book);
     free(csv.bytes);
     return code;
@@ -80,6 +81,7 @@ clinical_preview(struct cli *cli, const char *rows)
     while (text_next_line(&rest, &line)) {
         json_array_append_new(changes, json_stringn((const char *)line.bytes, line.count));
     }
+
     if (cli->json) {
         cli_answer_new(cli, json_pack("{s:O}", "clinical_changes", changes));
     } else {
@@ -87,6 +89,7 @@ clinical_preview(struct cli *cli, const char *rows)
         cli_print(cli, "Rows that differ from the built-in clinical table: %zu\n",
                   json_array_size(changes));
     }
+
     free(text.bytes);
     return CLI_YES;
 }

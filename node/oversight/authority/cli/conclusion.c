@@ -16,10 +16,12 @@ answer(struct drafts *drafts, const struct document_state *document_state, const
                                         change_name(document_state->changes.at[i].kind), "text",
                                         document_state->changes.at[i].text));
     }
+
     for (size_t i = 0; i < document_state->signer_count; i++) {
         json_array_append_new(document_state->signers[i].has_signed ? by : may,
                               json_string(document_state->signers[i].name));
     }
+
     cli_answer_new(drafts->cli,
                    json_pack("{s:s,s:s,s:s,s:I,s:I,s:s,s:o,s:I,s:o,s:o}", "network",
                              charter_network(drafts->charter), "kind",
@@ -59,6 +61,7 @@ print_change(struct cli *cli, const struct changes *all, size_t at)
     if (earlier > 0) {
         return;
     }
+
     cli_print(cli, "  [%s] Each of these %zu members%s\n", change_label(one->kind), alike,
               one->text + one->subject_bytes);
     for (size_t i = at; i < all->count; i++) {
@@ -132,6 +135,7 @@ draft_publish_and_print(struct drafts *drafts, const struct document_state *stat
     if (code != CLI_YES) {
         return code;
     }
+
     const bool waits = now.version < state->draft_version;
     charter_date(state->draft_from_s, day);
     if (drafts->cli->json) {
@@ -151,6 +155,7 @@ draft_publish_and_print(struct drafts *drafts, const struct document_state *stat
                   "Version %" PRIu64 " is published. The members fetch it from this node.\n",
                   state->draft_version);
     }
+
     if (state->kind == CHARTER_QUALITY && !drafts->cli->json) {
         charter_impact_after(drafts->cli, charter_network(drafts->charter));
     }
@@ -168,6 +173,7 @@ draft_conclude(struct drafts *drafts, enum charter_kind kind, bool signs, bool p
     if (code == CLI_YES && !drafts->cli->json) {
         draft_print_changes(drafts->cli, &state);
     }
+
     signs = signs && drafts->keys.count > 0;
     if (code == CLI_YES && signs && state.changes.loosens &&
         dialogue_declines(drafts->cli, _("Sign although this loosens access?"))) {
@@ -189,6 +195,7 @@ draft_conclude(struct drafts *drafts, enum charter_kind kind, bool signs, bool p
     } else if (code == CLI_YES) {
         show_draft(drafts, &state);
     }
+
     changes_free(&state.changes);
     return code;
 }

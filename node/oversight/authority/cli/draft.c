@@ -57,6 +57,7 @@ find_waiting(struct drafts *drafts, enum charter_kind kind, struct charter_later
             *out = at;
         }
     }
+
     beside_close(&beside);
     return st == STATUS_NOT_FOUND ? CLI_YES
                                   : cli_error(drafts->cli, CLI_TROUBLE, "store of %s: %s",
@@ -80,6 +81,7 @@ check_none_waits(struct drafts *drafts, enum charter_kind kind)
             "run huren network edit MEMBER --revoked TIME",
             document_title(kind), waiting.version, day);
     }
+
     return code == CLI_YES && waiting.version != 0
                ? cli_error(drafts->cli, CLI_NO,
                            "%s: version %" PRIu64 " is published and takes effect on %s; the "
@@ -101,6 +103,7 @@ check_may_overtake(struct drafts *drafts, enum charter_kind kind, struct view fi
     if (code != CLI_YES || waiting.version == 0) {
         return code;
     }
+
     bool overtakes = false;
     if (kind == CHARTER_MEMBERS && charter_document_decode(file, &draft, reason) == STATUS_OK) {
         overtakes = draft.header.version > waiting.version &&
@@ -155,6 +158,7 @@ reserve_members(struct drafts *drafts, const struct charter_document *policy, ui
         memcpy(reserved.base_hash, hash, sizeof hash);
         code = draft_store(drafts, &reserved, text_view(""));
     }
+
     *version = reserved.version;
     return code;
 }
@@ -176,12 +180,14 @@ draft_begin(struct drafts *drafts, enum charter_kind kind, struct charter_next *
     if (code != CLI_YES || !charter_next_of(drafts->cli, drafts->charter, kind, next)) {
         return code != CLI_YES ? code : CLI_TROUBLE;
     }
+
     code = draft_load(drafts, kind, &draft);
     bool found = code == CLI_YES && draft_exists(drafts, &draft);
     next->draft = draft.opened;
     if (found && draft_is_outdated(drafts, &draft)) {
         return draft_refuse_outdated(drafts, &draft);
     }
+
     const bool is_signed =
         found && (charter_note_read(draft.opened.doc.note, &note) != STATUS_OK ||
                   note.signature_count > 0);
@@ -191,15 +197,18 @@ draft_begin(struct drafts *drafts, enum charter_kind kind, struct charter_next *
                          "or discard it first",
                          document_title(kind), draft.opened.doc.header.version);
     }
+
     if (found) {
         next->base = &next->draft.doc;
         keep_start(&next->base->header, &next->header);
     }
+
     struct draft reserved = {.is_reservation = true};
     if (code == CLI_YES && kind == CHARTER_MEMBERS) {
         code = draft_file_read(drafts, &reserved);
         draft.version = reserved.version > draft.version ? reserved.version : draft.version;
     }
+
     /* Do not reuse the version of a signed or discarded draft.  Roots are exempt, because their
      * versions are consecutive; for them, the list beside each key file guards against signing
      * two texts of one version. */
@@ -225,11 +234,13 @@ draft_save(struct drafts *drafts, const struct charter_next *next)
     if (drafts_resume(drafts) != CLI_YES) {
         return CLI_TROUBLE;
     }
+
     int code =
         draft.kind == CHARTER_POLICY ? CLI_YES : check_may_overtake(drafts, draft.kind, file);
     if (code != CLI_YES) {
         return code;
     }
+
     struct timetable timetable = {.count = 0};
     enum status st = STATUS_OK;
     if (draft.kind == CHARTER_POLICY) {
@@ -238,9 +249,11 @@ draft_save(struct drafts *drafts, const struct charter_next *next)
     } else if (draft.kind == CHARTER_MEMBERS) {
         st = listings_complete(drafts, file, &draft.opened);
     }
+
     if (draft.opened.bytes != NULL) {
         file = (struct view){draft.opened.bytes, draft.opened.count};
     }
+
     code = st == STATUS_OK
                ? draft_store(drafts, &draft, file)
                : cli_error(drafts->cli, CLI_TROUBLE, "%s: %s", next->out, _(status_text(st)));
@@ -284,10 +297,12 @@ read_new_annex(struct drafts *drafts, const struct charter_document *draft, uint
                 has_begun && has_same_packs(drafts->charter, &timetable.at[i].doc, draft);
         }
     }
+
     timetable_close(&timetable);
     if (is_known) {
         return CLI_YES;
     }
+
     drafts_path(drafts, "hrpack", path);
     return file_read_own(path, 3 * (size_t)HR_PACK_TEXT_BYTES_MAX, bytes, count, error) ==
                    STATUS_OK
@@ -352,6 +367,7 @@ load_rules(struct drafts *drafts, const struct charter_document *draft, struct p
         }
         code = explain_failure(drafts, st == STATUS_EXISTS ? STATUS_OK : st, error);
     }
+
     free(annex);
     free(pack);
     return code;
@@ -372,6 +388,7 @@ describe_draft(struct drafts *drafts, const struct charter_document *draft, stru
             none_is_fine(timetable_planned(drafts, draft->header.valid_from_s, &planned)),
             error);
     }
+
     const struct charter_document *base =
         planned == NULL ? NULL : charter_document(planned, CHARTER_POLICY);
     const bool waits = base != NULL && base->header.version < draft->header.version &&
@@ -389,6 +406,7 @@ describe_draft(struct drafts *drafts, const struct charter_document *draft, stru
                       "repeated here."),
                     (unsigned long long)base->header.version);
     }
+
     charter_free(planned);
     policy_set_free(set);
     return code;
@@ -408,6 +426,7 @@ carry_listings(struct drafts *drafts, const struct charter_document *draft,
     if (next.header.issued_at_s < draft->header.issued_at_s) {
         next.header.issued_at_s = draft->header.issued_at_s;
     }
+
     int code = load_rules(drafts, draft, &set);
     code = code == CLI_YES ? reserve_members(drafts, draft, &next.header.version) : code;
     if (code == CLI_YES) {
@@ -417,6 +436,7 @@ carry_listings(struct drafts *drafts, const struct charter_document *draft,
         }
         code = explain_failure(drafts, st, "");
     }
+
     charter_opened_free(&members);
     policy_set_free(set);
     return code;
@@ -474,10 +494,12 @@ count_signatures(const struct succession *succession, const struct charter_docum
         return cli_error(succession->drafts->cli, CLI_TROUBLE, "%s",
                          status_text(STATUS_MALFORMED));
     }
+
     for (const struct official *official = succession->before.at;
          official < succession->before.at + succession->before.count; official++) {
         add_signer(succession, draft, official, out);
     }
+
     for (const struct official *official = succession->after.at;
          official < succession->after.at + succession->after.count; official++) {
         if (officials_find(&succession->before, official->public_key) == NULL) {
@@ -489,15 +511,18 @@ count_signatures(const struct succession *succession, const struct charter_docum
         out->signed_count = tally[0].signed_count;
         return CLI_YES;
     }
+
     /* The old officials, the new officials and each accompanying document have separate
      * thresholds.  Report the largest shortfall of signatures. */
     size_t missing = succession_missing(succession);
     for (size_t i = 0; i < tallies; i++) {
         missing = tally[i].missing > missing ? tally[i].missing : missing;
     }
+
     for (size_t i = 0; i < out->signer_count; i++) {
         out->signed_count += out->signers[i].has_signed;
     }
+
     out->threshold = out->signed_count + missing;
     return CLI_YES;
 }
@@ -562,6 +587,7 @@ draft_state(struct drafts *drafts, enum charter_kind kind, bool describe,
             code = examine(drafts, &draft.opened.doc, describe, out);
         }
     }
+
     charter_opened_free(&draft.opened);
     return code;
 }
@@ -590,6 +616,7 @@ sign_one(struct drafts *drafts, struct draft *draft, const struct succession *su
     if (!official->signs[draft->kind] || official_has_signed(official, &draft->opened.doc)) {
         return CLI_YES; /* Only the accompanying documents need this key. */
     }
+
     return charter_sign_opened(drafts->cli, &draft->opened, document_title(draft->kind),
                                &drafts->keys, index, official->name);
 }
@@ -605,12 +632,14 @@ draft_sign(struct drafts *drafts, enum charter_kind kind, const char *hash)
     for (size_t i = 0; code == CLI_YES && i < drafts->keys.count; i++) {
         code = sign_one(drafts, &draft, &succession, i);
     }
+
     code = code == CLI_YES ? succession_sign(&succession) : code;
     succession_close(&succession);
     if (code == CLI_YES) {
         code =
             draft_store(drafts, &draft, (struct view){draft.opened.bytes, draft.opened.count});
     }
+
     charter_opened_free(&draft.opened);
     return code;
 }
@@ -643,6 +672,7 @@ draft_merge(struct drafts *drafts, struct view copy, enum charter_kind *kind)
         return cli_error(drafts->cli, CLI_TROUBLE, "this file is not a signed draft: %s",
                          reason);
     }
+
     bool taken = false;
     int code = merge_into_succession(drafts, CHARTER_ROOT, &theirs, &taken);
     *kind = taken ? CHARTER_ROOT : theirs.header.kind;
@@ -654,6 +684,7 @@ draft_merge(struct drafts *drafts, struct view copy, enum charter_kind *kind)
         charter_document_free(&theirs);
         return code;
     }
+
     code = draft_load_current(drafts, *kind, NULL, &draft);
     const struct charter_document *both[] = {&draft.opened.doc, &theirs};
     if (code != CLI_YES) {
@@ -671,6 +702,7 @@ draft_merge(struct drafts *drafts, struct view copy, enum charter_kind *kind)
     } else {
         code = draft_store(drafts, &draft, (struct view){joined, count});
     }
+
     free(joined);
     charter_opened_free(&draft.opened);
     charter_document_free(&theirs);
@@ -753,6 +785,7 @@ adopt_succession(struct succession *succession, struct view draft)
         files[1 + i] =
             (struct view){succession->documents[i].bytes, succession->documents[i].count};
     }
+
     int code = succession_hand_over(succession);
     if (code == CLI_YES) {
         struct cli quiet = *succession->drafts->cli;
@@ -797,13 +830,16 @@ draft_publish(struct drafts *drafts, enum charter_kind kind, const char *hash)
     if (code == CLI_YES && succession.has_listings) {
         code = check_none_waits(drafts, CHARTER_MEMBERS);
     }
+
     code = code == CLI_YES ? count_signatures(&succession, &opened->doc, &state) : code;
     if (code == CLI_YES && state.signed_count < state.threshold) {
         code = cli_error(drafts->cli, CLI_NO,
                          "%s: the draft has %zu of the %zu signatures it needs",
                          document_title(kind), state.signed_count, state.threshold);
     }
+
     code = code == CLI_YES ? read_new_annex(drafts, &opened->doc, &annex, &count) : code;
+
     /* If a new item list is valid from its time of issue, the official has declared that it was
      * announced to the hospitals beforehand. */
     bool announced =
@@ -822,6 +858,7 @@ draft_publish(struct drafts *drafts, enum charter_kind kind, const char *hash)
         code = adopt(drafts, "charter-adopt", document_title(kind),
                      (struct view){opened->bytes, opened->count}, announced);
     }
+
     code = code == CLI_YES ? close_draft(drafts, &draft) : code;
     free(annex);
     succession_close(&succession);

@@ -35,6 +35,7 @@ check_some(struct drafts *drafts, const Hr__MemberRow *const *members, size_t co
     for (size_t i = 0; i < count; i++) {
         json_array_append_new(dial, json_string(members[i]->institution));
     }
+
     bool waiting = true;
     for (int poll = 0; waiting && poll < POLLS; poll++) {
         nanosleep(&(struct timespec){.tv_nsec = poll == 0 ? 0 : POLL_NS}, NULL);
@@ -51,6 +52,7 @@ check_some(struct drafts *drafts, const Hr__MemberRow *const *members, size_t co
                        json_object_get(releases, members[i]->institution) == NULL;
         }
     }
+
     for (size_t i = 0; i < count; i++) {
         const Hr__MemberRow *member = members[i];
         const char *software =
@@ -146,6 +148,7 @@ propose_settings(struct drafts *drafts, struct format_edit edit)
     if (code == CLI_YES) {
         code = draft_save(drafts, &next);
     }
+
     charter_next_end(&next);
     return code;
 }
@@ -178,6 +181,7 @@ propose_for_offline(struct drafts *drafts, bool *drafted)
         any = changes_leave_without_values(drafts->charter, charter_member_at(after, i),
                                            time(NULL));
     }
+
     charter_free(after);
     struct charter_settings settings;
     charter_settings(drafts->charter, &settings);

@@ -75,6 +75,7 @@ charter_check_founding(struct cli *cli, const struct charter_opened *opened, siz
                            "%s"),
                   named.bytes);
     }
+
     free(named.bytes);
     return !shares_none;
 }

@@ -76,6 +76,7 @@ take_named(const struct search *search, struct list_pack *out)
     if (found == 1 || found_regional == 1) {
         return take(search, found == 1 ? any : regional, out);
     }
+
     return cli_error(search->cli, CLI_TROUBLE,
                      "say to which rule pack the list belongs (--pack), one of:%s", ids);
 }
@@ -131,6 +132,7 @@ check_new(const struct search *search, const struct derivation *derivation)
             search->cli, CLI_TROUBLE,
             "a territory's first list needs the number of its document (--citation)");
     }
+
     size_t others = 0;
     for (const struct current_pack *pack = search->packs; pack < search->packs + search->count;
          pack++) {
@@ -177,10 +179,12 @@ derive(const struct search *search, const struct current_pack *parent, struct li
     } else if (derivation.mark == NULL) {
         derivation.mark = "互认";
     }
+
     const int code = check_new(search, &derivation);
     if (code != CLI_YES) {
         return code;
     }
+
     enum status st = pack_derive(search->set, &derivation, &out->bytes, &out->count);
     const struct view file = {out->bytes, out->count};
     THEN(st, pack_file_decode(file, &out->file));
@@ -189,6 +193,7 @@ derive(const struct search *search, const struct current_pack *parent, struct li
         return cli_error(search->cli, CLI_TROUBLE, "%s: %s", id,
                          error[0] != '\0' ? error : status_text(st));
     }
+
     out->row.pack = out->file.id;
     out->row.hash = (ProtobufCBinaryData){HASH_BYTES, out->file.address.bytes};
     return CLI_YES;
@@ -223,6 +228,7 @@ take_of_territory(struct search *search, struct list_pack *out)
             search->cli, CLI_TROUBLE,
             "give the territory (--territory) as a code of 2, 4 or 6 digits, such as 4202");
     }
+
     for (const struct current_pack *pack = search->packs; pack < search->packs + search->count;
          pack++) {
         const size_t digits = jurisdiction_digits(pack->rules, search->territory);
@@ -236,6 +242,7 @@ take_of_territory(struct search *search, struct list_pack *out)
         return cli_error(search->cli, CLI_TROUBLE,
                          "name either the territory or the rule pack");
     }
+
     /* A local pack that is not yet in force has decided nothing, so it may still be derived
      * anew. */
     const bool may_correct = own != NULL && own->is_local &&
@@ -265,6 +272,7 @@ list_pack_find(struct drafts *drafts, const char *own, const struct item_proposa
         return cli_error(drafts->cli, CLI_TROUBLE, "%s: %s", document_title(CHARTER_POLICY),
                          status_text(st));
     }
+
     const Hr__MemberRow *authority = charter_member(drafts->charter, own);
     (void)territory_read(authority != NULL ? authority->territory : "", search.region);
     charter_date(time(NULL), today);
@@ -279,6 +287,7 @@ list_pack_find(struct drafts *drafts, const char *own, const struct item_proposa
             has_regulation |= !is_local;
         }
     }
+
     const bool is_by_territory = proposal->territory != NULL || proposal->mark != NULL ||
                                  proposal->start != NULL || search.count == 0 ||
                                  (proposal->pack == NULL && !has_regulation);
@@ -297,6 +306,7 @@ list_pack_start(struct cli *cli, const struct list_pack *pack,
     while (start < ITEM_STARTS && strcmp(item_start_names[start], proposal->start) != 0) {
         start++;
     }
+
     int32_t limit_days;
     const char *limit = proposal->list.limit;
     if (start == ITEM_STARTS) {

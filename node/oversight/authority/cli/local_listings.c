@@ -25,9 +25,11 @@ append(struct copying *copying, Hr__MemberRow *member, const Hr__Listing *period
     if (copy == NULL || all == NULL) {
         return; /* The arena's `trouble` records the failed allocation. */
     }
+
     for (size_t i = 0; i < member->n_listings; i++) {
         all[i] = member->listings[i];
     }
+
     *copy = *period;
     copy->pack = pack;
     all[member->n_listings++] = copy;
@@ -142,6 +144,7 @@ listings_complete(struct drafts *drafts, struct view members, struct charter_ope
         struct charter_next next = {.charter = planned, .base = &given, .header = given.header};
         THEN(st, listings_copy(drafts->cli, &next, set, out));
     }
+
     charter_document_free(&given);
     policy_set_free(set);
     charter_free(planned);

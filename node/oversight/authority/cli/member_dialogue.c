@@ -25,6 +25,7 @@ ask(struct cli *cli, const struct member_question *question, char line[LINE_CHAR
     if (cli->json || isatty(STDIN_FILENO) != 1 || isatty(STDOUT_FILENO) != 1) {
         return false;
     }
+
     if (question->column == NULL) {
         cli_print(cli, "What does the column \"%s\" hold? (%s; - if it is not needed): ",
                   question->text, question->offer);
@@ -32,10 +33,12 @@ ask(struct cli *cli, const struct member_question *question, char line[LINE_CHAR
         cli_print(cli, "What does \"%s\" mean in the column \"%s\"? (%s; - if unknown): ",
                   question->text, question->column, question->offer);
     }
+
     (void)fflush(cli->out);
     if (fgets(line, LINE_CHARS, stdin) == NULL) {
         return false;
     }
+
     line[strcspn(line, "\r\n")] = '\0';
     return true;
 }
@@ -57,6 +60,7 @@ member_dialogue_answer(void *user, const struct member_question *question)
         dialogue->unanswered = true;
         return NULL;
     }
+
     json_set_text(dialogue->typed, key, line);
     return json_string_value(json_object_get(dialogue->typed, key));
 }

@@ -27,6 +27,7 @@ show_epoch(struct cli *cli, const struct network_keys_file *file, size_t index,
                                       "former_officials", (json_int_t)former));
         return;
     }
+
     cli_print(cli,
               file->encrypted ? N_("epoch %" PRIu32 ": encrypted for")
                               : N_("epoch %" PRIu32 ": NOT ENCRYPTED"),
@@ -34,9 +35,11 @@ show_epoch(struct cli *cli, const struct network_keys_file *file, size_t index,
     for (size_t k = 0; k < json_array_size(names); k++) {
         fprintf(cli->out, " %s", json_string_value(json_array_get(names, k)));
     }
+
     if (former > 0) {
         cli_print(cli, " and %zu keys of former officials", former);
     }
+
     fputc('\n', cli->out);
     json_decref(names);
 }
@@ -52,6 +55,7 @@ encrypt_for_officials(struct drafts *drafts, struct network_keys_file *file,
         proven = proven || official_keeps_keys(officials_find_key(all, &drafts->keys.at[i]));
         locked = network_keys_unlock(file, &drafts->keys.at[i]);
     }
+
     /* Replace the file only if a given key can decrypt at least one epoch or, for a plaintext
      * file, will be able to decrypt the new one. */
     if (was_clear ? !proven : locked == file->keys.count) {
@@ -62,17 +66,20 @@ encrypt_for_officials(struct drafts *drafts, struct network_keys_file *file,
                              : N_("give the key file of an official who can decrypt the "
                                   "network keys (--key); huren network keys lists them"));
     }
+
     file->encrypted = true;
     if (network_keys_write(file, charter_document(drafts->charter, CHARTER_ROOT), error) !=
         STATUS_OK) {
         return cli_error(drafts->cli, CLI_TROUBLE, "%s", error);
     }
+
     if (was_clear) {
         cli_error(drafts->cli, CLI_YES,
                   "earlier backups and copies of %s still hold these keys in the clear: "
                   "destroy them",
                   file->path);
     }
+
     return locked == 0 ? CLI_YES
                        : cli_error(drafts->cli, CLI_NO,
                                    "%zu epochs stay as they were, because this key cannot "
@@ -93,6 +100,7 @@ run(struct drafts *drafts, struct network_keys_file *file, bool encrypts)
         return cli_error(drafts->cli, CLI_NO,
                          "%s does not exist: this node keeps no network keys", file->path);
     }
+
     bool was_encrypted = file->encrypted;
     int code = encrypts ? encrypt_for_officials(drafts, file, &all) : CLI_YES;
     file->encrypted = was_encrypted || (encrypts && code == CLI_YES);
@@ -102,6 +110,7 @@ run(struct drafts *drafts, struct network_keys_file *file, bool encrypts)
     if (own_institution(drafts->cli, own) != CLI_YES) {
         return CLI_TROUBLE;
     }
+
     const Hr__MemberRow *member = charter_member(drafts->charter, own);
     if (member != NULL && member->n_network_keys > 0) {
         cli_error(drafts->cli, CLI_YES,
@@ -128,6 +137,7 @@ cmd_network_keys(struct cli *cli, int argc, char **argv)
     if (!cli_operands(cli, options, &argc, argv, 0, 0, NULL)) {
         return CLI_TROUBLE;
     }
+
     int code = signing_keys_read(cli, &signing, &drafts.keys);
     code = code == CLI_YES ? drafts_open(cli, network, &drafts) : code;
     if (code == CLI_YES) {
@@ -136,6 +146,7 @@ cmd_network_keys(struct cli *cli, int argc, char **argv)
                    ? run(&drafts, file, encrypts)
                    : cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     network_keys_free(file);
     drafts_close(&drafts);
     return code;

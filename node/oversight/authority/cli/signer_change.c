@@ -93,6 +93,7 @@ change_root(struct drafts *drafts, const struct signer_proposal *proposal,
          set_thresholds(drafts->cli, proposal->threshold, &all) != CLI_YES)) {
         return CLI_NO;
     }
+
     THEN(st,
          officials_write(&all, &next->header, held, &next->file, &next->file_bytes, reason));
     if (st != STATUS_OK) {

@@ -74,14 +74,17 @@ recovery_write(struct cli *cli, const char *folder, struct recovery *out)
         snprintf(signer.public.name, sizeof signer.public.name, "recovery-%u", n);
         snprintf(out->path, sizeof out->path, "%.4000s/recovery-%u.key", folder, n);
     }
+
     for (size_t i = 0; i < sizeof out->passphrase; i++) {
         out->passphrase[i] =
             (char)(i % 6 == 5 ? '-' : letters[randombytes_uniform(sizeof letters - 1)]);
     }
+
     out->passphrase[sizeof out->passphrase - 1] = '\0';
     signer_draw(&signer);
     out->public = signer.public;
     struct keyfile_lock lock = signer_lock(text_view(out->passphrase));
+
     /* The passphrase has 148 random bits, so it needs no costly key derivation. */
     lock.memory_kib = KEYFILE_MEMORY_KIB_MIN;
     const bool good = keyfile_io_write(out->path, &signer.key, &lock, error) == STATUS_OK;
@@ -128,6 +131,7 @@ get_passphrase(struct cli *cli, struct signers *all, size_t index)
                         "FILE, or --no-passphrase",
                         signer->public.name, all->passphrase_option);
     }
+
     snprintf(prompt, sizeof prompt, _("Passphrase of %.200s: "), signer->path);
     return signer->is_new ? ask_new(cli, signer)
                           : passphrase_ask(cli, prompt, &signer->passphrase);
@@ -162,12 +166,14 @@ prepare(struct cli *cli, struct signers *all, size_t index)
         signer->is_new = false;
         return read_public(cli, public_path, signer);
     }
+
     /* Try an existing key without a passphrase first, because it may be unencrypted. */
     bool open = !signer->is_new && keyfile_io_read(signer->path, signer->passphrase,
                                                    &signer->key, error) == STATUS_OK;
     if (!open && !get_passphrase(cli, all, index)) {
         return false;
     }
+
     if (signer->is_new) {
         signer_draw(signer);
     } else if (!open && keyfile_io_read(signer->path, signer->passphrase, &signer->key,
@@ -179,6 +185,7 @@ prepare(struct cli *cli, struct signers *all, size_t index)
         return cli_fail(cli, "%s is not the key file of an official, such as official.key",
                         signer->path);
     }
+
     strcpy(signer->public.name, signer->key.name);
     derive_public(signer);
     signer->present = true;
@@ -201,6 +208,7 @@ signers_prepare(struct cli *cli, struct signers *all, const char *folder)
         }
         present += signer->present;
     }
+
     if (present < all->threshold) {
         cli_error(
             cli, CLI_TROUBLE,

@@ -39,6 +39,7 @@ read_one(struct cli *cli, const char *path, struct view passphrase, struct keyfi
     if (st != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     return is_signing_key(out)
                ? CLI_YES
                : cli_error(cli, CLI_TROUBLE,
@@ -80,6 +81,7 @@ signing_keys_add(struct cli *cli, struct view file, struct view passphrase,
                          "this is not an official's key file. Choose the file whose name ends "
                          "in .key");
     }
+
     keys->paths[keys->count++] = NULL;
     return CLI_YES;
 }
@@ -113,6 +115,7 @@ signing_key_here(const struct charter_document *root, char *path, size_t path_by
             snprintf(path, path_bytes, "%s", entry->d_name);
         }
     }
+
     if (here != NULL) {
         closedir(here);
     }

@@ -29,6 +29,7 @@ readmit(struct new_periods *periods, const Hr__MemberRow *member, Hr__Listing pe
         const bool begun =
             strcmp(listing->pack, period.pack) == 0 && strcmp(listing->from, period.from) <= 0;
         const bool ended = listing->to[0] != '\0' && strcmp(listing->to, period.from) < 0;
+
         /* Ignore a period that has ended if an earlier one was found already, or if no sanction
          * or other period overrode it on its last day. */
         const bool superseded = ended && (plan != NULL || listing_on(member, listing->pack,
@@ -37,12 +38,14 @@ readmit(struct new_periods *periods, const Hr__MemberRow *member, Hr__Listing pe
             plan = listing;
         }
     }
+
     period.to = plan != NULL ? plan->to : period.to;
     const bool ends = period.to[0] != '\0' && strcmp(period.to, "9999-12-31") < 0;
     const bool exited = plan != NULL && strcmp(plan->status, "exited") == 0;
     if (exited || (ends && strcmp(period.to, period.from) < 0)) {
         return;
     }
+
     periods->added[periods->count++] = period;
     if (ends && listing_on(member, period.pack, period.to) != plan) {
         /* Add an exit after the listing's last day, or the sanction would apply again from then
@@ -55,6 +58,7 @@ readmit(struct new_periods *periods, const Hr__MemberRow *member, Hr__Listing pe
         gone->status = exited_status;
         gone->from = exit_day;
     }
+
     for (size_t i = 0; i < member->n_listings; i++) {
         const Hr__Listing *listing = member->listings[i];
         if (strcmp(listing->pack, period.pack) == 0 && strcmp(listing->from, period.from) > 0) {
@@ -72,10 +76,12 @@ add_periods(ProtobufCMessage *row, void *user)
     if (strcmp(member->institution, periods->member) != 0) {
         return;
     }
+
     periods->added = xcalloc(room, sizeof *periods->added);
     periods->all = xcalloc(member->n_listings + room, sizeof(Hr__Listing *));
     const bool readmits = strcmp(periods->period.status, "listed") == 0;
     size_t changed = 0;
+
     /* A member with unknown listings counts as listed only if the new period has no end.  After
      * a deadline, such a member would be on no list for good. */
     const bool counts_as_listed = !member->listings_known && periods->period.to[0] == '\0';
@@ -83,6 +89,7 @@ add_periods(ProtobufCMessage *row, void *user)
          i++) {
         periods->period.pack = charter_pack_at(periods->charter, i)->pack;
         const Hr__Listing *now = listing_on(member, periods->period.pack, periods->period.from);
+
         /* A readmission must not put the member on a list that it was not on. */
         const bool is_on_list =
             now != NULL ? strcmp(now->status, "exited") != 0 : counts_as_listed;
@@ -98,10 +105,12 @@ add_periods(ProtobufCMessage *row, void *user)
         }
         changed++;
     }
+
     for (size_t i = 0; i < member->n_listings + periods->count; i++) {
         periods->all[i] = i < member->n_listings ? member->listings[i]
                                                  : &periods->added[i - member->n_listings];
     }
+
     member->listings = periods->all;
     member->n_listings += periods->count;
     member->listings_known = true;
@@ -138,6 +147,7 @@ propose_standing(struct drafts *drafts, const char *member, struct govern_standi
                       "%s is in this state already, or is on no list of recognized hospitals",
                       member);
     }
+
     free(periods.added);
     free(periods.all);
     charter_next_end(&next);

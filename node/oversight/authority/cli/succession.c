@@ -54,6 +54,7 @@ add_document(struct succession *succession, const struct charter_document *docum
     if (succession->count == SUCCESSION_DOCUMENTS_MAX) {
         return STATUS_TOO_BIG;
     }
+
     struct charter_opened *opened = &succession->documents[succession->count++];
     kept_path(succession, document, path);
     enum status st =
@@ -63,6 +64,7 @@ add_document(struct succession *succession, const struct charter_document *docum
         st = charter_join(succession->judge, &document, 1, &opened->bytes, &opened->count,
                           &added, &bad, reason);
     }
+
     TRY(st);
     TRY(charter_document_decode((struct view){opened->bytes, opened->count}, &opened->doc,
                                 reason));
@@ -146,6 +148,7 @@ load(struct succession *succession, const struct charter_document *draft)
     if (officials_equal(&succession->before, &succession->after)) {
         return STATUS_OK;
     }
+
     succession->root = draft;
     enum status st = beside_open(succession->drafts->cli, &beside);
     THEN(st, add_documents(succession, beside.txn));
@@ -247,6 +250,7 @@ succession_describe(const struct succession *succession, struct changes *out)
     if (succession->root == NULL) {
         return;
     }
+
     changes_add(out, CHANGE_OTHER,
                 _("The documents in force are signed again, with the same content and dates."));
     for (size_t i = 0; i < succession->count; i++) {
@@ -261,6 +265,7 @@ succession_describe(const struct succession *succession, struct changes *out)
                         document_title(header->kind), day);
         }
     }
+
     changes_add(
         out, CHANGE_OTHER,
         _("The network keys pass to the officials of the new list, so admissions go on."));
@@ -323,6 +328,7 @@ encrypt_keys(struct succession *succession, bool is_final)
     if (succession->root == NULL) {
         return CLI_YES;
     }
+
     kept_path(succession, succession->root, path);
     enum status st = network_keys_read(drafts->cli->home, NULL,
                                        succession->root->header.network, &file, error);
@@ -343,6 +349,7 @@ encrypt_keys(struct succession *succession, bool is_final)
                       "them was used here: run huren network keys --encrypt with such a key");
         }
     }
+
     network_keys_free(file);
     network_keys_free(kept);
     return st == STATUS_OK ? CLI_YES : cli_error(drafts->cli, CLI_TROUBLE, "%s", error);

@@ -139,6 +139,7 @@ merge_row(struct merge *merge, const char *pack, Hr__PolicyRow *to)
     if (to == NULL || one == NULL || other == NULL || from == NULL) {
         return to;
     }
+
     if (to->settings != NULL && one->settings != NULL && other->settings != NULL &&
         from->settings != NULL) {
         settings_merge(to->settings, one->settings, other->settings, from->settings);
@@ -171,12 +172,14 @@ issue(const struct timetable *timetable, size_t place, struct charter_header hea
             rows[count++] = &row->base;
         }
     }
+
     for (size_t i = 0; (row = row_at(&merge, merge.source, i)) != NULL; i++) {
         if (find_row(&merge, base, row->pack) == NULL &&
             merge_row(&merge, row->pack, NULL) != NULL) {
             rows[count++] = &row->base;
         }
     }
+
     THEN(merge.trouble, charter_build(&header, rows, count, &out->bytes, &out->count, reason));
     free(rows);
     pb_free(&merge.arena);
@@ -196,6 +199,7 @@ timetable_fit(const struct timetable *timetable, struct view file, struct charte
         /* A USB drive carries at most LATER_POLICIES_MAX future versions. */
         st = STATUS_TOO_BIG;
     }
+
     header.version += place > 0 ? place + 1 : 0;
     *last = header.version + (timetable->count - 1 - place);
     THEN(st,
@@ -217,6 +221,7 @@ timetable_reissue(const struct timetable *timetable, const struct charter_docume
         draft->header.version) {
         return STATUS_ROLLBACK;
     }
+
     for (size_t i = place > 0 ? 0 : 1; i < timetable->count; i++) {
         const bool is_later = i > place;
         const struct merge merge = {.before = &timetable->at[place].doc,

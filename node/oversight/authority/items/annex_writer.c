@@ -91,9 +91,11 @@ put_rows(const struct item_preview *preview, struct page *known, struct page *la
             unwritten[index] = NULL;
         }
     }
+
     for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
         put_built_in(known, later, catalog, hr_catalog_at(catalog, i), unwritten[i]);
     }
+
     free(unwritten);
     policy_set_free(built_in);
 }
@@ -110,9 +112,11 @@ item_list_write(const struct item_preview *preview, const struct policy_set *set
         preview->of[ITEM_UNDERSTOOD] + preview->of[ITEM_NEW] == 0) {
         return STATUS_REFUSED;
     }
+
     page_put(&known, "code,limit_days,citation\n");
     page_put(&later, "%s", "");
     put_rows(preview, &known, &later);
+
     /* Add the network's items that the list omits.  If the catalog has since gained an
      * equivalent item (`twin`) that is listed, list the network's item too, to cover its
      * earlier results. */
@@ -122,6 +126,7 @@ item_list_write(const struct item_preview *preview, const struct policy_set *set
                       item);
         }
     }
+
     *first = page_take(&known);
     *more = page_take(&later);
     return STATUS_OK;

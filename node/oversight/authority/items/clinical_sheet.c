@@ -124,6 +124,7 @@ next_code(struct view lists[2], char code[CELL_CHARS])
             memcpy(next, first, sizeof next);
         }
     }
+
     memcpy(code, next, sizeof next);
     return code[0] != '\0';
 }
@@ -139,6 +140,7 @@ clinical_sheet_write(struct view rows, const struct policy_set *set, struct page
     for (size_t column = 0; column < CLINICAL_COLUMNS; column++) {
         page_put(out, ",%s", spoken(&headings[column]));
     }
+
     page_put(out, "\n");
     while (next_code(lists, code)) {
         struct clinical_row row;
@@ -177,6 +179,7 @@ compare_rows(const char *name, const char *code, const struct clinical_row *befo
     if (!is_changed(before, after)) {
         return;
     }
+
     page_put(out, "%s (%s)", name, code);
     for (size_t column = CLINICAL_KIND; column < CLINICAL_COLUMNS; column++) {
         char was[CELL_CHARS], now[CELL_CHARS];
@@ -410,6 +413,7 @@ cell_problem(const struct reader *reader, size_t row, size_t column)
         (!text_to_u32(spreadsheet_number(text), &days) || days == 0 || days > DAYS_MAX)) {
         return _("write a whole number of days from 1 to 36500");
     }
+
     bool says_positive = column == CLINICAL_CRITICAL_HIGH && text_is(text, "positive");
     if (holds_number(column) && !says_positive && isnan(clinical_cell_number(text, NAN))) {
         return _("write only the number, in the item's unit");
@@ -417,6 +421,7 @@ cell_problem(const struct reader *reader, size_t row, size_t column)
     if (column > CLINICAL_SOURCE && clinical_cell_number(text, 0) <= 0) {
         return _("write a number above 0, also for a fall");
     }
+
     bool is_upper = column == CLINICAL_USUAL_HIGH || column == CLINICAL_PLAUSIBLE_HIGH ||
                     column == CLINICAL_CRITICAL_HIGH;
     if (is_upper && number_of(reader, row, column, INFINITY) <=
@@ -443,11 +448,13 @@ put_cell(const struct reader *reader, size_t row, size_t column, struct page *ou
         }
         return;
     }
+
     double number = number_of(reader, row, column, NAN);
     if (holds_number(column) && !isnan(number)) {
         page_put(out, "%.12g", number);
         return;
     }
+
     const struct view cell = text_view(cell_of(reader, row, column));
     text_show(holds_days(column) ? spreadsheet_number(cell) : cell, text, sizeof text);
     for (struct view rest = text_view(text); rest.count > 0;) {
@@ -537,6 +544,7 @@ read_rows(const struct reader *reader, struct page *out)
         return refuse(reader, reader->heading_row, CLINICAL_CODE,
                       _("the table must have 1 to 20000 rows"));
     }
+
     struct entry *entries = xcalloc(count, sizeof *entries);
     for (size_t i = 0; i < count; i++) {
         size_t row = reader->heading_row + 1 + i;
@@ -546,6 +554,7 @@ read_rows(const struct reader *reader, struct page *out)
             number_of(reader, row, CLINICAL_UNTIL_AGE_DAYS, has_age ? 0 : INFINITY),
             cell_of(reader, row, CLINICAL_SPECIMEN)};
     }
+
     qsort(entries, count, sizeof *entries, entry_order);
     enum status st = STATUS_OK;
     for (size_t i = 0, first = 0; st == STATUS_OK && i < count; i++) {
@@ -554,6 +563,7 @@ read_rows(const struct reader *reader, struct page *out)
         }
         st = put_entry(reader, &entries[first], &entries[i], out);
     }
+
     free(entries);
     return st;
 }
@@ -602,6 +612,7 @@ put_if_own(const char *code, struct view rows, struct page *out)
     if (view_equal(rows, clinical_rows_of(clinical_built_in_rows, code))) {
         return;
     }
+
     struct clinical_row row;
     while (clinical_next_row(&rows, &row)) {
         struct view *source = &row.cells[CLINICAL_SOURCE];
@@ -630,6 +641,7 @@ clinical_sheet_read(const struct sheet *sheet, struct view rows, const struct po
             return STATUS_MALFORMED;
         }
     }
+
     error[0] = '\0';
     struct page read = {0}, merged = {0};
     enum status st = read_rows(&reader, &read);
@@ -644,6 +656,7 @@ clinical_sheet_read(const struct sheet *sheet, struct view rows, const struct po
             put_if_own(code, newer.count > 0 ? newer : clinical_rows_of(rows, code), &merged);
         }
     }
+
     free(read.bytes);
     if (merged.size > SIGNED_BYTES_MAX) {
         snprintf(error, CLINICAL_ERROR_CHARS,

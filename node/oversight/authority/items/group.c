@@ -41,11 +41,13 @@ find_panel(const struct item_groups *groups, const char *name, struct item_group
     json_auto_t *parts = json_array();
     ordered_read_names(groups->panels, text_view(name), parts);
     const size_t count = json_array_size(parts);
+
     /* 生化 (biochemistry) means a panel in an order, but a whole discipline in an item list. */
     const bool is_discipline = strcmp(name, "生化") == 0;
     if (count < 2 || count > GROUP_ITEMS_MAX || is_discipline) {
         return false;
     }
+
     for (size_t i = 0; i < count; i++) {
         out->items[i] = ordered_item(groups->panels, json_array_get(parts, i));
         if (out->items[i] == NULL || out->items[i]->site_open) {
@@ -54,6 +56,7 @@ find_panel(const struct item_groups *groups, const char *name, struct item_group
             return false;
         }
     }
+
     out->count = count;
     return true;
 }
@@ -127,6 +130,7 @@ find_class(const struct item_groups *groups, struct view method, struct view sit
         out->may_be_heading = text_is_any(text_view(methods), "DR|CT|MR|US|ENDO|EP");
         return true;
     }
+
     row = 0;
     for (const char *sites;
          (sites = next_codes(&groups->classes, "site", site, &row)) != NULL;) {

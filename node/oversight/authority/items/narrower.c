@@ -57,10 +57,12 @@ has_what_row_names(const struct hr_item *item, const struct hr_item *wider,
     if (!is_named || item->kind != HR_IMAGING) {
         return true;
     }
+
     const struct examinations study = examinations_of_item(row->code, name),
                               listed = examinations_of_item(row->code, row->text),
                               general = examinations_of_item(row->code, wider_name);
     const struct examination has = all_stated(&study), asked = all_stated(&listed);
+
     /* These traits need not appear in the narrower item's name.  They include sequences, which
      * the name of a side or segment never states. */
     const uint64_t implied =
@@ -149,9 +151,11 @@ item_rows_deciding(const struct item_preview *preview, const struct policy_set *
             extension.printed[item - catalog->items] = row;
         }
     }
+
     for (size_t i = 0; i < catalog->count; i++) {
         deciding[i] = deciding_row(&extension, i);
     }
+
     free(extension.printed);
     return deciding;
 }

@@ -78,6 +78,7 @@ is_guest(struct network *network, const uint8_t session_public[KEY_BYTES],
             STATUS_OK) {
         return false;
     }
+
     invitation_key(&record.invitation, &key);
     bool known = sodium_memcmp(key.public_key, session_public, KEY_BYTES) == 0 &&
                  now_s <= record.invitation.expires_s + KNOWN_S;
@@ -114,6 +115,7 @@ add_documents(struct reply *reply, const struct charter *charter)
                                               quality->row_count) < REPLY_BYTES_MAX / 4) {
         add_document(reply, quality);
     }
+
     for (; root != NULL && reply->document_count < REPLY_DOCUMENTS_MAX;
          root = charter_root_version(charter, root->header.version - 1)) {
         add_document(reply, root);
@@ -149,6 +151,7 @@ decide(struct network *network, const char *id, struct view request, struct repl
                     network->name, error);
         return false;
     }
+
     reply->state = st == STATUS_MALFORMED ? REPLY_INVALID : of_state[record.state];
     if ((reply->state == REPLY_WAITING || reply->state == REPLY_ADMITTED) &&
         (st == STATUS_EXISTS || request.count == 0)) {
@@ -178,6 +181,7 @@ answer(struct network *network, const char *id, const struct net_event *ev)
     if (file != NULL) {
         reply_write(&reply, file);
     }
+
     bool good = file != NULL && fclose(file) == 0 && count <= REPLY_BYTES_MAX;
     for (size_t at = 0; good && at < count; at += CHUNK_BYTES) {
         bool last = count - at <= CHUNK_BYTES;
@@ -186,9 +190,11 @@ answer(struct network *network, const char *id, const struct net_event *ev)
                         FRAME_CHARTER | FRAME_ANSWER, last, (struct view){NULL, 0},
                         chunk) == STATUS_OK;
     }
+
     for (size_t i = 0; i < reply.document_count; i++) {
         free((void *)(uintptr_t)reply.documents[i].bytes);
     }
+
     free(bytes);
     return good;
 }
@@ -211,6 +217,7 @@ on_guest(struct network *network, const char *name, const struct net_event *ev)
         guest->asked = true;
         guest->until_ms = net_time_ms() + GUEST_READ_MS;
     }
+
     if (!stays) {
         net_close_session(network->engine->net, ev->session);
     }
@@ -241,6 +248,7 @@ on_network_status(struct network *network, json_t *status)
         stat(path, &sb) != 0) {
         return;
     }
+
     if (net_time_ms() >= waiting->until_ms || waiting->version != members->header.version ||
         waiting->changed.tv_sec != sb.st_mtim.tv_sec ||
         waiting->changed.tv_nsec != sb.st_mtim.tv_nsec) {

@@ -32,6 +32,7 @@ unlinked_logs(struct network *network, struct store_txn *txn, json_t *status)
     if (network->charter == NULL || network->gossip == NULL) {
         return list;
     }
+
     for (size_t i = 0; i < gossip_log_count(network->gossip); i++) {
         struct gossip_log_state log;
         struct origin origin;

@@ -61,6 +61,7 @@ figures_name_persons(struct cli *cli, struct figures_table *table)
             add_entry(entries, table->rows[i].log, table->rows[i].oldest_entry);
         }
     }
+
     const int code = ask(cli, entries, true, answers);
     for (size_t i = 0, k = 0; code == CLI_YES && i < table->count; i++) {
         if (table->rows[i].log[0] != '\0') {
@@ -83,6 +84,7 @@ figures_describe(struct cli *cli, struct figures_case *cases, size_t count, bool
         add_entry(entries, cases[i].log, cases[i].entry);
         add_entry(entries, cases[i].log, cases[i].person_entry);
     }
+
     const int code = ask(cli, entries, named, answers);
     for (size_t i = 0; code == CLI_YES && i < count; i++) {
         struct figures_case *figures_case = &cases[i];

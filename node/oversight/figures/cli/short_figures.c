@@ -83,6 +83,7 @@ put_headings(struct page *page, const char *const *headings, size_t count)
     if (has_upper) {
         page_put(page, "%s\n", upper.bytes);
     }
+
     page_put(page, "%s\n", lower.bytes);
     free(upper.bytes);
     free(lower.bytes);
@@ -107,9 +108,11 @@ put_table(struct page *page, const struct office_names *names,
             headings[count++] = totals.at[i].heading;
         }
     }
+
     if (has_lookups) {
         headings[count++] = _("LOOKED UP");
     }
+
     put_headings(page, headings, count);
 
     for (size_t i = 0; i < table->count; i++) {

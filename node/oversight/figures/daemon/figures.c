@@ -40,6 +40,7 @@ logs_state(const struct engine *engine)
     if (store_begin_read(engine->store, &txn) != STATUS_OK) {
         return 0;
     }
+
     for (size_t i = 0; i < engine->network_count; i++) {
         char at[ORIGIN_CHARS_MAX + 1] = "";
         state += engine->networks[i].exch.signed_size;
@@ -48,6 +49,7 @@ logs_state(const struct engine *engine)
             state += log.size;
         }
     }
+
     store_abort(txn);
     return state;
 }
@@ -63,6 +65,7 @@ on_tick(struct engine *engine, int64_t now_ms)
         !timer_every(&figures->looked_ms, now_ms, LOOK_MS)) {
         return;
     }
+
     cache_path(path, engine->path, "overview");
     if (file_changed(path, &figures->overview)) {
         /* The overview of an early pass has another stamp, and does not end the update. */
@@ -136,6 +139,7 @@ list_entries(struct rpc *rpc, struct store_txn *txn)
     if (json_array_size(entries) > ENTRIES_MAX) {
         return rpc_refuse(rpc, 1, CALL_NO_LOG, NULL);
     }
+
     for (size_t i = 0; i < json_array_size(entries); i++) {
         const char *origin;
         json_int_t entry;

@@ -83,6 +83,7 @@ empty_log(struct writer *writer, struct batch *old)
             return STATUS_REFUSED;
         }
     }
+
     st = st == STATUS_NOT_FOUND ? store_log_get(writer->txn, own->id, &log) : st;
     st = st == STATUS_OK && log.size > BATCH ? STATUS_REFUSED : st;
     for (uint64_t i = 0; st == STATUS_OK && i < log.size; i++) {
@@ -91,6 +92,7 @@ empty_log(struct writer *writer, struct batch *old)
             batch_add(old, entry);
         }
     }
+
     THEN(st, store_log_set(writer->txn, own->id, 0, 0));
     THEN(st, store_log_clear(writer->txn, own->id));
     THEN(st, store_log_find(writer->txn, text_view(own->origin), &log));
@@ -122,8 +124,10 @@ write_history(struct engine *engine, const struct history_plan *plan, struct his
         store_abort(writer.txn);
         return st;
     }
+
     *entries = writer.size;
     st = store_commit(writer.txn);
+
     /* Forget the old checkpoint, so that the next start does not mistake the rewritten log for
      * a restored store. */
     if (st == STATUS_OK) {
@@ -151,6 +155,7 @@ read_rules(const char *authority, struct charter **charter, struct policy_set **
         THEN(st, charter_store_load(txn, origin.network, charter, reason));
         store_abort(txn);
     }
+
     store_close(store);
     return st;
 }
@@ -176,6 +181,7 @@ invent_history(const char *home, const char *authority, const struct history_pla
                  st == STATUS_REFUSED ? _("only a new node can be given an invented history")
                                       : _(status_text(st)));
     }
+
     charter_free(charter);
     policy_set_free(policy);
     return st;

@@ -42,6 +42,7 @@ read_entry(const struct joining *joining, const json_t *place, json_t *finding)
             STATUS_OK) {
         return;
     }
+
     const Hr__ExchEntry *exchange = exch_open(&box, entry) == STATUS_OK ? box.message : NULL;
     const char *department = "";
     if (exchange != NULL && exchange->what_case == HR__EXCH_ENTRY__WHAT_DECIDED) {
@@ -56,6 +57,7 @@ read_entry(const struct joining *joining, const json_t *place, json_t *finding)
             json_set_text(finding, "what", N_("no reason was given for the repeat"));
         }
     }
+
     if (department[0] != '\0') {
         office_name(joining->names, OFFICE_DEPARTMENT, department, "", &row);
         json_set_text(finding, "department", row.name);
@@ -73,13 +75,16 @@ take_finding(void *ctx, json_t *finding)
     if (json_object_get(joining->places, key) == NULL) {
         json_set_number(joining->places, key, (json_int_t)joining->view->order_count++);
     }
+
     const size_t place = (size_t)json_number(joining->places, key);
     if (place < joining->query->from || place - joining->query->from >= joining->query->room) {
         return STATUS_OK;
     }
+
     if (place - joining->query->from == json_array_size(joining->view->orders)) {
         json_array_append_new(joining->view->orders, json_array());
     }
+
     json_array_append(json_array_get(joining->view->orders, place - joining->query->from),
                       finding);
     return STATUS_OK;

@@ -58,16 +58,19 @@ store_locked(struct cli *cli, const char *name, struct view table)
     if (book == NULL) {
         return cli_error(cli, CLI_TROUBLE, "the built-in catalog cannot be read");
     }
+
     json_auto_t *orders = dictionary_read(book, table, name, error), *former = NULL;
     if (orders == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     /* A damaged stored dictionary is no error, because it is replaced below. */
     (void)read_stored(cli, book, &former, error);
     json_auto_t *rows = dictionary_rows(book, orders, former);
     if (add_rows(cli, rows) != CLI_YES) {
         return CLI_TROUBLE;
     }
+
     snprintf(path, sizeof path, "%s/" DICTIONARY_FILE, cli->home);
     return write_or_say(cli, path, table, 0644, true);
 }
@@ -125,6 +128,7 @@ dictionary_show(struct cli *cli, const char *changed, const json_t *sent, json_t
     if (!dictionary_stored(cli, &orders)) {
         return CLI_TROUBLE;
     }
+
     const struct ordered_book *book = orders_kept(cli);
     *survey = dictionary_survey(book, orders, sent);
     json_t *questions = json_object_get(*survey, "questions");
@@ -132,6 +136,7 @@ dictionary_show(struct cli *cli, const char *changed, const json_t *sent, json_t
         json_array_insert_new(questions, 0,
                               json_pack("{s:s,s:i}", "name", changed, "orders", 1));
     }
+
     for (size_t i = 0; i < json_array_size(questions) && i < DICTIONARY_QUESTIONS_SHOWN; i++) {
         json_t *question = json_array_get(questions, i);
         if (json_has_text(question, "name") && json_object_get(question, "choices") == NULL) {
@@ -162,6 +167,7 @@ print_survey(struct cli *cli, const json_t *survey)
             cli_print(cli, "  Which tests does %s include?\n", shown);
         }
     }
+
     if (json_array_size(questions) > 0) {
         cli_print(cli, "Answer on the page Order dictionary, or with huren map NAME TEST+TEST "
                        "--system order and huren map WORD MEANING --system word\n");
@@ -178,12 +184,14 @@ map_dictionary(struct cli *cli, const char *path)
         STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     const int code = store(cli, path, (struct view){bytes, count});
     free(bytes);
     json_auto_t *survey = NULL;
     if (code != CLI_YES || dictionary_show(cli, "", NULL, &survey) != CLI_YES) {
         return CLI_TROUBLE;
     }
+
     if (cli->json) {
         json_t *skipped = json_object_get(survey, "skipped");
         JSON_EACH (order, skipped) {

@@ -36,11 +36,13 @@ print_command(struct cli *cli, const struct import_options *options, const char 
     for (size_t i = 0; i < profile->column_count; i++) {
         json_array_append_new(headings, json_string_nocheck(profile->columns[i].heading));
     }
+
     const struct profile *known = advice_fitting_source(options, profile->kind, headings);
     char unused[32] = "lab";
     for (int n = 2; profiles_find(options->profiles, text_view(unused)) != NULL; n++) {
         snprintf(unused, sizeof unused, "lab%d", n);
     }
+
     const char *name = options->sender != NULL ? options->sender : unused;
     struct page command = {0};
     page_put(&command, "huren source add %s %s",
@@ -52,9 +54,11 @@ print_command(struct cli *cli, const struct import_options *options, const char 
                      field_name(column->suggestion));
         }
     }
+
     if (cli->member[0] != '\0') {
         page_put(&command, " --member %s", cli->member);
     }
+
     const bool can_ask = isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1;
     (void)cli_error(cli, CLI_NO,
                     "to confirm this layout and publish the file, check and run: %s%s",
@@ -80,6 +84,7 @@ propose(const struct import_options *options, const char *path, struct view text
         profile_free(profile);
         profile = NULL;
     }
+
     rows_free(&rows);
     return profile;
 }

@@ -102,18 +102,21 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
 {
     struct cli *cli = im->cli;
     options->now_s = (int64_t)time(NULL);
+
     /* Tomorrow is allowed: the date may already have changed in another time zone. */
     options->today = (int32_t)(options->now_s / 86400) + 1;
     struct codemap *codemap = codemap_load(cli, choices->maps.at, choices->maps.count);
     if (codemap == NULL) {
         return CLI_TROUBLE;
     }
+
     options->map = codemap;
     struct config *config = NULL;
     if (!load_declaration(cli, &config, options)) {
         codemap_free(codemap);
         return CLI_TROUBLE;
     }
+
     options->match_names =
         config != NULL && config->map_exact && !choices->unmapped && choices->maps.count == 0;
     if (!choices->dry && !import_backlog_is_accepted(im, options, argc, argv)) {
@@ -121,15 +124,18 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
         config_free(config);
         return CLI_NO;
     }
+
     if (!choices->dry) {
         im->importer = importer_open(cli, choices->network);
         im->importer->hold = im->hold;
         im->importer->zone = choices->zone;
     }
+
     /* A dry run without config.yaml does not open the store to ask for the members. */
     if (choices->dry && config != NULL) {
         codemap_set_members(codemap, own_members_ask(cli));
     }
+
     im->collects = choices->unmapped ? unmapped_new() : NULL;
     json_auto_t *sensitive = NULL;
     const bool is_ready =
@@ -139,6 +145,7 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
         exit_code = (choices->is_short ? short_import_execute : import_execute)(
             im, options, choices->retry, argc, argv);
     }
+
     unmapped_free(im->collects);
     importer_close(im->importer);
     config_free(config);
@@ -166,6 +173,7 @@ run_with_profiles(struct import *im, struct import_options options,
         !import_retry_source(cli, options.sender, NULL)) {
         code = CLI_TROUBLE;
     }
+
     codemap_free(home_map);
     profiles_free(&profiles);
     return code;
@@ -204,6 +212,7 @@ import_command(struct cli *cli, int argc, char **argv, bool surveys, struct fold
     if (im.withdraws && !choices.retry) {
         return cli_error(cli, CLI_TROUBLE, "--withdraw requires --retry");
     }
+
     choices.retry = choices.retry || im.due;
     if (surveys) {
         argc = keep_rereadable(argc, argv);
@@ -232,6 +241,7 @@ import_command(struct cli *cli, int argc, char **argv, bool surveys, struct fold
         return cli_error(cli, CLI_TROUBLE, "--zone %s is not a UTC offset; write it as +08:00",
                          choices.zone);
     }
+
     choices.is_short =
         watch == NULL && !choices.dry && !choices.unmapped && short_form_is_wanted(cli, form);
     if (!choices.is_short) {

@@ -88,6 +88,7 @@ retry_one(struct importer *im, const json_t *kept, const char *file, size_t inde
     if (done || im->count != reports) {
         tally_forget(&im->tally, im->sender, im->blobs[index]);
     }
+
     im->waited = NULL;
     im->member = im->cli->member;
     im->sender = sender;
@@ -107,12 +108,14 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
     ok = (!due || begin_due(im)) && ok;
     im->blobs = blobs;
     im->lost = false;
+
     /* Each iteration reads the next page of quarantined records. */
     do {
         json_auto_t *args = json_pack("{s:O,s:b}", "after", after, "due", due);
         json_auto_t *drop = json_array();
         importer_forget_blobs(im);
         ok = ok && importer_call(im, "quarantine-list", args, NULL, 0) == CLI_YES;
+
         /* Copy the answers, because each() may call the daemon and overwrite them. */
         json_t *records = json_copy(im->answers);
         for (size_t i = 0; ok && i < im->blob_count; i++) {
@@ -131,6 +134,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
                 json_array_append_new(drop, json_stringn(im->names[i], hash));
             }
         }
+
         /* Drop records only if every batch was stored, because a failed batch may hold their
          * reports. */
         im->retried = NULL;
@@ -143,6 +147,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
     json_decref(after);
     im->blobs = NULL;
     im->network = only != NULL ? only : im->network;
+
     /* Multi-part messages are joined next, and must keep the --hold of their parts. */
     im->hold = im->hold || held_parts;
     return ok;

@@ -120,6 +120,7 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
     if ((mode == INGEST_REQUEST && !ingest_load(cli)) || current == NULL) {
         return false;
     }
+
     struct ingest_tables *tables = in->tables = current;
     tables->references++;
     in->options = options_of(tables, (int64_t)now_s);
@@ -131,6 +132,7 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
         importer_close(im);
         return false;
     }
+
     tables->asked_s = now_s;
     in->importer = im;
     return true;

@@ -90,6 +90,7 @@ parts_read(const char *path, parts_take *take, void *user, char error[FILE_ERROR
     } else if (st != STATUS_OK) {
         snprintf(error, FILE_ERROR_CHARS, "%s: %s", path, status_text(st));
     }
+
     free(bytes);
     (void)(in != NULL ? fclose(in) : close(fd));
     return st;

@@ -103,6 +103,7 @@ cmd_map(struct cli *cli, int argc, char **argv)
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
+
     const bool has_row = argc > 1 || retry || sender != NULL || system != NULL ||
                          unit != NULL || specimen != NULL;
     const int tables = (orders != NULL) + (xlsx != NULL) + (review != NULL) + update;
@@ -133,11 +134,13 @@ cmd_map(struct cli *cli, int argc, char **argv)
     if (exact || dry_run) {
         return cli_error(cli, CLI_TROUBLE, "--exact can be combined only with --dry-run");
     }
+
     char items[1024] = "";
     for (int i = 2; argc > 3 && i < argc; i++) {
         const size_t used = strlen(items);
         snprintf(items + used, sizeof items - used, "%s%s", i == 2 ? "" : " ", argv[i]);
     }
+
     if (argc > 3 && !codemap_is_field(text_view(or_any(system)))) {
         argv[2] = items;
         argc = 3;
@@ -146,6 +149,7 @@ cmd_map(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE,
                          "expected a local code and the item that it means, or - for none");
     }
+
     const char *const cells[CODEMAP_CELLS] = {or_any(sender), or_any(system), argv[1],
                                               argv[2],        or_any(unit),   or_any(specimen)};
     return add_row(cli, cells, retry);

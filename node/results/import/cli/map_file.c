@@ -49,10 +49,12 @@ add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_
     if (codemap == NULL) {
         return CLI_TROUBLE;
     }
+
     bool keeps_edition = true;
     for (size_t i = 0; keeps_edition && i < rows; i++) {
         keeps_edition = keeps_meanings(codemap, cells + i * CODEMAP_CELLS, is_unmapped);
     }
+
     int code = CLI_YES, length = snprintf(path, sizeof path, "%s/codemap.csv", cli->home);
     enum status st = length < 0 || (size_t)length >= sizeof path
                          ? STATUS_TOO_BIG
@@ -75,6 +77,7 @@ add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_
     } else {
         code = cli_error(cli, CLI_TROUBLE, "%s", st == STATUS_TOO_BIG ? status_text(st) : why);
     }
+
     free(text);
     free(old);
     codemap_free(codemap);

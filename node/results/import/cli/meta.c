@@ -62,6 +62,7 @@ add_arrival(json_t *meta, const struct importer *im, bool is_undated)
          * known. */
         json_set_number(sizes, json_text(im->waited, "network"), from - 1);
     }
+
     json_object_update(sizes, json_object_get(im->waited, "sizes"));
     json_object_set_new(meta, "sizes", sizes);
 
@@ -141,6 +142,7 @@ meta_of_pending(const struct importer *im, const struct imported *imported, bool
         json_pack("{s:i,s:b,s:I,s:o}", "pending", is_unclear ? PENDING_MEANING : PENDING_VALUES,
                   "retried", im->retried != NULL, "sent", (json_int_t)imported->sent_s,
                   "numbers", own_numbers(imported->report->patient, imported->usable, NULL));
+
     /* On a retry, use the quarantined bytes.  `imported->raw` may differ from them, as when a
      * document was converted. */
     const struct view kept = im->waited != NULL ? im->waited_bytes : imported->raw;
@@ -150,6 +152,7 @@ meta_of_pending(const struct importer *im, const struct imported *imported, bool
         json_set_number(meta, "arrived",
                         im->waited != NULL ? importer_arrived_s(im->waited) : time(NULL));
     }
+
     add_assumptions(meta, imported);
     return meta;
 }

@@ -26,9 +26,11 @@ orders_kept(const struct cli *cli)
 {
     static struct ordered_book *book;
     static struct file_seen seen;
+
     /* size of the item table, which grows when a charter adds items */
     static size_t table_bytes;
     char path[FILE_PATH_CHARS_MAX];
+
     /* Only the first call reads the store.  A long-running process calls packs_tables
      * itself. */
     const struct catalog_texts *tables =
@@ -38,6 +40,7 @@ orders_kept(const struct cli *cli)
     if (book != NULL && !changed && tables->items.count == table_bytes) {
         return book;
     }
+
     ordered_close(book);
     table_bytes = tables->items.count;
     if (ordered_open(tables->items, tables->names,

@@ -107,6 +107,7 @@ visit_report(struct walk *walk, const json_t *facts, struct view packed)
                                _("the changed row may mean another test or sender"));
         }
     }
+
     pb_close(&box);
     return st;
 }
@@ -200,6 +201,7 @@ preview(struct walk *walk, bool *is_needed)
     if (counts->corrects + counts->withdraws + walk->refusing > 0) {
         THEN(st, walk_reports(walk, "all", TO_COUNT));
     }
+
     progress_end();
     TRY(st);
     if (counts->corrects + counts->withdraws > 0 && !cli->json) {
@@ -219,6 +221,7 @@ preview(struct walk *walk, bool *is_needed)
                   "again if the change concerns them.\n",
                   walk->left);
     }
+
     walk->withholds = walk->remap->mode != REPAIR_CONFIRMED &&
                       sighting_are_many(counts->withdraws, counts->published);
     if (walk->withholds) {
@@ -228,6 +231,7 @@ preview(struct walk *walk, bool *is_needed)
                         "huren import --retry --withdraw",
                         counts->withdraws);
     }
+
     *is_needed = counts->corrects + counts->withdraws + walk->left > 0;
     return STATUS_OK;
 }
@@ -268,6 +272,7 @@ remap_network(struct remap *remap)
         TRY(walk_reports(&walk, "unchecked", TO_COUNT));
         return walk_reports(&walk, "unexplained", TO_COUNT);
     }
+
     const bool is_due = walk.lists_closed || json_flag(state, "assumed"),
                has_other_map = remap->options->home_map != NULL;
     bool is_needed = false;
@@ -288,6 +293,7 @@ remap_network(struct remap *remap)
             json_set_flag(done, "resend", walk.left > 0);
         }
     }
+
     const bool is_noted =
         json_object_size(done) == 0 ||
         importer_call(remap->importer, "uncoded-checked", done, NULL, 0) == CLI_YES;
@@ -324,6 +330,7 @@ remap_published(struct remap *remap)
         importer_call(im, "own-members", args, NULL, 0) == CLI_YES) {
         members = json_incref(json_object_get(json_array_get(im->answers, 0), "members"));
     }
+
     const bool is_clinic = members != NULL && !json_says(json_array_get(members, 0),
                                                          "institution", im->cli->member);
     im->alone = true;
@@ -335,11 +342,13 @@ remap_published(struct remap *remap)
             continue;
         }
         im->network = config->networks[i].name;
+
         /* A failure in one network does not stop the others. */
         const enum status of_network = remap_network(remap);
         THEN(st, of_network);
         im->network = named;
     }
+
     im->alone = false;
     config_free(config);
     importer_forget_blobs(im);

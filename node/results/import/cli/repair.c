@@ -89,10 +89,12 @@ reads_otherwise(const struct profile *saved, const struct profile *next)
         differs =
             differs || (json_is_true(is_routine) && !profile_is_routine(next, text_view(note)));
     }
+
     json_object_foreach(saved->wordings, note, is_routine)
     {
         differs |= json_is_true(is_routine) && !profile_confirms_wording(next, note);
     }
+
     for (size_t i = 0; i < saved->column_count; i++) {
         const struct profile_column *old = &saved->columns[i],
                                     *now = profile_column(next, text_view(old->heading));
@@ -100,6 +102,7 @@ reads_otherwise(const struct profile *saved, const struct profile *next)
                               (old->doubt != DOUBT_NONE && !profile_doubt_blocks(saved, old));
         differs = differs || (was_read && now != NULL && now->field != old->field);
     }
+
     for (size_t field = 0; field < FIELD_TEST; field++) {
         const char *one = saved->constants[field], *other = next->constants[field];
         differs =
@@ -118,10 +121,12 @@ repair_remember(struct importer *im, const struct profile *saved, struct profile
     if (!succeeded(im, call(im, NULL, 0))) {
         return false;
     }
+
     const json_int_t size = json_number(json_array_get(im->answers, 0), "size");
     if (size == json_number(json_array_get(next->earlier, 0), "until")) {
         return true; /* Nothing was published under `saved`. */
     }
+
     json_t *stored = profile_encode(saved);
     (void)json_object_del(stored, "settings");
     (void)json_object_del(stored, "earlier");
@@ -160,6 +165,7 @@ describe(struct report_arena *arena, const struct imported *imported, struct rea
     if (shape == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     *out = (struct reading){
         .sighting = sighting_of(imported), .sensitive = report->held, .verdict = VERDICT_KEEP};
     out->sighting.shape = (struct view){shape, sighting_shape(report, shape)};
@@ -191,11 +197,13 @@ collect(void *user, const struct imported *imported)
     if (!is_publishable(imported)) {
         return STATUS_OK;
     }
+
     uint8_t *bytes = report_alloc(
         repair->arena, imported->raw.count + hr__report__get_packed_size(imported->report));
     if (bytes == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     list_grow(&repair->at, &repair->room, repair->count + 1, sizeof *repair->at);
     struct reading *old = &repair->at[repair->count++];
     TRY(describe(repair->arena, imported, old));
@@ -228,6 +236,7 @@ compare(void *user, const struct imported *imported)
     if (is_other_order(repair, &now)) {
         return STATUS_OK;
     }
+
     const bool fits = !sighting_drops_results(&old->sighting, &now.sighting) &&
                       memcmp(&now.order, &old->order, sizeof now.order) == 0;
     const bool is_same = fits && now.routine_notes >= old->routine_notes &&
@@ -243,6 +252,7 @@ compare(void *user, const struct imported *imported)
     } else if (!is_publishable(imported) || lost_patient) {
         verdict = VERDICT_WITHDRAW;
     }
+
     old->verdict = verdict > old->verdict ? verdict : old->verdict;
     return STATUS_OK;
 }
@@ -314,6 +324,7 @@ judge(struct repair *repair, struct repair_counts *counts)
                 old->verdict == VERDICT_REPLACE || old->verdict == VERDICT_CORRECT;
         }
     }
+
     counts->published = json_object_size(leaves);
     counts->are_many = sighting_are_many(counts->withdraws, counts->published);
     return STATUS_OK;
@@ -383,6 +394,7 @@ carry_out(struct repair *repair, const struct repair_counts *counts, bool withdr
         THEN(st, replace(repair, repair->at + from, end - from,
                          withdraws ? VERDICT_WITHDRAW : VERDICT_REPLACE));
     }
+
     im->repairs = false;
     im->polled = before.polled;
     im->told = before.told;
@@ -403,6 +415,7 @@ repair_texts(struct importer *im, const struct import_options *options,
     if (!is_recent(json_array_get(profile->earlier, 0), options->now_s)) {
         return true;
     }
+
     json_auto_t *sizes = json_object();
     struct repair repair = {.sizes = sizes,
                             .importer = im,
@@ -424,6 +437,7 @@ repair_texts(struct importer *im, const struct import_options *options,
         }
         profiles_free(&repair.profile);
     }
+
     repair.profile = (struct profiles){{profile_copy(profile)}, 1};
     THEN(st, repair.profile.at[0] == NULL ? STATUS_NO_MEMORY : STATUS_OK);
     if (st == STATUS_OK) {
@@ -440,6 +454,7 @@ repair_texts(struct importer *im, const struct import_options *options,
     if (mode != REPAIR_PREVIEW) {
         THEN(st, carry_out(&repair, out, mode == REPAIR_CONFIRMED || !out->are_many));
     }
+
     profiles_free(&repair.profile);
     report_arena_free(repair.arena);
     free(repair.at);

@@ -101,6 +101,7 @@ read_network(struct review_cache *cache, struct reading *reading, bool is_first)
         const json_int_t from = json_number(places, im->network);
         json_auto_t *page = NULL;
         TRY(remap_read_page(im, "all", from, &page));
+
         /* The log is shorter than the cache expects, so an older store was restored. */
         if (page != NULL && from > json_number(page, "size")) {
             start_anew(cache);
@@ -144,6 +145,7 @@ read_reports(struct review_cache *cache, struct reading *reading)
         im->network = config->networks[i].name;
         st = read_network(cache, reading, i == 0);
     }
+
     importer_forget_blobs(im);
     im->blobs = NULL;
     im->network = NULL;
@@ -166,6 +168,7 @@ refresh(struct review_cache *cache, size_t reports_max)
     if (reports_max == 0 && !reading.needs_items) {
         return true;
     }
+
     /* Act as the host, because the cache holds the rows of all members. */
     struct cli host = *cache->cli;
     host.member[0] = '\0';
@@ -180,6 +183,7 @@ refresh(struct review_cache *cache, size_t reports_max)
         json_set_number(cache->head, "rows", cache->list.count);
         write_cache(cache, REVIEW_LIST, cache->head, &cache->list);
     }
+
     ingest_end(&reading.in);
     cache->cli->said = host.said;
     return ok;
@@ -203,6 +207,7 @@ task_of(const struct review_list *list, bool (*concerns)(const struct review_lin
                      code[0] == '\0' ? "" : " ", name);
         }
     }
+
     page_put(&names, "%s", count > NAMED_MAX ? " …" : "");
     json_t *task = json_pack("{s:i,s:s}", "count", count, "names", names.bytes);
     free(names.bytes);
@@ -221,6 +226,7 @@ write_summary(const struct review_cache *cache, bool is_worker)
     {
         read += json_integer_value(next);
     }
+
     json_auto_t *old = review_summary(cache->cli->home);
     json_auto_t *summary = json_pack("{s:I,s:I,s:b,s:o,s:o}", "files", cache->files, "read",
                                      read, "is_partial", json_flag(cache->head, "is_partial"),
@@ -241,10 +247,12 @@ review_open(struct review_cache *cache, struct cli *cli, size_t reports_max)
     if (codemap_new(tables->items, tables->names, &cache->catalog) != STATUS_OK) {
         return cli_fail(cli, "the built-in catalog cannot be read");
     }
+
     read_cache(cache);
     if (!own_members_check(cli) || !refresh(cache, reports_max)) {
         return false;
     }
+
     char *confirmations = read_text(cache, REVIEW_CONFIRMATIONS, error);
     if (confirmations == NULL) {
         return cli_fail(cli, "%s", error);
@@ -253,6 +261,7 @@ review_open(struct review_cache *cache, struct cli *cli, size_t reports_max)
         return cli_fail(cli, "confirmations.tsv is damaged; take it from a backup, or "
                              "delete it and confirm the mappings again");
     }
+
     write_summary(cache, reports_max == REPORTS_AT_ONCE);
     return true;
 }

@@ -78,6 +78,7 @@ plan_change(struct plan *plan, struct review_line *row, const char *items)
         (has_several && text_has_any(text_view(items), "- | -"))) {
         return _("the catalog has no item of this name");
     }
+
     const bool is_reported = !is_order && !review_says(row, REVIEW_KIND, "unused");
     const bool is_imaging = first != NULL && strcmp(first->kind, "imaging") == 0;
     if ((is_reported && first != NULL &&
@@ -85,10 +86,12 @@ plan_change(struct plan *plan, struct review_line *row, const char *items)
         (has_several && !is_order && !is_imaging)) {
         return _("a test takes one laboratory item, and an examination takes imaging items");
     }
+
     char *meaning = report_text(plan->cache.list.arena, text_view(items));
     for (char *at = meaning; is_order && (at = strchr(at, ' ')) != NULL;) {
         *at = ',';
     }
+
     plan->changed[plan->changes] = row;
     const char **cells = plan->cells + CODEMAP_CELLS * plan->changes++;
     memcpy(cells, row->cell + REVIEW_RULE, CODEMAP_CELLS * sizeof *cells);
@@ -109,6 +112,7 @@ plan_decision(struct plan *plan, const json_t *decision)
     if (row == NULL || !review_is_own(&plan->cache, row)) {
         return _("the list has no such row");
     }
+
     const bool is_torn = json_has_text(decision, "name") &&
                          !json_says(decision, "name", row->cell[REVIEW_NAME]) &&
                          (!json_has_text(decision, "code") ||
@@ -116,14 +120,17 @@ plan_decision(struct plan *plan, const json_t *decision)
     if (is_torn) {
         return _("its key belongs to another row; sort whole rows only");
     }
+
     const char *items = read_items(&plan->cache, text_view(json_text(decision, "items")));
     if (items == NULL) {
         return _("the catalog has no item of this name");
     }
+
     const bool is_erased = items[0] == '\0' && json_object_get(decision, "items") != NULL;
     if (is_erased && json_flag(decision, "confirm")) {
         return _("its item was erased; enter an item, or - for none");
     }
+
     review_key(row, items, typed);
     review_key(row, row->cell[REVIEW_ITEMS], now);
     const bool is_changed = items[0] != '\0' && strncmp(typed, key, UP_TO_ITEMS) != 0;
@@ -142,6 +149,7 @@ plan_decision(struct plan *plan, const json_t *decision)
         (row->cell[REVIEW_NAME][0] == '\0' || strchr(row->cell[REVIEW_ITEMS], '?') != NULL)) {
         return _("a row without a name or an item cannot be confirmed");
     }
+
     const char *refusal = is_changed ? plan_change(plan, row, items) : NULL;
     if (refusal == NULL) {
         row->wanted = is_changed ? items : row->cell[REVIEW_ITEMS];
@@ -165,6 +173,7 @@ tell_change(struct plan *plan, const struct import_options *options, struct revi
         (is_wanted || row->wanted == NULL)) {
         return;
     }
+
     const char *remark = "";
     if (after.cell[REVIEW_REFUSED][0] != '\0') {
         remark = _("Its results contradict this item, so new ones are published without one.");
@@ -174,6 +183,7 @@ tell_change(struct plan *plan, const struct import_options *options, struct revi
         remark = _(
             "Its name, specimen or another row gives it these items, so it stays unconfirmed.");
     }
+
     char *from = review_label(&plan->cache, row->cell[REVIEW_ITEMS]),
          *to = review_label(&plan->cache, after.cell[REVIEW_ITEMS]);
     fprintf(plan->told.out, "%s %s: %s → %s  %s\n", row->cell[REVIEW_CODE],
@@ -236,6 +246,7 @@ tell_changes(struct plan *plan)
         (void)cli_error(&host, CLI_TROUBLE, "%s",
                         error.reason[0] != '\0' ? error.reason : status_text(st));
     }
+
     const bool is_final = st == STATUS_OK && !refuse_contradicted(plan, &in.options);
     for (size_t i = 0; is_final && i < plan->cache.list.count; i++) {
         struct review_line *row = plan->cache.list.rows[i];
@@ -244,6 +255,7 @@ tell_changes(struct plan *plan)
             tell_change(plan, &in.options, row);
         }
     }
+
     free(csv);
     codemap_free(map);
     ingest_end(&in);
@@ -268,15 +280,18 @@ make_plan(struct plan *plan, json_t *decisions)
             json_array_append(decisions, json_array_get(all, decision_at));
         }
     }
+
     for (size_t tried = 0; plan->changes > 0 && plan->changes != tried;) {
         tried = plan->changes;
         if (!tell_changes(plan)) {
             return false;
         }
     }
+
     for (size_t i = 0; i < plan->cache.list.count; i++) {
         plan->confirmations += plan->cache.list.rows[i]->wanted != NULL;
     }
+
     cli_print(&plan->told, "Rows to change: %zu. Rows to confirm: %zu.\n", plan->changes,
               plan->confirmations);
     return true;
@@ -294,6 +309,7 @@ write_confirmations(struct plan *plan, const char *person)
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     json_auto_t *by = actor_name(cli, person);
     struct page all = {.bytes = (char *)old, .size = count, .capacity = count};
     snprintf(at, sizeof at, "%lld", (long long)time(NULL));
@@ -306,6 +322,7 @@ write_confirmations(struct plan *plan, const char *person)
             review_put_confirmation(row, &all);
         }
     }
+
     const int code = write_or_say(
         cli, path, (struct view){(const uint8_t *)all.bytes, all.size}, 0644, true);
     free(all.bytes);
@@ -321,6 +338,7 @@ review_decide(struct cli *cli, json_t *decisions, const char *person, enum revie
     if (lock < 0) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     struct plan plan = {
         .cells = xcalloc(CODEMAP_CELLS * json_array_size(decisions) + 1, sizeof *plan.cells),
         .changed = xcalloc(json_array_size(decisions) + 1, sizeof(struct review_line *)),
@@ -341,11 +359,13 @@ review_decide(struct cli *cli, json_t *decisions, const char *person, enum revie
     if (applies && plan.changes > 0) {
         code = map_add_checked(cli, plan.cells, plan.changes, false);
     }
+
     const bool repairs =
         applies && (plan.changes > 0 || plan.confirms_refused) && code == CLI_YES;
     if (applies && plan.confirmations > 0 && code == CLI_YES) {
         code = write_confirmations(&plan, person);
     }
+
     (void)close(lock);
     review_close(&plan.cache);
     json_decref(plan.changed_codes);
@@ -359,6 +379,7 @@ review_decide(struct cli *cli, json_t *decisions, const char *person, enum revie
                                       "confirmations", (int)plan.confirmations, "refused",
                                       (int)plan.refusals, "saved", applies));
     }
+
     const int repaired = repairs ? import_apply_map(cli) : CLI_YES;
     code = repaired > code ? repaired : code;
     return code == CLI_YES && plan.refusals > 0 ? CLI_NO : code;

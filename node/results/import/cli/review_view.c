@@ -100,6 +100,7 @@ remark_of(const struct review_cache *cache, const struct review_line *row)
             cache, review_says(row, REVIEW_ITEMS, "?") ? row->cell[REVIEW_NEAREST] : "");
         remark = json_sprintf("%s%s", label[0] == '\0' ? "" : _("Nearest items: "), label);
     }
+
     free(label);
     return remark;
 }
@@ -122,10 +123,12 @@ shown_row(const struct review_cache *cache, const struct review_line *row)
             json_set_text(json, names[k], cell[k]);
         }
     }
+
     /* The code map row applies to any sender, so show the actual one. */
     if (!json_has_text(json, "sender")) {
         json_set_text(json, "sender", review_sender(row));
     }
+
     char specimen[REVIEW_TEXT_CHARS];
     snprintf(specimen, sizeof specimen, "%s %s %s", cell[REVIEW_SPECIMEN], cell[REVIEW_SIDE],
              cell[REVIEW_METHOD]);
@@ -142,6 +145,7 @@ shown_row(const struct review_cache *cache, const struct review_line *row)
         json_set_text(json, "by", cell[REVIEW_BY]);
         json_set_number(json, "at", strtoll(cell[REVIEW_AT], NULL, 10));
     }
+
     free(label);
     return json;
 }
@@ -201,12 +205,14 @@ review_show(struct cli *cli, const struct review_query *query, json_t **shown)
         count_in(*shown, "results", results);
         count_in(*shown, "confirmed_results", review_is_confirmed(row) ? results : 0);
     }
+
     list_sort(found, query->rows_max > 0 ? count : 0, sizeof(struct review_line *),
               compare_rows);
     const size_t first = query->first < count ? query->first : 0;
     for (size_t i = first; i < count && i - first < query->rows_max; i++) {
         json_array_append_new(json_object_get(*shown, "rows"), shown_row(&cache, found[i]));
     }
+
     json_object_set_new(*shown, "catalog",
                         ok && query->lists_catalog ? catalog_for(&cache, query->list) : NULL);
     json_set_number(*shown, "first", first);

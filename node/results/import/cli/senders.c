@@ -32,6 +32,7 @@ senders_note(struct senders *senders, const char *from, const char *where, int64
         snprintf(line, sizeof line, _("%s sends results"), from);
         senders->say(LOG_LEVEL_INFO, line);
     }
+
     one->last_s = now_s;
     one->taken += where == NULL;
     one->refused += where != NULL;

@@ -51,6 +51,7 @@ upload_from(struct import *im, const char *sender, struct view file)
             code = import_from_memory(im, &in.options, "HTTP", file);
         }
     }
+
     ingest_end(&in);
     return code;
 }
@@ -94,6 +95,7 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold)
               cli->out); /* The page shows what follows the last empty line as the summary. */
         code = import_conclude(&im, is_read);
     }
+
     ingest_end(&in);
     return code;
 }
@@ -133,6 +135,7 @@ run_quarantined(struct cli *cli, struct unmapped_list *unmapped, bool only_newes
         }
         code = import_execute(&im, &in.options, true, 0, NULL);
     }
+
     ingest_end(&in);
     return code;
 }

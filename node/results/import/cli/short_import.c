@@ -19,6 +19,7 @@ verdict_of(const struct importer_counts *counts, int exit_code, bool has_warning
         return has_changed ? _("the import is complete")
                            : _("there was nothing new to publish");
     }
+
     return has_changed ? _("imported, but with EXCEPTIONS; see below")
                        : _("NOTHING was published; see below");
 }

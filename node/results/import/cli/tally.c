@@ -33,10 +33,12 @@ counted_source(struct tally *tally, struct view sender)
             (void)!profiles_read(tally->home, &all, error);
         }
     }
+
     const struct profile *profile = profiles_find(&all, sender);
     if (profile == NULL || profile->kind == PROFILE_DATABASE) {
         return NULL;
     }
+
     return tally->member[0] == '\0' || profile_has_field(profile, FIELD_INSTITUTION) ? profile
                                                                                      : NULL;
 }
@@ -55,6 +57,7 @@ tally_names(const char *sender, struct view raw)
     if (!text_begins(raw, "MSH") || hl7_read_delimiters(raw, &delimiters, &why) != STATUS_OK) {
         return names;
     }
+
     hl7_begin(&cursor, raw, &delimiters);
     if (hl7_next_segment(&cursor, &header)) {
         names.at[names.count++] = hl7_value(&delimiters, &header, 3, 1);
@@ -155,10 +158,12 @@ tally_send(struct tally *tally, struct caller *caller, const char *network)
             used = 0;
         }
     }
+
     for (size_t i = 0; i < tally->count; i++) {
         free(tally->lines[i].sighting);
         json_decref(tally->lines[i].remarked);
     }
+
     free(tally->lines);
     *tally = (struct tally){.home = tally->home, .member = tally->member};
 }

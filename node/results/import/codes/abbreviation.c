@@ -102,6 +102,7 @@ abbreviation_is_local(const char *const *names, const struct catalog_item *item,
                        item->specimens)) {
         return false;
     }
+
     /* Letters around a known abbreviation make another test, as in OXLDL. */
     for (const char *name; (name = *names++) != NULL;) {
         if (name[0] != '\0' && text_has_nocase(code, name)) {

@@ -81,11 +81,13 @@ skipped_as(const struct ordered_book *book, const char *name, const char *catego
     if (text_has_any(class, order_words("supply-class"))) {
         return "fee";
     }
+
     const bool is_service = text_has_any(class, order_words("service-class"));
     if (names_tests(category) ||
         (!is_service && text_has_any(text_view(name), order_words("test")))) {
         return NULL;
     }
+
     const char *kind = treatment_kind(name);
     if (kind == NULL && is_service) {
         kind = "fee";
@@ -130,12 +132,15 @@ order_of(const struct ordered_book *book, const char *const cells[COLUMNS], json
     if (order != NULL) {
         return order;
     }
+
     const struct view code = spreadsheet_number(text_view(cells[CODE]));
+
     /* Non-digits such as separators are skipped: the count only sorts the questions. */
     long long count = 0;
     for (const char *at = cells[USES]; *at != '\0' && count < INT32_MAX; at++) {
         count = *at >= '0' && *at <= '9' ? count * 10 + (*at - '0') : count;
     }
+
     /* A drug has a code for each maker and package, so reuse the classification of an earlier
      * order with this name. */
     json_t *namesake = json_object_get(by_key, cells[NAME]);
@@ -155,6 +160,7 @@ order_of(const struct ordered_book *book, const char *const cells[COLUMNS], json
         json_object_set_new(order, "name",
                             json_sprintf("%s(%s)", cells[NAME], cells[SPECIMEN]));
     }
+
     json_object_set_nocheck(by_key, key, order);
     json_array_append_new(orders, order);
     return order;
@@ -171,9 +177,11 @@ read_cells(const struct sheet *sheet, const struct columns *columns, size_t row,
             return _("a cell is longer than 3,000 bytes");
         }
     }
+
     if (columns->at[NAME] == SIZE_MAX) {
         cells[NAME] = cells[ITEM_NAME];
     }
+
     const bool items_are_members =
         columns->at[NAME] != SIZE_MAX && columns->at[ITEM_NAME] != SIZE_MAX;
     if (items_are_members && columns->at[MEMBERS] == SIZE_MAX) {
@@ -182,6 +190,7 @@ read_cells(const struct sheet *sheet, const struct columns *columns, size_t row,
     if (!items_are_members && columns->at[CODE] == SIZE_MAX) {
         cells[CODE] = cells[ITEM_CODE];
     }
+
     const struct view code = text_view(cells[CODE]);
     return text_has_any(code, "E+|#") ? spreadsheet_number_error(code) : NULL;
 }
@@ -200,6 +209,7 @@ read_rows(const struct ordered_book *book, const struct sheet *sheet, const char
     if (columns_beside(sheet, &columns, error, DICTIONARY_ERROR_CHARS)) {
         return false;
     }
+
     json_auto_t *by_key = json_object();
     json_t *order = NULL;
     for (size_t row = columns.begin; row < sheet->row_count; row++) {
@@ -238,12 +248,14 @@ dictionary_read(const struct ordered_book *book, struct view table, const char *
                  DICTIONARY_ROWS_MAX);
         good = false;
     }
+
     good = good && read_rows(book, &sheet, file, orders, error);
     if (good && json_array_size(orders) == 0) {
         snprintf(error, DICTIONARY_ERROR_CHARS, _("%.200s has no orders below its headings"),
                  file);
         good = false;
     }
+
     sheet_free(&sheet);
     return good ? json_incref(orders) : NULL;
 }
@@ -306,6 +318,7 @@ meanings_of(const struct ordered_book *book, const json_t *orders)
             json_set_text(meanings, name, name);
         }
         const char *means = meaning == NULL ? name : json_string_value(meaning);
+
         /* A code that two different orders share maps to itself, so it stays unknown. */
         const bool is_ambiguous =
             json_has_text(meanings, code) && !json_says(meanings, code, means);
@@ -329,6 +342,7 @@ dictionary_rows(const struct ordered_book *book, const json_t *orders, const jso
             json_set_text(now, name, name);
         }
     }
+
     json_object_foreach(now, code, meaning)
     {
         const char *present = codemap_order(ordered_map(book), text_view(code));
@@ -355,6 +369,7 @@ question_about(const struct ordered_book *book, const char *unknown, json_t *by_
         question = json_pack("{s:s,s:[]}", has_word ? "word" : "name", text, "examples");
         json_object_set_new(by_text, text, question);
     }
+
     const char *at = has_word ? strstr(unknown, word) : NULL;
     if (at != NULL) {
         json_auto_t *rest =
@@ -408,11 +423,13 @@ sorted_questions(json_t *by_text)
         json_set_number(question, "place", count);
         all[count++] = question;
     }
+
     qsort(all, count, sizeof(json_t *), compare_questions);
     for (size_t i = 0; i < count; i++) {
         json_object_del(all[i], "place");
         json_array_append(sorted, all[i]);
     }
+
     free(all);
     return sorted;
 }
@@ -525,6 +542,7 @@ dictionary_survey(const struct ordered_book *book, const json_t *orders, const j
             }
         }
     }
+
     JSON_EACH (order, sent) {
         json_auto_t *list = items_of(book, order, by_meaning);
         const char *said = json_text(json_array_get(list, 0), "said");
@@ -533,6 +551,7 @@ dictionary_survey(const struct ordered_book *book, const json_t *orders, const j
             ask_for_members(book, order, list, by_text);
         }
     }
+
     return json_pack("{s:i,s:i,s:o,s:o,s:o,s:o}", "orders", (int)json_array_size(orders),
                      "open", open, "understood", understood, "skipped", skipped, "questions",
                      sorted_questions(by_text), "categories", categories);

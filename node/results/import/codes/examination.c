@@ -53,10 +53,12 @@ settle_modality(struct parsed *all, size_t at, uint32_t of_source)
         examination->doubtful = true;
         return;
     }
+
     examination->modalities &= of_source;
     if (examination->doubtful || examination_is_one_modality(examination->modalities)) {
         return;
     }
+
     /* as in 头颅CT+颅骨, where the skull is scanned by CT too */
     const bool is_bone_in_ct = examination->modalities == (MODALITY_DR | MODALITY_CT) &&
                                neighbour_modality(all, at) == MODALITY_CT;
@@ -80,6 +82,7 @@ absorb(struct examination *kept, const struct examination *examination)
         ((kept->traits ^ examination->traits) & defining) != 0) {
         return false;
     }
+
     const uint64_t only_new = examination->traits & ~kept->traits & ~(uint64_t)TRAIT_PLAIN;
     const uint64_t only_kept = kept->traits & ~examination->traits & ~(uint64_t)TRAIT_PLAIN;
     if (kept->sides != examination->sides &&
@@ -87,6 +90,7 @@ absorb(struct examination *kept, const struct examination *examination)
         (only_kept != 0 || kept->sides != 0)) {
         return false;
     }
+
     kept->traits |= examination->traits;
     kept->sides |= examination->sides;
     return true;
@@ -121,6 +125,7 @@ add_settled(struct examinations *out, struct examination examination)
         examination.traits &= ~(uint64_t)TRAIT_OPACIFIED;
         examination.traits &= examination.modalities == MODALITY_CT ? ~contrast : UINT64_MAX;
     }
+
     const bool is_lump = examination.modalities == MODALITY_US &&
                          (examination.traits & (TRAIT_MASS | TRAIT_NODES)) != 0;
     if (is_lump && examination.region == REGION_NONE) {
@@ -155,6 +160,7 @@ add_orphan(struct examinations *out, struct examination examination)
     if (only != NULL && (examination.traits & ~words_traits(ROLE_DETAIL)) == 0) {
         return;
     }
+
     const bool may_be_elsewhere = (examination.traits & words_traits(ROLE_TECHNIQUE)) != 0;
     if (only != NULL && !has_several && (!may_be_elsewhere || only->region == REGION_HEAD)) {
         const uint64_t own = examination.traits;
@@ -178,6 +184,7 @@ qualify(const struct parsed *all, uint32_t hours, struct examination *examinatio
             examination->traits |= other->traits & TRAIT_LOW_DOSE;
         }
     }
+
     examination->doubtful |=
         examination->is_fetal && !overlap(examination->region, REGION_FETUS);
     const bool is_recording =
@@ -199,11 +206,13 @@ collect(struct parsed *all, uint32_t modalities, struct examinations *out)
             add_settled(out, all->at[i]);
         }
     }
+
     for (size_t i = 0; i < all->count; i++) {
         if (all->at[i].region == REGION_NONE && !all->at[i].doubtful) {
             add_orphan(out, all->at[i]);
         }
     }
+
     if (out->count == 0) {
         out->lacks_modality = true;
         add(out, (struct examination){.modalities = modalities, .doubtful = true});
@@ -285,6 +294,7 @@ parse_source(const struct examination_source *from)
     if (!examination_is_one_modality(modalities)) {
         modalities = examination_modalities(from->modality);
     }
+
     struct words words = {.excluded = ~modalities};
     struct parsed all;
     struct examinations reading = {.count = 0};
@@ -303,6 +313,7 @@ parse_source(const struct examination_source *from)
         }
         sides = sides != 0 || is_needed ? sides : site.sides;
     }
+
     /* Use the method only if it has no unknown word or region.  It may be prose about the
      * patient's position, which would make every name unreadable. */
     if (from->method != NULL && !method.has_unknown && !method.has_region) {
@@ -310,6 +321,7 @@ parse_source(const struct examination_source *from)
         words_append(&words, has_clauses ? ";" : " ", from, &reading);
         words_append(&words, from->method, from, &reading);
     }
+
     examinations_parse(&words, &reading.extent, &all);
     collect(&all, modalities, &reading);
     take_sides(&reading, sides);
@@ -342,6 +354,7 @@ examinations_read(const struct examination_source *from)
         reading = parse_source(from);
         memo_put_struct(memo, &key, &reading, sizeof reading);
     }
+
     json_decref(atomic_exchange(&idle_memo, memo));
     return reading;
 }
@@ -383,6 +396,7 @@ examination_could_be(const struct examination *done, const struct examination *o
     if (done->doubtful || ordered->doubtful) {
         return true;
     }
+
     const uint64_t lacking = ordered->traits & ~done->traits, views = words_traits(ROLE_VIEW);
     const bool is_plain = (done->traits & (TRAIT_PLAIN | views)) != 0;
     const bool lacks_contrast = is_plain && (lacking & (TRAIT_CONTRAST | TRAIT_OPACIFIED)) != 0;

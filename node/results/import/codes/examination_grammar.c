@@ -113,6 +113,7 @@ end_run(struct group *group)
             (group->run & TRAIT_PLAIN) != 0 || (follows_technique && group->run_has_modality);
         group->traits |= group->run;
     }
+
     group->run = 0;
     group->had_method = group->has_method;
     group->run_has_region = group->run_has_modality = false;
@@ -128,6 +129,7 @@ emit_site(struct parser *parser, struct examination examination)
         /* A CTA of a vein, as in 门静脉CTA, is not a study of arteries. */
         techniques &= ~(uint64_t)TRAIT_ARTERIES;
     }
+
     const bool shows_vessels =
         (group->techniques & TRAITS_VASCULAR) != 0 ||
         ((own | group->techniques | group->traits) & (TRAIT_CONTRAST | TRAIT_OPACIFIED)) != 0;
@@ -138,11 +140,13 @@ emit_site(struct parser *parser, struct examination examination)
     if ((techniques & (TRAIT_ARTERIES | TRAIT_VEINS)) != 0) {
         techniques &= ~(uint64_t)TRAIT_VESSELS;
     }
+
     examination.modalities = EXAMINATION_ANY_MODALITY & ~group->excluded;
     if (examination.modalities == 0) {
         examination.modalities = group->named;
         examination.doubtful = true;
     }
+
     const bool has_scan = (own & all) == 0 && (techniques == 0 || group->has_scan);
     const bool may_have_scan =
         (own & all) == 0 && group->may_have_scan && examination.region != REGION_NONE;
@@ -152,6 +156,7 @@ emit_site(struct parser *parser, struct examination examination)
         scan.doubtful |= !has_scan;
         emit(parser, scan);
     }
+
     const uint64_t shared = (own | group->techniques | (has_scan ? 0 : group->traits)) & ~all;
     for (; techniques != 0; techniques &= techniques - 1) {
         examination.traits = shared | (techniques & -techniques);
@@ -217,6 +222,7 @@ drop_heading(struct group *group, struct examination *examination)
                                  ? heading->sides
                                  : examination->sides;
     }
+
     for (size_t i = 0; i < group->count; i++) {
         group->sites[i].is_dropped |=
             is_related || region_role(group->sites[i].examination.region) == ROLE_AREA;
@@ -256,6 +262,7 @@ follows(const struct parser *parser, struct site *before, struct examination *ex
         (examination->sides != 0 && outer->sides != 0 && examination->sides != outer->sides)) {
         return true;
     }
+
     const bool has_technique = (examination->traits & examination_techniques()) != 0;
     const bool is_ultrasound = is_in_ultrasound(parser);
     const bool follows_tissue = (outer->traits & (TRAIT_ARTERIES | TRAIT_NODES)) != 0;
@@ -265,12 +272,14 @@ follows(const struct parser *parser, struct site *before, struct examination *ex
         /* Both regions are examined, as in 甲状腺(含颈部淋巴结) or 颈动脉椎动脉. */
         return true;
     }
+
     const uint32_t scans = MODALITY_DR | MODALITY_CT | MODALITY_MR | MODALITY_US;
     const bool is_own_test =
         is_inside && role == ROLE_BLOCK && (examination->modalities & scans) == 0;
     if (is_own_test && group->is_including) {
         return true; /* An included test counts separately, as in 肺功能(含舒张试验). */
     }
+
     const bool narrows = is_around || role == ROLE_AREA || has_technique || is_own_test;
     if (is_inside && !group->is_including && narrows) {
         /* The inner region replaces the outer one, as in 下肢/左胫腓骨, 心脏冠脉 or 左眼眼压.
@@ -280,6 +289,7 @@ follows(const struct parser *parser, struct site *before, struct examination *ex
         before->is_dropped = true;
         return true;
     }
+
     const bool is_further_block = !is_around &&
                                   region_role(examination->region) == ROLE_BLOCK &&
                                   !region_is_within(examination->region, REGION_LIMBS);
@@ -288,6 +298,7 @@ follows(const struct parser *parser, struct site *before, struct examination *ex
         /* An included region counts too, as in 下腹部(含盆腔) or 泌尿系彩超(含前列腺). */
         return true;
     }
+
     /* Ultrasound does not image a body section as a whole, so each listed organ counts, such as
      * the kidneys in 上腹部彩超(肝胆胰脾肾). */
     if (is_inside && role == ROLE_BLOCK && is_ultrasound && !group->is_including) {
@@ -306,6 +317,7 @@ follows(const struct parser *parser, struct site *before, struct examination *ex
         outer->sides |= examination->sides;
         return false; /* The wider region adds no site, as in 肝脏(上腹部) or 腕(右)关节. */
     }
+
     /* Mark ambiguous pairs as doubtful: 头颅(垂体) may mean head, pituitary or both, and
      * 孕期乳腺彩超 examines no fetus. */
     const bool follows_fetus = is_ultrasound && outer->region == REGION_FETUS;
@@ -384,6 +396,7 @@ take_regions(struct parser *parser, const struct word_meaning *word)
     if (group->is_closed && (!is_attached || (has_technique && has_contrast))) {
         end_group(parser);
     }
+
     struct site *remarked = group->is_heading || narrows ? NULL : remarked_site(group, depth);
     struct site *before = remarked != NULL ? remarked : group->anchors[depth];
     const size_t first = group->count;
@@ -404,10 +417,12 @@ take_regions(struct parser *parser, const struct word_meaning *word)
             add_site(group, examination);
         }
     }
+
     if (group->count > first) {
         group->last = first;
         group->anchors[depth] = &group->sites[group->count - 1];
     }
+
     group->excluded |= ~word->modalities;
     group->named |= word->modalities;
     group->run_has_region = true;
@@ -432,6 +447,7 @@ take_part(struct parser *parser, const struct word_meaning *word)
         add_site(group, examination);
         group->last = count;
     }
+
     if (count == 0) {
         group->run |= word->traits;
         group->has_method = true;
@@ -456,6 +472,7 @@ take_method(struct parser *parser, const struct word_meaning *word)
         group->run &= ~words_traits(ROLE_VIEW);
         group->traits &= ~words_traits(ROLE_VIEW);
     }
+
     group->is_led |= group->count == 0;
     group->is_closed = group->count > 0;
     group->has_method = true;

@@ -79,11 +79,13 @@ closeness(const struct examination *part, const struct examination *examination)
         !is_definite(examination)) {
         return 0;
     }
+
     uint64_t defining = examination_techniques() | words_traits(ROLE_VARIANT);
     if (examination->modalities == MODALITY_MR &&
         (examination->traits & examination_techniques()) != 0) {
         defining &= ~(uint64_t)TRAIT_CONTRAST;
     }
+
     const uint64_t stated = part->traits & ~(uint64_t)TRAIT_PLAIN;
     const bool side_fits = part->sides == examination->sides ||
                            examination->sides == SUBJECT_BOTH || part->sides == 0;
@@ -94,6 +96,7 @@ closeness(const struct examination *part, const struct examination *examination)
     if (region_is_open(part->region)) {
         return 1;
     }
+
     unsigned score = 100U + (part->sides == examination->sides) + (part->sides != 0);
     for (uint64_t rest = stated; rest != 0; rest &= rest - 1) {
         score += 4;
@@ -207,6 +210,7 @@ examination_items_find(struct examination_index *index, const struct catalog *ca
             }
         }
     }
+
     for (size_t i = 0; i < reading->count; i++) {
         if ((coverage.of[i][0] == 0 || coverage.of[i][1] == 0) &&
             !is_sequence_of_scan(reading, i, &coverage)) {

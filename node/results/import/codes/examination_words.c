@@ -44,6 +44,7 @@ term_of(struct vocabulary *words, struct view name, enum word_role role)
             return &words->of_term[i];
         }
     }
+
     assert(words->term_count + 1 < TERMS_MAX && role >= ROLE_EXTRA && role != ROLE_UNCLEAR);
     struct word_meaning *term = &words->of_term[words->term_count];
     words->terms[words->term_count++] = name;
@@ -77,6 +78,7 @@ add_meaning(struct vocabulary *words, struct view role, struct view terms)
         meaning->role++;
         assert(meaning->role < ROLE_COUNT);
     }
+
     for (size_t regions = 0; (one = clinical_cut(&terms, ' ')).count > 0;) {
         const struct word_meaning *term = term_of(words, one, meaning->role);
         meaning->modalities |= term->modalities;
@@ -87,6 +89,7 @@ add_meaning(struct vocabulary *words, struct view role, struct view terms)
         regions += term->regions[0] != REGION_NONE;
         assert(regions <= WORD_REGIONS_MAX);
     }
+
     meaning->modalities =
         meaning->modalities == 0 ? EXAMINATION_ANY_MODALITY : meaning->modalities;
     return meaning;
@@ -111,15 +114,18 @@ take_row(struct vocabulary *words, struct view row)
     if (beside.count > 0) {
         meaning->beside = add_meaning(words, text_view("unclear"), beside);
     }
+
     while ((one = clinical_cut(&within, ' ')).count > 0) {
         const uint16_t outer = term_of(words, one, ROLE_UNCLEAR)->regions[0];
         for (size_t i = 0; i < TERMS_MAX; i++) {
             words->within[meaning->regions[0]][i] |= words->within[outer][i];
         }
     }
+
     if (words->region_words[meaning->regions[0]].count == 0) {
         words->region_words[meaning->regions[0]] = row;
     }
+
     while ((one = clinical_cut(&row, '|')).count > 0) {
         assert(words->spelling_count < SPELLINGS_MAX);
         words->spellings[words->spelling_count++] =
@@ -143,12 +149,14 @@ vocabulary(void)
     if (words != NULL) {
         return words;
     }
+
     words = xcalloc(1, sizeof *words);
     struct view rest = embedded_find("policy/catalog/examination-words.csv")->data, row;
     (void)text_next_line(&rest, &row);
     while (text_next_line(&rest, &row)) {
         take_row(words, row);
     }
+
     qsort(words->spellings, words->spelling_count, sizeof *words->spellings, by_initial);
     if (!atomic_compare_exchange_strong(&shared, &earlier, words)) {
         free(words);
@@ -235,6 +243,7 @@ spelled_bytes(struct view word, struct view text)
             return 0;
         }
     }
+
     /* Reject a match that spans a space and ends inside a word, like CTA in "CT abdomen". */
     const bool splits_word = at < text.count && text_is_letter(text.bytes[at]) &&
                              text_is_letter(text.bytes[at - 1]) &&
@@ -320,6 +329,7 @@ take_word(const struct context *context, struct view *rest)
         *rest = view_from(*rest, bytes > 0 ? bytes : 1);
         return &unknown;
     }
+
     if (word.meaning->role != ROLE_UNKNOWN && end < rest->count && rest->bytes[end] >= 0x80 &&
         end_of_next(context, *rest, end) == end) {
         const struct spelling shorter = longest_word(context, *rest, end - 1);
@@ -327,6 +337,7 @@ take_word(const struct context *context, struct view *rest)
             word = shorter;
         }
     }
+
     *rest = view_from(*rest, word.text.count);
     return word.meaning;
 }
@@ -351,6 +362,7 @@ context_of(struct view text, struct words *words)
             }
         }
     }
+
     if (context.region_count == 0) {
         context.regions[context.region_count++] = REGION_NOWHERE;
     }
@@ -481,6 +493,7 @@ words_append(struct words *words, const char *text, const struct examination_sou
             text_show(word, reading->unknown, sizeof reading->unknown);
         }
     }
+
     if (rest.count > 0) {
         words->at[WORDS_MAX - 2] = take_word(&context, &(struct view){(const uint8_t *)";", 1});
         words->at[WORDS_MAX - 1] = &unknown;

@@ -134,6 +134,7 @@ name_check(const struct codemap *map, const struct codemap_sender *sender,
     if (named == NULL) {
         named = find_spelled(map, result, key->specimens, coded);
     }
+
     const struct catalog *catalog = codemap_catalog(map);
     if (named == NULL || named == coded || catalog_covers(catalog, coded, named) ||
         catalog_covers(catalog, named, coded)) {

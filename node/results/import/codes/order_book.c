@@ -190,6 +190,7 @@ allows(const struct ordered_book *book, struct order_meaning meaning,
         strstr(meaning.panel->items, "LAB.WBC") != NULL) {
         harmless |= STATED_HASH;
     }
+
     bool next_order = spelling->alias[0] == ' ';
     return !next_order && (spelling->stated & ~harmless) == 0 &&
            (spelling->alias[0] == '\0' ||
@@ -203,6 +204,7 @@ find_spelled(const struct ordered_book *book, struct view text)
 {
     struct spellings all;
     struct order_meaning meaning = {0};
+
     /* 血常规 CRP is two orders (blood count and CRP), and must not be split as 血 + 常规CRP. */
     const bool has_cbc = text_has(text, "血常规");
     spellings_begin(&all, text);
@@ -214,6 +216,7 @@ find_spelled(const struct ordered_book *book, struct view text)
             return meaning;
         }
     }
+
     const struct match_query query = {.name = !all.count || has_cbc ? "" : all.list[0].text};
     return (struct order_meaning){.item = match_item(codemap_names(book->map), &query)};
 }
@@ -261,6 +264,7 @@ find_name(const struct ordered_book *book, struct view text)
         order_lists_other_than_examinations(book, text)) {
         return (struct order_meaning){0};
     }
+
     /* Prefer a panel with the item's name: an order of 血栓弹力图(TEG) means the panel, while
      * the item is for reports sent as one result. */
     const struct ordered_panel *panel =
@@ -268,6 +272,7 @@ find_name(const struct ordered_book *book, struct view text)
     if (panel != NULL && strchr(panel->items, ' ') != NULL) {
         return (struct order_meaning){.panel = panel};
     }
+
     return meaning.item != NULL && is_list_of_others(book, text, meaning)
                ? (struct order_meaning){0}
                : meaning;
@@ -390,6 +395,7 @@ order_says_no_more(const struct ordered_book *book, struct view name,
     char stem[KEY_CHARS];
     write_stem(name, stem);
     const struct view text = text_view(stem);
+
     /* A number may be a time or a hospital's variant, unless the panel is always the same. */
     const bool is_fixed = meaning.panel != NULL &&
                           text_has_any(text_view(meaning.panel->names), "两对半|分类|尿常规");

@@ -102,6 +102,7 @@ add_examinations(const struct reading *order_reading, struct view text, json_t *
     if (order_lists_other_than_examinations(order_reading->book, text)) {
         return false;
     }
+
     const struct examinations reading = examinations_in(order_reading, text);
     const struct examination_items found =
         suggest_examinations(codemap_names(ordered_map(order_reading->book)), &reading);
@@ -113,6 +114,7 @@ add_examinations(const struct reading *order_reading, struct view text, json_t *
             missing &= ~(UINT32_C(1) << at);
         }
     }
+
     for (size_t i = 0; missing == 0 && i < found.count; i++) {
         add_text(text_view(found.at[i]->code), list);
     }
@@ -151,11 +153,13 @@ find_in_specimen(const struct reading *order_reading, struct view text)
         specimen_of_name(text) != 0) {
         return order_find(order_reading->book, text);
     }
+
     snprintf(whole, sizeof whole, "%s%.*s", order_reading->specimen, (int)text.count,
              (const char *)text.bytes);
     const struct order_meaning local = order_find(order_reading->book, text_view(whole));
     const struct order_meaning meaning = order_find(order_reading->book, text);
     const uint32_t kinds = specimen_of_text(text_view(order_reading->specimen));
+
     /* In 电解质+尿常规, the electrolyte panel may be of blood or of urine. */
     const bool may_be_blood =
         order_reading->is_one_draw && kinds == SPECIMEN_URINE && meaning.panel != NULL &&
@@ -164,6 +168,7 @@ find_in_specimen(const struct reading *order_reading, struct view text)
     if (order_is_known(local) && !text_has_any(text, order_words("blood"))) {
         return may_be_blood ? (struct order_meaning){0} : local;
     }
+
     /* Nobody measures a panel of the blood in urine or stool, so 尿常规+肝功能 is two draws. */
     const bool fits = meaning.item != NULL ? specimen_fits(kinds, meaning.item->specimens)
                                            : (kinds & (SPECIMEN_URINE | SPECIMEN_STOOL)) != 0;
@@ -194,11 +199,13 @@ add_listed(const struct reading *order_reading, struct view text, json_t *list)
     if (add_meaning(find_in_specimen(order_reading, text), list)) {
         return 1;
     }
+
     /* AST/ALT is a ratio if AST has been listed already, and otherwise two members. */
     const char *signs = "+|&|" ORDER_LIST_SIGNS "|及|和";
     if (!text_has_any(text, signs)) {
         signs = text_has(text, " ") ? " " : "/|.";
     }
+
     size_t count = 0;
     for (struct view rest = text; rest.count > 0;) {
         struct view part = order_take_part(&rest, signs), after = part;
@@ -261,6 +268,7 @@ weigh_note(const struct reading *order_reading, const struct order_note *note, j
     const struct view rest = text_view(note->rest);
     const struct reading within = in_specimen_of(*order_reading, rest);
     struct view text = text_view(note->text);
+
     /* 肾功(无二氧化碳) leaves out a test that the built-in panel lacks anyway. */
     const size_t omitting = text_begins_any(text, order_words("omitting"));
     if (omitting > 0 && json_array_size(outer) > 1 &&
@@ -268,6 +276,7 @@ weigh_note(const struct reading *order_reading, const struct order_note *note, j
         add_meaning(find_in_specimen(&within, view_from(text, omitting)), inner)) {
         return count_common(inner, outer) == 0 ? outer : NULL;
     }
+
     const size_t adding = text_begins_any(text, order_words("adding"));
     const size_t example = text_ends_any(text, "等|法");
     text = (struct view){text.bytes + adding, text.count - adding - example};
@@ -295,11 +304,13 @@ weigh_note(const struct reading *order_reading, const struct order_note *note, j
             count_common(kin, inner) > 0 ||
             (!names_antigen && text_is_made_of(rest, order_words("heading")));
         const bool is_related = outers > 0 ? common > 0 : is_heading;
+
         /* A count may leave out calculated members, but a list that is too short is partial. */
         const bool is_whole = order_count(rest) <= inners && !rewording_of_line(text).is_elided;
         if (!is_related || !is_whole) {
             return NULL;
         }
+
         /* The members of 乙肝五项定量 are quantitative, although their names do not say so. */
         return outers == inners && has_quantitative_form(order_reading, outer) ? outer : inner;
     }
@@ -308,10 +319,12 @@ weigh_note(const struct reading *order_reading, const struct order_note *note, j
                    ? inner
                    : NULL;
     }
+
     const bool is_fixed = inners > 1 && text_has_any(rest, order_words("fixed"));
     if (common == inners && (outers == inners || is_fixed || example > 0)) {
         return outer;
     }
+
     /* The bracket wins if it selects members, as in 肌钙蛋白(cTnI) or 电解质(钾钠氯), or adds
      * some, as in 血常规(血常规五分类). */
     const bool chooses = common == inners && (inners > 1 || outers == 2);
@@ -373,6 +386,7 @@ add_row(const struct reading *order_reading, struct view text, const char *meani
         json_set_flag(json_array_get(list, json_array_size(list) - 1), "no_test", true);
         return;
     }
+
     struct reading within = {
         .book = order_reading->book, .local = true, .depth = order_reading->depth + 1};
     memcpy(within.rows, order_reading->rows, sizeof within.rows);
@@ -382,6 +396,7 @@ add_row(const struct reading *order_reading, struct view text, const char *meani
     for (size_t i = 0; i < json_array_size(read); i++) {
         json_t *one = json_array_get(read, i);
         json_object_set(one, "said", said);
+
         /* A fee among a panel's members is left out. */
         if (!json_flag(one, "no_test") || !text_has_any(text_view(meaning), "LAB.")) {
             json_array_append(list, one);
@@ -405,14 +420,17 @@ add_named(const struct reading *order_reading, struct view text, json_t *list)
         add_row(order_reading, text, meaning, list);
         return true;
     }
+
     order_meaning.item = order_meaning.item != NULL
                              ? order_meaning.item
                              : catalog_by_loinc(codemap_catalog(map), text);
+
     /* Keep a LOINC code as given, because answers echo it. */
     if (order_meaning.item != NULL && text_is(text, order_meaning.item->loinc)) {
         add_text(text, list);
         return true;
     }
+
     if (order_meaning.item == NULL && bar == NULL) {
         order_meaning = find_in_specimen(order_reading, text);
     }
@@ -420,6 +438,7 @@ add_named(const struct reading *order_reading, struct view text, json_t *list)
         !order_reading->is_one_draw) {
         order_meaning.item = codemap_agreed(map, system, code);
     }
+
     const size_t first = json_array_size(list);
     const bool is_known =
         add_meaning(order_meaning, list) || add_examinations(order_reading, text, list) ||
@@ -485,6 +504,7 @@ add_longest(const struct reading *order_reading, struct view *rest, json_t *list
         after[count] = text;
         count += words[count].count > 0;
     }
+
     json_auto_t *found = json_array();
     for (; count > 0; count--) {
         struct view run = run_of(words[0], words[count - 1]);
@@ -568,6 +588,7 @@ add_parts(const struct reading *order_reading, struct view text, json_t *list)
     if (!text_has_any(text, ORDER_LIST_SIGNS "|" ORDER_SUM_SIGNS "|" ORDER_BLANKS)) {
         return;
     }
+
     /* The first test's specimen carries over, so 尿钾、钠、氯 are all urine tests; a panel's
      * does not.  After a test of a puncture fluid, no test is taken for a blood test. */
     struct view others = text;
@@ -577,6 +598,7 @@ add_parts(const struct reading *order_reading, struct view text, json_t *list)
     if (within.specimen[0] != '\0' && order_find(order_reading->book, first).item != NULL) {
         order_reading = &within;
     }
+
     for (struct view rest = text; rest.count > 0;) {
         add_words(order_reading, take_listed(order_reading, &rest), list);
     }
@@ -594,6 +616,7 @@ read_text(const struct reading *order_reading, struct view text, json_t *list)
     if (add_named(order_reading, text, list)) {
         return;
     }
+
     json_auto_t *parts = json_array(), *spelled = json_array();
     const struct rewording rewording = rewording_of_line(text);
     if (!rewording.is_elided) {
@@ -603,12 +626,14 @@ read_text(const struct reading *order_reading, struct view text, json_t *list)
         !add_named(order_reading, text_view(rewording.text), spelled)) {
         add_parts(order_reading, text_view(rewording.text), spelled);
     }
+
     /* An unknown English word may qualify a known one, as in "Platelet function". */
     JSON_EACH (one, parts) {
         if (is_english_phrase(text) && is_english_phrase(text_view(json_text(one, "item")))) {
             json_array_clear(parts);
         }
     }
+
     /* Keep the unknown text, because an empty list would ask for all results. */
     if (json_array_size(parts) == 0) {
         add_text(text, parts);
@@ -675,6 +700,7 @@ ordered_unknown_word(const struct ordered_book *book, const char *name,
             return true;
         }
     }
+
     const struct examinations reading = examinations_in(&order_reading, text_view(name));
     snprintf(word, SPELLING_CHARS, "%s", reading.unknown);
     return word[0] != '\0' && !text_has_any(text_view(name), order_words("laboratory")) &&

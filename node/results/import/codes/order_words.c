@@ -13,11 +13,13 @@ split_remark(struct rewording *rewording)
     if (close == NULL || strlen(before.text) + 1 >= sizeof rewording->text) {
         return;
     }
+
     const struct view note = {(const uint8_t *)open, (size_t)(close - open)};
     struct view head = note;
     while (head.count > 0 && text_ends_any(head, ",|、|;") == 0) {
         head.count--;
     }
+
     const struct view tail = view_from(note, head.count);
     const bool is_remark = head.count > 0 && (text_is_made_of(tail, order_words("method")) ||
                                               text_is_any(tail, order_words("remark")));
@@ -37,7 +39,9 @@ rewording_begin(struct view name)
     if (all.count > 0) {
         memcpy(rewording.text, all.list[0].text, sizeof rewording.text);
     }
+
     split_remark(&rewording);
+
     /* A dash or a colon begins a note too, as in 钾测定-电极法(急), but not in D-二聚体. */
     char *colon = strrchr(rewording.text, ':');
     char *dash = colon != NULL ? colon : strrchr(rewording.text, '-');
@@ -45,6 +49,7 @@ rewording_begin(struct view name)
     if (dash == NULL || dash < rewording.text + 3 || count + 1 >= sizeof rewording.text) {
         return rewording;
     }
+
     char *end = dash + strcspn(dash, "()");
     const bool follows_name = colon != NULL || dash[-1] == ')' || (uint8_t)dash[-3] >= 0xE4;
     if (follows_name && (uint8_t)dash[1] >= 0xE4 && *end != ')') {
@@ -113,6 +118,7 @@ fills_note(const struct word_row *row, struct view note)
                text_has_any(note, order_words("limited")) &&
                !text_has_any(note, order_words("time")) && !text_has_any(note, "+|含");
     }
+
     /* A delivery note must mention the result or report, because a bare (2小时) is the time of
      * the draw. */
     const bool may_apply = strcmp(row->role, "delivery") != 0 ||

@@ -50,6 +50,7 @@ without_marks(struct view text)
         if (n == 0) {
             return text;
         }
+
         /* Typists write 口 for a square. */
         const bool is_square = end == 0 && text_begins_any(view_from(text, at),
                                                            "口|口服|口腔|口咽") == strlen("口");
@@ -75,6 +76,7 @@ add(struct spellings *spellings, struct spelling next)
             return;
         }
     }
+
     /* Allow a long text fewer spellings: it is rarely one name, and each spelling costs
      * more. */
     const bool has_room =
@@ -184,6 +186,7 @@ remove_note(struct spellings *spellings, const struct spelling *from, size_t at,
         add_replaced(spellings, from, at, count, "", stated);
         return;
     }
+
     /* Fillers may end a note, as in 肌酐(Cr,酶法), but two methods may be two tests. */
     for (struct view head = {note.bytes, 1}; head.count < note.count; head.count++) {
         const struct view tail = view_from(note, head.count);
@@ -194,6 +197,7 @@ remove_note(struct spellings *spellings, const struct spelling *from, size_t at,
                          tail.count, "", stated);
         }
     }
+
     /* In a bracketed recognition mark, take any text before HR for a place name, unless it is a
      * time or a specimen. */
     const bool names_place = !text_has_any(note, order_words("time")) &&
@@ -203,6 +207,7 @@ remove_note(struct spellings *spellings, const struct spelling *from, size_t at,
         add_replaced(spellings, from, at, count, "", 0);
         return;
     }
+
     remove_recognition(spellings, from, at, count);
     bool makes_another_test =
         (text_has(note, "印迹") && text_has_any(text_view(from->text), "HIV|免疫缺陷|艾滋")) ||
@@ -213,6 +218,7 @@ remove_note(struct spellings *spellings, const struct spelling *from, size_t at,
     } else {
         add_aliased(spellings, from, at, count);
     }
+
     /* The catalog puts a Chinese qualifier first, so try 葡萄糖(空腹) as 空腹葡萄糖. 前 is an
      * exception: 白蛋白(前) is albumin before a treatment, not prealbumin. */
     if (!method && !text_is(note, "前") && note.count > 0 &&
@@ -255,6 +261,7 @@ remove_ends(struct spellings *spellings, const struct spelling *from)
             add_replaced(spellings, from, 0, front, "", stated_by(row));
         }
     }
+
     /* Remove a recognition mark at either end, but no digit, which belongs to the name as in
      * 补体C3HR. */
     for (size_t at = text_has_any(text, "HR|互认") ? text.count : 0; at > 0; at--) {
@@ -265,6 +272,7 @@ remove_ends(struct spellings *spellings, const struct spelling *from)
             remove_recognition(spellings, from, 0, at);
         }
     }
+
     /* A qualifier may follow its test, as in "Sodium, urine". */
     const size_t qualifier = text_ends_any(text, test_words("qualifier"));
     if (qualifier > 0) {
@@ -274,18 +282,22 @@ remove_ends(struct spellings *spellings, const struct spelling *from)
                  (int)(text.count - qualifier), from->text);
         add_replaced(spellings, from, 0, text.count, swapped, 0);
     }
+
     /* A line number is no part of the name, as in 3.总蛋白. */
     size_t digits = strspn(from->text, "0123456789");
     const size_t number = digits + text_begins_any(view_from(text, digits), ".|、|)");
     if (digits <= 2 && number > digits && strspn(from->text + number, "0123456789") == 0) {
         add_replaced(spellings, from, 0, number, "", 0);
     }
+
     /* Remove a leading billing code.  A short number may instead be a time, as in 060血糖. */
     const bool is_code = digits > 4 || (digits > 1 && from->text[0] == '0');
     if (is_code && (uint8_t)from->text[digits + strspn(from->text + digits, ".-_")] >= 0xE4) {
         add_replaced(spellings, from, 0, digits, "", digits > 4 ? 0 : STATED_HOURS);
     }
+
     char longer[SPELLING_CHARS + sizeof "抗体"];
+
     /* Add or remove 抗 (anti-) and 抗体 (antibody): 抗SSA抗体, 抗SSA and SSA抗体 are one test.
      * Keep 抗 before a single letter, because 抗E抗体 is a blood group test and e抗体 is not.
      */
@@ -300,14 +312,17 @@ remove_ends(struct spellings *spellings, const struct spelling *from)
         snprintf(longer, sizeof longer, "抗%s", from->text);
         add_replaced(spellings, from, 0, text.count, longer, 0);
     }
+
     /* An abbreviation may adjoin a Chinese name without brackets, as in 白细胞WBC. */
     size_t head = 0, tail = text.count;
     while (head < text.count && text.bytes[head] < 0x80) {
         head++;
     }
+
     while (tail > head && text.bytes[tail - 1] < 0x80) {
         tail--;
     }
+
     add_aliased(spellings, from, 0, head);
     add_aliased(spellings, from, tail, text.count - tail);
     tail -= text_ends_any((struct view){text.bytes, tail}, "α|β|γ");
@@ -325,6 +340,7 @@ spellings_begin(struct spellings *spellings, struct view name)
         memchr(name.bytes, '\0', name.count) != NULL) {
         return;
     }
+
     (void)text_narrow(name, (uint8_t *)first.text);
     traditional_simplify(first.text);
     for (char *at = first.text; *at != '\0'; at++) {

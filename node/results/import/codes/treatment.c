@@ -59,6 +59,7 @@ static bool
 is_treatment(const struct ordered_book *book, const char *name, const char *kind)
 {
     struct rewording rewording = rewording_begin(text_view(name));
+
     /* A nursing word at the end decides, as in 膝关节功能训练 despite its test words, unless
      * the name may list another order. */
     if (text_ends_any(text_view(rewording.text), order_words("care-end")) > 0 &&
@@ -68,12 +69,14 @@ is_treatment(const struct ordered_book *book, const char *name, const char *kind
     if (kind == NULL) {
         return false;
     }
+
     const bool is_one_drug = strcmp(kind, "drug") == 0 && strchr(rewording.text, '+') == NULL;
     for (char *at = rewording.text; *at != '\0'; at++) {
         memset(at, ' ', text_begins_any(text_view(at), order_words("fee")));
         memset(at, ' ', text_begins_any(text_view(at), order_words("drug")));
         memset(at, ' ', strspn(at, "()[]+/:,"));
     }
+
     struct view rest = text_view(rewording.text);
     bool names_test = text_has_any(rest, order_words("test"));
     while (!is_one_drug && !names_test && rest.count > 0) {
@@ -102,6 +105,7 @@ read_line(const struct ordered_book *book, const char *line)
         is_prescription(text_view(line)) && is_treatment(book, line, "drug")) {
         return json_pack("[{s:s,s:b}]", "item", line, "no_test", true);
     }
+
     bool follows_treatment = false;
     JSON_EACH (one, read) {
         const char *name = json_text(one, "item");

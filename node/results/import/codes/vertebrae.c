@@ -13,6 +13,7 @@ vertebrae_read(struct vertebrae *vertebrae, struct view word, bool is_of_spine)
         *vertebrae = (struct vertebrae){0};
         return 0;
     }
+
     uint32_t found = 0, number;
     for (size_t digits; word.count > 0; word = view_from(word, digits > 0 ? digits : 1)) {
         for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {

@@ -46,12 +46,14 @@ word_rows(enum word_table which)
     static const char *const paths[] = {"policy/catalog/order-words.csv",
                                         "policy/catalog/test-words.csv",
                                         "policy/catalog/orders.csv"};
+
     /* The cache is atomic because several threads of the web server read orders. */
     static _Atomic(struct word_row *) shared[3];
     struct word_row *table = atomic_load(&shared[which]), *earlier = NULL;
     if (table != NULL) {
         return table;
     }
+
     table = xcalloc(ROWS_MAX, sizeof *table);
     char *lines, *cells;
     const struct view file = embedded_find(paths[which])->data;

@@ -27,11 +27,13 @@ on_tick(struct engine *engine, int64_t now_ms)
     if (!engine->daemon || !timer_every(&state->looked_ms, now_ms, LOOK_MS)) {
         return;
     }
+
     char path[HOME_IO_PATH_CHARS];
     json_int_t size = 0;
     for (size_t i = 0; i < engine->network_count; i++) {
         size += (json_int_t)engine->networks[i].pub.signed_size;
     }
+
     json_auto_t *summary = review_summary(engine->path);
     const bool is_behind = size > json_number(summary, "read");
     state->grew_ms = size != state->size ? now_ms : state->grew_ms;
@@ -39,6 +41,7 @@ on_tick(struct engine *engine, int64_t now_ms)
     state->size = size;
     const bool has_waited =
         now_ms - state->grew_ms >= QUIET_MS || now_ms - state->complete_ms >= PATIENCE_MS;
+
     /* Run the worker once after each start, because a new release may interpret names
      * differently.  A rewritten summary shows that it has run. */
     const bool is_written = home_io_path(engine->path, REVIEW_SUMMARY, path) == STATUS_OK &&

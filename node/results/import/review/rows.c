@@ -49,6 +49,7 @@ describe_examination(struct examination_source source, char modality[16], const 
             *texts[i] = before;
         }
     }
+
     cells[REVIEW_SPECIMEN] = source.site;
     cells[REVIEW_SIDE] = source.side;
     cells[REVIEW_METHOD] = source.method;
@@ -66,6 +67,7 @@ show_result(struct review_list *list, const struct import_options *options,
     if (row->count > 0 && !is_other && row->cell[REVIEW_RIVAL][0] != '\0') {
         return false;
     }
+
     if (row->count == 0 || is_other || !review_says(row, REVIEW_PANEL, panel)) {
         struct import_run run = run_for(options, row);
         review_set(list, row, REVIEW_RIVAL, mapping_rival(&run, report, item));
@@ -77,6 +79,7 @@ show_result(struct review_list *list, const struct import_options *options,
         }
         report_arena_free(run.arena);
     }
+
     review_set(list, row, REVIEW_PUBLISHED, item->code);
     review_set(list, row, REVIEW_PANEL, panel);
     review_set(list, row, REVIEW_INTERVAL, item->reference);
@@ -199,6 +202,7 @@ review_explain_row(struct review_list *list, const struct import_options *option
     if (text_is_any(text_view(row->cell[REVIEW_KIND]), "order|unused")) {
         return;
     }
+
     struct import_run run = run_for(options, row);
     Hr__Report *report = report_of(run.arena, row);
     const struct mapping_state state = mapping_state(&run, report, report->items[0]);
@@ -210,14 +214,17 @@ review_explain_row(struct review_list *list, const struct import_options *option
     for (size_t i = 0; i < report->n_items; i++) {
         put_code(&items, report->items[i]->code);
     }
+
     review_set(list, row, REVIEW_REFUSED, items.size == 0 ? refusal : "");
     if (items.size == 0) {
         put_code(&items, state.meaning);
     }
+
     /* The result may have got its item from its name or from a second code. */
     if (items.size == 0) {
         put_code(&items, row->cell[REVIEW_PUBLISHED]);
     }
+
     set_items(list, row, &items);
     find_rule(list, &run, &state.key, row);
     report_arena_free(run.arena);
@@ -241,15 +248,18 @@ add_order(struct review_list *review_list, const struct ordered_book *book, cons
     if (row == NULL) {
         return;
     }
+
     JSON_EACH (one, list) {
         const struct catalog_item *item = ordered_item(book, one);
         put_code(&items, item == NULL ? "?" : item->code);
     }
+
     row->count = json_number(order, "uses");
     set_items(review_list, row, &items);
     if (is_no_test) {
         review_set(review_list, row, REVIEW_ITEMS, "-");
     }
+
     const bool has_own_members = own != NULL && strcmp(own, name) != 0;
     const struct codemap_row rule = {"", "order", has_own_members ? code : name, .unit = "",
                                      .specimen = ""};
@@ -268,6 +278,7 @@ add_unused(struct review_list *list, const struct ordered_book *book,
         add_order(list, book, order);
         return;
     }
+
     char items[REVIEW_TEXT_CHARS];
     snprintf(items, sizeof items, "%s%s%s", rule->item, rule->further[0] == '\0' ? "" : " ",
              rule->further);
@@ -304,12 +315,14 @@ review_explain(struct review_list *list, const struct import_options *options,
             list->rows[kept++] = row;
         }
     }
+
     list->count = kept;
     JSON_EACH (order, orders) {
         add_order(list, book, order);
         json_set_flag(ordered, json_text(order, "code"), true);
         json_set_flag(ordered, json_text(order, "name"), true);
     }
+
     struct codemap_row row;
     for (size_t at = 0; codemap_next_row(options->map, &at, &row);) {
         const char *const cells[CODEMAP_CELLS] = {row.sender, row.system, row.code,

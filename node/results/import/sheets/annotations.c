@@ -52,6 +52,7 @@ heading_is_harmless(struct view heading)
                ((ideas & (IDEA(DEVICE) | IDEA(TIME) | IDEA(NUMBER))) != 0 &&
                 (ideas & judging) == 0);
     }
+
     /* In a heading with an unknown word, a match may be accidental, like "age" in "stage". */
     heading = view_from(heading, text_begins_any(heading, "患者"));
     heading.count -= text_ends_any(heading, "name");
@@ -136,6 +137,7 @@ beside_of_heading(struct view heading)
                                "作废|有效|无效")) {
         return BESIDE_SPECIMEN;
     }
+
     /* One word suffices for these kinds, and the first that matches decides. */
     static const enum beside by_word[] = {BESIDE_PERFORMER, BESIDE_ORGANISM, BESIDE_MOMENT,
                                           BESIDE_NOTHING,   BESIDE_NOTE,     BESIDE_VOID};
@@ -147,10 +149,12 @@ beside_of_heading(struct view heading)
     if (has_words_of(heading, BESIDE_VALID) && !text_has_any(heading, "有效期|validated")) {
         return BESIDE_VALID;
     }
+
     const uint64_t ideas = heading_ideas(heading);
     if (is_flag_for(ideas, IDEA(VOID))) {
         return text_has_nocase(heading, "vali") ? BESIDE_VALID : BESIDE_VOID;
     }
+
     /* "Recheck" is excluded, because it may mean a repeated measurement and not a review. */
     if (has_words_of(heading, BESIDE_REVIEWED) ||
         (is_flag_for(ideas, IDEA(REVIEW)) && !text_has_nocase(heading, "rech"))) {
@@ -176,10 +180,12 @@ beside_status(enum beside heading, struct view cell)
     if (cell.count == 0 || heading == BESIDE_NOTHING || is_placeholder(cell)) {
         return '\0';
     }
+
     char said = status_of_remark(cell), letter = '\0';
     if (said != '\0') {
         return said;
     }
+
     if (heading == BESIDE_REVIEWED || heading == BESIDE_STATUS) {
         (void)item_status_word(cell, &letter);
     } else if (heading == BESIDE_CONDITION) {
@@ -197,6 +203,7 @@ beside_status(enum beside heading, struct view cell)
     if (heading == BESIDE_VALID) {
         return is_no(cell) ? 'D' : '\0';
     }
+
     /* Anything but "no" or "valid" voids the row, because columns such as 作废时间 and 作废人
      * are empty for valid results. */
     const bool voided =
@@ -223,6 +230,7 @@ cell_is_condition(struct view cell)
         text_has_any(cell, "no|(-)|anemia|anaemia|index|time")) {
         return false;
     }
+
     for (size_t n; cell.count > 0; cell = view_from(cell, n)) {
         n = cell.bytes[0] < 0x80 ? 1 : 0;
         for (const struct condition_row *row = vocabulary_conditions;

@@ -45,6 +45,7 @@ more_hold_back(struct table *table)
            strcmp(table->rows[first - 1].key, table->rows[table->count - 1].key) == 0) {
         first--;
     }
+
     while (first > 0 && table->rows[first].filled.count > 0) {
         first--;
     }
@@ -54,6 +55,7 @@ more_hold_back(struct table *table)
                              _("no report ends in the next 32 MiB, so nothing from here on was "
                                "imported: is the column of report numbers right?"));
     }
+
     const struct table_row *row = &table->rows[first];
     more->taken = place_in(table->file, table->begin, row->raw.bytes);
     more->line = row->line;

@@ -64,15 +64,19 @@ ideas_of_word(struct view text)
         /* Ignore a single letter, which is a prefix like the F in F_XM. */
         return text.count < 2 ? 0 : IDEA(UNKNOWN);
     }
+
     for (size_t i = 0; i < text.count; i++) {
         word[i] = (char)(text_is_upper(text.bytes[i]) ? text.bytes[i] | ' ' : text.bytes[i]);
     }
+
     word[text.count] = '$';
     const struct reading written = read_word(word, vocabulary_idea);
     if ((written.ideas & IDEA(UNKNOWN)) == 0) {
         return written.ideas;
     }
+
     const struct reading initials = read_word(word, vocabulary_initials);
+
     /* Require a close fit, because any English word has some letter pairs that match pinyin
      * initials. */
     const bool plausible = initials.cost < written.cost && initials.cost < 3 * UNKNOWN_COST;
@@ -97,6 +101,7 @@ ideas_of_step(struct view step)
             begin = i + sign;
         }
     }
+
     /* The word "indicator" usually means a flag, but at the start of a longer heading it means
      * a test. */
     if (text_begins_any(step, "indicator") > 0 && ideas != IDEA(FLAG)) {
@@ -123,11 +128,13 @@ heading_ideas(struct view heading)
     if (heading.count == 0 || heading.count > sizeof narrow) {
         return IDEA(UNKNOWN);
     }
+
     heading = (struct view){narrow, text_narrow(heading, narrow)};
     const struct view remark = columns_remark(heading);
     if (remark.count > 0 && (columns_is_plain(remark) || text_has_any(remark, "/|%"))) {
         heading.count = (size_t)(remark.bytes - heading.bytes);
     }
+
     const struct view leaf = last_step(&heading);
     const uint64_t own = ideas_of_step(leaf);
     const uint64_t parent = ideas_of_step(last_step(&heading)) & ~IDEA(UNKNOWN);
@@ -139,6 +146,7 @@ heading_ideas(struct view heading)
     if ((own & ~vague) == 0) {
         return own | parent;
     }
+
     const bool of_person =
         (own & (IDEA(CARD) | IDEA(PERSON) | IDEA(DOCUMENT) | IDEA(SEX))) != 0;
     return own | (parent & IDEA(OTHER)) | (of_person ? parent & IDEA(STAFF) : 0);

@@ -47,6 +47,7 @@ read_field(struct layout *layout, size_t field)
          * number. */
         return layout_cell(layout, layout->first[field]);
     }
+
     struct view text = text_view("");
     EACH_COLUMN(i, layout, field)
     {
@@ -72,6 +73,7 @@ own_flag(const struct layout *layout)
     {
         drug = isolate_names_drug(layout_cell(layout, i)) ? i : drug;
     }
+
     const bool is_of_culture = fields[FIELD_ORGANISM].count > 0 ||
                                text_has_any(fields[COLUMN_SERVICE], vocabulary_microbiology) ||
                                text_has_any(fields[COLUMN_ITEM_NAME], vocabulary_microbiology);
@@ -176,6 +178,7 @@ decode_specimen(struct layout *layout, struct view sent)
          (layout->map != NULL && codemap_field(layout->map, &sender, "SPM-4", text) != NULL))) {
         return sent;
     }
+
     const bool is_word = text.count > 0 && text.bytes[0] >= 0x80;
     if (meaning == NULL && is_word && !specimen_is_tube(text)) {
         meaning = report_text(layout->arena, text);
@@ -186,6 +189,7 @@ decode_specimen(struct layout *layout, struct view sent)
     if (meaning != NULL) {
         return text_view(meaning);
     }
+
     await_code(layout, COLUMN_SPECIMEN,
                text.count <= CODE_SHOWN_BYTES ? text : text_view("..."));
     return sent;
@@ -199,10 +203,12 @@ decode(struct layout *layout, size_t field, struct view key, struct view text)
     if (field == COLUMN_SPECIMEN) {
         return decode_specimen(layout, text);
     }
+
     const char *meaning = profile_meaning(layout->profile, field, key);
     if (field_meanings(field) == NULL) {
         return meaning == NULL ? text : text_view(meaning);
     }
+
     text = spreadsheet_number(spreadsheet_text(text)); /* The code 3 may come as 3.0. */
     meaning = meaning != NULL ? meaning : profile_meaning(layout->profile, field, text);
     meaning = meaning != NULL ? meaning : common_meaning(field, text);
@@ -210,12 +216,14 @@ decode(struct layout *layout, size_t field, struct view key, struct view text)
         text_is_any(text, "阳性|阴性|弱阳性|+|POS|NEG|SDD")) {
         return text; /* A physician understands these flags without translation. */
     }
+
     if (layout->seen != NULL) {
         layout->seen(layout->user, field, key, meaning);
     }
     if (meaning != NULL) {
         return text_view(meaning);
     }
+
     /* An unknown identifier type need not wait: the importer knows more types, and validates
      * the number. */
     if (field != COLUMN_IDENTIFIER_TYPE) {
@@ -261,6 +269,7 @@ read_status(struct layout *layout)
         const struct view status = decode(layout, COLUMN_STATUS, key, text);
         worst = gravity(status) >= gravity(worst) ? status : worst;
     }
+
     const bool unstated = worst.count == 0 && layout->profile->constants[COLUMN_STATUS] == NULL;
     if (unstated && profile_has_field(layout->profile, COLUMN_STATUS) &&
         (layout->states_final ||
@@ -346,6 +355,7 @@ split_reference(struct layout *layout)
     if (first == SIZE_MAX || layout->next[first] == SIZE_MAX) {
         return;
     }
+
     const struct view one = layout_cell(layout, first),
                       other = layout_cell(layout, layout->next[first]);
     const bool are_limits = (one.count == 0 || text_is_decimal(one)) &&
@@ -353,11 +363,13 @@ split_reference(struct layout *layout)
     if (!are_limits || view_equal(one, other)) {
         return;
     }
+
     bool high_first = (heading_ideas(layout->headings[first]) & IDEA(HIGH)) != 0;
     if (one.count > 0 && other.count > 0) {
         high_first = strtod(report_text(layout->arena, one), NULL) >
                      strtod(report_text(layout->arena, other), NULL);
     }
+
     layout->fields[COLUMN_REFERENCE] = text_view("");
     layout->fields[COLUMN_REFERENCE_LOW] = high_first ? other : one;
     layout->fields[COLUMN_REFERENCE_HIGH] = high_first ? one : other;
@@ -416,10 +428,12 @@ derive_number(struct layout *layout)
     if (patient.count == 0 || layout->fields[COLUMN_EXAMINED_AT].count == 0) {
         return text_view("");
     }
+
     sha256(patient.bytes, patient.count, &hash);
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         sha256_2((struct view){hash.bytes, sizeof hash.bytes}, layout->fields[parts[i]], &hash);
     }
+
     const bool dated = civil_parse(layout->fields[COLUMN_EXAMINED_AT], &civil) == STATUS_OK;
     snprintf(layout->number, sizeof layout->number, "D%08d-%02x%02x%02x%02x",
              dated ? civil.year * 10000 + civil.month * 100 + civil.day : 0, hash.bytes[0],
@@ -441,6 +455,7 @@ interpret(struct layout *layout)
             fields[field] = text_view(layout->profile->constants[field]);
         }
     }
+
     read_times(layout);
     complete_result(layout);
     if (fields[COLUMN_SENDER].count == 0) {
@@ -451,6 +466,7 @@ interpret(struct layout *layout)
                                        ? fields[COLUMN_SPECIMEN_ID]
                                        : derive_number(layout);
     }
+
     unread_columns_check(layout);
     if (text_is(fields[COLUMN_STATUS], "withdrawn") && layout->vanished == NULL) {
         /* A withdrawal waits only for a missing column, because a wrong result stays published
@@ -471,14 +487,17 @@ layout_fields(struct layout *layout, const struct view *cells, size_t count)
         layout->fields[field] =
             layout->first[field] == SIZE_MAX ? none : read_field(layout, field);
     }
+
     if (layout->first[COLUMN_FLAGS] != SIZE_MAX &&
         layout->next[layout->first[COLUMN_FLAGS]] != SIZE_MAX) {
         layout->fields[COLUMN_FLAGS] = own_flag(layout);
     }
+
     find_other_value(layout, none);
     if (layout->inferred == NULL) {
         interpret(layout);
     }
+
     const struct view verdict = drug_row_read(
         layout->labelled, cells, count < layout->width ? count : layout->width, layout->fields);
     if (verdict.count > 0) {
@@ -486,6 +505,7 @@ layout_fields(struct layout *layout, const struct view *cells, size_t count)
         find_other_value(layout, verdict);
         complete_result(layout);
     }
+
     complete_limit(layout);
     return report_arena_failed(layout->arena) ? NULL : layout->fields;
 }

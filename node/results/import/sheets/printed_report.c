@@ -92,10 +92,12 @@ put_line(struct single *single, uint32_t line, const struct view *cells, size_t 
             first = false;
         }
     }
+
     if (single->age.count > 0) {
         put_cell(single, header ? text_view("age") : single->age, first);
         first = false;
     }
+
     for (size_t i = 0; i < single->period; i++) {
         put_cell(single, i < count ? cells[i] : text_view(""), first);
         first = false;
@@ -112,6 +114,7 @@ end_report(struct single *single)
     for (size_t k = 0; k < COLUMN_COUNT; k++) {
         whose = whose || ((people & COLUMNS_BIT(k)) != 0 && single->said[k].count > 0);
     }
+
     if (single->row_count > 0 && whose) {
         if (single->titles.count > 0) {
             go_to(single, 0);
@@ -135,6 +138,7 @@ end_report(struct single *single)
             }
         }
     }
+
     single->row_count = single->cell_count = 0;
     memset(single->said, 0, sizeof single->said);
     single->age = text_view("");
@@ -183,10 +187,12 @@ say(struct single *single, struct view label, struct view value, bool *known)
     if (single->row_count == 0 && stated_age_is_named(label)) {
         single->age = keep(single, value);
     }
+
     *known = *known || k < COLUMN_COUNT;
     if (k >= COLUMN_COUNT || value.count == 0) {
         return;
     }
+
     /* After results, a patient field starts a new report.  So does a number, if the report
      * already has one. */
     bool other = single->row_count > 0 &&
@@ -249,15 +255,18 @@ read_header(struct single *single, const struct csv_row *row)
     if ((has & tests) == 0 || (has & COLUMNS_BIT(COLUMN_VALUE)) == 0 || (has & people) != 0) {
         return false;
     }
+
     single->has = has;
     single->header_line = row->line;
     single->width = row->count;
     while (single->width > 0 && row->cells[single->width - 1].count == 0) {
         single->width--;
     }
+
     for (size_t i = 0; i < single->width; i++) {
         single->headings[i] = keep(single, row->cells[i]);
     }
+
     /* Detect repeated headings (项目 结果 项目 结果), which put several results in each row. */
     single->period = single->width;
     for (size_t p = single->width / 2; p >= 2; p--) {
@@ -301,6 +310,7 @@ take_row(void *user, const struct csv_row *row)
         single->sheet = row->sheet;
         add_title(single, next, row->sheet_name);
     }
+
     add_title(single, &single->titles, row->remark);
     bool known = false;
     read_labels(single, row, &known);
@@ -315,6 +325,7 @@ take_row(void *user, const struct csv_row *row)
         add_row(single, row);
         return STATUS_OK;
     }
+
     struct view *title = single->row_count > 0 ? &single->next_titles : &single->titles;
     for (size_t i = 0; i < row->count; i++) {
         add_title(single, title, row->cells[i]);
@@ -339,6 +350,7 @@ single_table(struct view text, char delimiter, struct report_arena *arena, struc
         *out = keep(single, (struct view){single->out, single->count});
         st = report_arena_failed(arena) ? STATUS_NO_MEMORY : st;
     }
+
     free(single->rows);
     free(single->cells);
     free(single->out);

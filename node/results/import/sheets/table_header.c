@@ -65,6 +65,7 @@ look_beside(struct table_part *part)
                               ? BESIDE_NOTHING
                               : beside_of_heading(columns->headings[i]);
     }
+
     for (size_t i = 0; i < sizeof remarks / sizeof *remarks; i++) {
         if (columns->at[remarks[i]] != SIZE_MAX) {
             part->beside[columns->at[remarks[i]]] = BESIDE_REMARK;
@@ -98,6 +99,7 @@ table_tell_header(struct table *table)
             snprintf(guessed + length, sizeof guessed - length, "=%s",
                      field_label(columns->of[i]));
         }
+
         /* Addendum columns are read, except for a laboratory's supplementary diagnosis
          * (read_addenda in row.c). */
         const bool is_addendum =
@@ -110,6 +112,7 @@ table_tell_header(struct table *table)
             append(unread, sizeof unread, columns->headings[i]);
         }
     }
+
     for (size_t k = 0; k < COLUMN_COUNT; k++) {
         if (columns->other[k] != SIZE_MAX) {
             char used[64], rest[64];
@@ -121,6 +124,7 @@ table_tell_header(struct table *table)
                      length == 0 ? "" : ", ", line);
         }
     }
+
     enum status st = STATUS_OK;
     if (guessed[0] != '\0') {
         snprintf(line, sizeof line,
@@ -142,6 +146,7 @@ table_tell_header(struct table *table)
         snprintf(line, sizeof line, _("the headings have a comment: %s"), unread);
         st = table_warn(table, line);
     }
+
     table->part->told = true;
     return st;
 }
@@ -160,11 +165,13 @@ read_brackets(struct table *table, struct table_part *part, size_t column, size_
     if (!of_result && !of_patient && !of_report) {
         return;
     }
+
     char line[400], shown[100];
     const struct view heading = part->header.headings[column], remark = columns_remark(heading);
     if (columns_is_plain(remark) || columns_is(&csv_wanted, field, remark)) {
         return;
     }
+
     const uint32_t specimens = of_result ? specimen_of_text(remark) : 0;
     if (specimens != 0) {
         /* With a saved profile, ignore "blood", because its earlier reports were published
@@ -223,6 +230,7 @@ apply_profile(struct table *table, struct table_part *part)
     if (part->layout == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     for (size_t i = 0; i < part->cells; i++) {
         read_heading(table, part, i);
     }
@@ -231,6 +239,7 @@ apply_profile(struct table *table, struct table_part *part)
         mark_annotating_fields(part);
         return STATUS_OK;
     }
+
     look_beside(part);
     if (columns_twice(header) != SIZE_MAX) {
         part->why = _("the headings come twice: if two lists stand side by side, move the "
@@ -253,6 +262,7 @@ begin_part(struct table *table, uint32_t line, const struct table_part *found, b
         table->limit = _("the file has more than 4,096 tables");
         return STATUS_TOO_BIG;
     }
+
     struct table_part *part = again ? table->part : xmalloc(sizeof *part);
     if (again) {
         layout_free(part->layout);
@@ -260,6 +270,7 @@ begin_part(struct table *table, uint32_t line, const struct table_part *found, b
         table->first_line = table->part_count == 0 ? line : table->first_line;
         table->part = table->parts[table->part_count++] = part;
     }
+
     *part = *found;
     return apply_profile(table, part);
 }
@@ -307,10 +318,12 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
 {
     char missing[COLUMNS_SAID_CHARS];
     struct view cells[CSV_COLUMNS_MAX] = {{0}};
+
     /* Copy the cells, because headings outlive the row. */
     for (size_t i = 0; i < row->count; i++) {
         cells[i] = text_view(report_text(table->texts, row->cells[i]));
     }
+
     memset(part, 0, sizeof *part);
     part->header_raw = row->raw;
     if (joins) {
@@ -319,6 +332,7 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
             (struct view){table->upper_raw.bytes,
                           (size_t)(row->raw.bytes + row->raw.count - table->upper_raw.bytes)};
     }
+
     part->why = row->struck ? sheet_row_doubt(row) : NULL;
     part->remark = report_text(table->texts, row->remark);
     part->cells = row->count > part->header.width ? row->count : part->header.width;
@@ -326,15 +340,18 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
         memcpy(part->header.headings, cells, row->count * sizeof *cells);
         return table_is_generated(table) || fits_profile(table, cells, row->count);
     }
+
     part->fitting_source = fitting_source(table->run->o, cells, row->count);
     const size_t known = columns_read(&csv_wanted, cells, row->count, &part->header);
     if (csv_is_wide(&part->header) && is_wide(table, row->line, part)) {
         return true;
     }
+
     headings_complete(&part->header);
     if (!columns_lack(&csv_wanted, &part->header, missing)) {
         return true;
     }
+
     if (table->part == NULL && part->fitting_source != NULL) {
         table->known = SIZE_MAX; /* Keep this error: no later line may replace it. */
         table->missing = report_text(table->texts, text_view(missing));
@@ -373,6 +390,7 @@ table_try_header(struct table *table, const struct csv_row *row, bool *is_header
     struct table_part *part = xmalloc(sizeof *part);
     struct columns_wanted open = csv_wanted;
     bool above = table->upper.width > 0, again = above && table->upper_is_header;
+
     /* If the row above is not a header yet, a heading may also be a test's name. */
     open.open = !again;
     *is_header = read_header(table, row, false, part);
@@ -386,6 +404,7 @@ table_try_header(struct table *table, const struct csv_row *row, bool *is_header
         free(part);
         return STATUS_OK;
     }
+
     /* If the arena is exhausted, a heading may have been lost. */
     enum status st = report_arena_failed(table->texts) ? STATUS_NO_MEMORY : STATUS_OK;
     st = st == STATUS_OK && *is_header ? begin_part(table, row->line, part, again) : st;
@@ -394,6 +413,7 @@ table_try_header(struct table *table, const struct csv_row *row, bool *is_header
         table->upper_raw = part->header_raw;
         table->upper_is_header = *is_header;
     }
+
     free(part);
     return st;
 }
@@ -406,17 +426,21 @@ table_may_be_header(const struct table *table, const struct csv_row *row)
                (table->part->rows == 0 ||
                 profile_column(table->profile, row->cells[0]) != NULL);
     }
+
     size_t digits = 0, filled = 0;
     for (size_t i = 0; i < row->count; i++) {
         filled += row->cells[i].count > 0;
     }
+
     for (size_t i = 0; i < row->raw.count && digits < 4; i++) {
         digits = row->raw.bytes[i] >= '0' && row->raw.bytes[i] <= '9' ? digits + 1 : 0;
     }
+
     size_t first = 0;
     while (first < row->count && row->cells[first].count == 0) {
         first++;
     }
+
     return digits < 4 && filled >= 3 &&
            (csv_is_column(row->cells[first]) ||
             (row->raw.count > 0 && table->part->header_raw.count >= row->raw.count &&

@@ -86,6 +86,7 @@ sort_rows(struct table *table)
     if (table->count == 0) {
         return;
     }
+
     qsort(table->rows, table->count, sizeof *table->rows, by_key);
     for (size_t i = 1; i < table->count; i++) {
         if (table->rows[i].day == TABLE_NO_DAY &&
@@ -93,6 +94,7 @@ sort_rows(struct table *table)
             table->rows[i].day = table->rows[i - 1].day;
         }
     }
+
     for (size_t i = table->count - 1; i-- > 0;) {
         if (table->rows[i].day == TABLE_NO_DAY &&
             compare_numbers(&table->rows[i], &table->rows[i + 1]) == 0) {
@@ -207,6 +209,7 @@ tell_apart(struct table *table, struct people *people, struct table_row *rows, s
                                   "is this the column of report numbers?");
         }
     }
+
     for (size_t i = 0; st == STATUS_OK && why == NULL && people->count > 1 && i < count; i++) {
         people->part = rows[i].part;
         st = csv_read(table_text(&rows[i]), table->delimiter, take_who, people, &error);
@@ -217,6 +220,7 @@ tell_apart(struct table *table, struct people *people, struct table_row *rows, s
             rows[i].why = rows[i].why != NULL ? rows[i].why : why;
         }
     }
+
     for (size_t i = 0; why != NULL && i < count; i++) {
         rows[i].misplaced = rows[i].misplaced || people->count > 1;
         rows[i].person = 0;

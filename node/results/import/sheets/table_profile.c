@@ -74,10 +74,12 @@ line_of(struct table *table, const struct view *cells, const struct csv_row *row
     for (size_t i = 0; i < table->part->cells; i++) {
         bytes += 2 * cells[i].count + 3;
     }
+
     uint8_t *line = report_alloc(table->texts, bytes);
     if (line == NULL) {
         return text_view("");
     }
+
     if (row->hidden || row->struck) {
         line[length++] = row->hidden ? CSV_HIDDEN : CSV_STRUCK;
     }
@@ -87,6 +89,7 @@ line_of(struct table *table, const struct view *cells, const struct csv_row *row
         length += row->remark.count;
         line[length++] = CSV_REMARK;
     }
+
     for (size_t i = 0; i < table->part->cells; i++) {
         line[length++] = '"';
         for (size_t k = 0; k < cells[i].count; k++) {
@@ -128,17 +131,20 @@ table_first_fields(struct table *table, const struct csv_row *row, struct table_
         !continues(table, row, out->cells)) {
         return STATUS_OK;
     }
+
     struct csv_error error;
     struct filling filling = {.table = table,
                               .has_time = out->cells[COLUMN_EXAMINED_AT].count > 0};
     for (size_t i = 0; i < table->part->cells; i++) {
         filling.cells[i] = i < row->count ? row->cells[i] : text_view("");
     }
+
     TRY(csv_read(table_text(&table->rows[table->count - 1]), table->delimiter, take_from_above,
                  &filling, &error));
     if (filling.differs) {
         return STATUS_OK;
     }
+
     one->filled = line_of(table, filling.cells, row);
     out->cells = layout_fields(table->part->layout, filling.cells, table->part->cells);
     return out->cells == NULL ? STATUS_NO_MEMORY : STATUS_OK;

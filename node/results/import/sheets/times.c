@@ -17,11 +17,13 @@ read_epoch(struct view cell, struct civil *out)
         seconds = digits < 10 ? 10 * seconds + (number.bytes[digits] - '0') : seconds;
         digits++;
     }
+
     /* Ten digits count only if they begin with 1, because 20... is a YYYYMMDDHH date. */
     const bool fits = digits == 13 || (digits == 10 && number.bytes[0] == '1');
     if (!fits || (!wrapped && digits < number.count)) {
         return false;
     }
+
     seconds += (int64_t)CIVIL_CHINA_MIN * 60;
     *out = civil_from_days((int32_t)(seconds / DAY_S));
     out->hour = (int32_t)(seconds % DAY_S / 3600);
@@ -109,9 +111,11 @@ times_join(const struct view *cells, size_t count, char room[CIVIL_CHARS_MAX])
     if (day.year == 0) {
         return lone_clock;
     }
+
     for (size_t i = 0; i < count && !has_clock(&day); i++) {
         take_clock(cells[i], &day);
     }
+
     civil_format(&day, room);
     return text_view(room);
 }

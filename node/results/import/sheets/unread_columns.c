@@ -50,6 +50,7 @@ layout_warning(struct layout *layout, size_t column)
         (layout->columns[column] != NULL && layout->columns[column]->declined)) {
         return text_view("");
     }
+
     const struct view text = spreadsheet_text(layout_cell(layout, column));
     struct harmless *last = &layout->checked[column].of_warnings;
     if (is_known_harmless(last, text)) {
@@ -59,6 +60,7 @@ layout_warning(struct layout *layout, size_t column)
     if (cell_is_warning(text) && !is_exempt(layout, column)) {
         return text;
     }
+
     remember_harmless(last, text);
     return text_view("");
 }
@@ -151,6 +153,7 @@ unread_columns_check(struct layout *layout)
         layout->row.uncovered = layout->reason;
         return;
     }
+
     if (layout->vanished != NULL) {
         snprintf(layout->reason, sizeof layout->reason,
                  _("waits because the column '%.300s' is missing: huren source add %s"),

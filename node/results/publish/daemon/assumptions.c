@@ -140,6 +140,7 @@ repeat_opt_outs(struct network *network, struct publisher *publisher)
     if (!has_opt_outs(network, publisher->txn)) {
         return STATUS_OK;
     }
+
     TRY(publisher_flush(publisher));
     while ((st = logwalk_next(publisher->txn, network->name, ORIGIN_EXCH, at, &log, &origin)) ==
            STATUS_OK) {
@@ -245,6 +246,7 @@ assumptions_apply(struct network *network, struct publisher *publisher, const js
                    ? follow_original(network, publisher, message, report)
                    : STATUS_OK;
     }
+
     TRY(is_new_issuer ? repeat_opt_outs(network, publisher) : STATUS_OK);
     return json_has_text(assumed, "member")
                ? apply_clinic_opt_outs(network, publisher, "", message, report)
@@ -333,6 +335,7 @@ assumptions_warn(const struct network *network, struct store_txn *txn, json_t *s
     if (home_io_path(network->engine->path, "codemap.csv", path) != STATUS_OK) {
         return;
     }
+
     (void)stat(path, &map);
     const int64_t changed_ms =
         (int64_t)map.st_mtim.tv_sec * 1000 + map.st_mtim.tv_nsec / 1000000;

@@ -49,6 +49,7 @@ contests_warn(const struct network *network, struct store_txn *txn, json_t *stat
             warning.since_s = (int64_t)get_be64(name.bytes);
         }
     }
+
     if (count > 0) {
         warning_raise(
             status, warning,

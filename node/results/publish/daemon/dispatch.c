@@ -219,11 +219,13 @@ on_publish(struct engine *engine, const struct call *call, struct call_sink *sin
     if (targets_includes(lead)) {
         add_run(dispatch, lead);
     }
+
     for (struct network *network = engine->networks; network < end; network++) {
         if (network != lead && targets_includes(network) && !json_flag(call->args, "alone")) {
             add_run(dispatch, network);
         }
     }
+
     assert(dispatch->count > 0);
 
     uint64_t bytes = 4096;
@@ -232,6 +234,7 @@ on_publish(struct engine *engine, const struct call *call, struct call_sink *sin
         /* Reserve space for the other networks' outboxes, which also hold the attachments. */
         bytes += (dispatch->count - 1) * call->blobs[i].count;
     }
+
     engine_write(engine, &dispatch->job, STORE_PUBLISH, bytes, write_reports, publish_done,
                  dispatch);
 }

@@ -46,6 +46,7 @@ meanings_read(const struct network *network, struct store_txn *txn, struct meani
     if (file_changed(path, &map->seen) || map->edition == 0) {
         map->edition = codemap_edition(network->engine->path);
     }
+
     TRY(store_kv_get_u64(txn, SPACE_MEANINGS, text_view(network->name), text_view(settled_name),
                          &settled));
     TRY(store_kv_get_u64(txn, SPACE_MEANINGS, text_view(network->name), text_view(resend_name),

@@ -169,6 +169,7 @@ outbox_next(const struct network *network, struct store_txn *txn, struct queued_
         report->bytes = xrealloc(report->bytes, count + cursor.value.count);
         memcpy(report->bytes + count, cursor.value.bytes, cursor.value.count);
     }
+
     TRY(cursor.status);
     assert(report->bytes != NULL);
 
@@ -180,6 +181,7 @@ outbox_next(const struct network *network, struct store_txn *txn, struct queued_
         report->blob =
             view_from((struct view){plain, count - SEAL_BYTES}, strlen((char *)plain) + 1);
     }
+
     sodium_memzero(key, sizeof key);
     return STATUS_OK;
 }
@@ -236,6 +238,7 @@ is_to_erase(struct network *network, struct store_txn *txn, const struct call *c
     if (*is && !is_change && !targets_awaits_start(network)) {
         THEN(st, is_published(network, txn, erasure->member, report, &is_change));
     }
+
     *is &= !is_change || network->deleted;
     pb_close(&box);
     return st;

@@ -32,6 +32,7 @@ move_to_quarantine(struct network *network, struct store_txn *txn, const struct 
     json_auto_t *args = json_pack("{s:s,s:[i]}", "file", network->name, "records", 1);
     json_object_update(args, call->args);
     json_object_update(args, message);
+
     /* The message was already acknowledged, so exempt it from its sender's quarantine quota. */
     json_object_del(args, "live");
     if (obstacle != OBSTACLE_NONE) {
@@ -106,6 +107,7 @@ write_slice(struct network *network, struct store_txn *txn)
 {
     struct queued_report report = {0};
     enum status st = STATUS_OK;
+
     /* Opt-outs and opt-ins are committed without reports, so that a report that must wait
      * longer cannot roll them back.  They are committed together, so that an opt-in exposes
      * nothing that a later opt-out restricts. */
@@ -117,6 +119,7 @@ write_slice(struct network *network, struct store_txn *txn)
         }
         THEN(st, outbox_drop(network, txn, &report));
     }
+
     outbox_close(&report);
     return outbox_has_reports(network, txn) ? st : none_is_fine(st);
 }

@@ -44,18 +44,22 @@ consult_network(const struct publish_run *run, struct publisher *publisher,
     if (said.count == 0 || publisher->merged) {
         TRY(publisher_patient(publisher, message, owner.ids, &owner.count));
     }
+
     const bool is_in_doubt = said.count > 0 && owner.count == 0;
     if (is_in_doubt || whose_differs(&said, &owner)) {
         *known = owner;
         message->known_patient = known;
     }
+
     bool has = false, is_replaced = false, is_held = report->held;
     if (owner.count > 0 && !message->only_changes && message->withdraw == 0) {
         TRY(has_history(publisher, report, &has));
     }
+
     TRY(has ? follow_versions(publisher, message, owner.ids[0], &is_replaced, &is_held)
             : STATUS_OK);
     report->held = is_held;
+
     /* Do not publish a version that another network has replaced, unless it comes from the
      * outbox: there its replacement follows, and may hold only the corrected results. */
     message->only_changes |= is_replaced && !run->from_outbox;

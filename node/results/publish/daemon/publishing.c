@@ -139,6 +139,7 @@ engine_publisher_for(struct network *network, const char *member, struct store_t
         /* After a restore, the tables still lack decisions that are in the log. */
         return publishing->rebuilt;
     }
+
     if (!publishing->begun) {
         publishing->context.now_s = engine_now_ms() / 1000;
         publishing->context.oldest_s = engine_oldest_s(network);
@@ -146,6 +147,7 @@ engine_publisher_for(struct network *network, const char *member, struct store_t
                              network->pub.id);
         publishing->begun = st == STATUS_OK;
     }
+
     *out = &publishing->publisher;
     TRY(st);
     publishing->publisher.context = &publishing->context;
@@ -167,6 +169,7 @@ check_charter_behind(struct network *network)
         publishing_in(network)->behind.epoch == epoch) {
         return publishing_in(network)->behind.is;
     }
+
     bool ahead = false;
     enum status st = store_begin_read(network->engine->store, &txn);
     if (st == STATUS_OK) {

@@ -32,11 +32,13 @@ replay(struct network *network, struct store_txn *txn, uint64_t first, bool *era
     if (st == STATUS_OK && publisher.found_out) {
         st = engine_quarantine_take_up(txn, engine_now_ms() / 1000);
     }
+
     publisher_end(&publisher);
     if (st == STATUS_OK && *erased) {
         st = store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
                               (uint64_t)engine_now_ms());
     }
+
     TRY(st);
     return returned_replayed(txn, network->name, engine_now_ms() / 1000);
 }
@@ -68,10 +70,12 @@ rebuild(struct network *network, uint64_t first, bool only_critical)
     enum status st;
     while ((st = store_index_some(store, INDEX_AT_ONCE)) == STATUS_OK) {
     }
+
     if (st == STATUS_NOT_FOUND) {
         st = store_begin_write(store, STORE_EXCHANGE,
                                (network->stored.entries + 512) * BYTES_PER_ENTRY, &txn);
     }
+
     TRY(st);
     st = only_critical ? note_critical(network, txn, first)
                        : replay(network, txn, first, &erased);
@@ -79,6 +83,7 @@ rebuild(struct network *network, uint64_t first, bool only_critical)
         store_abort(txn);
         return st;
     }
+
     st = store_commit(txn);
     publishing_in(network)->erased_again = st == STATUS_OK && erased;
     return st;
@@ -119,6 +124,7 @@ rebuild_if_due(struct network *network, int64_t now_ms)
         (network->current_key == NULL && !engine_can_journal(network))) {
         return;
     }
+
     enum status *rebuilt = &publishing_in(network)->rebuilt;
     *rebuilt = *rebuilt == STATUS_OK ? STATUS_NOT_YET : *rebuilt;
     if (now_ms < state->retry_ms) {

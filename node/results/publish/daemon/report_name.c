@@ -25,6 +25,7 @@ report_name_add(const struct network *network, struct store_txn *txn, const char
                     (struct view){entry.label, entry.label_count}, &label)) {
         return;
     }
+
     charter_date((int64_t)label.day * 86400, day);
     json_object_update_missing_new(
         row, json_pack("{s:s,s:s}", "report_id", label.number, "day", day));

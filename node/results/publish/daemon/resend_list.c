@@ -95,12 +95,14 @@ is_requested_entry(const struct rpc *rpc, struct publisher *publisher, uint64_t 
     if (st != STATUS_NOT_FOUND) {
         return st;
     }
+
     TRY(ledger_entry(publisher->txn, publisher->log, leaf, &entry));
     if (entry.what == PUBLISH_WITHDRAW || strcmp(entry.member, rpc->member) != 0 ||
         !label_open(rpc->network->ledger_key, &entry.sealed,
                     (struct view){entry.label, entry.label_count}, &label)) {
         return STATUS_OK;
     }
+
     charter_date((int64_t)label.day * 86400, day);
     *named = json_says(rpc->args, "day", day) &&
              json_says(rpc->args, "report", report_number(&label));

@@ -34,6 +34,7 @@ link_from(struct network *other, struct publisher *publisher, const Hr__Identifi
             out->at[next].uncertain = linked_is_uncertain(&found, i);
         }
     }
+
     sodium_memzero(&found, sizeof found);
     return st;
 }

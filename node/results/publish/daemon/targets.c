@@ -34,6 +34,7 @@ note_joined(struct engine *engine, const char *name)
     if (i == ENGINE_NETWORKS_MAX) {
         return;
     }
+
     if (i == end) {
         struct network *network = &engine->networks[i];
         network->engine = engine;

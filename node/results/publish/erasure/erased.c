@@ -36,6 +36,7 @@ erased_forget(struct publisher *publisher, uint64_t leaf, uint64_t by)
 
     enum status st = ledger_get(txn, log, leaf, &row);
     bool has_row = st == STATUS_OK;
+
     /* An entry that peers returned after a restore has no ledger row. */
     if (st == STATUS_NOT_FOUND) {
         st = ledger_entry(txn, log, leaf, &entry);
@@ -47,6 +48,7 @@ erased_forget(struct publisher *publisher, uint64_t leaf, uint64_t by)
         st = drop_releases(txn, network, &row);
         THEN(st, persons_forget(publisher, &row));
     }
+
     TRY(st);
 
     TRY(none_is_fine(store_record_drop(txn, log, leaf)));
@@ -113,6 +115,7 @@ add_group(struct publisher *publisher, uint64_t leaf, struct leaf_set *set)
     if (st != STATUS_OK || row.type == LEDGER_ERASED) {
         return none_is_fine(st);
     }
+
     TRY(standing_rows(publisher, row.handle, &rows));
     for (size_t i = 0; i < rows.count; i++) {
         const struct ledger_row *other = &rows.at[i];
@@ -179,6 +182,7 @@ erased_results(struct publisher *publisher, const uint64_t *leaves, size_t count
             TRY(steps_withdraw(publisher, set.at[i], reason));
         }
     }
+
     const uint64_t first = publisher->next;
     if (publisher->step_count > 0) {
         TRY(steps_queue(publisher, &none));
@@ -190,6 +194,7 @@ erased_results(struct publisher *publisher, const uint64_t *leaves, size_t count
     if (set.count > 0) {
         journal_add(publisher, HR__JOURNAL_ITEM__WHAT_RECORDS, &item);
     }
+
     TRY(publisher_flush(publisher));
 
     for (size_t i = 0; i < set.count; i++) {

@@ -97,6 +97,7 @@ erased_begin(struct publisher *publisher, const uint8_t person[HANDLE_BYTES],
          * admit() finds the new one in the other network. */
         return STATUS_OK;
     }
+
     const uint64_t lifted_before = st == STATUS_OK ? before->lifted : 0;
     said->size = publisher->next;
     said->lifted = lifted_before < publisher->next ? lifted_before : publisher->next;
@@ -166,6 +167,7 @@ deduce_returned_erasure(struct publisher *publisher, const Hr__Report *report,
             erasure.status = st == STATUS_OK ? erasure.status : st;
         }
     }
+
     *at_s = erasure.at_s;
     hr__erased_person__init(&said);
     said.at = erasure.at_s;

@@ -57,6 +57,7 @@ clean_number(const struct erased_wanted *wanted, ProtobufCMessage *message)
     if (known->n_persons == persons) {
         return ROW_STAYS;
     }
+
     const bool empty = known->n_persons + known->n_erased == 0 && known->changed == 0;
     return empty ? ROW_GOES : ROW_CHANGES;
 }
@@ -79,6 +80,7 @@ mark_number(struct publisher *publisher, const struct erased_wanted *wanted, uin
     if (holder.person.len == 0 || known->changed > wanted->at_s) {
         return STATUS_OK;
     }
+
     publisher_forget(publisher);
     holder.at = wanted->at_s;
     holder.size = wanted->size;
@@ -174,6 +176,7 @@ erase_from_row(struct store_txn *txn, const char *network, const struct erased_w
         }
         st = look ? STATUS_OK : write_row(txn, network, at, box.message, fate == ROW_GOES);
     }
+
     pb_close(&box);
     return st == STATUS_NO_MEMORY || st == STATUS_OK || st == STATUS_IO || st == STATUS_NO_SPACE
                ? st
@@ -218,6 +221,7 @@ erased_rows_some(struct store_txn *txn, const char *network, const struct erased
     for (size_t i = 0; publisher != NULL && begins && i < wanted->who->count; i++) {
         TRY(store_kv_drop_under(txn, SPACE_REPEATED, network,
                                 (struct view){wanted->who->at[i], HANDLE_BYTES}));
+
         /* Unless the patient has later results, delete the stored identifier, even if a dispute
          * or recall keeps the last report. */
         if (!wanted->later) {

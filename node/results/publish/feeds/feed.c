@@ -34,6 +34,7 @@ feed_note(struct feed *feed, int64_t now_s)
     if (feed->first != 0 && now <= feed->last) {
         return false; /* This quarter-hour is already recorded, or the clock was set back. */
     }
+
     if (feed->first == 0 || now - feed->last >= FEED_STEPS) {
         memset(feed->steps, 0, sizeof feed->steps);
         feed->first = now;
@@ -42,6 +43,7 @@ feed_note(struct feed *feed, int64_t now_s)
             feed->steps[step % FEED_STEPS / 8] &= (uint8_t) ~(1 << step % 8);
         }
     }
+
     feed->steps[now % FEED_STEPS / 8] |= (uint8_t)(1 << now % 8);
     feed->last = now;
     return true;

@@ -89,6 +89,7 @@ feeds_note(struct store_txn *txn, const char *network, const char *sender, int64
     if (st != STATUS_OK || !feed_note(&feed, now_s)) {
         return st;
     }
+
     put_be64(bytes, feed.first);
     put_be64(bytes + 8, feed.last);
     memcpy(bytes + 16, feed.steps, sizeof feed.steps);

@@ -21,6 +21,7 @@ holidays_have(int32_t days)
     static const struct {
         int32_t month, day, count;
     } fixed[] = {{1, 1, 3}, {4, 4, 3}, {5, 1, 5}, {10, 1, 8}};
+
     /* The lunar holidays, each relative to the new moon nearest to a date: Spring Festival (the
      * new moon itself), Dragon Boat (the fifth day) and Mid-Autumn (the full moon). */
     static const struct {
@@ -32,6 +33,7 @@ holidays_have(int32_t days)
         const int32_t from = civil_days(year, fixed[i].month, fixed[i].day);
         is = days >= from && days < from + fixed[i].count;
     }
+
     for (size_t i = 0; i < sizeof moon / sizeof moon[0] && !is; i++) {
         const int32_t from =
             new_moon(civil_days(year, moon[i].month, moon[i].day)) + moon[i].from;

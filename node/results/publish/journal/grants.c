@@ -127,6 +127,7 @@ grants_revoke_all(struct publisher *publisher, uint64_t leaf, size_t *count)
     } else if (st != STATUS_NOT_FOUND) {
         return st;
     }
+
     while ((st = next_grant(publisher, &grant)) == STATUS_OK) {
         const bool same_order = memcmp(grant.name, order, HANDLE_BYTES) == 0;
         if (grant.leaf == leaf || same_order) {

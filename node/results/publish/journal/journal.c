@@ -144,6 +144,7 @@ append_piece(struct publisher *publisher, ProtobufCBinaryData piece, bool contin
     crypto_generichash(noise, sizeof noise, piece.data, piece.len, NULL, 0);
     carrier.token = (ProtobufCBinaryData){TOKEN_BYTES, noise};
     carrier.sealed = (ProtobufCBinaryData){HASH_BYTES, noise + TOKEN_BYTES};
+
     /* An authority or auditor has no network key, and any epoch serves for this token. */
     carrier.epoch =
         publisher->context->network_key != NULL ? publisher->context->network_key->epoch : 1;

@@ -40,16 +40,20 @@ opted_out_add(struct store_txn *txn, const char *network, const uint8_t person[H
     if (st == STATUS_MALFORMED || st == STATUS_TOO_BIG) {
         st = STATUS_CORRUPT;
     }
+
     const Hr__OptOut *row = box.message;
+
     /* If the identifiers have opted out separately, the earliest opt-out counts. */
     if (st == STATUS_OK && (who->at_s == 0 || row->size < who->size)) {
         who->at_s = row->at;
         who->size = row->size;
     }
+
     for (size_t i = 0; st == STATUS_OK && i < row->n_persons; i++) {
         st = row->persons[i].len == HANDLE_BYTES ? add_person(who, row->persons[i].data)
                                                  : STATUS_CORRUPT;
     }
+
     pb_close(&box);
 
     for (size_t i = 0; i < who->count; i++) {
@@ -87,11 +91,13 @@ opted_out_change(struct publisher *publisher, const struct opted_out *who, bool 
     for (size_t i = 0; i < who->count; i++) {
         persons[i] = (ProtobufCBinaryData){HANDLE_BYTES, (uint8_t *)(uintptr_t)who->persons[i]};
     }
+
     item.persons = persons;
     item.n_persons = who->count;
     if (who->carried && who->count > 0) {
         persons[item.n_persons++] = persons[0];
     }
+
     item.out = out;
     item.at = out ? who->at_s : publisher->context->now_s;
     item.size = who->size;
@@ -189,6 +195,7 @@ add_holders(struct publisher *publisher, uint64_t number, const struct named *na
     if (known->crowded) {
         return STATUS_OK; /* A number that many persons share identifies nobody. */
     }
+
     for (size_t i = 0; i < known->n_persons; i++) {
         const Hr__KnownPerson *holder = known->persons[i];
         bool is_out = false;
@@ -231,22 +238,26 @@ opt_out_applies(struct publisher *publisher, const struct named *named, int64_t 
                 bool *is)
 {
     *is = false;
+
     /* Nothing needs to be hashed while the table is empty. */
     const enum status st =
         store_kv_any(publisher->txn, SPACE_OPT_OUT, publisher->context->network);
     if (st != STATUS_OK && elsewhere_s == 0) {
         return none_is_fine(st);
     }
+
     struct opted_out who = {.count = 0};
     TRY(opt_out_find(publisher, named, &who));
     if (who.at_s == 0) {
         who.at_s = elsewhere_s;
         who.size = publisher->next;
     }
+
     *is = who.at_s != 0;
     if (!*is || !who.incomplete) {
         return STATUS_OK;
     }
+
     publisher->opt_out_grew = true;
     return opted_out_change(publisher, &who, true);
 }
@@ -259,12 +270,14 @@ opt_out_carry(struct publisher *publisher, const Hr__Identifier *from, const str
     if (old.at_s == 0) {
         return STATUS_OK; /* The former patient has not opted out. */
     }
+
     for (size_t i = 0; i < to->count; i++) {
         TRY(opted_out_add_identifier(publisher, to->ids[i], &now));
     }
     if (!now.incomplete) {
         return STATUS_OK; /* Every new identifier has opted out already. */
     }
+
     if (now.at_s == 0) {
         now.at_s = old.at_s;
         now.size = publisher->next;

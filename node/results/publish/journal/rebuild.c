@@ -78,6 +78,7 @@ deduce_erasure(struct publisher *publisher, const struct ledger_entry *entry)
     if (st != STATUS_OK || row.type == LEDGER_ERASED) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     said.at = entry->at_s != 0 ? entry->at_s : publisher->context->now_s;
     said.why = ERASED_WHY_OTHER;
     said.member = (char *)(uintptr_t)entry->member;
@@ -88,6 +89,7 @@ deduce_erasure(struct publisher *publisher, const struct ledger_entry *entry)
     if (st != STATUS_NOT_FOUND && !supersedes) {
         return st;
     }
+
     publisher->erased = true;
     return erased_put(publisher->txn, publisher->context->network, row.person, &said);
 }
@@ -102,12 +104,14 @@ replay_replacement(struct publisher *publisher, uint64_t leaf, bool *erased)
     if (entry.replaces >= leaf) {
         return STATUS_OK;
     }
+
     const bool deletes = entry.reason == REASON_ERASED || entry.reason == REASON_TOO_OLD;
     *erased = *erased || deletes;
     TRY(ledger_replace(publisher->txn, publisher->log, entry.replaces, leaf));
     if (!deletes) {
         return critical_note_returned(publisher, leaf);
     }
+
     if (entry.reason == REASON_ERASED) {
         TRY(deduce_erasure(publisher, &entry));
     }
@@ -176,6 +180,7 @@ replay_journal(struct publisher *publisher, uint64_t *leaf, bool *erased)
                                   setting->digest, true));
         }
     }
+
     pb_close(&box);
     return st;
 }

@@ -155,6 +155,7 @@ add_to_list(struct publisher *publisher, struct view name, Hr__TakenBack *one, b
         }
         items[list.n_items++] = old.items[i];
     }
+
     assert(list.n_items < TAKEN_BACK_MAX);
     items[list.n_items++] = one;
     list.items = items;
@@ -200,6 +201,7 @@ store_withdrawal(struct publisher *publisher, const struct publish_message *mess
     if (tests == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     describe_withdrawal(publisher->context, message, reason, (uint8_t *)(uintptr_t)person,
                         stood, service, tests, &one);
     const bool undated = one.collected_from == 0;
@@ -217,13 +219,16 @@ store_withdrawal(struct publisher *publisher, const struct publish_message *mess
     } else if (numbers == 0 && reason != REASON_WRONG_PATIENT) {
         name_list(publisher, message->report, NULL, 0, false, names[item.n_lists++]);
     }
+
     for (size_t i = 0; i < numbers; i++) {
         name_number_list(publisher, message->report, publisher->numbers[i],
                          names[item.n_lists++]);
     }
+
     for (size_t i = 0; i < item.n_lists; i++) {
         lists[i] = (ProtobufCBinaryData){HANDLE_BYTES, names[i]};
     }
+
     item.lists = lists;
     item.what = &one;
 
@@ -231,6 +236,7 @@ store_withdrawal(struct publisher *publisher, const struct publish_message *mess
     if (!changed || deduced) {
         return STATUS_OK;
     }
+
     journal_add(publisher, HR__JOURNAL_ITEM__WHAT_WITHDRAWAL, &item);
     return STATUS_OK;
 }
@@ -275,6 +281,7 @@ taken_back_apply_void(struct publisher *publisher, const Hr__WithdrawalsVoided *
     if (item->person.len != HANDLE_BYTES) {
         return STATUS_OK;
     }
+
     const size_t before = list.n_items;
     list.n_items = 0;
     for (size_t i = 0; i < before; i++) {
@@ -284,10 +291,12 @@ taken_back_apply_void(struct publisher *publisher, const Hr__WithdrawalsVoided *
             list.items[list.n_items++] = taken_back;
         }
     }
+
     *changed = list.n_items < before;
     if (!*changed) {
         return STATUS_OK;
     }
+
     return message_row_put(publisher->txn, SPACE_TAKEN_BACK, publisher->context->network, name,
                            &list.base);
 }
@@ -329,6 +338,7 @@ collect_list(struct publisher *publisher, const uint8_t name[HANDLE_BYTES],
     if (withdrawal == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     if (*count > 0) {
         memcpy(withdrawal, *out, *count * sizeof *withdrawal);
     }
@@ -361,6 +371,7 @@ collect_list(struct publisher *publisher, const uint8_t name[HANDLE_BYTES],
                     taken_back->n_times == taken_back->n_tests ? taken_back->times : NULL};
         }
     }
+
     *out = withdrawal;
     return STATUS_OK;
 }
@@ -381,6 +392,7 @@ taken_back_find(struct publisher *publisher, const Hr__Report *report, const Hr_
         name_list(publisher, report, lists[i].owner, HANDLE_BYTES, lists[i].unnumbered, name);
         TRY(collect_list(publisher, name, person, out, count));
     }
+
     for (size_t i = 0; i < publisher->number_count; i++) {
         name_number_list(publisher, report, publisher->numbers[i], name);
         TRY(collect_list(publisher, name, by_number ? NULL : person, out, count));

@@ -99,6 +99,7 @@ void
 planner_match_cultures(struct planner *planner)
 {
     const struct publish_message *message = planner->in->message;
+
     /* Most reports are new, and have nothing to be compared with. */
     if (planner->meant + planner->in->gone_count == 0) {
         return;
@@ -117,6 +118,7 @@ planner_match_cultures(struct planner *planner)
             .r = said_by(planner, i),
             .withdraws = plan_reason(message, planner->report->items[i]) != 0};
     }
+
     culture_next_version(planner->current, planner->delivered);
 
     for (uint32_t i = 0; i < planner->delivered.count; i++) {
@@ -191,6 +193,7 @@ settle_late_row(struct planner *planner, size_t index)
         planner->new_count--;
         planner->out->older = planner->out->found = true;
     }
+
     planner->doubted[index] |=
         said->outcome == CULTURE_DOUBTED || (isolate != NULL && isolate->r.item->doubtful);
 }
@@ -285,6 +288,7 @@ has_changed(const struct planner *planner, const struct row *culture)
             return true;
         }
     }
+
     for (size_t i = 0; !is_other_half(planner, culture->leaf) && i < planner->report->n_items;
          i++) {
         const struct result said = said_by(planner, i);
@@ -343,11 +347,13 @@ carry_row_over(struct planner *planner, Hr__Report *whole, struct row *row)
     if (copy == NULL) {
         return;
     }
+
     *copy = carried_item(planner, row);
     const struct culture_row *finding = planner->current.rows[row - planner->rows].finding;
     if (finding != NULL) {
         follow_isolate(planner, finding, copy);
     }
+
     copy->doubtful |= row->doubted;
 
     whole->note = whole->note[0] != '\0' ? whole->note : row->r.report->note;
@@ -396,6 +402,7 @@ complete_message(struct planner *planner, struct leaf_plan *leaf)
             carry_row_over(planner, whole, row);
         }
     }
+
     planner->report = whole;
 
     bool has_culture = count(leaf, SAME, CHANGED) > 0;
@@ -413,6 +420,7 @@ planner_revise_cultures(struct planner *planner)
         settle_late_row(planner, i);
         doubts |= planner->doubted[i];
     }
+
     if (doubts) {
         planner->report = part_with_doubts(planner->arena, planner->report, planner->doubted);
     }

@@ -75,6 +75,7 @@ select_replacements(struct planner *planner, const struct leaf_plan *leaf, bool 
         planner->is_new[i] = planner->is_new[i] && !take[i];
         planner->new_count -= take[i];
     }
+
     for (size_t j = 0; j < leaf->count; j++) {
         const struct row *row = &leaf->rows[j];
         if (row->fate >= SAME && row->fate <= CHANGED) {
@@ -168,6 +169,7 @@ emit_leaf(struct planner *planner, const struct leaf_plan *leaf)
         doubts = doubts || row->doubted;
         is_contested = is_contested || row->is_contested;
     }
+
     const Hr__Report *stands = doubts ? with_marks(planner, leaf, doubted) : leaf->at->report;
 
     if (!correct && gone == 0) {
@@ -250,6 +252,7 @@ planner_emit(struct planner *planner)
     for (size_t l = 0; l < leaves; l++) {
         joins_culture |= planner->leaves[l].takes_new;
     }
+
     if (st == STATUS_OK && !joins_culture) {
         planner->new_count -= reissue_plan(planner->in, planner->report, planner->delivered,
                                            planner->is_new, planner->arena, planner->out);
@@ -258,9 +261,11 @@ planner_emit(struct planner *planner)
     for (size_t l = 0; st == STATUS_OK && l < leaves; l++) {
         st = emit_leaf(planner, &planner->leaves[l]);
     }
+
     if (st == STATUS_OK && planner->new_count > 0) {
         struct plan_step *step = add_step(planner, PUBLISH_NEW, NULL);
         step->held = step->held || may_revise_restricted(planner);
+
         /* Link to the revised culture, if any, so that those who used it find the added
          * results. */
         step->follows = planner->revised;

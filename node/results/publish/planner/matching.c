@@ -210,6 +210,7 @@ planner_match_all(struct planner *planner)
             planner->is_new[i] = !found && (how == SAME_VALUE || planner->is_new[i]);
         }
     }
+
     for (size_t i = 0; i < planner->report->n_items; i++) {
         const struct result said = said_by(planner, i);
         match_renamed(planner, i);

@@ -43,6 +43,7 @@ has_news(const struct planner *planner, const struct result *said, const struct 
          const struct result *stands)
 {
     const Hr__Report *one = said->report, *other = stands->report;
+
     /* Until 0.6.0, every value with its own unit, like "4.1 mmol/L", was marked doubtful.
      * Reading it without that doubt is no update. */
     const bool is_reread = stands->item->doubtful && leaf->at->doubted_s == 0 &&
@@ -211,6 +212,7 @@ is_read_anew(const struct planner *planner, const struct result *said, const str
     const bool same_row =
         now != NULL && then != NULL &&
         strcmp(meaning_in(now, one, one->code), meaning_in(then, other, other->code)) == 0;
+
     /* Entries from a database have no stored reading, so check that the code map is older than
      * the entry. */
     const int64_t mapped_s = planner->in->message->mapped_s;
@@ -293,6 +295,7 @@ judge_item(const struct planner *planner, size_t index, const struct row *row,
             changes_files(planner, said.report, row->r.report, order);
         return renews && order != VERSION_OLDER ? NEWS : SAME;
     }
+
     const bool lacks_row = said.item->code[0] == '\0' && planner->in->message->uncoded;
     const bool is_by_name = strcmp(said.item->name, row->r.item->name) == 0 &&
                             strcmp(said.item->method, row->r.item->method) == 0 &&
@@ -451,6 +454,7 @@ contest(struct planner *planner, size_t index, struct row *row)
     if (returning == RETURNING_LATE && !keeps_doubt) {
         return false;
     }
+
     row->doubted = row->is_contested = !is_contested(row->r.item);
     return true;
 }
@@ -511,6 +515,7 @@ judge_other_value(struct planner *planner, size_t index, const struct result *sa
     if (order == VERSION_UNKNOWN) {
         return judge_by_arrival(planner, index, said, row, older, contradicts);
     }
+
     *contradicts |= order == VERSION_SAME;
     return order == VERSION_SAME ? LEFT : CHANGED;
 }

@@ -53,9 +53,11 @@ backlog_warning(struct cli *cli, json_t *backlog)
             json_string(_(
                 "The node could not check which of these results get the recognition mark.")));
     }
+
     JSON_EACH (reminder, json_object_get(answer, "reminders")) {
         json_array_append(lines, json_object_get(reminder, words_english() ? "en" : "zh"));
     }
+
     if (json_array_size(lines) > 0) {
         json_array_append_new(lines,
                               json_string(_("A report that is published without the mark stays "

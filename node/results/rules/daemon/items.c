@@ -34,6 +34,7 @@ items_written(void *ctx, enum status st)
     if (st == STATUS_OK) {
         policy_set_renew(&engine->policy);
     }
+
     THEN(st, store_begin_read(engine->store, &txn));
     THEN(st, policy_home_add_items(txn, engine->policy));
     store_abort(txn);
@@ -42,6 +43,7 @@ items_written(void *ctx, enum status st)
         known +=
             policy_set_item_in(engine->policy, job->network->name, job->items[i].code) != NULL;
     }
+
     const bool complete = st == STATUS_OK && known == job->count;
     engine_log(engine, complete ? LOG_LEVEL_INFO : LOG_LEVEL_WARNING,
                "%s: %zu of the %zu items that the network defines are in the catalog: %s",
@@ -81,6 +83,7 @@ engine_items_look(struct network *network, struct store_txn *txn)
                                                 row->annexes[k]->hash.data));
         }
     }
+
     for (size_t i = 0; stored && i < items_job->count; i++) {
         stored = policy_home_has_item(txn, network->name, &items_job->items[i]);
     }
@@ -89,6 +92,7 @@ engine_items_look(struct network *network, struct store_txn *txn)
         free(items_job);
         return;
     }
+
     items_job->network = network;
     engine_write(network->engine, &items_job->job, STORE_PUBLISH,
                  65536 + 2 * items_job->count * sizeof *items_job->items, write_items,

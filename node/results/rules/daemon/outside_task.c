@@ -45,6 +45,7 @@ outside_task_note(const struct network *network, struct store_txn *txn,
     if (verdict.cause == MARK_ITEM_UNLISTED) {
         return STATUS_OK;
     }
+
     return store_kv_put_u64(txn, SPACE_PERFORMED, text_view(network->name), text_view(row),
                             (uint64_t)(engine_now_ms() / DAY_MS));
 }
@@ -70,6 +71,7 @@ read_answers(const char *path)
             json_object_update(answers, cells);
         }
     }
+
     sheet_free(&sheet);
     free(bytes);
     return answers;
@@ -115,6 +117,7 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
                       blank + 1);
         raised++;
     }
+
     if (cursor.status != STATUS_OK) {
         warning_unreadable(status, _("recognition marks"));
     }

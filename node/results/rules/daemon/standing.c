@@ -72,6 +72,7 @@ note_item(const struct network *network, struct store_txn *txn, const char *inst
     if (marked || stored == 0) {
         row.unmarked_since = marked ? 0 : (uint16_t)(now_s / DAY_S);
     }
+
     raise_to(&row.day, day);
     raise_to(&row.device_day, probe->names_device ? day : 0);
     raise_to(&row.detector_rows, probe->detector_rows);
@@ -158,6 +159,7 @@ read_performed(const struct network *network, const struct mark_issuer_state *is
                              issuer->now_s / DAY_S > row.unmarked_since + SETTLED_DAYS};
         items_add(items, view_from(cursor.name, strlen(prefix)), item);
     }
+
     store_abort(txn);
     keep_current(items, issuer->now_s);
     return is_whole ? cursor.status : STATUS_CORRUPT;
@@ -205,6 +207,7 @@ remind_of_backlog(const struct mark_issuer_state *issuer, json_t *backlog, json_
             items_add(&items, text_view(code), (struct performed_item){.probe = probe});
         }
     }
+
     const enum status st = reminders_of_backlog(issuer, items.at, items.count, list);
     free(items.at);
     return st;
@@ -227,12 +230,14 @@ answer_standing(struct engine *engine, const struct call *call, struct call_sink
                                      : remind_member(network, issuer.institution, list));
         }
     }
+
     free(published.at);
     if (st != STATUS_OK) {
         engine_fail(sink, CALL_FAILED, "{s:s,s:s}", "what", _("recognition marks"), "why",
                     status_text(st));
         return;
     }
+
     engine_answer(
         sink, json_pack("{s:O,s:b}", "reminders", list, "has_published", published.count > 0));
     sink->done(sink->ctx, 0);
@@ -291,13 +296,16 @@ on_network_status(struct network *network, json_t *status)
             THEN(st, remind_member(network, clinic->institution, list));
         }
     }
+
     THEN(st, quality_task_raise(network, status));
     if (st != STATUS_OK) {
         warning_unreadable(status, _("recognition marks"));
     }
+
     JSON_EACH (reminder, list) {
         warn(status, reminder);
     }
+
     if (network_is_authority(network)) {
         warn_of_former_members(network, status);
     }

@@ -53,6 +53,7 @@ put_field(struct pack_text *out, struct view rest, const struct derivation *deri
         }
         rest = view_from(rest, taken);
     }
+
     pack_text_field(out, field.bytes);
     free(field.bytes);
 }
@@ -86,6 +87,7 @@ put_rules(const struct policy_set *set, const struct derivation *derivation,
             highest = hr_decimal(hr_pack_version(other));
         }
     }
+
     snprintf(version, sizeof version, "%d", (int)highest + 1);
     struct lines lines;
     for (hr_lines_begin(&lines, template->bytes, template->size); next_rule(&lines);) {
@@ -94,6 +96,7 @@ put_rules(const struct policy_set *set, const struct derivation *derivation,
             lines.fields[PACK_VERSION] = rule_text(version);
             lines.fields[PACK_PARENT] = hr_pack_id(parent);
         }
+
         /* Leave unlisted items to the parent pack.  A verdict of "may" here would outrank the
          * parent's "barred". */
         if (parent != NULL && is_check(&lines, "item_listed")) {
@@ -103,6 +106,7 @@ put_rules(const struct policy_set *set, const struct derivation *derivation,
             put_line(out, &lines, derivation);
         }
     }
+
     const struct hr_text inherited = policy_set_text(set, derivation->parent);
     for (hr_lines_begin(&lines, inherited.bytes, inherited.size);
          parent != NULL && next_rule(&lines);) {
@@ -133,6 +137,7 @@ move_input(json_t *vector, size_t number, const struct hr_pack *from,
             json_set_text(party, "territory", code);
         }
     }
+
     const json_t *checks = json_object_get(json_object_get(vector, "expect"), "checks");
     if (json_says(checks, "marked", "true")) {
         json_object_set_new(json_object_get(input, "result"), "marks",
@@ -176,6 +181,7 @@ put_vectors(const struct policy_set *set, const struct derivation *derivation,
          i++) {
         from = hr_text_equal(hr_pack_id(policy_set_pack(set, i)), id) ? i : from;
     }
+
     struct view rest = policy_set_vectors(set, from), line;
     for (size_t number = 0; text_next_line(&rest, &line); number++) {
         char error[ERROR_CHARS];
@@ -207,6 +213,7 @@ pack_derive(const struct policy_set *set, const struct derivation *derivation, u
         built.pack = hr_pack_load(built.text.bytes, built.text.size, built.memory, bytes, NULL);
         st = built.pack == NULL ? STATUS_MALFORMED : STATUS_OK;
     }
+
     THEN(st, put_vectors(set, derivation, built.pack, &vectors));
     THEN(st, pack_built_file(
                  &built, (struct view){(const uint8_t *)vectors.bytes, vectors.size}, &parts));

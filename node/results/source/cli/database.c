@@ -32,12 +32,14 @@ database_take_login(struct cli *cli, json_t *settings, const json_t *form)
     if (!installed) {
         return cli_fail(cli, "this driver is not installed (huren help database)");
     }
+
     char *connection = sql_connection_of_form(form);
     if (connection == NULL) {
         return cli_fail(cli,
                         "write the address as HOST:PORT/DATABASE; it and the account cannot "
                         "contain ; = { }");
     }
+
     const bool taken = json_set_text(settings, "database", connection) == 0;
     free(connection);
     return taken;
@@ -51,6 +53,7 @@ database_take_arguments(struct cli *cli, json_t *settings, const char *connectio
     if (!json_says(settings, "database", connection)) {
         json_set_text(settings, "password", "");
     }
+
     bool taken = json_set_text(settings, "database", connection) == 0;
     memset((char *)(uintptr_t)connection, '*', strlen(connection));
 
@@ -83,6 +86,7 @@ read_sample(struct database *database, size_t rows, size_t bytes, struct rows *o
     if (ordered && !database_find_scale(database, scale)) {
         return false;
     }
+
     snprintf(pattern, sizeof pattern, "SELECT * FROM $q%s%s",
              json_has_text(scale, "example") ? " WHERE t.$c IS NOT NULL ORDER BY t.$c DESC"
                                              : "",
@@ -91,10 +95,12 @@ read_sample(struct database *database, size_t rows, size_t bytes, struct rows *o
     if (!database_query(database, pattern, (struct span){0})) {
         return false;
     }
+
     const enum status st = rows_begin(out, database->headings.texts, database->headings.count);
     if (st != STATUS_OK) {
         return cli_fail(database->cli, "%s", status_text(st));
     }
+
     while (out->count < rows && out->used < bytes && database_next(database) &&
            database_keep_row(database, out)) {
     }

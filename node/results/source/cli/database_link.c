@@ -46,7 +46,9 @@ receive(struct database *database, struct wire *wire)
         return fail(database,
                     feof(database->in) ? _("its driver has crashed") : _("it does not answer"));
     }
+
     database->login_refused = wire->kind == WIRE_REFUSED;
+
     /* These SQLSTATEs mean a wrong query, missing rights or a missing driver.  SQLite's errors
      * can only be recognized by their text. */
     database->fails_for_good =
@@ -73,6 +75,7 @@ request(struct database *database, enum wire_kind kind, char *text, const char *
     if (made && !database->failed) { /* a dead child is noticed when its answer is read */
         (void)send(fileno(database->in), bytes, count, MSG_NOSIGNAL);
     }
+
     free(bytes);
     free(wire.bytes);
     free(text);
@@ -89,6 +92,7 @@ start_child(struct database *database)
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return fail(database, strerror(errno));
     }
+
     const int nowhere = file_open_nothing();
     database->child =
         self_start(database->cli->home, words_english(), arguments, ends[1], nowhere, false);
@@ -97,6 +101,7 @@ start_child(struct database *database)
         (void)fail(database, strerror(errno));
         (void)close(ends[0]);
     }
+
     (void)close(nowhere);
     (void)close(ends[1]);
     return !database->failed;
@@ -109,6 +114,7 @@ find_columns(struct database *database)
     if (!database_query(database, "SELECT * FROM $q WHERE 1 = 0", (struct span){0})) {
         return false;
     }
+
     database->columns = database->headings;
     database->headings = (struct wire){0};
     for (database->changed = 0; database->changed < database->columns.count;
@@ -118,6 +124,7 @@ find_columns(struct database *database)
             return true;
         }
     }
+
     char why[400];
     snprintf(why, sizeof why, _("the query does not select the change column %s"), changed);
     database->fails_for_good = changed[0] != '\0';
@@ -131,11 +138,13 @@ database_open(struct database *database, struct cli *cli, const json_t *settings
     if (!start_child(database)) {
         return false;
     }
+
     wait_at_most(database, LOGIN_S);
     if (settings == NULL) {
         return request(database, WIRE_DRIVERS, xstrdup(""), "") &&
                receive(database, &database->row);
     }
+
     const int east_min = importer_zone(cli->home);
     char zone[32]; /* A POSIX TZ offset is positive west of Greenwich. */
     snprintf(zone, sizeof zone, "LOC%c%02d:%02d", east_min < 0 ? '+' : '-', abs(east_min) / 60,
@@ -144,6 +153,7 @@ database_open(struct database *database, struct cli *cli, const json_t *settings
         !receive(database, &database->row)) {
         return false;
     }
+
     database->logged_in = true;
     snprintf(database->product, sizeof database->product, "%s", wire_text(&database->row, 0));
     database->statement.sqlite = text_has_any(text_view(database->product), "SQLite");
@@ -168,6 +178,7 @@ database_close(struct database *database)
         (void)kill(database->child, SIGKILL);
         (void)waitpid(database->child, NULL, 0);
     }
+
     free(database->columns.bytes);
     free(database->headings.bytes);
     free(database->types.bytes);
@@ -239,6 +250,7 @@ database_find_scale(struct database *database, json_t *known)
                      &database->statement.scale)) {
         return true;
     }
+
     json_set_text(known, "example", "");
     database->fails_for_good = true;
     return fail(database,

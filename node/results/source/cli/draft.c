@@ -86,19 +86,23 @@ apply_answers(struct cli *cli, struct profile *profile, const json_t *draft)
             return false;
         }
     }
+
     json_object_foreach(json_object_get(draft, "wordings"), note, routine)
     {
         profile_set_wording(profile, note, json_is_true(routine));
     }
+
     if (json_flag(draft, "hospital_numbers")) {
         profile->numbers = NUMBERS_CONFIRMED;
     } else if (json_object_get(draft, "hospital_numbers") != NULL &&
                profile->numbers == NUMBERS_CONFIRMED) {
         profile->numbers = NUMBERS_OPEN;
     }
+
     if (json_object_get(draft, "fill_down") != NULL) {
         profile->fill_down = json_flag(draft, "fill_down");
     }
+
     meaning_table_apply(profile, json_object_get(draft, "meanings"));
     return apply_pairs(cli, profile, ANSWER_COLUMN, json_object_get(draft, "columns")) &&
            apply_pairs(cli, profile, ANSWER_CONSTANT, json_object_get(draft, "constants")) &&
@@ -116,9 +120,11 @@ source_try_draft(struct cli *cli, json_t *draft, bool confirm)
     if (settings != NULL && !json_flag(draft, "exists")) {
         return cli_error(cli, CLI_TROUBLE, "Another source has this name. Choose a new one.");
     }
+
     if (settings == NULL) {
         settings = json_object();
     }
+
     struct sample sample = {0};
     struct profile *profile =
         read_sample(cli, draft, settings, &sample) ? source_propose(cli, name, &sample) : NULL;
@@ -138,6 +144,7 @@ source_try_draft(struct cli *cli, json_t *draft, bool confirm)
         (void)json_object_set_new(json_object_get(draft, "trial"), "unmarked",
                                   backlog_warning(cli, backlog));
     }
+
     profile_free(profile);
     sample_free(&sample);
     return done ? CLI_YES : CLI_TROUBLE;
@@ -193,6 +200,7 @@ end_stand_ins(struct cli *cli, const char *name, bool *had_any)
     if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     bool ok = true;
     for (size_t i = 0; i < config->network_count; i++) {
         json_auto_t *answer = NULL;
@@ -201,6 +209,7 @@ end_stand_ins(struct cli *cli, const char *name, bool *had_any)
         ok = call_run_read(cli, "source-end", args, &answer) == CLI_YES && ok;
         *had_any = *had_any || json_flag(answer, "withdrew");
     }
+
     config_free(config);
     return ok;
 }
@@ -214,6 +223,7 @@ source_delete(struct cli *cli, const char *name)
     if (removals == NULL || profiles_read(cli->home, &all, error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     const struct profile *profile = profiles_find(&all, text_view(name));
     const bool is_database = profile != NULL && profile->kind == PROFILE_DATABASE;
     profiles_free(&all);
@@ -221,6 +231,7 @@ source_delete(struct cli *cli, const char *name)
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
+
     const bool is_repeated = json_object_get(removals, name) != NULL;
     bool had_stand_ins = false;
     if ((is_database || is_repeated) && !end_stand_ins(cli, name, &had_stand_ins)) {

@@ -58,12 +58,14 @@ load_sources(const char *home, struct slot slots[SLOTS])
         slots[i].wanted = false;
         slots[i].next_ms = 0;
     }
+
     (void)!profiles_read(home, &all, error);
     for (size_t i = 0; i < all.count; i++) {
         if (source_is_polled(all.at[i])) {
             any = slot_of(slots, all.at[i]->name)->wanted = true;
         }
     }
+
     profiles_free(&all);
     return any;
 }
@@ -98,6 +100,7 @@ source_poll(struct cli *cli, int argc, char **argv)
     if (!cli_operands(cli, NULL, &argc, argv, 0, 0, NULL)) {
         return CLI_TROUBLE;
     }
+
     snprintf(path, sizeof path, "%s/" PROFILES_FILE, cli->home);
     for (bool any = false;
          (any = file_changed(path, &seen) ? load_sources(cli->home, slots) : any);) {

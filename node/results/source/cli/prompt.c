@@ -31,6 +31,7 @@ put_row(struct page *page, const json_t *row)
         page_put_foreign(page, json_text(row, "constant"));
         page_put(page, "%s", json_has_text(row, "constant") ? " " : "");
     }
+
     JSON_EACH (heading, json_object_get(row, "suggested")) {
         page_put(page, "%s", heading_at == 0 ? _("suggested, but not read: ") : ", ");
         page_put_foreign(page, json_string_value(heading));
@@ -121,11 +122,13 @@ print_open(struct cli *cli, const json_t *trial)
                      field_label(field), json_text(column, "heading"));
         }
     }
+
     JSON_EACH (code, json_object_get(trial, "codes")) {
         if (!json_has_text(code, "meaning")) {
             put_open_code(&open, code);
         }
     }
+
     JSON_EACH (wording, json_object_get(trial, "wordings")) {
         if (!json_flag(wording, "confirmed") && json_number(wording, "count") > 1) {
             page_put(&open, _("  %s=?   routine (nothing was found), warning\n"),
@@ -276,6 +279,7 @@ prompt_ask(struct cli *cli, struct profile *profile, const json_t *trial, json_t
             "or \"1 -\" for none. A row of times, statuses or notes keeps its columns and adds "
             "yours.\nYou may also type HEADING=FIELD or FIELD:TEXT=MEANING.\n");
     }
+
     print_open(cli, trial);
 
     const bool is_complete = json_array_size(json_object_get(trial, "missing")) == 0;

@@ -31,6 +31,7 @@ show_details(struct cli *cli, const char *name, const json_t *source)
                 source_reason_text(json_text(reason, "reason")),
                 json_has_text(reason, "detail") ? ": " : "", text);
     }
+
     if (json_number(source, "undated") > 0) {
         cli_print(cli, "%8lld  rows are not read until their change column has a value\n",
                   json_number(source, "undated"));
@@ -47,6 +48,7 @@ show_details(struct cli *cli, const char *name, const json_t *source)
         json_auto_t *notice = wordings_notice(name, json_object_get(source, "wordings"));
         fprintf(cli->out, "%s\n", json_string_value(notice));
     }
+
     JSON_EACH (notice, json_object_get(source, "notices")) {
         source_notice_text(name, notice, text);
         fprintf(cli->out, "%s\n", text);
@@ -66,6 +68,7 @@ source_list(struct cli *cli, int argc, char **argv)
         call_run_read(cli, "status", json_object(), &status) != CLI_YES) {
         return CLI_TROUBLE;
     }
+
     json_auto_t *networks = json_printable(json_object_get(status, "networks"));
     size_t count = 0;
     JSON_EACH (network, networks) {
@@ -91,6 +94,7 @@ source_list(struct cli *cli, int argc, char **argv)
             }
         }
     }
+
     if (count == 0 && !cli->json) {
         cli_print(cli, "There is no source yet; huren source add connects one.\n");
     }
@@ -121,6 +125,7 @@ show_run(const struct run *run, const json_t *state)
                   run->refused);
         show_details(run->cli, run->profile->name, source);
     }
+
     const bool left_out = json_number(run->poll, "left_out_at") == run->now_s;
     return run->refused > 0 || left_out || json_array_size(notices) > 0 ? CLI_NO : CLI_YES;
 }
@@ -138,8 +143,10 @@ read_folder(struct run *run)
         return cli_error(run->cli, CLI_TROUBLE, "the folder %s cannot be read and written: %s",
                          folder, strerror(errno));
     }
+
     const char *argv[] = {"import", "--sender", run->profile->name, "--done", done,
                           folder,   NULL};
+
     /* With this many files that cannot be imported, the folder counts as unreadable. */
     enum { STAYING_MAX = 10 };
     struct folder_watch *watch = &run->watch;
@@ -147,6 +154,7 @@ read_folder(struct run *run)
     const int code = import_watched(run->cli, 6, (char **)(uintptr_t)argv, watch);
     json_set_number(run->poll, "staying", watch->staying + watch->passed_over);
     watch->is_read = watch->is_read && watch->staying < STAYING_MAX;
+
     /* The last error becomes the source's notice.  End with one that quotes no file name, since
      * that could identify a patient. */
     if (code == CLI_TROUBLE && !watch->is_read) {
@@ -166,6 +174,7 @@ note_failure(struct run *run, const char *source, struct view errors)
     for (struct view one; text_next_line(&errors, &one);) {
         last = one.count > 0 ? one : last;
     }
+
     text_show(last, text, sizeof text);
     json_set_text(run->poll, "error", text);
     json_set_flag(run->poll, "lasting", run->fails_for_good);
@@ -189,6 +198,7 @@ read_source(struct run *run)
     if (collecting.err == NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
     }
+
     run->cli = &collecting;
     int code;
     if (run->profile->kind == PROFILE_DATABASE) {
@@ -200,6 +210,7 @@ read_source(struct run *run)
     } else {
         code = read_folder(run);
     }
+
     run->cli = cli;
     (void)fclose(collecting.err);
     struct view rest = text_view(errors == NULL ? "" : errors), line;
@@ -210,11 +221,13 @@ read_source(struct run *run)
         json_set_flag(run->poll, "lasting", false);
         json_set_number(run->poll, "polled", run->now_s);
     }
+
     while (!run->scheduled && text_next_line(&rest, &line)) {
         char text[SOURCE_NOTICE_CHARS];
         text_show(line, text, sizeof text);
         (void)cli_error(cli, code, "%s", text);
     }
+
     free(errors);
     return code;
 }
@@ -233,10 +246,12 @@ take_wish(struct run *run)
         json_set_number(run->poll, "compare_at", 0);
         json_set_number(run->poll, "retried", 0);
         json_set_number(run->poll, "rest_until", 0);
+
         /* The operator's request restarts the backoff, and permits a login at once. */
         json_set_number(run->poll, "refused_logins",
                         json_number(run->poll, "refused_logins") > 0);
     }
+
     run->approved = (size_t)json_number(run->poll, "approved");
     (void)json_object_del(run->poll, "approved");
     (void)json_object_del(run->poll, "wish");
@@ -251,6 +266,7 @@ run_locked(struct run *run)
     if (before == NULL) {
         return CLI_TROUBLE;
     }
+
     run->poll = json_object_get(before, "poll");
     run->networks = json_object_get(before, "networks");
     run->now_s = time(NULL);
@@ -258,11 +274,13 @@ run_locked(struct run *run)
     if (run->profile->kind == PROFILE_DATABASE && !run_may_connect(run)) {
         return CLI_YES;
     }
+
     int code = read_source(run);
     json_auto_t *after = run_state(run->cli, run->profile->name, run->poll);
     if (after == NULL) {
         return CLI_TROUBLE;
     }
+
     /* Retry a skipped file only now that the state is saved, because the file may crash the
      * process again. */
     if (run->watch.passed_over > 0) {
@@ -274,6 +292,7 @@ run_locked(struct run *run)
         /* Report success, or the poller would treat one bad file as a failed run. */
         return CLI_YES;
     }
+
     return code == CLI_YES && run->profile->kind == PROFILE_DATABASE ? show_run(run, after)
                                                                      : code;
 }
@@ -352,11 +371,13 @@ source_run(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE,
                          "--withdraw excludes --keep, and --quick excludes all other options");
     }
+
     direct_calls(&run);
     const int lock = lock_source(cli, argv[1]);
     if (lock < 0) {
         return CLI_TROUBLE;
     }
+
     struct profiles all = {0};
     char error[FILE_ERROR_CHARS];
     int code = CLI_TROUBLE;
@@ -372,6 +393,7 @@ source_run(struct cli *cli, int argc, char **argv)
     } else {
         code = run_locked(&run);
     }
+
     profiles_free(&all);
     (void)close(lock);
     return code;

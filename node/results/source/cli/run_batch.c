@@ -111,6 +111,7 @@ find_report(struct batch *batch, struct sighting sighting, const struct group *g
         hash = texts[i] == &sighting.detail ? hash : hash_chain(hash, text_view(*texts[i]));
         *texts[i] = report_text(batch->arena, text_view(*texts[i]));
     }
+
     snprintf(name, sizeof name, "%" PRIx64, hash);
     if (json_object_get(batch->places, name) != NULL) {
         *out = &batch->reports[json_number(batch->places, name)];
@@ -119,12 +120,14 @@ find_report(struct batch *batch, struct sighting sighting, const struct group *g
         (*out)->sighting.counted.unmapped += sighting.counted.unmapped;
         return STATUS_OK;
     }
+
     if (sighting.wording != NULL) {
         sighting.wording = report_text(batch->arena, text_view(sighting.wording));
     }
     if (report_arena_failed(batch->arena)) {
         return STATUS_NO_MEMORY;
     }
+
     json_set_number(batch->places, name, batch->count);
     list_grow(&batch->reports, &batch->room, batch->count + 1, sizeof *batch->reports);
     sighting.first = group->first;
@@ -223,6 +226,7 @@ on_problem(void *user, const struct problem *problem)
     if (problem->kind == PROBLEM_WARNING) {
         return STATUS_OK;
     }
+
     struct sighting sighting = sighting_of_problem(problem, "");
     if (group_of(batch, problem->record) != NULL) {
         if (sighting.counted.fate == FATE_FAULTY) {
@@ -231,6 +235,7 @@ on_problem(void *user, const struct problem *problem)
         return add_waiting(batch, problem->legible, &sighting,
                            group_of(batch, problem->record));
     }
+
     sighting.counted.fate = FATE_UNCONFIRMED;
     for (size_t row = 0; problem->kind == PROBLEM_REFUSED && row < batch->rows->count; row++) {
         TRY(add_unpublished(batch, &sighting, batch->groups[row]));
@@ -267,6 +272,7 @@ add_piece(struct batch *batch, struct report *report, const struct imported *imp
     if (piece == NULL || packed == NULL || shape == NULL) {
         return STATUS_NO_MEMORY;
     }
+
     *piece = (struct piece){.packed = {packed, hr__report__pack(imported->report, packed)},
                             .imported = {.file = "",
                                          .files = files,
@@ -282,10 +288,12 @@ add_piece(struct batch *batch, struct report *report, const struct imported *imp
     while (*end != NULL) {
         end = &(*end)->next;
     }
+
     *end = piece;
     if (sighting->shape.count > 0) {
         memcpy(shape, sighting->shape.bytes, sighting->shape.count);
     }
+
     sighting->shape = (struct view){
         shape, sighting->shape.count +
                    sighting_shape(imported->report, shape + sighting->shape.count)};
@@ -305,6 +313,7 @@ on_report(void *user, const struct imported *imported)
     if (group == NULL) {
         return STATUS_MALFORMED;
     }
+
     sighting.may_replace =
         imported->substitute_time && batch->run->defers && !sighting.withdraws;
     batch->remarked =
@@ -312,6 +321,7 @@ on_report(void *user, const struct imported *imported)
     if (!run_repair_files(batch->run, imported)) {
         return STATUS_IO;
     }
+
     if (bytes > REPORT_BYTES_MAX) {
         sighting.counted.fate = FATE_FAULTY;
         sighting.detail =
@@ -321,17 +331,21 @@ on_report(void *user, const struct imported *imported)
         !(sighting.counted.fate == FATE_UNREVIEWED && imported->unsays)) {
         return add_waiting(batch, imported, &sighting, group);
     }
+
     TRY(find_report(batch, sighting, group, &report));
+
     /* Announce an unreviewed report as waiting, since another channel may have published it. */
     if (sighting.counted.fate == FATE_UNREVIEWED) {
         TRY(add_waiting_piece(batch, report, imported));
     }
+
     for (size_t i = 0; i < imported->warning_count; i++) {
         if (attachments_is_loss(&imported->warnings[i])) {
             report->left_out =
                 with_name(batch, imported->record - 2, imported->warnings[i].reason);
         }
     }
+
     return sighting.counted.fate == FATE_IN_TRANSIT ? add_piece(batch, report, imported, bytes)
                                                     : STATUS_OK;
 }
@@ -354,6 +368,7 @@ import_rows(struct batch *batch, struct view table)
     struct ingest in;
     struct import_counts counts;
     bool good = ingest_begin(&in, batch->run->cli, INGEST_REQUEST);
+
     /* If the source was removed during this poll, its rows would be read without their profile.
      */
     if (good &&
@@ -366,6 +381,7 @@ import_rows(struct batch *batch, struct view table)
         in.options.sender = batch->run->profile->name;
         good = run_check(batch->run, import_bytes(&in.options, "", table, &handler, &counts));
     }
+
     ingest_end(&in);
     return good;
 }
@@ -392,6 +408,7 @@ send_sightings(struct run *run, const struct report *reports, size_t count,
             used++;
         }
     }
+
     const bool good =
         used == 0 ||
         run_call(run, answer != NULL ? "source-compare" : "source-settle", blobs, used, answer);
@@ -464,6 +481,7 @@ publish(struct run *run, struct report *reports, size_t count)
             pb_close(&box);
         }
     }
+
     const bool stored = run_check(run, st) && importer_flush(importer);
     importer_close(importer);
     return stored;
@@ -483,6 +501,7 @@ count_report(struct run *run, const struct report *report)
     } else {
         ++*(report->outcome == RECORD_WITHDRAWN ? &run->withdrawn : &run->unchanged);
     }
+
     if (fate == FATE_PUBLISHED && report->reason[0] != '\0') {
         /* The report may also be published under a wrong patient, so make a comparison due
          * now. */
@@ -492,6 +511,7 @@ count_report(struct run *run, const struct report *report)
         json_set_text(run->poll, "left_out", report->left_out);
         json_set_number(run->poll, "left_out_at", run->now_s);
     }
+
     const bool waits_for_us = fate >= FATE_UNCONFIRMED && fate <= FATE_EARLY;
     if (waits_for_us && (run->waiting_from == 0 || sighting->last < run->waiting_from)) {
         run->waiting_from = sighting->last > 0 ? sighting->last : 1;
@@ -552,6 +572,7 @@ publish_changed(struct run *run, struct report *reports, size_t count)
             remember(run, ~hash);
         }
     }
+
     free(answer.bytes);
     return good && publish(run, reports, count) && send_sightings(run, reports, count, NULL);
 }
@@ -579,6 +600,7 @@ publish_everywhere(struct run *run, const struct report *reports, size_t count)
         good = publish_changed(run, memcpy(copies + k * count, reports, count * sizeof *copies),
                                count);
     }
+
     for (size_t i = 0; good && i < count; i++) {
         const struct report *best = &copies[i];
         for (size_t at = i + count; at < networks * count; at += count) {
@@ -588,6 +610,7 @@ publish_everywhere(struct run *run, const struct report *reports, size_t count)
             count_report(run, best);
         }
     }
+
     free(copies);
     return good;
 }
@@ -623,6 +646,7 @@ run_batch(struct run *run, const struct rows *rows, bool oversized)
     } else {
         bytes = rows_csv(rows, &count);
     }
+
     const struct view table = {bytes, count};
     bool good = run_check(run, st) && (oversized || import_rows(&batch, table));
     for (size_t at = 0; good && at < batch.count; at += RUN_CALL_BLOBS) {
@@ -630,6 +654,7 @@ run_batch(struct run *run, const struct rows *rows, bool oversized)
                                   batch.count - at < RUN_CALL_BLOBS ? batch.count - at
                                                                     : RUN_CALL_BLOBS);
     }
+
     free(bytes);
     free(batch.reports);
     profiles_ask_columns(run->cli->home, run->profile->name, batch.remarked);

@@ -214,6 +214,7 @@ static void
 find_edge(struct run *run, struct comparison *comparison)
 {
     struct dated_report *all = xcalloc(comparison->count + 1, sizeof *all);
+
     /* The view may drop old rows if reports aged out before, or one is gone without a
      * replacement. */
     bool may_roll = json_number(run->poll, "aged") > 0;
@@ -223,6 +224,7 @@ find_edge(struct run *run, struct comparison *comparison)
         may_roll = may_roll || (all[count].gone && !is_replaced(run, &comparison->at[i]));
         count += comparison->at[i].published;
     }
+
     const size_t aged = (size_t)json_number(run->poll, "aged");
     const struct dated_report *edge =
         may_roll ? view_edge(all, count, aged, days_ago(run, VIEW_DAYS_MIN)) : NULL;
@@ -241,20 +243,24 @@ static bool
 find_missing(struct run *run, struct comparison *comparison)
 {
     int64_t day;
+
     /* A held-back report keeps its old position in the register, which may lie outside the
      * span.  So list all reports if any was held back. */
     const struct span listed = run->held > 0 ? (struct span){0} : comparison->span;
     if (!list_reports(run, listed, SIZE_MAX, comparison)) {
         return false;
     }
+
     const int64_t first = first_gone(run, comparison, &day);
     if (first == INT64_MAX) {
         return true;
     }
+
     const bool may_have_aged = day <= days_ago(run, VIEW_DAYS_MIN);
     if (may_have_aged && !widen(run, comparison)) {
         return false;
     }
+
     /* Read again before treating a report as gone.  It may have been rewritten during the first
      * read, or have lost only its recent rows. */
     const int64_t from = first_gone(run, comparison, &day);
@@ -315,6 +321,7 @@ send_missing(struct run *run, const struct comparison *comparison, bool deleted)
             used = 0;
         }
     }
+
     run->keep = answer;
     return good;
 }
@@ -358,6 +365,7 @@ settle_missing(struct run *run, struct comparison *all)
             oldest = deleted++ == 0 ? position_of(report) : oldest;
         }
     }
+
     /* In a scheduled run, the operator's answer is void if more reports are affected now than
      * the question stated. */
     const size_t asked = (size_t)json_number(run->poll, "vanished"), affected = deleted + held;
@@ -379,9 +387,11 @@ settle_missing(struct run *run, struct comparison *all)
     if (!comparison->asks && !release_held(run, comparison, held)) {
         return false;
     }
+
     if (run->keep && comparison->short_view) {
         json_set_flag(run->poll, "short_view", true);
     }
+
     run->withdrawn += comparison->asks || run->keep ? 0 : deleted;
     json_set_number(run->poll, "aged",
                     (size_t)json_number(run->poll, "aged") + aged + (run->keep ? deleted : 0));
@@ -408,10 +418,12 @@ run_compare(struct run *run, struct span span, int64_t read_from)
         json_set_number(run->poll, "undated", run->undated.skipped);
         json_set_number(run->poll, "undated_unclear", run->undated.unclear);
     }
+
     for (size_t k = 0; good && k < networks; k++) {
         all[k] = (struct comparison){.network = k, .span = span};
         good = find_missing(run, &all[k]);
     }
+
     good = good && settle_missing(run, all);
     for (size_t k = 0; k < networks; k++) {
         free(all[k].at);

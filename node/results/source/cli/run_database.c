@@ -80,6 +80,7 @@ compare(struct run *run)
     if (json_number(run->poll, "vanished") > 0) {
         from = lower(from, json_number(run->poll, "vanished_from"));
     }
+
     int64_t read_from =
         json_flag(run->poll, "holds") ? lower(from, json_number(run->poll, "held_from")) : from;
     run->retry =
@@ -88,6 +89,7 @@ compare(struct run *run)
         const int64_t oldest = run_before(run, run->cursor, RETRIED_S);
         read_from = lower(read_from, waiting_from > oldest ? waiting_from : oldest);
     }
+
     const bool wants_patients = json_has_text(run->profile->settings, "patient_query") &&
                                 (run->retry || waiting_from != 0);
     if ((wants_patients && !run_patients(run)) ||
@@ -95,6 +97,7 @@ compare(struct run *run)
         (from > 0 && !compare_undated(run))) {
         return false;
     }
+
     if (json_flag(run->poll, "profile_changed") && json_number(run->poll, "vanished") == 0) {
         json_set_flag(run->poll, "profile_changed", false);
         if (run->approved > 0) {
@@ -106,10 +109,12 @@ compare(struct run *run)
                         "the patient query gives no patient; name its columns patient_id and "
                         "resident_card");
     }
+
     if (run->retry) {
         json_set_number(run->poll, "retried", run->now_s);
         json_set_number(run->poll, "waiting_from", run->waiting_from);
     }
+
     /* Schedule the next comparison so as to limit both the node's load and the database's. */
     const int64_t end_s = time(NULL), own_s = lower(HOUR_S, 50 * (end_s - run->now_s + 1));
     const int64_t shared_s = lower(DAY_S, pause_s(run, "comparison_ms", COMPARISON_SHARE));
@@ -144,7 +149,9 @@ sweep(struct run *run)
         span.from = 1; /* Skip position 0, the undated rows, which regular comparisons cover. */
         json_set_number(run->poll, "sweep_began", run->now_s);
     }
+
     run->hold_below = INT64_MAX;
+
     /* The operator's decision does not extend to the swept reports. */
     run->withdraw = run->keep = false;
     run->database.busy_ms = 0;
@@ -201,6 +208,7 @@ follow_network(struct run *run, const json_t *network)
     if (is_behind) {
         from = lower(from, json_number(run->poll, resume));
     }
+
     json_set_flag(run->poll, fed, json_flag(network, "fed"));
     json_object_set_new(run->poll, resume, is_ready ? json_null() : json_integer(from));
     if (is_ready && is_behind) {
@@ -262,6 +270,7 @@ read_changes(struct run *run)
     const int64_t clock_s = kind == SCALE_UNIX ? run->now_s : run->local_s;
     run->horizon = kind == SCALE_COUNTER ? INT64_MAX : clock_s + 60;
     run->cursor = json_number(run->poll, "cursor");
+
     /* While the operator is being asked about vanished reports, hold back only the changes made
      * before the question. */
     const bool has_asked = json_number(run->poll, "vanished") > 0;
@@ -280,6 +289,7 @@ read_changes(struct run *run)
     mark_cursor(run);
     const bool sweeps = good && !run->quick && !reads_all && !is_undecided(run) &&
                         (!run->scheduled || sweep_is_due(run));
+
     /* Defer again, because a sweep that finds a report missing also reads the newest rows. */
     run->defers = true;
     run->replaced_from = run->deferred_from = INT64_MAX;

@@ -25,6 +25,7 @@ run_find_lost_files(struct run *run)
     if (newest_s == 0 || !profile_has_field(run->profile, COLUMN_ATTACHMENT)) {
         return;
     }
+
     run->lost_files = json_incref(list);
     const bool is_new = newest_s > json_number(run->poll, "files_lost");
     if (is_new && (!run->scheduled || run->now_s - newest_s >= BACKUP_FIRST_S)) {
@@ -42,6 +43,7 @@ run_repair_files(struct run *run, const struct imported *imported)
         imported->files == NULL) {
         return true;
     }
+
     bool good = run_check(run, config_read(run->cli->home, &config, error, sizeof error));
     for (size_t i = 0; good && i < imported->report->n_attachments; i++) {
         for (size_t k = 0; good && k < config->network_count; k++) {
@@ -54,6 +56,7 @@ run_repair_files(struct run *run, const struct imported *imported)
             }
         }
     }
+
     run->network = NULL;
     config_free(config);
     return good;

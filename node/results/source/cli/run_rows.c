@@ -52,6 +52,7 @@ find_long_columns(struct run *run)
     if (!text_has_any(product, "PostgreSQL|MariaDB|MySQL|SQLite")) {
         return;
     }
+
     for (size_t i = 0; i < database->columns.count && statement->long_count < SQL_KEYS_MAX;
          i++) {
         const size_t field = field_of(run, i);
@@ -86,6 +87,7 @@ run_find_keys(struct run *run)
                             column->heading);
         }
     }
+
     find_long_columns(run);
     add_keys(run, COLUMN_REPORT_ID);
     add_keys(run, COLUMN_PATIENT_ID);
@@ -96,6 +98,7 @@ run_find_keys(struct run *run)
         add_keys(run, profile_has_field(run->profile, COLUMN_EXAMINED_AT) ? COLUMN_EXAMINED_AT
                                                                           : COLUMN_REPORTED_AT);
     }
+
     return run_check(run,
                      database->statement.key_count > 0 && database->statement.changed != NULL
                          ? STATUS_OK
@@ -185,6 +188,7 @@ take_row(struct run *run, struct reading *reading)
     if (agrees(run, &run->oversized, database->statement.key_count)) {
         return true;
     }
+
     if (!agrees(run, rows, database->statement.key_count)) {
         /* End a full batch where the first key (usually the report number) changes, and an
          * overfull one at any new report. */
@@ -195,6 +199,7 @@ take_row(struct run *run, struct reading *reading)
         reading->first_row = rows->count;
         reading->first_byte = rows->used;
     }
+
     drop_ballast(run, reading);
     size_t bytes = rows->used - reading->first_byte;
     bool has_long_text = false;
@@ -208,6 +213,7 @@ take_row(struct run *run, struct reading *reading)
         rows->count - reading->first_row < SQL_REPORT_ROWS_MAX) {
         return database_keep_row(database, rows);
     }
+
     rows->count = reading->first_row;
     rows->used = reading->first_byte;
     if (rows->count == 0) {
@@ -234,6 +240,7 @@ read_reports(struct run *run, const char *columns, const char *having,
     while (good && database_next(database)) {
         good = take_row(run, &batch);
     }
+
     good = good && !database->failed && finish_batch(run, &batch.rows);
     rows_free(&batch.rows);
     return good;
@@ -302,6 +309,7 @@ read_span(struct run *run, struct span span, bool outermost)
         !database_next(database)) {
         return false;
     }
+
     const uint64_t count = strtoull(wire_text(&database->row, 0), NULL, 10);
     const uint64_t numbered = strtoull(wire_text(&database->row, 1), NULL, 10);
     const int64_t least = scale_position(scale, wire_text(&database->row, 2));
@@ -310,6 +318,7 @@ read_span(struct run *run, struct span span, bool outermost)
     if (outermost) {
         progress_step(_("reading"), count);
     }
+
     const bool is_large = strtoull(wire_text(&database->row, 4), NULL, 10) > 0;
     const bool has_large_files = strtoull(wire_text(&database->row, 5), NULL, 10) > 0;
     uint64_t oversized_rows = 0;
@@ -322,6 +331,7 @@ read_span(struct run *run, struct span span, bool outermost)
         return read_span(run, (struct span){span.from, middle}, false) &&
                read_span(run, (struct span){middle, span.to}, false);
     }
+
     return (numbered == 0 || read_fitting(run, "t.$1 = c.$1", span, has_large_files)) &&
            (numbered == count ||
             read_fitting(run, "t.$1 IS NULL AND c.$1 IS NULL", span, has_large_files)) &&

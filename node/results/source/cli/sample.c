@@ -48,11 +48,13 @@ read_file(const char *name, struct view file, struct sample *out, char error[SHE
         out->text_bytes = count;
         return document_read(file, NULL, &out->rows, error);
     }
+
     out->kind = PROFILE_MESSAGES;
     if (hl7_is_likely(file)) {
         add_messages(out, file);
         return STATUS_OK;
     }
+
     uint8_t *bytes = xcalloc(count + 1, 1);
     memcpy(bytes, file.bytes, count);
     TRY(table_decode(name, heading_is_understood, &bytes, &count, error));
@@ -137,6 +139,7 @@ raises_question(const struct profile *profile, const struct rows *rows)
     for (size_t i = 0; i < rows->width; i++) {
         headings[i] = text_view(rows_heading(rows, i));
     }
+
     struct layout *layout = layout_new(profile, NULL, headings, rows->width);
     bool asks = false;
     for (size_t row = 0; !asks && row < rows->count; row++) {
@@ -146,6 +149,7 @@ raises_question(const struct profile *profile, const struct rows *rows)
         asks = layout_fields(layout, cells, rows->width) == NULL ||
                layout_row(layout)->uncovered != NULL;
     }
+
     layout_free(layout);
     return asks;
 }
@@ -164,6 +168,7 @@ gather(void *user, const char *file, struct view raw)
     for (size_t i = 0; i < names.count; i++) {
         named = named || text_is(names.at[i], gathering->profile->name);
     }
+
     enum status st = STATUS_OK;
     if (gathering->sample->kind == PROFILE_MESSAGES) {
         if (hl7_is_likely(raw) && named && gathering->sample->text_bytes < WAITING_BYTES_MAX) {
@@ -177,6 +182,7 @@ gather(void *user, const char *file, struct view raw)
         }
         rows_free(&record);
     }
+
     gathering->short_of_memory = gathering->short_of_memory || st == STATUS_NO_MEMORY;
     return false;
 }
@@ -189,12 +195,14 @@ sample_of_waiting(struct cli *cli, const char *source, struct sample *out)
     if (profiles_read(cli->home, &all, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     const struct profile *profile = profiles_find(&all, text_view(source));
     if (profile == NULL) {
         profiles_free(&all);
         return cli_fail(cli, "the source %s is new, so it needs a sample file or --database",
                         source);
     }
+
     out->kind = profile->kind;
     struct gathering gathering = {importer_open(cli, NULL), profile, out, false};
     const bool good = importer_retry(gathering.importer, false, gather, &gathering) &&
@@ -242,12 +250,14 @@ source_backlog(struct cli *cli, const struct profile *profile, const struct samp
         profile_close_columns(only.at[0]);
         in.options.profiles = &only;
         in.options.sender = profile->name;
+
         /* Map tests by their names, as saving the profile will. */
         in.options.match_names = true;
         (void)!import_bytes(
             &in.options, "", (struct view){csv != NULL ? csv : sample->text, count},
             &(struct import_handler){backlog, add_to_backlog, ignore_problem, NULL}, &counts);
     }
+
     ingest_end(&in);
     profiles_free(&only);
     free(csv);

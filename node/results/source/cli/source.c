@@ -55,6 +55,7 @@ source_check_folder(struct cli *cli, json_t *settings)
         realpath(cli->home, home) == NULL) {
         return cli_fail(cli, "Give the full path of a folder that exists on this node.");
     }
+
     const size_t length = strlen(home);
     const bool inside =
         strncmp(folder, home, length) == 0 && (folder[length] == '/' || folder[length] == '\0');
@@ -104,6 +105,7 @@ source_propose(struct cli *cli, const char *name, const struct sample *sample)
                         "digits and hyphens");
         return NULL;
     }
+
     if (ingest_begin(&in, cli, INGEST_REQUEST)) {
         const struct profile *old = profiles_find(in.options.profiles, text_view(name));
         const char *clinic = issuer_acting_clinic(&in.options);
@@ -129,6 +131,7 @@ source_propose(struct cli *cli, const char *name, const struct sample *sample)
             profile = NULL;
         }
     }
+
     ingest_end(&in);
     return profile;
 }
@@ -301,11 +304,13 @@ source_answer(struct cli *cli, struct profile *profile, enum source_answer kind,
     if (kind == ANSWER_ROUTINE || kind == ANSWER_WARNING) {
         return answer_text(cli, profile, text, kind == ANSWER_ROUTINE);
     }
+
     const char *equals = kind == ANSWER_CONSTANT ? strchr(text, '=') : strrchr(text, '=');
     const char *first_end = kind == ANSWER_MEANS ? strchr(text, ':') : equals;
     if (equals == NULL || first_end == NULL || first_end > equals) {
         return cli_fail(cli, "write '%s' in the form %s", text, forms[kind]);
     }
+
     const struct view first = between(text, first_end);
     const size_t field = read_field(cli, kind == ANSWER_COLUMN ? text_view(equals + 1) : first);
     if (field == FIELD_OPEN) {
@@ -379,14 +384,17 @@ repair_sample(struct cli *cli, const struct profile *profile, const struct sampl
         }
         sample_free(&other);
     }
+
     if (good) {
         in.importer->sender = profile->name;
         good = repair_texts(in.importer, &in.options, profile, texts, count, mode, counts);
     }
+
     ingest_end(&in);
     for (size_t i = 0; i < count; i++) {
         free((void *)(uintptr_t)texts[i].text.bytes);
     }
+
     free(texts);
     return good;
 }
@@ -444,6 +452,7 @@ source_try(struct cli *cli, const struct profile *profile, const struct sample *
 {
     struct ingest in;
     json_t *description = NULL;
+
     /* A table's titles and comments affect the import, so use the original text unless the
      * sample was truncated. */
     const bool is_whole =
@@ -465,6 +474,7 @@ source_try(struct cli *cli, const struct profile *profile, const struct sample *
                             profile));
         (void)succeeded(cli, description == NULL ? STATUS_NO_MEMORY : STATUS_OK);
     }
+
     ingest_end(&in);
     free(csv);
     return description;
@@ -502,11 +512,13 @@ source_describe(struct cli *cli, const struct profile *profile, const struct sam
                                &complete);
         sample = &view;
     }
+
     good = good && repair_sample(cli, profile, sample, REPAIR_PREVIEW, &counts);
     sample_free(&view);
     if (!good) {
         return NULL;
     }
+
     json_t *changes =
         json_pack("{s:b,s:i,s:i,s:b,s:b}", "complete", complete, "corrects",
                   (int)counts.corrects, "withdraws", (int)counts.withdraws, "many",
@@ -599,18 +611,21 @@ source_confirm(struct cli *cli, struct profile *profile, const struct sample *sa
     if (!is_provisional(profile) && !map_tests(cli, profile->name, trial)) {
         return false;
     }
+
     if (profile->kind == PROFILE_DATABASE) {
         json_array_clear(profile->earlier);
         if (seen && !approve_changes(cli, profile->name, json_object_get(trial, "changes"))) {
             return false;
         }
     }
+
     profile_close_columns(profile);
     profile->own_numbers =
         profile->own_numbers || json_has_text(profile->settings, "patient_query");
     if (profiles_write(cli->home, profile->name, profile, error) != STATUS_OK) {
         return cli_fail(cli, "%s", error);
     }
+
     struct repair_counts counts;
     if (!repair_sample(cli, profile, sample, seen ? REPAIR_CONFIRMED : REPAIR_GUARDED,
                        &counts)) {
@@ -618,9 +633,11 @@ source_confirm(struct cli *cli, struct profile *profile, const struct sample *sa
                         "the profile is saved, but its reports are not yet repaired; confirm "
                         "it again with the same files");
     }
+
     if (profile->kind != PROFILE_DATABASE && counts.published > 0) {
         json_auto_t *poll = json_pack("{s:i}", "undecided",
                                       counts.are_many && !seen ? (int)counts.withdraws : 0);
+
         /* Store the number of undecided withdrawals, about which the daemon warns. */
         json_decref(run_state(cli, profile->name, poll));
     }

@@ -86,6 +86,7 @@ engine_lacks_results(struct network *network, struct store_txn *txn)
         outbox_has_reports(network, txn)) {
         return true;
     }
+
     /* After every start, signing waits for the witnesses.  Results are hidden only if the log
      * has unsigned entries. */
     const bool has_unsigned = gate == SIGNGATE_WAITING &&
@@ -96,6 +97,7 @@ engine_lacks_results(struct network *network, struct store_txn *txn)
         state->resent = !awaits_resend(network, txn);
         state->search_after_ms = began_ms + SEARCH_SHARE * (net_time_ms() - began_ms);
     }
+
     return has_unsigned || !state->resent ||
            !linked_pub(network->charter, text_view(network->pub.origin));
 }
@@ -111,6 +113,7 @@ find_stopped_feeds(const struct network *network, struct store_txn *txn, struct 
                         &all[count]);
         count += st == STATUS_OK;
     }
+
     for (size_t i = 0; i < count; i++) {
         if (!feed_is_silent(&all[i], network->engine->up_s, engine_now_ms() / 1000)) {
             continue;
@@ -167,6 +170,7 @@ tell_peers(struct network *network, bool lacks, const struct gaps *gaps)
     Hr__HeadTell notice;
     hr__head_tell__init(&notice);
     notice.origin = network->pub.origin;
+
     /* Release 0.5.0 knows only STATUS_NOT_YET, which also stops peers from preselecting
      * results. */
     notice.status = lacks || gaps->at[0].unreadable ? STATUS_NOT_YET : STATUS_UNAVAILABLE;
@@ -175,6 +179,7 @@ tell_peers(struct network *network, bool lacks, const struct gaps *gaps)
     if (!lacks && notice.n_gaps == 0 && !state_of(network)->told_gaps) {
         return;
     }
+
     /* Remember that gaps were announced, so that one more notice is sent when they end. */
     state_of(network)->told_gaps = notice.n_gaps > 0;
     const struct view message = {bytes, hr__head_tell__pack(&notice, bytes)};

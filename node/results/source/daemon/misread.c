@@ -46,6 +46,7 @@ find_entries(const struct rpc *rpc, struct network *network, struct store_txn *t
     if (member[0] == '\0' && strcmp(report->institution, rpc->engine->institution) != 0) {
         member = report->institution;
     }
+
     TRY(strlen(member) > INSTITUTION_CHARS_MAX
             ? STATUS_MALFORMED
             : engine_publisher_for(network, member, txn, &publisher));
@@ -54,6 +55,7 @@ find_entries(const struct rpc *rpc, struct network *network, struct store_txn *t
     if (numbers != NULL && report->patient != NULL) {
         return find_patient(publisher, report, numbers, found);
     }
+
     TRY(misread_find(publisher, report, 0, &row));
     named.count = publish_identifiers(report, named.ids);
     if (named.count == 0 && report->patient != NULL && report->patient->n_identifiers == 1) {
@@ -61,6 +63,7 @@ find_entries(const struct rpc *rpc, struct network *network, struct store_txn *t
             numbers_own(publisher->context, report->patient->identifiers[0]->value);
         publisher->number_count = 1;
     }
+
     TRY(admit(publisher, &(struct publish_message){.report = report}, &named, named.count == 0,
               &admission));
     json_t *facts =

@@ -104,6 +104,7 @@ write_blob(struct source_job *job, struct source_register *sources, size_t index
         return register_compare(sources, sighting, json_flag(call->args, "retry"),
                                 &job->compared[index]);
     }
+
     return is_call(call, "source-settle") ? register_settle(sources, &sighting)
                                           : register_count(sources, sighting);
 }
@@ -119,6 +120,7 @@ write_call(struct store_txn *txn, void *ctx)
     if (job->paused) {
         return STATUS_NOT_YET;
     }
+
     TRY(register_load(&sources));
     json_decref(job->state);
     job->state = sources.state;
@@ -131,10 +133,12 @@ write_call(struct store_txn *txn, void *ctx)
                 ? STATUS_UNAVAILABLE
                 : engine_publisher(job->network, txn, &sources.publisher));
     }
+
     const uint64_t appended = sources.publisher == NULL ? 0 : sources.publisher->appended;
     for (size_t i = 0; i < job->call.blob_count; i++) {
         TRY(write_blob(job, &sources, i));
     }
+
     TRY(is_call(&job->call, "source-end") ? register_end_waiting(&sources) : STATUS_OK);
     job->withdrew = sources.publisher != NULL && sources.publisher->appended > appended;
     if (sources.has_news) {
@@ -161,9 +165,11 @@ call_done(void *ctx, enum status st)
         json_auto_t *answer = json_pack("{s:b}", "withdrew", job->withdrew);
         engine_json(sink, answer);
     }
+
     if (st == STATUS_OK && job->withdrew) {
         job->network->pub.dirty = true;
     }
+
     json_decref(job->state);
     free(job);
     sink->done(sink->ctx, st == STATUS_OK ? 0 : 2);
@@ -210,6 +216,7 @@ on_write(struct network *network, const struct call *call, struct call_sink *sin
         (may_withdraw(call) && !engine_may_publish(network, sink))) {
         return;
     }
+
     struct source_job *source_job =
         xcalloc(1, sizeof *source_job + call->blob_count * sizeof *source_job->compared);
     source_job->network = network;
@@ -242,6 +249,7 @@ write_state(struct rpc *rpc, struct store_txn *txn)
     if (lead == NULL || !names_source(rpc->call, rpc->sink)) {
         return STATUS_REFUSED;
     }
+
     json_auto_t *change = json_pack("{s:O*}", "poll", json_object_get(rpc->args, "poll"));
     json_auto_t *networks = json_array(), *latest = NULL;
     for (size_t i = 0; i < engine->network_count; i++) { /* Start with the lead network. */
@@ -263,6 +271,7 @@ write_state(struct rpc *rpc, struct store_txn *txn)
                       config_publishes_to(engine->config, network->name), "ready",
                       targets_is_open(network, txn) && !outbox_has_reports(network, txn)));
     }
+
     json_object_set(latest, "networks", networks);
     return rpc_answer(rpc, json_incref(latest));
 }
@@ -342,6 +351,7 @@ list_recent(struct source_register *sources, struct view after, struct call_sink
                                       .published = reached_log && sighting.shape.count > 0};
         memcpy(list[count++].place, place, sizeof place);
     }
+
     sink->blob(sink->ctx, "recent", (struct view){(const uint8_t *)list, count * sizeof *list});
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -408,6 +418,7 @@ sources_clinic_of(const struct network *network, const char *name)
             break;
         }
     }
+
     for (size_t place = 0; (clinic = acting_next_clinic(network, &place)) != NULL;) {
         if (strcmp(clinic->institution, name) == 0 || strcmp(clinic->name, name) == 0) {
             return clinic->institution;
@@ -424,6 +435,7 @@ sources_find_gaps(struct network *network, struct store_txn *txn, struct gaps *g
     if (sources->error[0] != '\0') {
         gaps_add(gaps, "", (struct gap){sources->unreadable_s, true});
     }
+
     for (size_t i = 0; i < all->count; i++) {
         const struct profile *profile = all->at[i];
         if (!source_is_polled(profile)) {
@@ -483,6 +495,7 @@ ask_open_questions(json_t *status, const struct profile *profile, const json_t *
                         "imported. To see why, run: huren source run %s"),
                       profile->name, staying, shell_word(profile->name).text);
     }
+
     const json_int_t undated = json_number(json_object_get(state, "poll"), "undated_unclear");
     if (undated > 0) {
         warning_raise(
@@ -494,6 +507,7 @@ ask_open_questions(json_t *status, const struct profile *profile, const json_t *
               "time in the query. If not, leave them out of the query."),
             profile->name, undated);
     }
+
     for (const struct profile_column *column = profile->columns;
          column < profile->columns + profile->column_count; column++) {
         if (column->field == FIELD_OPEN && column->doubt == DOUBT_CHANGED) {
@@ -505,6 +519,7 @@ ask_open_questions(json_t *status, const struct profile *profile, const json_t *
             break;
         }
     }
+
     if (profile->numbers == NUMBERS_ASSUMED && profile_asks_numbers(profile)) {
         warning_raise(
             status,
@@ -525,6 +540,7 @@ ask_about_critical(const struct profile *profile, json_t *status)
     if (profile_has_field(profile, COLUMN_CRITICAL)) {
         return;
     }
+
     for (const struct profile_column *column = profile->columns;
          column < profile->columns + profile->column_count; column++) {
         if (column->field >= FIELD_UNREAD && !column->declined &&
@@ -687,6 +703,7 @@ on_network_status(struct network *network, json_t *json)
         (void)json_array_append_new(list, one);
         json_decref(source_register.state);
     }
+
     store_abort(txn);
     (void)json_object_set_new(json, "sources", list);
     json_set_flag(json, "fed", config_publishes_to(network->engine->config, network->name));

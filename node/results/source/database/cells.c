@@ -17,6 +17,7 @@ cell_of_number(double value, bool single, char out[CELL_NUMBER_CHARS])
             break;
         }
     }
+
     const char *mark = strchr(out, 'e');
     const long exponent = mark == NULL ? EXPONENT_MAX + 1 : strtol(mark + 1, NULL, 10);
     if (labs(exponent) <= EXPONENT_MAX) {
@@ -50,6 +51,7 @@ evidence_of(struct view cell)
     if (ascii) {
         return ASCII;
     }
+
     /* Treat such a cell as UTF-8 even in a GBK database, since the query's own literals are
      * UTF-8. */
     if (chinese || text_has_any(cell, "μm|μg|μL|μI|μU|µm|µg|µL|µI|µU|×10")) {

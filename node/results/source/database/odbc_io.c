@@ -128,6 +128,7 @@ fail_as_driver(struct odbc *odbc, SQLSMALLINT kind, SQLHANDLE handle)
     (void)odbc->SQLGetDiagRec(kind, handle, 1, (SQLCHAR *)state, &code, (SQLCHAR *)message,
                               sizeof message, &length);
     const bool logs_in = kind == SQL_HANDLE_DBC && odbc->statement == NULL;
+
     /* loader_error loads the library that a message names, so give it only the driver manager's
      * messages, and never a server's. */
     const bool from_manager = logs_in && strcmp(state, "01000") == 0 &&
@@ -138,6 +139,7 @@ fail_as_driver(struct odbc *odbc, SQLSMALLINT kind, SQLHANDLE handle)
                  _("the driver cannot be loaded: %.800s (huren help database)"), loader);
         return fail(odbc, sentence);
     }
+
     const bool about_data = strncmp(state, "22", 2) == 0;
     snprintf(sentence, sizeof sentence, "%s (SQLSTATE %s)",
              about_data ? _("the query cannot convert or compute a value") : message, state);
@@ -205,11 +207,13 @@ prepare_session(struct odbc *odbc, const char *zone)
         /* Invert the sign: the POSIX zone LOC-08:00 is +08:00 in SQL. */
         snprintf(sql, sizeof sql, "SET time_zone = '%c%.5s'",
                  strchr(zone, '-') != NULL ? '+' : '-', zone + strcspn(zone, "0123456789"));
+
         /* MySQL before 5.6.5 lacks this statement, and skips it inside the versioned
          * comment. */
         return execute(odbc, sql) &&
                execute(odbc, "/*!50605 SET SESSION TRANSACTION READ ONLY */");
     }
+
     /* Limit the size of texts, because FreeTDS holds a whole row in memory. */
     if (is_product(odbc, "SQL Server")) {
         snprintf(sql, sizeof sql, "SET TEXTSIZE %d", 2 * CSV_CELL_BYTES_MAX);
@@ -229,6 +233,7 @@ log_in(struct odbc *odbc, const char *connection, const char *zone)
             odbc->SQLAllocHandle(SQL_HANDLE_DBC, odbc->environment, &odbc->connection))) {
         return fail_as_driver(odbc, SQL_HANDLE_ENV, odbc->environment);
     }
+
     (void)odbc->SQLSetConnectAttr(odbc->connection, SQL_ATTR_LOGIN_TIMEOUT, (SQLPOINTER)LOGIN_S,
                                   0);
     if (!SQL_SUCCEEDED(odbc->SQLDriverConnect(odbc->connection, NULL,
@@ -238,6 +243,7 @@ log_in(struct odbc *odbc, const char *connection, const char *zone)
             odbc->SQLAllocHandle(SQL_HANDLE_STMT, odbc->connection, &odbc->statement))) {
         return fail_as_driver(odbc, SQL_HANDLE_DBC, odbc->connection);
     }
+
     (void)odbc->SQLGetInfo(odbc->connection, SQL_DBMS_NAME, odbc->product, sizeof odbc->product,
                            &length);
     (void)odbc->SQLGetInfo(odbc->connection, SQL_DRIVER_NAME, odbc->driver, sizeof odbc->driver,
@@ -247,6 +253,7 @@ log_in(struct odbc *odbc, const char *connection, const char *zone)
     if (!prepare_session(odbc, zone)) {
         return false;
     }
+
     (void)odbc->SQLSetConnectAttr(odbc->connection, SQL_ATTR_ACCESS_MODE,
                                   (SQLPOINTER)SQL_MODE_READ_ONLY, 0);
     (void)odbc->SQLSetConnectAttr(odbc->connection, SQL_ATTR_AUTOCOMMIT,
@@ -292,6 +299,7 @@ describe(struct odbc *odbc)
         return fail(odbc,
                     _("the query has too many columns; select only those that are needed"));
     }
+
     for (SQLSMALLINT i = 0; i < odbc->width; i++) {
         char name[NAME_BYTES] = "";
         SQLSMALLINT length, digits, nullable;
@@ -301,12 +309,14 @@ describe(struct odbc *odbc)
                                                 &odbc->types[i], &size, &digits, &nullable))) {
             return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
         }
+
         /* Fetch these floats as text: Oracle's are decimal, SQLite's may hold words, and
          * MySQL's FLOAT(5,2) has fixed digits. */
         const bool prints_well =
             is_product(odbc, "Oracle|SQLite") ||
             (is_product(odbc, "MariaDB|MySQL") && digits > 0 && digits < 15);
         odbc->is_float[i] = is_approximate(odbc->types[i]) && !prints_well;
+
         /* Microsoft's driver converts a long text in pieces, and splits GBK's characters. */
         odbc->is_raw[i] =
             text_has_nocase(text_view(odbc->driver), "msodbcsql") &&
@@ -315,6 +325,7 @@ describe(struct odbc *odbc)
         odbc->is_attachment[i] = text_is_any(text_view(name), "attachment|报告附件");
         add_text(odbc, text_view(name));
     }
+
     const bool written = wire_write(&odbc->answer, WIRE_ROW, odbc->out);
     for (SQLSMALLINT i = 0; i < odbc->width; i++) {
         add_text(odbc, text_view(type_name(odbc->types[i])));
@@ -436,6 +447,7 @@ add_cell(struct odbc *odbc, SQLSMALLINT column)
     if (odbc->is_raw[column]) {
         return add_raw_text(odbc, column);
     }
+
     while (more && used + CHUNK_BYTES <= sizeof odbc->cell) {
         /* Fetch ever larger chunks, because some drivers scan the whole text for each chunk. */
         const size_t wanted = CHUNK_BYTES + 8 * used, rest = sizeof odbc->cell - used;
@@ -448,6 +460,7 @@ add_cell(struct odbc *odbc, SQLSMALLINT column)
         if (code != SQL_NO_DATA && !SQL_SUCCEEDED(code)) {
             return fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
         }
+
         /* FreeTDS never delivers a last half character, but keeps announcing it.  The mark
          * tells such a fetch from one that brings NULs. */
         const bool brought_nothing = odbc->cell[used] == 0 && odbc->cell[used + 1] == UNWRITTEN;
@@ -457,6 +470,7 @@ add_cell(struct odbc *odbc, SQLSMALLINT column)
         more = left < 0 || left >= room;
         used += more ? chunk_length(odbc->cell + used, (size_t)room) : (size_t)left;
     }
+
     if (is_approximate(odbc->types[column]) &&
         text_has_any((struct view){odbc->cell, used}, "e-|e+")) {
         char *text = (char *)odbc->cell, *end;
@@ -466,6 +480,7 @@ add_cell(struct odbc *odbc, SQLSMALLINT column)
             used = strlen(text);
         }
     }
+
     add_bytes(odbc, used);
     return true;
 }
@@ -491,11 +506,13 @@ probe_for_nul(struct odbc *odbc, const char *sql)
     for (int i = 0; i < odbc->width; i++) {
         page_put(&page, " OR typeof(c%d) = 'text' AND instr(c%d, char(0))", i, i);
     }
+
     page_put(&page, " LIMIT 1)");
 
     if (odbc->probe == NULL) {
         (void)odbc->SQLAllocHandle(SQL_HANDLE_STMT, odbc->connection, &odbc->probe);
     }
+
     const bool found =
         SQL_SUCCEEDED(odbc->SQLExecDirect(odbc->probe, (SQLCHAR *)page.bytes, SQL_NTS)) &&
         SQL_SUCCEEDED(odbc->SQLFetch(odbc->probe));
@@ -534,6 +551,7 @@ query(struct odbc *odbc, const char *sql)
         !execute_without_nul(odbc, sql)) {
         return false;
     }
+
     for (SQLRETURN code; (code = odbc->SQLFetch(odbc->statement)) != SQL_NO_DATA;) {
         bool good =
             SQL_SUCCEEDED(code) || fail_as_driver(odbc, SQL_HANDLE_STMT, odbc->statement);
@@ -544,6 +562,7 @@ query(struct odbc *odbc, const char *sql)
             return false;
         }
     }
+
     /* End the transaction.  This also detects a lost connection that the driver reported as the
      * end of the rows. */
     (void)odbc->SQLFreeStmt(odbc->statement, SQL_CLOSE);

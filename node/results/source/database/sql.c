@@ -59,10 +59,12 @@ sql_connection_of_form(const json_t *form)
         strpbrk(user, ";{}=") != NULL) {
         return NULL;
     }
+
     struct page text = {0}, *out = &text;
     page_put(out, "Driver={%s}", json_text(form, "driver"));
     put_address(out, text_view(json_text(form, "driver")), address);
     page_put(out, "%s%s", user[0] == '\0' ? "" : ";UID=", user);
+
     /* Version 18 of Microsoft's driver refuses the self-signed certificate of a default
      * installation. */
     if (text_has(text_view(json_text(form, "driver")), "for SQL Server")) {
@@ -106,6 +108,7 @@ sql_connection(const json_t *settings)
             page_put(out, ";%s=%s", defaults[i].keyword, defaults[i].value);
         }
     }
+
     page_put(out, "%s", password[0] == '\0' ? "" : ";PWD=");
 
     /* Quote the password in braces only if necessary, since not every driver understands them.
@@ -159,12 +162,14 @@ scale_write(const struct scale *scale, int64_t position, char out[SQL_LITERAL_CH
         snprintf(out, SQL_LITERAL_CHARS, "%" PRId64, position * scale->per_second);
         return;
     }
+
     const struct civil day = civil_from_days((int32_t)(position / DAY_S));
     const int second = (int)(position % DAY_S);
     char digits[80];
     snprintf(digits, sizeof digits, "%04d%02d%02d%02d%02d%02d", day.year, day.month, day.day,
              second / 3600, second / 60 % 60, second % 60);
     const char *next = digits;
+
     /* Keep the example's zone offset, because SQL Server reads a time without one as UTC. */
     bool in_offset = false;
     for (const char *at = scale->example; *at != '\0'; at++) {
@@ -187,6 +192,7 @@ scale_detect(const char *type, const char *example, struct scale *out)
         *out = (struct scale){.kind = SCALE_TIMESTAMP, .example = "2000-01-01 00:00:00"};
         return true;
     }
+
     const size_t digits = strspn(example, "0123456789");
     const bool number = strcmp(type, "number") == 0;
     char again[SQL_LITERAL_CHARS];
@@ -201,6 +207,7 @@ scale_detect(const char *type, const char *example, struct scale *out)
     if (is_time && digits >= 12 && example[0] == '2') {
         return true;
     }
+
     const bool is_unix = digits == 13 && example[0] <= '2';
     out->kind = is_unix ? SCALE_UNIX : SCALE_COUNTER;
     out->per_second = is_unix ? 1000 : 1;
@@ -234,12 +241,15 @@ put_bound(struct page *out, const struct statement *statement, const char *compa
     if (position <= 0) {
         return;
     }
+
     scale_write(&statement->scale, position, text);
+
     /* If the column's format (minutes or days) rounded the upper bound down, make the bound
      * inclusive. */
     if (comparison[0] == '<' && scale_position(&statement->scale, text) < position) {
         comparison = "<=";
     }
+
     put_column(out, statement, " AND t.", statement->changed);
     if (statement->scale.kind == SCALE_TIMESTAMP) {
         page_put(out, " %s {ts '%s'}", comparison, text);
@@ -283,6 +293,7 @@ put_mark(struct page *out, const struct statement *statement, char mark, struct 
     if (mark == 'q') {
         struct view query = text_trim(text_view(statement->query));
         query.count -= text_ends_any(query, ";");
+
         /* The line break ends any SQL comment on the query's last line. */
         page_put(out, text_has_any(query, " |\n|\t") ? "(%.*s\n) t" : "%.*s t",
                  (int)query.count, (const char *)query.bytes);
@@ -303,9 +314,11 @@ put_mark(struct page *out, const struct statement *statement, char mark, struct 
         put_bound(out, statement, "<", span.to);
         page_put(out, "%s", span.from == 0 ? ")" : "");
     }
+
     for (size_t i = 0; mark == 'k' && i < statement->key_count; i++) {
         put_column(out, statement, i == 0 ? "t." : ", t.", statement->keys[i]);
     }
+
     for (size_t i = 1; mark == 'j' && i < statement->key_count; i++) {
         put_column(out, statement, " AND (t.", statement->keys[i]);
         put_column(out, statement, " = c.", statement->keys[i]);
@@ -324,15 +337,18 @@ put_measured(struct page *out, const struct statement *statement, struct span sp
             put_column(out, statement, ", t.", statement->keys[i]);
         }
     }
+
     for (size_t i = 0; i < statement->long_count; i++) {
         put_column(out, statement, ", COALESCE(LENGTH(t.", statement->long_columns[i].heading);
         page_put(out, "%s), 0) AS huren_%zu", statement->long_columns[i].cast ? "::text" : "",
                  i);
     }
+
     page_put(out, " FROM ");
     put_mark(out, statement, 'q', span);
     page_put(out, " WHERE ");
     put_mark(out, statement, 's', span);
+
     /* Without a LIMIT, SQLite flattens this subquery into the outer query, and then loads every
      * attachment. */
     page_put(out, "%s", statement->sqlite ? " LIMIT -1) t" : ") t");

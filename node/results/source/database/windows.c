@@ -60,6 +60,7 @@ const struct dated_report *
 view_edge(struct dated_report *reports, size_t count, size_t aged_earlier, int64_t last_day)
 {
     const struct dated_report *edge = NULL;
+
     /* `older` counts the reports before the current one that the view still shows, and
      * `week_before` those of them in the preceding week. */
     size_t older = 0, week_before = 0, week_begin = 0, week_end = 0;
@@ -81,6 +82,7 @@ view_edge(struct dated_report *reports, size_t count, size_t aged_earlier, int64
         const size_t newer = count - i - 1, week_after = week_end - i - 1;
         const int64_t lead = (int64_t)(i + 1 - older) - (int64_t)older;
         const bool most_older_are_gone = lead > best_lead;
+
         /* Test whether the preceding week is nearly empty.  Up to two remaining reports are
          * judged more leniently, since in a small view they would look like many. */
         const bool sparse = 4 * week_before <= week_after ||

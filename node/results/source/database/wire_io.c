@@ -36,14 +36,17 @@ wire_read(struct wire *wire, FILE *in)
     if (fread(head, sizeof head, 1, in) != 1) {
         return false;
     }
+
     const size_t bytes = get_be32(head);
     if (bytes > WIRE_BYTES_MAX) {
         return false;
     }
+
     list_grow(&wire->bytes, &wire->room, bytes + 1, 1);
     if (fread(wire->bytes, 1, bytes, in) != bytes) {
         return false;
     }
+
     wire->bytes[bytes] = 0;
     wire->kind = (enum wire_kind)head[4];
     for (size_t at = 0; at < bytes && wire->count < CSV_COLUMNS_MAX; wire->count++) {

@@ -51,6 +51,7 @@ flatten_in_child(void *user, FILE *out)
             fputc('\0', out);
         }
     }
+
     job->report.width = rows.width;
     rows_free(&rows);
     free(text);
@@ -64,6 +65,7 @@ read_cells(struct view text, size_t width, struct rows *out)
     if (width == 0 || width > CSV_COLUMNS_MAX || !text_is_utf8(text, NULL)) {
         return STATUS_CORRUPT;
     }
+
     while (text.count > 0) {
         for (size_t i = 0; i < width; i++) {
             cells[i] = (struct view){text.bytes, strnlen((const char *)text.bytes, text.count)};
@@ -87,6 +89,7 @@ document_read(struct view file, const struct profile *profile, struct rows *out,
                  DOCUMENT_BYTES_MAX >> 20);
         return STATUS_TOO_BIG;
     }
+
     struct job job = {.file = file, .profile = profile};
     const struct child_work work = {flatten_in_child, &job, &job.report,
                                     .report_bytes = sizeof job.report};
@@ -98,12 +101,14 @@ document_read(struct view file, const struct profile *profile, struct rows *out,
     if (st == STATUS_OK) {
         return STATUS_OK;
     }
+
     rows_free(out);
     const char *why = job.report.error[0] != '\0' ? job.report.error : _(status_text(st));
     if (st == STATUS_CORRUPT) {
         why = _("the process that decodes it died, so nothing was read; import it again");
         st = STATUS_MALFORMED;
     }
+
     snprintf(error, PAYLOAD_ERROR_CHARS, "%.*s", PAYLOAD_ERROR_CHARS - 1, why);
     return st;
 }

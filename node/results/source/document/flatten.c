@@ -94,9 +94,11 @@ roles_of(const struct flattening *flattening, const struct column *column)
             roles |= field_roles[i].role;
         }
     }
+
     if (flattening->profile == NULL && text_ends_any(name, "id|no|号") > 0) {
         roles |= ROLE_KEY;
     }
+
     /* Generic names are not join keys: they mean something different in each element. */
     if (text_is_any(name, "id|no|code|number|value|extension|序号|编号")) {
         roles &= ~(unsigned)ROLE_KEY;
@@ -122,6 +124,7 @@ find_column(struct flattening *flattening, const char *heading, size_t *number)
         column->roles = roles_of(flattening, column);
         column->read = strcmp(field_of(flattening->profile, heading), "-") != 0;
     }
+
     *number = (size_t)json_number(flattening->numbers, heading);
     return STATUS_OK;
 }
@@ -147,6 +150,7 @@ add_cell(struct flattening *flattening, struct list *list, struct row *row, size
     if (cell == NULL) {
         return STATUS_TOO_BIG;
     }
+
     *cell = (struct cell){.column = column, .text = text};
     *(row->last == NULL ? &row->first : &row->last->next) = cell;
     row->last = cell;
@@ -256,6 +260,7 @@ join(struct flattening *flattening, struct list *results, struct list *side,
     if (partners == NULL) {
         return STATUS_TOO_BIG;
     }
+
     for (const struct row *row = side->first; row != NULL; row = row->next) {
         TRY(write_key(flattening, row, keys, key));
         if (json_object_get(places, key) == NULL &&
@@ -264,6 +269,7 @@ join(struct flattening *flattening, struct list *results, struct list *side,
         }
         TRY(copy_cells(flattening, side, &partners[json_number(places, key)].row, row, 0));
     }
+
     for (struct row *row = results->first; row != NULL; row = row->next) {
         TRY(write_key(flattening, row, keys, key));
         if (json_object_get(places, key) != NULL) {
@@ -272,12 +278,14 @@ join(struct flattening *flattening, struct list *results, struct list *side,
             TRY(copy_cells(flattening, results, row, &partner->row, 0));
         }
     }
+
     for (size_t i = 0; i < json_object_size(places); i++) {
         if (!partners[i].matched) {
             TRY(add_row(flattening, results));
             TRY(copy_cells(flattening, results, results->last, &partners[i].row, 0));
         }
     }
+
     *side = (struct list){0};
     return STATUS_OK;
 }
@@ -332,6 +340,7 @@ match_organisms(struct flattening *flattening, struct list *list, const struct l
         rows[++count] = row;
         json_set_number(places, key, json_object_get(places, key) == NULL ? count : 0);
     }
+
     for (struct row *row = list->first; row != NULL; row = row->next) {
         TRY(write_key(flattening, row, keys, key));
         const struct row *organism = rows[json_number(places, key)];
@@ -363,6 +372,7 @@ may_name_organisms(const struct flattening *flattening, const struct list *drugs
         repeats |=
             row->next != NULL && strcmp(text, text_named(flattening, row->next, name)) == 0;
     }
+
     const bool is_number =
         text_is_decimal(text_view(text_named(flattening, drugs->first, name)));
     const bool may_count_rows =
@@ -387,6 +397,7 @@ join_organisms(struct flattening *flattening, struct list *lists, size_t count)
     if (organisms == NULL || organisms->count < 2) {
         return STATUS_OK;
     }
+
     struct keys keys = {.count = 0};
     add_shared_keys(flattening, organisms->first, (drugs != NULL ? drugs : organisms)->first,
                     &keys);
@@ -395,6 +406,7 @@ join_organisms(struct flattening *flattening, struct list *lists, size_t count)
     if (drugs == NULL || !holds_results(organisms) || keys.count++ == KEYS_MAX) {
         return none_is_fine(alone);
     }
+
     for (const struct cell *cell = drugs->first->first; cell != NULL; cell = cell->next) {
         const struct column *column = &flattening->columns[cell->column];
         keys.names[keys.count - 1] = column->name;
@@ -419,6 +431,7 @@ take_results(struct list *lists, size_t count)
     for (size_t i = 0; i < count; i++) {
         roles |= lists[i].roles;
     }
+
     for (size_t i = 0; i < count; i++) {
         struct list *list = &lists[i];
         bool value_is_elsewhere = (roles & ~list->roles & ROLE_VALUE) != 0;
@@ -430,6 +443,7 @@ take_results(struct list *lists, size_t count)
             largest = list;
         }
     }
+
     if (results.count == 0 && largest != NULL) {
         move_rows(&results, largest);
     }
@@ -449,15 +463,18 @@ combine(struct flattening *flattening, struct list *lists, size_t count, struct 
             TRY(copy_cells(flattening, &shared, shared.first, row, 0));
         }
     }
+
     /* An element, such as a culture, may be a result itself and also contain results. */
     bool is_result = holds_results(&shared) && holds_results(&results);
     for (struct row *row = results.first; row != NULL; row = row->next) {
         TRY(copy_cells(flattening, &results, row, shared.first,
                        is_result ? ROLE_RESULT | ROLE_DETAIL : 0));
     }
+
     if (is_result || (results.count == 0 && shared.cells > 0)) {
         move_rows(out, &shared);
     }
+
     move_rows(out, &results);
     return STATUS_OK;
 }
@@ -474,6 +491,7 @@ add_rows_of_object(struct flattening *flattening, json_t *object, const char *pa
     if (json_object_size(object) == 1 && (member = json_object_get(object, "")) != NULL) {
         return add_rows(flattening, member, path, out);
     }
+
     struct list *lists = xcalloc(json_object_size(object) + 1, sizeof *lists);
     enum status st = STATUS_OK;
     size_t count = 0;
@@ -485,6 +503,7 @@ add_rows_of_object(struct flattening *flattening, json_t *object, const char *pa
         THEN(st, length < sizeof heading ? STATUS_OK : STATUS_TOO_BIG);
         THEN(st, add_rows(flattening, member, heading, &lists[count++]));
     }
+
     THEN(st, combine(flattening, lists, count, out));
     free(lists);
     return st;
@@ -502,13 +521,16 @@ add_rows(struct flattening *flattening, json_t *value, const char *path, struct 
         }
         return STATUS_OK;
     }
+
     assert(json_is_string(value));
     size_t column;
     TRY(find_column(flattening, path, &column));
     if (json_string_length(value) == 0) {
         return STATUS_OK;
     }
+
     TRY(add_row(flattening, out));
+
     /* Documents often embed the report as a PDF file, which must not be repeated in every row.
      */
     enum { UNREAD_BYTES_MAX = 16 * 1024 };
@@ -546,10 +568,12 @@ append_row(struct flattening *flattening, struct rows *table, const struct row *
         snprintf(lines, bytes, "%s\n%s", before, cell->text);
         texts[cell->column] = lines;
     }
+
     struct view cells[CSV_COLUMNS_MAX];
     for (size_t i = 0; i < flattening->column_count; i++) {
         cells[i] = text_view(texts[i] == NULL ? "" : texts[i]);
     }
+
     TRY(rows_add(table, cells));
     size_t bytes = table->used + table->count * table->width * sizeof *table->starts;
     return bytes > FLATTEN_BYTES_MAX ? STATUS_TOO_BIG : STATUS_OK;
@@ -565,9 +589,11 @@ fill_table(struct flattening *flattening, json_t *documents, struct rows *table)
         snprintf(flattening->error, PAYLOAD_ERROR_CHARS, _("the document is empty"));
         return STATUS_MALFORMED;
     }
+
     for (size_t i = 0; i < flattening->column_count; i++) {
         headings[i] = text_view(flattening->columns[i].heading);
     }
+
     TRY(rows_begin(table, headings, flattening->column_count));
     for (const struct row *row = rows.first; row != NULL; row = row->next) {
         TRY(append_row(flattening, table, row));

@@ -119,10 +119,12 @@ static enum status
 add_element(json_t *parent, const struct tree *element, unsigned depth, char *error)
 {
     TRY(check_depth(depth, error));
+
     /* A .NET DataSet describes its tables in an XML Schema before it lists their rows. */
     if (strcmp(element->name, "schema") == 0 && tree_child(element, "element", NULL) != NULL) {
         return STATUS_OK;
     }
+
     const char *label = tree_attribute(element, "name");
     bool generic = label[0] != '\0' && text_is_any(text_view(element->name),
                                                    "field|column|col|cell|param|property");
@@ -140,12 +142,14 @@ add_element(json_t *parent, const struct tree *element, unsigned depth, char *er
     if (is_formatted_text(element)) {
         return add_formatted(object, element);
     }
+
     for (const struct tree *child = element->first; child != NULL; child = child->next) {
         if (child->before[0] != '\0') {
             TRY(add_text(object, "", child->before, depth, error));
         }
         TRY(add_element(object, child, depth + 1, error));
     }
+
     if (element->text[0] != '\0' || element->first == NULL) {
         TRY(add_text(object, "", element->text, depth, error));
     }
@@ -162,6 +166,7 @@ add_soap_body(json_t *model, const struct tree *body, unsigned depth, char *erro
                  _("the document is a SOAP fault; check the system that sent it"));
         return STATUS_MALFORMED;
     }
+
     const struct tree *inner = body;
     while (inner->first != NULL && inner->first == inner->last) {
         inner = inner->first;
@@ -169,6 +174,7 @@ add_soap_body(json_t *model, const struct tree *body, unsigned depth, char *erro
     if (inner->first == NULL && looks_like_document(text_trim(text_view(inner->text)))) {
         return add_text(model, "", inner->text, depth, error);
     }
+
     for (const struct tree *child = body->first; child != NULL; child = child->next) {
         TRY(add_element(model, child, depth, error));
     }
@@ -253,6 +259,7 @@ add_json(json_t *parent, const char *name, json_t *value, unsigned depth, char *
     if (json_is_boolean(value)) {
         return add_text(parent, name, json_is_true(value) ? "true" : "false", depth, error);
     }
+
     return add_text(parent, name, json_is_string(value) ? json_string_value(value) : "", depth,
                     error);
 }
@@ -271,6 +278,7 @@ read_json(struct reading *reading, struct view text)
             return STATUS_OK;
         }
     }
+
     for (size_t at = 0, line = 0;;) {
         json_auto_t *value = NULL;
         enum status st = resources_parse(text, &at, &value, &line);

@@ -33,12 +33,14 @@ judge_drugs(const struct judge *judge, size_t field, bool (*fits)(struct view))
                     (!evidence->is_harmless && has_cell(judge, evidence, isolate_names_drug));
         has_ratings = has_ratings || has_cell(judge, evidence, reading_is_susceptibility);
     }
+
     const bool of_names = field == COLUMN_ITEM_NAME;
     if (!has_drugs || (of_names && !has_ratings) ||
         has_cell(judge, holder(judge, field), fits) ||
         has_cell(judge, holder(judge, COLUMN_VALUE), fits)) {
         return;
     }
+
     EACH_EVIDENCE(evidence, judge)
     {
         const bool is_loose =
@@ -102,6 +104,7 @@ judge_lists(const struct judge *judge)
             }
         }
     }
+
     EACH_EVIDENCE(evidence, judge)
     {
         const struct view heading = text_view(evidence->column->heading);

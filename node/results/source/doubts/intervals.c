@@ -89,6 +89,7 @@ suggest_interval(const struct judge *judge)
             return;
         }
     }
+
     for (const struct evidence *evidence = judge->at; evidence + 1 < judge->at + judge->count;
          evidence++) {
         if (suggest_limits(judge, values, evidence, evidence + 1) ||
@@ -108,11 +109,13 @@ judge_interval(const struct judge *judge)
         suggest_interval(judge);
         return;
     }
+
     const struct distances distances =
         measure(judge, holder(judge, COLUMN_VALUE), lower, upper);
     if (distances.far < 2 || 2 * distances.far < distances.compared) {
         return;
     }
+
     ask(lower, field_of(lower), DOUBT_INTERVAL);
     ask(upper, COLUMN_REFERENCE_HIGH, DOUBT_INTERVAL);
     if (lower->column->settled) {

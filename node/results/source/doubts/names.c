@@ -16,6 +16,7 @@ share_of_names(const struct judge *judge, const struct evidence *evidence)
                                                  SHAPE_FLAG)) != SHAPE_WORDS) {
         return 0;
     }
+
     const bool is_narrative = holder(judge, COLUMN_VALUE) == NULL;
     for (size_t row = 0; row < judge->rows->count; row += 1 + judge->rows->count / ROWS_TRIED) {
         const struct view name = name_without_claims(cell(judge, row, evidence));
@@ -116,6 +117,7 @@ judge_names(const struct judge *judge)
         ask(name, COLUMN_ITEM_NAME, DOUBT_NAMES);
         return;
     }
+
     name = name == NULL && !is_measured ? holder(judge, COLUMN_SERVICE) : name;
     const bool is_named_otherwise =
         holder(judge, FIELD_TEST) != NULL ||
@@ -124,6 +126,7 @@ judge_names(const struct judge *judge)
     if (is_named_otherwise || share_mapped(judge) >= 50) {
         return;
     }
+
     const struct evidence *better = better_names(judge, name);
     better = better == NULL && name == NULL ? possible_names(judge) : better;
     if (better != NULL) {
@@ -133,6 +136,7 @@ judge_names(const struct judge *judge)
         ask(better, COLUMN_ITEM_NAME, DOUBT_NAMES);
         return;
     }
+
     /* Question the column if almost no test is known.  Names in words under a documented
      * heading are exempt, since a laboratory may do only rare tests. */
     const struct evidence *shown = name != NULL ? name : code;
@@ -166,6 +170,7 @@ judge_units(const struct judge *judge)
                    !unit_converts(json_text(units, key), unit, &power);
         (void)json_set_text(units, key, unit);
     }
+
     if (code != NULL && clashes > 0) {
         ask(code, COLUMN_LOCAL_CODE, DOUBT_UNITS);
     } else if (4 * clashes > json_array_size(judge->tests)) {

@@ -41,6 +41,7 @@ docket_open(struct docket *docket, struct cli *cli, const char *network)
         importer_call(docket->in.importer, "worklist", args, NULL, 0) != CLI_YES) {
         return STATUS_UNAVAILABLE;
     }
+
     size_t i;
     json_t *entry;
     json_array_foreach(docket->in.importer->answers, i, entry)
@@ -73,6 +74,7 @@ docket_close(struct docket *docket, enum status st)
                      ? STATUS_OK
                      : STATUS_UNAVAILABLE);
     }
+
     json_decref(docket->entries);
     json_decref(docket->withdrawn);
     json_decref(docket->changed);

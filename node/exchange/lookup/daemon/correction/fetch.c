@@ -200,6 +200,7 @@ new_version_reach(struct network *network, struct store_txn *txn,
         (network->engine->daemon && engine_session(network, origin.institution) != 0)) {
         return REACH_ASKING;
     }
+
     return copied && network->engine->daemon && !settings.private_summaries ? REACH_SUMMARY
                                                                             : REACH_NOT;
 }
@@ -232,6 +233,7 @@ add_item(struct correction_fetch *fetch, const Hr__Kept *kept, const char *membe
     if (order > 0 || (fetch->stays && strcmp(member, fetch->member) <= 0)) {
         return;
     }
+
     if (order < 0) {
         json_decref(fetch->args);
         fetch->args = NULL;
@@ -240,12 +242,14 @@ add_item(struct correction_fetch *fetch, const Hr__Kept *kept, const char *membe
         fetch->args = json_pack("{s:s,s:s,s:s,s:s,s:[]}", "member", member, "type", kept->type,
                                 "value", kept->value, "purpose", "treatment", "items");
     }
+
     json_t *items = json_object_get(fetch->args, "items");
     for (size_t i = 0; i < json_array_size(items); i++) {
         if (strcmp(json_string_value(json_array_get(items, i)), item) == 0) {
             return;
         }
     }
+
     if (json_array_size(items) < LOOKUP_ITEMS_MAX) {
         json_array_append_new(items, json_string(item));
     }
@@ -364,6 +368,7 @@ recall_call(struct network *network, const struct call *call, struct call_sink *
         fetch->waiting_args = call->args;
         fetch->waiting = sink;
         fetch->due_ms = 0;
+
         /* Usually the pass ends in this loop, without starting a look-up. */
         while (fetch->waiting != NULL && fetch->args == NULL) {
             advance_pass(fetch, net_time_ms());

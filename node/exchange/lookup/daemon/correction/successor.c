@@ -178,6 +178,7 @@ search_version(struct search *search, const struct candidate *candidate)
             leaf = &lookup->leaves[i];
         }
     }
+
     if (!heard && leaf != NULL && leaf->report != NULL) {
         search_rows(search, leaf);
     } else if (item == NULL || candidate_may_hold(candidate, item->number)) {
@@ -208,9 +209,11 @@ correction_narrow(struct lookup_run *run, struct store_txn *txn)
     for (size_t i = 0; i < found->count; i++) {
         found->at[i].unused = !choose_is_whole(run->lookup, &found->at[i]);
     }
+
     while (correction_walk_next(run, txn, &walk)) {
         found->at[walk.at].unused = false;
     }
+
     /* One pass suffices, because each version comes after its predecessor in the list. */
     for (size_t i = 0; i < found->count; i++) {
         const struct candidate *before = correction_predecessor(found, &found->at[i]);
@@ -234,6 +237,7 @@ awaits_successor(const struct search *search, const struct candidate *candidate)
     if (!has_only_moved(search, candidate) && !digest_may_lag) {
         return false;
     }
+
     for (const struct candidate *next = candidate + 1; next < found->at + found->count;
          next++) {
         if (correction_predecessor(found, next) == candidate) {
@@ -270,6 +274,7 @@ search_with_successors(struct search *search, const struct candidate *first)
             }
         }
     }
+
     free(heir);
     return st;
 }
@@ -284,20 +289,24 @@ compare_text(const struct search *search, const char *value)
     if (before[0] != '\0' && value[0] != '\0' && !fingerprint_same_text(before, value)) {
         return CORRECTION_CHANGED;
     }
+
     bool only_republished = !candidate->correct &&
                             candidate->follows == search->use->leaf + 1 &&
                             candidate->brief.status == BRIEF_FINAL && before[0] != '\0';
     if (only_republished) {
         return CORRECTION_UNCHANGED;
     }
+
     bool corrects_used_version = candidate->correct && candidate->replaces == search->use->leaf;
     if (!corrects_used_version) {
         return CORRECTION_UNCOMPARED;
     }
+
     Hr__Answer__Result__Change stated = correction_stated(search->leaf, search->item);
     if (stated == HR__ANSWER__RESULT__CHANGE__unknown) {
         return CORRECTION_UNCOMPARED;
     }
+
     return stated == HR__ANSWER__RESULT__CHANGE__changed ? CORRECTION_CHANGED
                                                          : CORRECTION_UNCHANGED;
 }
@@ -417,6 +426,7 @@ update_correction_of_use(const struct lookup_run *run, struct store_txn *txn,
     if (kept->decided_print.len == sizeof *search.print) {
         search.print = (const struct fingerprint *)kept->decided_print.data;
     }
+
     search.is_culture = culture_is_item(use->item);
     search.revised = before != NULL && before->state == CORRECTION_CHANGED;
     TRY(search_with_successors(&search, from));
@@ -430,6 +440,7 @@ update_correction_of_use(const struct lookup_run *run, struct store_txn *txn,
     if (search.is_culture && search.revised && correction_was_compared(followed.state)) {
         mark_culture_changed(&search, &followed);
     }
+
     const uint64_t reissue = recall_reissued(txn, run->network->name, use->origin, use->leaf);
     if (followed.state == CORRECTION_WITHDRAWN &&
         candidates_at(&run->lookup->candidates, used->log, reissue) != NULL) {
@@ -439,6 +450,7 @@ update_correction_of_use(const struct lookup_run *run, struct store_txn *txn,
     char impression[IMPRESSION_BYTES];
     const bool is_new =
         followed.state == CORRECTION_CHANGED || followed.state == CORRECTION_UNCOMPARED;
+
     /* Store no text of a restricted or sensitive report, because operators can read recalls. */
     if (is_new && search.leaf != NULL && !search.leaf->c.held &&
         rows_may_show(run->lookup, search.leaf, NULL)) {
@@ -452,6 +464,7 @@ update_correction_of_use(const struct lookup_run *run, struct store_txn *txn,
     if (known) {
         return STATUS_OK;
     }
+
     unread_touch(run->network, use->origin, use->leaf);
     return correction_put(run->network, txn, use, &followed);
 }

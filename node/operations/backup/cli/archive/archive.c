@@ -37,6 +37,7 @@ archive_blocks(struct cli *cli, bool all)
     if (json_object_get(answer, "error") != NULL) {
         return cli_error(cli, CLI_TROUBLE, "%s", json_text(answer, "error"));
     }
+
     if (cli->json) {
         cli_answer(cli, answer);
     } else if (json_number(json_object_get(answer, "archive"), "entries") == 0) {
@@ -65,12 +66,14 @@ survey_file(struct survey *survey, struct store *store, const stored_file *file)
         TRY(backup_repair(store, survey->home, survey->backup, file, &st, survey->error));
         survey->repaired += st == STATUS_OK;
     }
+
     survey->blocks += stored_is_block(file);
     survey->attachments += !stored_is_block(file);
     progress_done(1);
     if (st != STATUS_IO) {
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
+
     (void)missing_add(survey->missing, file, time(NULL));
     json_array_append_new(survey->damaged, json_string(file->name));
     return STATUS_OK;
@@ -106,6 +109,7 @@ repair_listed(struct cli *cli)
     if (backup_open_store(cli->home, &store, survey.error) != STATUS_OK) {
         return cli_error(cli, CLI_TROUBLE, "%s", survey.error);
     }
+
     bool failed = false;
     for (size_t i = 0; i < sizeof backups / sizeof *backups; i++) {
         survey.backup = backups[i];
@@ -115,6 +119,7 @@ repair_listed(struct cli *cli)
             failed |= survey_file(&survey, store, &file) != STATUS_OK;
         }
     }
+
     store_close(store);
     return failed ? cli_error(cli, CLI_TROUBLE, "%s", survey.error) : CLI_YES;
 }
@@ -133,6 +138,7 @@ verify_blocks(struct cli *cli, const char *backup)
         return cli_error(cli, CLI_TROUBLE, "%s: %s", cli->home,
                          survey.error[0] != '\0' ? survey.error : status_text(st));
     }
+
     if (cli->json) {
         cli_answer_new(cli, json_pack("{s:I,s:I,s:I,s:O}", "blocks", survey.blocks,
                                       "attachments", survey.attachments, "repaired",
@@ -148,6 +154,7 @@ verify_blocks(struct cli *cli, const char *backup)
     if (json_array_size(damaged) == 0) {
         return CLI_YES;
     }
+
     return cli_error(cli, CLI_NO,
                      "mount the archive's disk, or name a backup that has these files with "
                      "--repair; huren help archive lists other ways");

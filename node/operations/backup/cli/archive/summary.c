@@ -13,6 +13,7 @@ archive_show(struct cli *cli, const json_t *status)
     if (json_text(archive, "alarm")[0] != '\0') {
         cli_print(cli, "archive: WARNING: %s\n", json_text(archive, "alarm"));
     }
+
     JSON_EACH (disk, disks) {
         if (json_object_get(disk, "days_left") == NULL) {
             cli_print(cli, "disk: %s is not growing\n", json_text(disk, "folder"));
