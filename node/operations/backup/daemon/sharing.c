@@ -368,9 +368,10 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
     const bool awaits_journal = !engine_is_rebuilt(network, txn);
     if (awaits_journal && network->engine->restored && history.restored_s != 0 &&
         network->current_key != NULL) {
+        /* The operator repeats what happened since the task's time, so that is the backup's. */
         warning_raise(status,
                       (struct warning){WARNING_SOON, "restored_decisions",
-                                       .since_s = history.restored_s,
+                                       .since_s = history.lost_from_s,
                                        .command = "huren help restore", .advice = true},
                       "%s", restore_advice());
     }
