@@ -88,6 +88,8 @@ def test_a_cosigned_decision_needs_no_backup_but_a_grant_does(county):
 def test_a_restored_node_takes_an_opt_out_and_backs_it_up(county):
     for advice in lose_disk(county), county.text("county", "todo"):
         assert "重新登记拒绝共享" in advice and "电话通知" in advice
+    (task,) = (task for task in county.todo("county") if task["kind"] == "restored_decisions")
+    assert task["since"] < f"{when(2, 8.99):%FT%T}", "the task names the time of the backup, not that of the restore"
     county.start("county")
     assert is_backed_up(county, 0)
 
@@ -114,5 +116,9 @@ def test_a_move_and_a_removal_say_whom_they_affect(county):
         said = county.text("county", *move, *options, codes=(0,))
         assert all(word in said for word in report.values()) and card(3) not in said
     assert county.must("county", *move, "--dry-run")[0]["reports"] == []
+    assert "请核对编号" in county.text("county", *move, "--dry-run")
+
+    county.must("county", "import", county.write("n.csv", ["报告单号,身份证号,互认项目代码,结果,单位,采样时间", f"R6,{card(6)},LAB.K,4.6,mmol/L,{when(0, 8):%F %T}"]))
+    assert "未填姓名的患者" in county.text("county", "move", RI(6), "--to", RI(7), "--dry-run")
 
     assert "do not pass to a successor" in sign(county, "remove", "420581101", "--draft")

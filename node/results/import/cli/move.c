@@ -51,9 +51,13 @@ show_preview(struct cli *cli, const json_t *answer, void *context)
 {
     struct preview *preview = context;
     JSON_EACH (report, json_object_get(answer, "reports")) {
+        const char *name = _("a patient without a name");
+        if (json_has_text(report, "name")) {
+            name = json_text(report, "name");
+        }
+
         cli_print(cli, "The move takes report %s from %s (%s).\n",
-                  json_text(report, "report_id"), json_text(report, "name"),
-                  json_text(report, "document"));
+                  json_text(report, "report_id"), name, json_text(report, "document"));
         preview->report_count++;
     }
 
@@ -82,7 +86,11 @@ announce(struct cli *cli, const char *network, const Hr__Identifier *from,
         return code;
     }
 
-    if (is_dry) {
+    if (is_dry && preview.report_count == 0) {
+        cli_print(cli,
+                  "This was a dry run. No report would be moved; check the number, and "
+                  "write SOURCE/NUMBER if its source has its own patient table or query.\n");
+    } else if (is_dry) {
         cli_print(cli, "This was a dry run. Reports that would be moved: %zu\n",
                   preview.report_count);
     } else if (preview.opts_out && dialogue_declines(cli, _("Move the results?"))) {
