@@ -365,11 +365,30 @@ ask(const struct table *t, struct member_question *question)
     return answer;
 }
 
+static bool
+is_understood(enum field field, const char *word, const char **offer)
+{
+    char level[16], grade[16];
+    return (field == LEVEL && cut_level(word, level, grade)) ||
+           our_word(field, word, offer) != NULL;
+}
+
+const char *
+member_expected_words(const char *heading, const char *word)
+{
+    for (enum field field = 0; field < IGNORED; field++) {
+        const char *offer;
+        if (is_one_of(heading, headings[field]) && !is_understood(field, word, &offer)) {
+            return _(offer);
+        }
+    }
+    return NULL;
+}
+
 /* Return the cell, or what the user says that it means if its word is unknown. */
 static const char *
 explained(const struct table *t, enum field field, const char *cell)
 {
-    char level[16], grade[16];
     struct member_question question = {.text = cell};
     for (const char *word = cell; word != NULL; word = ask(t, &question)) {
         const char *offer = NULL;
@@ -379,8 +398,7 @@ explained(const struct table *t, enum field field, const char *cell)
         if (question.again && strcmp(word, "-") == 0) {
             return "";
         }
-        if ((field == LEVEL && cut_level(word, level, grade)) ||
-            our_word(field, word, &offer) != NULL) {
+        if (is_understood(field, word, &offer)) {
             return word;
         }
         question.column = (const char *)t->columns.headings[t->columns.at[field]].bytes;

@@ -128,6 +128,9 @@ MUST_USE enum status charter_source_lists(struct charter_source *s, const struct
                                           Hr__MemberRow *row);
 /* Is this the heading of a column of such a table? */
 bool member_is_heading(struct view heading);
+/* If the column with this heading refuses `word`, list the words that it takes; else return
+ * NULL. */
+const char *member_expected_words(const char *heading, const char *word);
 /* Take from the row of the version before what `y` leaves out. */
 void charter_source_fill_member(struct charter_source *s, const Hr__MemberRow *before,
                                 struct yaml_member *y);
