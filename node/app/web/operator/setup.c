@@ -85,11 +85,11 @@ static void
 put_first_lines(struct page *page, const char *look, const char *text)
 {
     enum { LINES_SHOWN = 6 };
-    static const char prefix[] = "HTTP: warning: "; /* The importer calls an upload "HTTP". */
     for (size_t i = 0; i < LINES_SHOWN && text != NULL && *text != '\0'; i++) {
-        if (strncmp(text, prefix, strlen(prefix)) == 0) {
-            text += strlen(prefix);
-        }
+        /* The importer calls an upload "HTTP". */
+        text += text_begins_any(text_view(text), "HTTP: |HTTP：");
+        text += text_begins_any(text_view(text), "warning: ");
+
         const size_t count = strcspn(text, "\n");
         page_html(page, "<p class=\"tell %s\">", look);
         page_put_html(page, (struct view){(const uint8_t *)text, count});
