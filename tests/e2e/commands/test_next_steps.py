@@ -107,6 +107,25 @@ def test_other_commands_refuse_an_option_before_any_question(net, folder):
     assert "--atomic needs exactly one file" in terminal(net.home("h3"), "import", "--atomic", "one.csv", "two.csv")
 
 
+def test_an_import_refuses_another_network_before_its_question(net):
+    for changes in {"互认项目代码": "LAB.LDLC"}, {"身份证号": None, "患者编号": "7"}:
+        said = terminal(net.home("h3"), "import", table(net, net.patient(), **changes), "--network", "nope.cn")
+        assert fitting(said).startswith("huren: import: nope.cn is no network") and not re.search(QUESTION, said)
+    assert net.run("h3", "quarantine", "list") == []
+
+
+def test_an_edit_refuses_an_unknown_word_before_the_passphrase(folder):
+    home, secret = f"{folder}/node", pathlib.Path(folder, "secret")
+    secret.touch(0o600)
+    secret.write_text("a long enough passphrase\n")
+    run_at(home, *founding(folder, "--offline", "--passphrase-file", secret), codes=(0,))
+
+    edit = "network", "edit", "east", "--key", f"{folder}/official.key"
+    for option in "--level", "--grade", "--ownership":
+        assert terminal(home, *edit, option, "highest").startswith(f"huren: network edit: {option}: 'highest' is not understood")
+    run_at(home, *edit, "--level", "二级甲等医院", "--ownership", "民营", "--passphrase-file", secret, codes=(0,))
+
+
 def test_waiting_for_approval_is_not_urgent(folder):
     run_at(f"{folder}/node", *founding(folder, "--no-passphrase", "--offline"), codes=(0,))
     home = f"{folder}/west"
@@ -159,6 +178,7 @@ def test_an_unread_column_is_a_note(net, language, done, nothing_new):
     file = table(net, net.patient(), 颜色="红")
     said = terminal(net.home("h1"), "import", file, language=language, typed="y\n")
     assert done in fitting(said) and "颜色" in said and "huren lookup --patient" in said
+    assert ("warning" in said) == (language == "en")
     assert nothing_new in fitting(terminal(net.home("h1"), "import", file, language=language))
 
 
@@ -207,6 +227,9 @@ def test_the_page_setup_leads_to_the_sources(net):
     page = upload(table(net, net.patient(), 身份证号=None, 患者编号="{card}"))
     assert button in page and "huren source add" in page and "huren map" not in page
     assert button not in upload(table(net, net.patient()))
+
+    summary = upload(table(net, net.patient(), 报告单号=None)).partition("See details")[0]
+    assert "huren source add" in summary and not re.search("HTTP[:：]", summary)
 
 
 # ---- corrections and accesses ----

@@ -96,5 +96,7 @@ err_has "needs an existing folder"
 expect 2 --home "$home" import --dry-run "$inbox" --done "$done"
 # What cannot be stored stays: nothing is lost when the store is full.
 messages 20 1 --tag F >"$inbox/020.hl7"
+sed -i 's/^networks:$/&\n  - name: none.cn/' "$home/config.yaml" # This network has no charter.
 HUREN_HOME=$home "$HUREN" import "$inbox" --network none.cn --done "$done" >"$work/out" 2>"$work/err" && fail "a network that is none took results"
+out_has "could NOT be stored"
 [ -e "$inbox/020.hl7" ] || fail "a file was moved though nothing was stored"

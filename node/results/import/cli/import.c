@@ -129,6 +129,18 @@ collect_unmapped(void *user, const struct import_unmapped *u)
     unmapped_add(im->collects, u);
 }
 
+/* Programs may look for the English labels, so only a terminal's short form translates them. */
+static const char *
+label_of(const struct import *im, const struct problem *problem)
+{
+    static const char *const labels[] = {"", N_("ignored: "), N_("warning: ")};
+    const bool is_short = im->importer != NULL && im->importer->is_short;
+    if (is_short && problem->kind != PROBLEM_REFUSED) {
+        return _(labels[problem->kind]);
+    }
+    return labels[problem->kind];
+}
+
 static enum status
 print_problem(void *user, const struct problem *p)
 {
@@ -148,10 +160,9 @@ print_problem(void *user, const struct problem *p)
     }
     im->uncovered += p->waits_for == IMPORT_WAIT_ROW;
     char line[1200], file[400];
-    static const char *const kinds[] = {"", "ignored: ", "warning: "};
     problem_describe(p, line, sizeof line);
     text_show(text_view(p->file), file, sizeof file);
-    (void)cli_error(im->cli, CLI_NO, "%s: %s%s", file, kinds[p->kind], line);
+    (void)cli_error(im->cli, CLI_NO, "%s: %s%s", file, label_of(im, p), line);
     if (may_advise(im) && (p->missing_columns != NULL || is_new_document(im, p))) {
         first_table_advise(im->cli, im->options, im->path, p->raw);
         im->path = NULL; /* Its other sheets get no advice of their own. */

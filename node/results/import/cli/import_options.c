@@ -95,6 +95,19 @@ load_profiles(struct cli *cli, const char *gets_patients, struct profiles *all)
     return st == STATUS_OK;
 }
 
+/* The node would refuse another network only after the questions, and not at all for a record
+ * that waits. */
+static bool
+is_own_network(struct cli *cli, const struct config *config, const struct choices *choices)
+{
+    if (choices->dry || choices->network == NULL || config == NULL ||
+        config_network(config, choices->network) != NULL) {
+        return true;
+    }
+    return cli_fail(cli, "%s is no network of this data directory; huren status lists them",
+                    choices->network);
+}
+
 /* Load the code map and config.yaml, and import. */
 static int
 load_and_run(struct import *im, struct import_options *options, const struct choices *choices,
@@ -112,8 +125,9 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
 
     options->map = codemap;
     struct config *config = NULL;
-    if (!load_declaration(cli, &config, options)) {
+    if (!load_declaration(cli, &config, options) || !is_own_network(cli, config, choices)) {
         codemap_free(codemap);
+        config_free(config);
         return CLI_TROUBLE;
     }
 
