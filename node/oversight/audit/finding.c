@@ -56,7 +56,7 @@ trail_code_title(enum trail_code code)
         [TRAIL_OPEN] = N_("outcomes not recorded"),
         [TRAIL_SILENT] = N_("look-ups are not answered"),
         [TRAIL_CACHE] = N_("the figures on this node were altered"),
-        [TRAIL_UNCOUNTED] = N_("unjustified repeats not counted as improper"),
+        [TRAIL_UNCOUNTED] = N_("repeats left out of the figures"),
         [TRAIL_DIGEST] = N_("a false digest"),
         [TRAIL_UNREAD] = N_("not understood"),
     };
