@@ -79,4 +79,4 @@ END
 
 kill "$daemon" && wait "$daemon"
 in_days 8 "$HUREN" --home authority status >/dev/null
-"$HUREN" --home authority --json charter show policy | json "the item list takes effect under the new officials" "o['version'] == 4"
+"$HUREN" --home authority --json charter show policy | json "the item list takes effect under the new officials" "o['version'] == 5"

@@ -200,6 +200,19 @@ def draft_clinical_table():
     look("clinical")
     do("discard")
 
+    # Without the critical limits of all tests up to potassium, its lost alarm is the last of many cautions.
+    edit = ("import openpyxl; b = openpyxl.load_workbook('own.xlsx'); rows = [r for r in b.active if 'LAB.' < str(r[1].value) <= 'LAB.K']\n"
+            "for r in rows: r[14].value = r[15].value = None\n"
+            "b.save('silent.xlsx')")
+    subprocess.run(["/usr/bin/python3", "-c", edit], check=True)
+    press("nav a[href$=items]")
+    unfold("#clinical summary")
+    choose("#clinical input[name=file]", "silent.xlsx")
+    press("#clinical button")
+    cautions = [line for line in text().splitlines() if "不再" in line]
+    assert len(cautions) > 8 and "LAB.K" in cautions[-1], cautions
+    do("discard")
+
 
 def enter_items():
     press("nav a[href$=items]")
@@ -219,7 +232,7 @@ def enter_items():
     press("button[name=new_items]")
     says("5 项列入清单", "低密度脂蛋白胆固醇")
     sign_and_publish("policy")
-    says("第 4 版已发布，将于")  # The discarded draft has used a number.
+    says("第 5 版已发布，将于")  # Each discarded draft has used a number.
 
 
 def remove_and_renew():
