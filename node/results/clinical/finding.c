@@ -12,7 +12,7 @@ enum { PLAIN_BYTES_MAX = 1000 };
 #define BELOW_TITRE "<1:|<1：|＜1:|＜1："
 #define CONDITIONS "如|若|一旦"
 /* skip_one passes a number whole, so this does not match the end of 10条/300视野. */
-#define ZERO_COUNT "0条/|0 条/"
+#define ZERO_COUNT "0条/|0 条/|0条抗酸杆菌/"
 
 /* Remove one of the words from the start of the text.  A Latin word must end there. */
 static bool
