@@ -210,6 +210,7 @@ an_unmapped_test_is_judged_by_what_its_name_seeks(void **state)
         {"antibodies to it", "疟原虫抗体=阳性", "-"},
         {"that test is mapped", "MALARIA=阳性 name:疟原虫", "-"},
         {"cryptococcal antigen", "隐球菌抗原滴度=1:320", "LAB.CRAG"},
+        {"it is no culture in a sterile site", "隐球菌荚膜抗原=阳性 specimen:血清", "LAB.CRAG"},
         {"the antigen is mapped", "CRAG=阳性 name:隐球菌抗原", "-"},
         {"a smear for tuberculosis", "结核菌涂片=阳性", "LAB.AFB"},
         {"it has its culture's code", "BACT.CULT.SPUTUM=阳性 name:抗酸染色", "LAB.AFB"},

@@ -363,6 +363,9 @@ setting_stand_in(const Hr__Report *report, const Hr__Item *item)
     if (is_unmapped_test && seeks_germ(item->name, vocabulary_malaria)) {
         return "LAB.MALARIA";
     }
+    if (is_unmapped_test && seeks_germ(item->name, vocabulary_cryptococcal_antigen)) {
+        return "LAB.CRAG";
+    }
 
     /* A culture or smear of a sterile site is judged as a blood culture, whatever its row is
      * called. */
@@ -370,9 +373,6 @@ setting_stand_in(const Hr__Report *report, const Hr__Item *item)
                            (is_laboratory && seeks_organisms(report, item));
     if (is_sought && is_of_site(report, item, names_sterile_site)) {
         return "LAB.BACT.CULT.BLOOD";
-    }
-    if (is_unmapped_test && seeks_germ(item->name, vocabulary_cryptococcal_antigen)) {
-        return "LAB.CRAG";
     }
 
     for (size_t i = 0; i < sizeof stand_ins / sizeof *stand_ins; i++) {
