@@ -79,6 +79,14 @@ def test_equal_bottles_share_the_banner_of_the_final_one(net):
         assert banner.count("屎肠球菌") == 1 and "初步" not in banner
 
 
+@pytest.mark.parametrize("test, alarm, later", [("blood", "屎肠球菌", "无细菌生长"), ("ketones", "4+", "1+")])
+def test_a_banner_that_outlasts_a_later_result_does_not_deny_it(net, test, alarm, later):
+    patient = patient_with(net, report(test, alarm, 40, critical="是"), report(test, later), report("K", "6.87", 30))
+    for item in UNRELATED, TESTS[test].item:
+        denies = {alarm in banner: "未见已确认的复查结果" in banner for banner in banners(net.order("h3", patient, [item]))}
+        assert denies == {True: False, False: True}
+
+
 def test_a_bottle_with_another_note_is_named_too(net):
     patient = patient_with(net, report("blood", "屎肠球菌", 40, note="万古霉素耐药"), report("blood", "屎肠球菌"))
     [banner] = banners(net.order("h3", patient, [UNRELATED]))
