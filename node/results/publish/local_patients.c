@@ -29,13 +29,33 @@ is_newborn(const Hr__Identifier *id, const char *examined_at)
            sscanf(examined_at, "%4d", &examined) == 1 && examined - born <= 1;
 }
 
+/* Whether the name is a placeholder, such as 无名氏.  An empty name or a newborn's is none. */
+static bool
+is_unidentified(const Hr__Patient *patient)
+{
+    return patient->name[0] != '\0' && name_is_nobody(patient->name) &&
+           !name_is_child(patient->name);
+}
+
+/* Whether `id` is a resident card, and the patient is stated to have the other sex. */
+static bool
+has_other_sex(const Hr__Patient *patient, const Hr__Identifier *id)
+{
+    enum { SEX_AT = 16, CARD_CHARS = 18 };
+    if (strcmp(id->type, "RI") != 0 || strlen(id->value) != CARD_CHARS) {
+        return false;
+    }
+
+    const bool is_mans_card = (id->value[SEX_AT] - '0') % 2 == 1;
+    return strcmp(patient->sex, is_mans_card ? "F" : "M") == 0;
+}
+
 bool
 known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id)
 {
-    enum { BIRTH_AT = 6, SEX_AT = 16, ADULT_YEARS = 18, OFF_YEARS_MAX = 12 };
+    enum { BIRTH_AT = 6, ADULT_YEARS = 18, OFF_YEARS_MAX = 12 };
     const Hr__Patient *patient = report->patient;
-    if (patient == NULL || patient->name[0] == '\0' || !name_is_nobody(patient->name) ||
-        name_is_child(patient->name) || fits_birth(id, patient->birth_date)) {
+    if (patient == NULL || !is_unidentified(patient) || fits_birth(id, patient->birth_date)) {
         return false;
     }
 
@@ -44,9 +64,7 @@ known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id)
                            sscanf(patient->birth_date, "%4d", &stated) == 1 &&
                            sscanf(report->examined_at, "%4d", &examined) == 1;
     const bool are_adults = examined - born >= ADULT_YEARS && examined - stated >= ADULT_YEARS;
-    const char *other_sex = (id->value[SEX_AT] - '0') % 2 == 1 ? "F" : "M";
-    return has_years && are_adults && abs(born - stated) <= OFF_YEARS_MAX &&
-           strcmp(patient->sex, other_sex) != 0;
+    return has_years && are_adults && abs(born - stated) <= OFF_YEARS_MAX;
 }
 
 /* Only the letters of the name are hashed, so that its formatting does not matter. */
@@ -204,7 +222,11 @@ check_link(struct publisher *publisher, const struct publish_message *message,
     }
 
     TRY(numbers_open(publisher, known->persons[known->n_persons - 1], id));
-    const bool fits = (fits_birth(*id, patient->birth_date) ||
+
+    /* Temporary numbers are reused, and the published report takes its sex from the card. */
+    const bool is_stranger = is_unidentified(patient) && has_other_sex(patient, *id);
+    const bool fits = !is_stranger &&
+                      (fits_birth(*id, patient->birth_date) ||
                        known_birth_is_estimate(message->report, *id)) &&
                       stated_age_fit(message->age, (*id)->type, (*id)->value,
                                      patient->birth_date, examined_at) != AGE_CONTRADICTS &&

@@ -19,8 +19,8 @@ MUST_USE enum status known_patient(struct publisher *publisher,
                                    size_t *count, enum obstacle *why);
 
 /* Whether a report under a placeholder name, such as 无名氏, states another birth year than the
- * resident card `id`, but one that staff may have estimated: both are an adult's, they are at
- * most twelve years apart, and the sex does not differ. */
+ * resident card `id`, but one that staff may have estimated: both are an adult's, and they are
+ * at most twelve years apart. */
 bool known_birth_is_estimate(const Hr__Report *report, const Hr__Identifier *id);
 
 /* Link the local `numbers` to `patient`, without publishing anything.  Call publisher_forget

@@ -27,8 +27,8 @@ static const char *const texts[] = {
         N_("its patient number is linked to somebody of another name; correct the patient "
            "table, or send the report again with the patient's own ID number"),
     [OBSTACLE_LINK_OTHER_AGE] =
-        N_("its patient number is linked to somebody of another age, perhaps a relative; send "
-           "the report again with the patient's own ID number"),
+        N_("its patient number is linked to somebody of another sex or another age, perhaps a "
+           "relative; send the report again with the patient's own ID number"),
     [OBSTACLE_LINK_SHARED] = N_("its patient number was used for several people; send the "
                                 "report again with the patient's own ID number")};
 

@@ -54,6 +54,17 @@ def test_a_reused_temporary_number_gives_nobody_a_strangers_result(net):
     assert seen(net, first) == seen(net, second) == "nothing"
 
 
+def test_the_other_sex_is_a_stranger_whatever_the_age(net):
+    age = int(ago(0)[:4]) - 1950
+    stories = [(age - 8, True, "doubtful"), (age - 8, False, "nothing"), (age, False, "nothing")]
+    patients = [net.patient() for _ in stories]
+    net.publish("h1", [result(patient, "无名氏", "", has_own_sex) | {"年龄": f"{years}岁"} for patient, (years, has_own_sex, _) in zip(patients, stories)], codes=(1,))
+    for patient in patients:
+        identify(net, patient.serial, patient.card, patient.name)
+    release(net)
+    assert [seen(net, patient) for patient in patients] == [story[2] for story in stories]
+
+
 def test_a_childs_age_is_never_taken_for_an_estimate(net):
     young = net.patient()
     young.card = "110105200801010014"
