@@ -344,6 +344,7 @@ test_every_sensitive_item_is_restricted_under_its_ordinary_names(void **state)
         }
     }
     expect_held("检验", "外周血细胞染色体检查", true);
+    expect_held("检验", "BRCA1/2胚系突变", true);
     expect_held("BRCA1/2基因检测", "BRCA1", true);
     expect_held("ApoE基因检测", "基因型", true);
 }
