@@ -9,6 +9,7 @@ import re
 import shlex
 import subprocess
 import termios
+import time
 import unicodedata
 
 import pytest
@@ -214,15 +215,34 @@ def test_a_source_fits_without_its_unread_columns_but_not_without_a_read_one(net
     assert "source add wide" not in fitting(terminal(net.home("h1"), "import", table(net, net.patient(), **columns | {"参考区间": None})))
 
 
-def test_the_page_setup_leads_to_the_sources(net):
+@pytest.fixture
+def upload(net):
+    """Return a function that uploads a file on the page Setup."""
     node = Node(net.home("h1"))
     cookie, proof = node.sign_in(node.token("operator")["token"])
 
-    def upload(file):
+    def post(file):
         part = '--PART\r\nContent-Disposition: form-data; name="%s"\r\n\r\n%s\r\n'
         body = part % ("proof", proof) + part % ("file", pathlib.Path(file).read_text()) + "--PART--\r\n"
         return node.send("POST", "/setup/results", body.encode(), Cookie=cookie, Content_Type="multipart/form-data; boundary=PART").text
+    return post
 
+
+def test_a_new_source_takes_the_waiting_uploads_with_its_columns(net, upload):
+    patient, other, stranger = net.patient(), net.patient(), net.patient()
+    upload(table(net, patient, 结果=None, col7="4.1"))
+    time.sleep(1)  # The quarantine notes an arrival only to the second.
+    upload(table(net, patient, 结果=None, col7="6.8"))
+    upload(table(net, stranger, 结果=None, col7="4.1", col8="x"))
+    sample = table(net, other, 结果=None, col7="4.1")
+
+    net.run("h1", "source", "add", "uploaded", sample, "--column", "col7=value", "--yes")
+    assert values(net, patient) == ["6.8"]
+    assert values(net, other) == [] and "4.1" not in values(net, stranger)
+    net.run("h1", "quarantine", "drop", "--from", "HTTP")
+
+
+def test_the_page_setup_leads_to_the_sources(net, upload):
     button = "<a class=btn href=/sources>"
     page = upload(table(net, net.patient(), 身份证号=None, 患者编号="{card}"))
     assert button in page and "huren source add" in page and "huren map" not in page

@@ -28,16 +28,22 @@ is_advisable(const struct profile *profile, const struct profile_column *column)
             (heading_ideas(text_view(column->heading)) & others) == 0);
 }
 
-static void
-print_command(struct cli *cli, const struct import_options *options, const char *path,
-              const struct profile *profile)
+/* Return the saved source that has the columns of a proposed profile, or NULL. */
+static const struct profile *
+source_like(const struct import_options *options, const struct profile *profile)
 {
     json_auto_t *headings = json_array();
     for (size_t i = 0; i < profile->column_count; i++) {
         json_array_append_new(headings, json_string_nocheck(profile->columns[i].heading));
     }
+    return advice_fitting_source(options, profile->kind, headings);
+}
 
-    const struct profile *known = advice_fitting_source(options, profile->kind, headings);
+static void
+print_command(struct cli *cli, const struct import_options *options, const char *path,
+              const struct profile *profile)
+{
+    const struct profile *known = source_like(options, profile);
     char unused[32] = "lab";
     for (int n = 2; profiles_find(options->profiles, text_view(unused)) != NULL; n++) {
         snprintf(unused, sizeof unused, "lab%d", n);
@@ -102,6 +108,16 @@ first_table_has_unread_card(const struct import_options *options, const char *pa
     }
     profile_free(profile);
     return found;
+}
+
+bool
+first_table_fits(const struct import_options *options, const char *path, struct view text,
+                 const char *source)
+{
+    struct profile *profile = propose(options, path, text);
+    const struct profile *known = profile == NULL ? NULL : source_like(options, profile);
+    profile_free(profile);
+    return known != NULL && strcmp(known->name, source) == 0;
 }
 
 void

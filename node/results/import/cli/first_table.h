@@ -10,6 +10,10 @@
 bool first_table_has_unread_card(const struct import_options *options, const char *path,
                                  struct view text);
 
+/* Does the table or vendor's document have the columns of the saved source with this name? */
+bool first_table_fits(const struct import_options *options, const char *path, struct view text,
+                      const char *source);
+
 /* Print the `huren source add` command that would publish `text`, a table or vendor's document
  * from the file `path`.  The command names an existing source with the same columns, or else a
  * new one with suggested column assignments. */

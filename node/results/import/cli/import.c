@@ -566,15 +566,27 @@ import_backlog_is_accepted(const struct import *im, const struct import_options 
     return backlog_is_accepted(im->cli, backlog);
 }
 
-/* Is the record from the source's sample, which was imported without the profile? */
+/* Is `file` this path, or one of its sheets? */
 static bool
-is_refused_sample(const struct import *im, const char *file)
+is_from_file(const char *file, const char *path)
+{
+    return path != NULL && text_begins(text_view(file), path) &&
+           strchr("[", file[strlen(path)]) != NULL;
+}
+
+/* Was the record imported without a profile, although it belongs to the source?  That holds for
+ * the source's sample.  An upload has no file name, so its columns must tell. */
+static bool
+belongs_to_source(const struct import *im, const char *file, struct view raw)
 {
     const struct importer *importer = im->importer;
-    const bool is_sample = im->path != NULL && text_begins(text_view(file), im->path) &&
-                           strchr("[", file[strlen(im->path)]) != NULL;
-    return is_sample && importer->sender == NULL &&
-           strcmp(importer->member, im->cli->member) == 0;
+    if (im->source == NULL || importer->sender != NULL ||
+        strcmp(importer->member, im->cli->member) != 0) {
+        return false;
+    }
+    return is_from_file(file, im->path) ||
+           (is_from_file(file, IMPORT_UPLOAD_NAME) &&
+            first_table_fits(im->options, file, raw, im->source));
 }
 
 /* Read a record from the quarantine again.  True when it now gives reports. */
@@ -586,7 +598,7 @@ retry_record(void *user, const char *file, struct view raw)
     const struct import_handler handler = {im, print_report, print_problem,
                                            im->collects == NULL ? NULL : collect_unmapped};
     struct import_options options = *im->options;
-    if (is_refused_sample(im, file)) {
+    if (belongs_to_source(im, file, raw)) {
         im->importer->sender = im->source;
     }
     const char *named = im->importer->sender;

@@ -8,6 +8,9 @@
 #include "node/results/import/cli/importer.h"
 #include "node/results/import/import.h"
 
+/* The file name that an upload has in messages and in the quarantine. */
+#define IMPORT_UPLOAD_NAME "HTTP"
+
 struct import {
     struct cli *cli;
     bool polled;               /* the rows come from a database */

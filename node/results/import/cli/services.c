@@ -48,7 +48,7 @@ upload_from(struct import *im, const char *sender, struct view file)
         if (sender != NULL && import_profile_of(&in.options) == NULL) {
             (void)cli_error(im->cli, CLI_TROUBLE, "no source is named %s", sender);
         } else {
-            code = import_from_memory(im, &in.options, "HTTP", file);
+            code = import_from_memory(im, &in.options, IMPORT_UPLOAD_NAME, file);
         }
     }
 
@@ -90,7 +90,8 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold)
         in.importer->hold = hold;
         in.options.sender = import_clinic_source(&in.options);
         in.importer->sender = in.options.sender;
-        const bool is_read = import_from_memory(&im, &in.options, "HTTP", file) == CLI_YES;
+        const bool is_read =
+            import_from_memory(&im, &in.options, IMPORT_UPLOAD_NAME, file) == CLI_YES;
         fputs("\n\n",
               cli->out); /* The page shows what follows the last empty line as the summary. */
         code = import_conclude(&im, is_read);
@@ -109,9 +110,9 @@ import_survey_upload(struct cli *cli, struct view file)
     in.options.sender = ready ? import_clinic_source(&in.options) : NULL;
     /* List exact names too, so that they become code map rows that the operator can see. */
     in.options.match_names = false;
-    const bool listed = ready &&
-                        import_from_memory(&im, &in.options, "HTTP", file) == CLI_YES &&
-                        unmapped_print(cli, im.collects);
+    const bool listed =
+        ready && import_from_memory(&im, &in.options, IMPORT_UPLOAD_NAME, file) == CLI_YES &&
+        unmapped_print(cli, im.collects);
     ingest_end(&in);
     unmapped_free(im.collects);
     return listed;
