@@ -18,6 +18,7 @@ open_page(struct test_page *page, char name, char *phrase)
 {
     const bool has_banner = phrase_take(phrase, "with-banner");
     const bool has_unresolved = phrase_take(phrase, "with-unresolved");
+    const bool has_later_report = phrase_take(phrase, "with-later-report");
     const int examination = phrase_take_number(phrase, "-examination", 0);
     page_open(page, name, phrase);
 
@@ -31,6 +32,12 @@ open_page(struct test_page *page, char name, char *phrase)
     page->lookup.critical_values = page->lookup.unresolved = values;
     page->lookup.n_critical_values = has_banner;
     page->lookup.n_unresolved = has_unresolved;
+
+    Hr__Answer__LaterReport **later = page_take_bytes(sizeof *later);
+    later[0] = page_message(&hr__answer__later_report__descriptor);
+    later[0]->impression = text_of("血肿较前增大");
+    values[0]->later_reports = later;
+    values[0]->n_later_reports = has_later_report;
 
     Hr__Answer__Listed **reports = page_take_bytes(sizeof *reports);
     reports[0] = page_message(&hr__answer__listed__descriptor);
@@ -74,6 +81,8 @@ a_confirmed_danger_opens_no_second_window(void **state)
         {"only its banner showed it", "NA | " HIGH " > K | " HIGH, "quiet"},
         {"it was not ordered", "TSH with-banner | > K | " HIGH, "quiet"},
         {"it stood beside a line", "K with-unresolved | > K with-unresolved |", "quiet"},
+        {"a later report says more of it",
+         "K with-unresolved | > K with-unresolved with-later-report |", "window note"},
         {"it concerned no line", "TSH with-unresolved | > K with-unresolved |", "window note"},
         {"a listed examination", "K 1-examination | > K urgent 1-examination |", "quiet"},
         {"another one", "K 1-examination | > K urgent 2-examination |", "window"},

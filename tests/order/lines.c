@@ -125,6 +125,8 @@ test_each_cause_leads_to_its_offer(void **state)
         assert_string_equal(offer_decide(all.at->causes)->name, cases[i].cause);
         assert_string_equal(offer_name(all.at->offer), cases[i].offer);
         assert_int_equal(line_lacks_warning(&all.answer, all.at), cases[i].in_bulk);
+        assert_false(all.answer.lookup->inpatient &&
+                     all.answer.results.at[0].offer == OFFER_PRESELECTED);
         assert_int_equal(
             order_interrupts(&all),
             !text_is_any(text_view(cases[i].cause), "no_result|incomplete|monitoring"));
