@@ -366,6 +366,7 @@ summarize(const struct adding *a, struct publish_result *r)
     }
     r->contradicts = a->contradicts;
     r->returns = a->returns;
+    r->is_partial = a->older && r->published + r->corrected > 0;
     r->outcome = a->m->withdraw != 0 && r->withdrawn == 0 && a->contradicts ? PUBLISH_WAITS
                  : p->step_count > 0                                        ? PUBLISH_STEPS
                  : a->m->unsays                                             ? PUBLISH_UNSAID

@@ -96,6 +96,7 @@ struct publish_result {
     size_t published, corrected, withdrawn;
     bool contradicts; /* a result has two values, or nobody can tell which one is meant */
     bool returns;     /* as in struct plan */
+    bool is_partial;  /* it made entries, but some of its results were outdated or withdrawn */
     bool unheard;     /* it takes back or corrects what was erased: nobody can be told */
     /* With PUBLISH_NO_IDENTIFIER, this says why a known patient number was not enough. */
     enum obstacle unlinked;

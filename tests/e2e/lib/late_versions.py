@@ -16,6 +16,7 @@ import sqlite3
 
 from http_node import Node
 from network import CHINA
+from session import multipart
 from twins import moment, post, without
 
 ROUTES = ["table", "sender", "source", "upload", "HL7", "FHIR"]
@@ -71,8 +72,8 @@ def as_fhir(row):
 def upload(net, text):
     node = Node(net.home("h1"))
     cookie, proof = node.sign_in(node.token("operator", "--name", "U1")["token"])
-    body = "".join(f'--B\r\nContent-Disposition: form-data; name="{k}"\r\n\r\n{v}\r\n' for k, v in (("proof", proof), ("file", text))) + "--B--\r\n"
-    reply = node.send("POST", "/setup/results", body.encode(), Cookie=cookie, Content_Type="multipart/form-data; boundary=B")
+    body, header = multipart({"proof": proof, "file": text})
+    reply = node.send("POST", "/setup/results", body, Cookie=cookie, **header)
     assert reply.status == 200, reply
 
 

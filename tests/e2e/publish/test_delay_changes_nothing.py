@@ -115,6 +115,17 @@ def test_a_reissue_is_doubtful_and_reaches_who_used_the_withdrawn_value(net):
     assert notices(net) == before + 2
 
 
+def test_a_reissued_panel_says_that_its_unchanged_values_stay_withdrawn(net):
+    patient, story = net.patient(), life("table", "4.2", "void", "6.8")
+    said = []
+    for step in range(3):
+        potassium = row_of(story, patient, step, "")
+        file = pathlib.Path(net.work, f"panel{step}.csv")
+        file.write_text(as_table([potassium, potassium | {"local_code": "钠", "value": "140", "reference": "137-147"}]))
+        said += [row["reason"] for row in net.run("h1", "import", file, codes=(0, 1)) if "reason" in row]
+    assert ["left out as withdrawn" in reason for reason in said] == [False, False, True], said
+
+
 def test_a_value_that_waits_does_not_replace_the_next_file_of_its_folder(net):
     patient = net.patient()
     files = exports(net, patient, {"value": "4.2", "wait": "ID"}, "6.8")

@@ -112,6 +112,10 @@ reason_of(const struct publish_result *r)
     if (r->unheard) {
         return _(unheard);
     }
+    if (r->is_partial && !r->contradicts) {
+        return _("some results were left out as withdrawn or outdated; if they are valid, send "
+                 "them with a later report time");
+    }
     if (!r->contradicts) {
         return "";
     }
