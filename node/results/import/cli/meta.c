@@ -152,6 +152,9 @@ meta_of_pending(const struct importer *im, const struct imported *imported, bool
         json_set_number(meta, "arrived",
                         im->waited != NULL ? importer_arrived_s(im->waited) : time(NULL));
     }
+    if (!imported->may_stand_in && kept.count == 0) {
+        json_set_flag(meta, "draft", true);
+    }
 
     add_assumptions(meta, imported);
     return meta;

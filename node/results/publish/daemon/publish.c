@@ -368,6 +368,9 @@ publish_report(struct publish_run *run, struct publisher *p, const json_t *meta,
     if (st == STATUS_OK && message.again != 0) {
         st = recode_apply(p, &message, &said->result);
         *fatal = st != STATUS_OK && st != STATUS_TOO_BIG;
+    } else if (json_flag(meta, "draft")) {
+        /* A clinic's draft has not arrived yet.  It will be dated when it is published. */
+        THEN(st, publisher_add(p, &message, &said->result, fatal));
     } else {
         THEN(st, add_in_turn(p, &message, &said->result, fatal));
     }

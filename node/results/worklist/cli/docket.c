@@ -100,6 +100,7 @@ mark_published(void *user, const struct imported *imported)
     struct imported draft = *imported;
     /* Announce no stand-in for a draft that the clinic's doctor has not reviewed yet. */
     draft.may_stand_in = false;
+    draft.raw = text_view(""); /* It stays on the page, and is not quarantined. */
     return importer_pending(docket->in.importer, &draft, false);
 }
 
