@@ -1,4 +1,4 @@
-"""With only a report time, a reused number replaces a report only if its status says so.  A value that returns makes the published one doubtful."""
+"""With only a report time, a reused number replaces a report only if its status says so.  A value that returns stands beside the published one."""
 
 from case_steps import ago, hours, iso, look, must, potassium, recognizes, run, size, soon, table, up, uses
 
@@ -42,6 +42,9 @@ def scenario():
     run("h1", "import", "--sender", "lis", *files, *reversed(files))
     assert size("h1") == entries, "the same files have changed something"
 
-    for value, doubtful in ("6.90", False), ("4.10", False), ("6.90", True), ("4.10", False):
+    # A further copy of either value cannot tell which is right.
+    for value, expected in ("6.90", "6.90"), ("4.10", "4.10"), ("6.90", "4.10! 6.90!"), ("4.10", "4.10! 6.90!"):
         run("h1", "import", table("3.csv", potassium("R3", 3, value)))
-        assert look("h1", 3) and bool(look.answer["results"][0].get("doubtful")) == doubtful, run.out
+        look("h1", 3)
+        seen = sorted(r["value"] + "!" * bool(r.get("doubtful") or r.get("contradicted")) for r in look.answer["results"] if r.get("value"))
+        assert seen == expected.split(), run.out
