@@ -118,9 +118,9 @@ def accepted_uses(net, who):
 def back_up(net, host, browser):
     """Make a scheduled backup, and keep a copy without the rows that the node saves beside it."""
     TARGET.mkdir()
+    net.stop("h1")  # A running node would notice the target, and save its rows there.
     config = pathlib.Path(net.home("h1"), "config.yaml")
     config.write_text(f"backup:\n  target: {TARGET}\n" + config.read_text())
-    net.stop("h1")
     net.run("h1", "backup", "--scheduled")
     shutil.copytree(TARGET, f"{TARGET}.bare")
     net.start("h1")
