@@ -1,4 +1,4 @@
-# Tier: change
+# Tier: full
 # Goal: each province's pack and the template yield a sound local pack, and drafts keep lists and suspensions
 # while officials sign in turn or a list waits for its day.  Invitations ask for the city, and a drive carries its pack.
 # A change that no drive has taken is a task.

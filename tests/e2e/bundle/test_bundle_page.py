@@ -1,4 +1,4 @@
-# Tier: change
+# Tier: full
 # Goal: after their installation, a commission and a township need only a browser, and their first pages lead the way.
 # The township types a report, prints it and exchanges the drive, and the county hospital accepts the result, once by drive and once by QR code.
 # Method: Chromium presses the buttons that manual/zh/offline.md names.  Later, the commission uses the command on the same drive.
