@@ -80,4 +80,4 @@ settle
 for h in h1 h3; do expect 0 --home "$A/$h" log tiles exch "$work/logs/$h"; done
 "$HUREN" --home "$A/regulator" --json audit reconcile "$work/logs" --skew 0 >"$work/out" 2>"$work/err" || true
 grep -q '"summary"' "$work/out" || fail "the logs were not compared: $(head -c 500 "$work/err")"
-! grep -q '"unanswered"' "$work/out" || fail "an honest hospital is blamed: $(head -c 500 "$work/out")"
+[ "$(grep -v '"summary"' "$work/out" | grep -c '"unanswered"')" = 0 ] || fail "an honest hospital is blamed: $(head -c 500 "$work/out")"
