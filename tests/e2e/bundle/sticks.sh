@@ -63,7 +63,7 @@ rm -r "$A/h1"
 expect 0 --home "$A/h1" restore "$work/backup"
 echo "backup: {target: none}" >>"$A/h1/config.yaml"
 expect 1 --home "$A/h1" --json todo
-json "the to-do list of a hospital that lives by stick" 'o["kind"] == "signing" and o["command"] == "huren help offline"' <"$work/out"
+json "the to-do list of a hospital that lives by stick" '[(t["kind"], t["command"]) for t in o] == [("signing", "huren help offline"), ("restored_decisions", "huren help restore")]' <"$work/out"
 ! grep -q resume "$work/out" || fail "a hospital that lives by stick is told to resume"
 mkdir "$work/round"
 for h in h1 h2 h3 h1 h2 h3 h1; do expect 0 --home "$A/$h" bundle exchange "$work/round"; done
