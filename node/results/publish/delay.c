@@ -5,12 +5,13 @@
 #include "proto/bigend.h"
 #include "store/kv.h"
 
-enum { ROW_BYTES = 4 * 8 };
+enum { ROW_BYTES = 4 * 8 + 1 };
 
 /* A row has the first and the last arrival of one content, each with the size of our log. */
 struct arrivals {
     uint8_t name[HANDLE_BYTES];
     struct delay first, last; /* Each has one turn.  All is zero if there is no row. */
+    bool is_dated;            /* as in struct delay */
 };
 
 static struct delay
@@ -41,6 +42,7 @@ read_arrivals(struct publisher *publisher, const Hr__Report *report, struct arri
 
     out->first = arrival_at(get_be64(row.bytes), (int64_t)get_be64(row.bytes + 8));
     out->last = arrival_at(get_be64(row.bytes + 16), (int64_t)get_be64(row.bytes + 24));
+    out->is_dated = row.bytes[32] != 0;
     return STATUS_OK;
 }
 
@@ -52,6 +54,7 @@ write_arrivals(struct publisher *publisher, const struct arrivals *arrivals)
     put_be64(row + 8, (uint64_t)arrivals->first.first_turn);
     put_be64(row + 16, arrivals->last.waited_from);
     put_be64(row + 24, (uint64_t)arrivals->last.last_turn);
+    row[32] = arrivals->is_dated;
     return store_kv_put(publisher->txn, SPACE_DELAYS, text_view(publisher->context->network),
                         (struct view){arrivals->name, sizeof arrivals->name},
                         (struct view){row, sizeof row});
@@ -62,6 +65,7 @@ whole_delay(const struct arrivals *arrivals)
 {
     struct delay delay = arrivals->first;
     delay.last_turn = arrivals->last.last_turn;
+    delay.is_dated = arrivals->is_dated;
     return delay;
 }
 
@@ -136,6 +140,7 @@ delay_note(struct publisher *publisher, const struct publish_message *message, b
         return STATUS_OK;
     }
 
+    arrivals.is_dated |= message->sent_s != 0 && !message->is_undated;
     arrivals.last = message->delay;
     if (!message->retried) {
         int64_t turn;

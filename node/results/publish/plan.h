@@ -53,6 +53,7 @@ struct delay {
     uint64_t waited_from; /* 1 + the size of our log when it began to wait */
     /* Its first and its last arrival.  A withdrawal has a `first_turn` without waiting. */
     int64_t first_turn, last_turn;
+    bool is_dated; /* A message of this version stated when it was sent. */
 };
 
 /* What to do with a replaced value that a table brings again.  It may have been changed back,

@@ -12,7 +12,7 @@ plan_version(const struct publish_message *message)
 struct version
 planner_entry_version(const struct plan_input *in, const struct standing *entry)
 {
-    const bool has_only_arrival = entry->delay.waited_from != 0 &&
+    const bool has_only_arrival = entry->delay.waited_from != 0 && !entry->delay.is_dated &&
                                   entry->report->sent_at[0] == '\0' && !in->message->polled;
     return identity_version(entry->report, has_only_arrival ? 0 : entry->sent_s);
 }
