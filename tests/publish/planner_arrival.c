@@ -14,9 +14,10 @@
 #define CONTESTED " doubtful note:同一报告先前的数值再次传来，无法判断哪个正确"
 #define VOIDED "earlier-withdrawal K=4.2 5turn" NEXT
 #define VOIDED_BLANK "earlier-withdrawal K 5turn" NEXT
+#define SCAN " imaging CT.HEAD.PLAIN"
 #define GROWTH " BACT.CULT.BLOOD=大肠埃希菌"
 #define NO_GROWTH " BACT.CULT.BLOOD=无细菌生长"
-#define BOTH_STAND "correct 1: 6.8?; new: 4.2; contradicts"
+#define BOTH_STAND "correct 1: 6.8?; new: 4.2?; contradicts"
 
 static void
 a_version_that_waited_removes_none_that_came_later(void **state)
@@ -55,6 +56,8 @@ a_version_that_waited_removes_none_that_came_later(void **state)
          "correct 1: 4.2"},
         {"a copy of it corrects what stood before", "K=4.2" NEXT "K=6.8 2waited copy" UNDATED,
          "correct 1: 6.8"},
+        {"the copies of both come in their order",
+         "K=4.2 0waited 5turn 7last" NEXT "K=6.8 0waited 6turn copy" UNDATED, "correct 1: 6.8"},
         {"a copy of it comes by another program",
          "K=6.8" NEXT "K=4.2 0waited copy" UNDATED OTHER_PROGRAM, "new: 4.2; contradicts"},
     };
@@ -81,11 +84,13 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
          BOTH_STAND},
         {"it comes a third time",
          "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=4.2 seen-before" UNDATED, "nothing"},
+        {"it already has the note",
+         "K=6.8" CONTESTED NEXT "K=4.2" CONTESTED NEXT "K=4.2 seen-before" UNDATED, "nothing"},
         {"the correction comes again",
          "K=6.8" CONTESTED NEXT "K=4.2 0waited" NEXT "K=6.8 seen-before" UNDATED, "nothing"},
         {"another old value comes",
          "K=6.8" CONTESTED NEXT "K=4.0" CONTESTED NEXT "K=4.2 seen-before" UNDATED,
-         "new: 4.2; contradicts"},
+         "new: 4.2?; contradicts"},
         {"the laboratory marks one as corrected",
          "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=6.8 corrected seen-before" UNDATED,
          "correct 1: 6.8; retire 2"},
@@ -98,7 +103,7 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
         {"a database holds one of them", "K=6.8" NEXT "K=4.2" NEXT "K=6.8 polled" UNDATED,
          "retire 2"},
         {"the value that never waited comes again",
-         "K=6.8" NEXT "K=4.2 0waited" NEXT "K=6.8" UNDATED, "retire 2"},
+         "K=6.8" NEXT "K=4.2 0waited" NEXT "K=6.8" UNDATED, "nothing"},
         {"the one that waited comes again",
          "K=6.8" NEXT "K=4.2 0waited" NEXT "K=4.2 0waited copy" UNDATED, "nothing"},
         {"both have waited", "K=6.8 0waited" NEXT "K=4.2 0waited" NEXT "K=6.8" UNDATED,
@@ -188,6 +193,16 @@ a_late_or_repeated_withdrawal_leaves_the_reissue(void **state)
         {"it names no result", VOIDED "K=6.8 doubtful" NEXT "withdraw" UNDATED, "nothing"},
         {"a second one names the reissue",
          VOIDED_BLANK "K=6.8 doubtful" NEXT "K=6.8 withdraw" UNDATED, "withdraw 1"},
+        {"it names an examination by its text",
+         "earlier-withdrawal" SCAN NEXT SCAN " doubtful impression:占位" NEXT SCAN
+         " impression:占位 withdraw" UNDATED,
+         "withdraw 1"},
+        {"it has the withdrawn text",
+         "earlier-withdrawal" SCAN NEXT SCAN " doubtful impression:占位" NEXT SCAN
+         " impression:未见异常 withdraw" UNDATED,
+         "outdated"},
+        {"a conclusion names no laboratory value",
+         VOIDED "K=6.8 doubtful" NEXT "K impression:作废 withdraw" UNDATED, "outdated"},
         {"it names a third value", VOIDED "K=6.8 doubtful" NEXT "K=7.0 withdraw" UNDATED,
          "withdraw 1"},
         {"it is reported later",

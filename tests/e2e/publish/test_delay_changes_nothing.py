@@ -82,7 +82,7 @@ def test_a_folder_that_is_read_newest_first_causes_one_notice_and_one_task(net):
     for paths in (new, old), (old, new), (new,), (old,):
         read(net, *paths)
         seen = observe(net, patient)
-        assert seen.keys() == {"4.2", "6.8"} and all("contradicted" in caveats for caveats in seen.values())
+        assert seen.keys() == {"4.2", "6.8"} and all({"contradicted", "doubtful"} <= set(caveats) for caveats in seen.values())
     assert notices(net) == before + 1 and len(tasks(net)) == 1
 
     read(net, net.file("settled.csv", pathlib.Path(new).read_text().replace("final", "corrected")))
@@ -133,6 +133,40 @@ def test_a_value_that_waits_does_not_replace_the_next_file_of_its_folder(net):
     net.run("h1", "import", "--retry", codes=(0, 1))
     net.settle()
     assert "6.8" in observe(net, patient)
+
+
+def test_an_old_file_does_not_end_a_correction_that_waited(net):
+    patient = net.patient()
+    old, new = exports(net, patient, "4.2", "6.8")
+    pathlib.Path(new).write_text(pathlib.Path(new).read_text().replace("final", "QLATE"))
+    for path in old, new, old:
+        read(net, path)
+    net.run("h1", "map", "--sender", "*", "--system", "OBX-11", "QLATE", "final")
+    read(net, "--retry")
+    read(net, old)
+    seen = observe(net, patient)
+    assert "6.8" in seen and ["preselected"] not in seen.values()
+
+
+def test_a_folder_that_waited_ends_in_its_correction_when_it_is_exported_again(net):
+    patient = net.patient()
+    story = life("table", "6.9", "4.1")
+    for card in "", patient.card:
+        read(net, *(net.file(f"again{step}.csv", as_table([row_of(story, patient, step, "") | {"resident_card": card}])) for step in range(2)))
+    read(net, "--retry")
+    assert observe(net, patient).keys() == {"4.1"}
+
+
+def test_a_reissued_examination_can_be_withdrawn(net):
+    patient = net.patient()
+
+    def impressions_after(*versions):
+        for impression, status in versions:
+            net.publish("h1", [patient.examination("胸部CT平扫", impression, item="CT.CHEST.PLAIN", 状态=status)], codes=(0, 1))
+        return [result["impression"] for result in net.ask("h2", "lookup", patient, ["CT.CHEST.PLAIN"])["results"] if "impression" in result]
+
+    assert impressions_after(("未见异常", "final"), ("未见异常", "作废"), ("右肺占位", "final"), ("未见异常", "作废")) == ["右肺占位"]
+    assert impressions_after(("右肺占位", "作废")) == []
 
 
 def test_the_law(net):

@@ -55,7 +55,7 @@ contests_warn(const struct network *network, struct store_txn *txn, json_t *stat
             status, warning,
             _("Reports have two values, because a replaced value was imported again "
               "(%zu). The import's warnings name them. Ask the laboratory to send the "
-              "right value as corrected, or with a later report time."),
+              "right value as corrected."),
             count);
     }
 }

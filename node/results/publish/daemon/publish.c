@@ -114,7 +114,7 @@ reason_of(const struct publish_result *r)
     }
     if (r->is_partial && !r->contradicts) {
         return _("some results were left out as withdrawn or outdated; if they are valid, send "
-                 "them with a later report time");
+                 "them under a new report number");
     }
     if (!r->contradicts) {
         return "";

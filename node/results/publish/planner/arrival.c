@@ -67,8 +67,12 @@ planner_arrival_order(const struct plan_input *in, const struct standing *entry,
     if (!is_published_meanwhile(in, entry, stands)) {
         return VERSION_NEWER;
     }
-    if (!in->message->retried || entry->delay.waited_from == 0) {
+    if (entry->delay.waited_from == 0) {
         return VERSION_UNKNOWN;
+    }
+    if (!in->message->retried) { /* A copy that arrives now is the last arrival of both. */
+        const bool came_second = entry->delay.first_turn < in->message->delay.first_turn;
+        return came_second ? VERSION_NEWER : VERSION_UNKNOWN;
     }
     if (precedes(&in->message->delay, &entry->delay)) {
         return VERSION_OLDER;
@@ -183,14 +187,20 @@ planner_find_withdrawal(const struct plan_input *in, const struct result *result
 
 /* ---- withdrawals that come late or again ---- */
 
-/* Return the message's version of a published result; `item` is NULL if it states no value. */
+/* Return the message's version of a published result; `item` is NULL if it states no value.  An
+ * examination's texts are its value. */
 static struct result
 named_value(const struct publish_message *message, const struct result *stands)
 {
-    struct result named = {message->report, NULL};
-    for (size_t i = 0; i < message->report->n_items; i++) {
-        const struct result said = {message->report, message->report->items[i]};
-        if (said.item->value[0] != '\0' && identity_may_mean(&said, stands) &&
+    const Hr__Report *report = message->report;
+    const bool has_text = report->impression[0] != '\0' || report->findings[0] != '\0';
+    const bool names_by_text = has_text && stands->item->value[0] == '\0';
+
+    struct result named = {report, NULL};
+    for (size_t i = 0; i < report->n_items; i++) {
+        const struct result said = {report, report->items[i]};
+        if ((names_by_text || said.item->value[0] != '\0') &&
+            identity_may_mean(&said, stands) &&
             (named.item == NULL || identity_values_agree(&said, stands))) {
             named = said;
         }

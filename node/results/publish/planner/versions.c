@@ -397,6 +397,15 @@ planner_contested(struct planner *planner, const Hr__Report *report, size_t inde
     return copy;
 }
 
+/* Both values of a contest get its doubt and note, so that neither looks like the safer one. */
+static void
+mark_contested(struct planner *planner, size_t index)
+{
+    if (!is_contested(planner->report->items[index])) {
+        planner->report = planner_contested(planner, planner->report, index);
+    }
+}
+
 /* Return the published row that result `index` of the message repeats in no known order, or
  * NULL. A database states what holds now, so its value is never a mere copy. */
 static const struct row *
@@ -411,17 +420,6 @@ find_copied(const struct planner *planner, size_t index)
         }
     }
     return NULL;
-}
-
-/* A copy of one of two values cannot tell which is right, because a folder brings both.  It
- * only ends a value that is known to have waited while the copied one arrived. */
-static enum fate
-judge_rival(const struct row *copied, const struct row *rival)
-{
-    const bool was_only_late = rival->leaf->at->delay.waited_from != 0 &&
-                               copied->leaf->at->delay.waited_from == 0 &&
-                               !is_contested(copied->r.item) && !is_contested(rival->r.item);
-    return was_only_late ? CHANGED : LEFT;
 }
 
 /* Whether a table brings a value again that arrived before the published one.  A record from
@@ -456,6 +454,7 @@ contest(struct planner *planner, size_t index, struct row *row)
     }
 
     row->doubted = row->is_contested = !is_contested(row->r.item);
+    mark_contested(planner, index);
     return true;
 }
 
@@ -466,9 +465,10 @@ judge_by_arrival(struct planner *planner, size_t index, const struct result *sai
 {
     const struct plan_input *in = planner->in;
     const bool differs = !identity_values_agree(said, &row->r);
-    const struct row *copied = differs ? find_copied(planner, index) : NULL;
-    if (copied != NULL) {
-        return judge_rival(copied, row);
+
+    /* A copy of one of two values cannot tell which is right, because a folder brings both. */
+    if (differs && find_copied(planner, index) != NULL) {
+        return LEFT;
     }
 
     /* Two values that are moved to another patient together still contradict each other. */
@@ -591,9 +591,8 @@ static void
 keep_contest(struct planner *planner, size_t index)
 {
     const struct row *copied = find_copied(planner, index);
-    if (copied != NULL && is_contested(copied->r.item) &&
-        !is_contested(planner->report->items[index])) {
-        planner->report = planner_contested(planner, planner->report, index);
+    if (copied != NULL && is_contested(copied->r.item)) {
+        mark_contested(planner, index);
     }
 }
 
