@@ -7,7 +7,7 @@ extern const char vocabulary_negative[], vocabulary_ordinary_look[], vocabulary_
     vocabulary_denial_verb[], vocabulary_denial_after[], vocabulary_target[],
     vocabulary_target_detail[], vocabulary_pending[], vocabulary_organism_sign[],
     vocabulary_finding_sign[], vocabulary_amount_sign[], vocabulary_cells[],
-    vocabulary_procedure[], vocabulary_organism_name[];
+    vocabulary_procedure[], vocabulary_organism_name[], vocabulary_something_else[];
 /* These lists tell whether a result can raise an alarm. */
 extern const char vocabulary_sterile[], vocabulary_unsterile[], vocabulary_unsterile_code[],
     vocabulary_critical_flag[], vocabulary_above_range[], vocabulary_below_range[],

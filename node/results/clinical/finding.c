@@ -221,20 +221,14 @@ skip_sign(struct view *text, bool is_of_cells)
            (!is_of_cells && text_begins_any(start, vocabulary_amount_sign) > 0);
 }
 
-/* Return whether a denial is of a resistance or of further organisms, and so leaves the
- * organism before it standing.  `object` follows the denying word in its clause. */
-static bool
-denies_something_else(struct view clause, struct view object)
-{
-    return text_has_any(object, vocabulary_resistance) ||
-           text_has_any(clause, "除|其他|其它|余");
-}
-
 /* Return whether a clause has a denial, and no known sign that its denials do not reach. */
 static bool
 denies_its_signs(struct view text)
 {
-    const struct view clause = text;
+    /* A denial of a resistance or of further organisms leaves the organism before it standing.
+     */
+    const bool denies_something_else = text_has_any(text, vocabulary_resistance) ||
+                                       text_has_any(text, vocabulary_something_else);
     const bool is_of_cells = text_has_any(text, vocabulary_cells);
     bool has_denial = false, is_in_denial = false, has_open_sign = false;
     while (text.count > 0) {
@@ -251,12 +245,12 @@ denies_its_signs(struct view text)
             continue;
         } else if (take_denying_word(&text)) {
             has_denial = is_in_denial = true;
-            has_open_sign &= denies_something_else(clause, text);
+            has_open_sign &= denies_something_else;
         } else if (take(&text, vocabulary_denial_after) ||
                    take(&text, BELOW_TITRE "|" ZERO_COUNT)) {
             has_denial = true;
             is_in_denial = false;
-            has_open_sign &= denies_something_else(clause, text);
+            has_open_sign &= denies_something_else;
         } else if (is_in_denial && take(&text, vocabulary_denial_verb)) {
             is_in_denial = false;
         } else {
