@@ -244,6 +244,8 @@ only_a_result_of_a_fitting_kind_is_a_recheck(void **state)
         {"a denial", "MALARIA | MALARIA=阳性 2d; MALARIA=未见疟原虫", "rechecked"},
         {"a denial beside a finding", "MALARIA | MALARIA=阳性 2d; MALARIA=阴性，见环状体",
          "alarm"},
+        {"an unclear number", "MALARIA | MALARIA=恶性疟原虫 2d; MALARIA=1200", "alarm"},
+        {"it follows another", "MALARIA | MALARIA=900 2d; MALARIA=1200", "rechecked"},
         {"dashes", "MALARIA | MALARIA=阳性 2d; MALARIA=---", "alarm"},
         {"a slash", "MALARIA | MALARIA=阳性 2d; MALARIA=/", "alarm"},
         {"a pending result", "MALARIA | MALARIA=阳性 2d; MALARIA=暂无结果", "alarm"},

@@ -49,7 +49,12 @@ is_repeat_of(const struct lookup *lookup, const struct value *later, const struc
                sequel_of(lookup->place.policy, result_of(later), result_of(value)) ==
                    SEQUEL_REPEATS;
     }
-    return are_of_one_test(later, value) &&
+
+    /* An alarm that says only "not plainly negative" must not replace one that names a finding.
+     */
+    const bool is_weaker_alarm =
+        later->assessed.unclear && value->assessed.critical && !value->assessed.unclear;
+    return !is_weaker_alarm && are_of_one_test(later, value) &&
            !subject_differs(later->leaf->report, later->item, value->leaf->report,
                             value->item) &&
            recheck_kind_fits(later->item, result_of(value), value->assessed.critical);
