@@ -347,12 +347,21 @@ test_every_sensitive_item_is_restricted_under_its_ordinary_names(void **state)
     expect_held("检验", "BRCA1/2胚系突变", true);
     expect_held("BRCA1/2基因检测", "BRCA1", true);
     expect_held("ApoE基因检测", "基因型", true);
+    expect_held("检验", "BRCA1/2检测", true);
+    expect_held("无创DNA产前检测(13、18、21三体)", "21三体", true);
+    expect_held("染色体核型分析(G显带,400带)", "核型", true);
+    expect_held("产前筛查(无创DNA)", "21三体", true);
+    expect_held("BRCA1、BRCA2基因检测", "BRCA1", true);
+    expect_held("APOE基因+SLCO1B1基因", "rs429358", true);
+    expect_held("APOE基因+SLCO1B1基因", "基因型", true);
 }
 
 static void
 test_a_protein_a_disease_or_an_advice_restricts_nothing(void **state)
 {
     static const char *const names[] = {"BRCA1蛋白",
+                                        "BRCA1/2蛋白",
+                                        "PSMA基因",
                                         "BRCA1",
                                         "ApoE",
                                         "载脂蛋白E",

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/core/table/fold.h"
+#include "node/results/clinical/span.h"
 #include "node/results/import/codes/suggest.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -235,16 +236,26 @@ sensitive_text(const struct sensitive *s, struct view text)
     return text_has_match(s, text, MATCH_WORD);
 }
 
+static bool
+names_one_sensitive_test(const struct sensitive *list, struct view text)
+{
+    return !text_has_any(text, "+|＋|;|；|、|,|，") && text_has_match(list, text, MATCH_LIKE);
+}
+
 bool
 sensitive_title(const struct sensitive *list, struct view title)
 {
-    return !text_has_any(title, "+|＋|;|；|、|,|，") && text_has_match(list, title, MATCH_LIKE);
+    /* A list in brackets describes the test before it. */
+    const struct view head = {title.bytes, span_before_any(title, "(|（")};
+    return names_one_sensitive_test(list, title) ||
+           (head.count < title.count && names_one_sensitive_test(list, head));
 }
 
 bool
 sensitive_panel(const struct sensitive *s, struct view service)
 {
-    return text_has_match(s, service, MATCH_PANEL) || sensitive_text(s, service);
+    return text_has_match(s, service, MATCH_PANEL) || text_has_match(s, service, MATCH_LIKE) ||
+           sensitive_text(s, service);
 }
 
 bool
@@ -328,7 +339,7 @@ says_nothing(const struct sensitive *s, const Hr__Item *item)
         n = text_begins_any(
             v,
             "项目|检测|检验|测定|结果|试验|抗体|抗原|初筛|复检|定性|定量|筛查|报告|备注|结论|"
-            "其他|其它|免疫|血清");
+            "其他|其它|免疫|血清|基因型|基因|分型|核型|位点|突变");
         letters += n == 0 && v.bytes[0] >= 0xC0; /* only Chinese letters count */
         n = n == 0 ? 1 : n;
     }
