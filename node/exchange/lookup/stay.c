@@ -3,7 +3,7 @@
 #include "node/results/clinical/culture.h"
 #include "node/results/publish/fingerprint.h"
 
-enum { BEFORE_ADMISSION_MS = 3 * 86400 * 1000 };
+enum { BEFORE_ADMISSION_MS = 3 * 86400 * 1000, AFTER_ADMISSION_MS = 86400 * 1000 };
 
 static int64_t
 day_of(const struct visit_outcome *outcome)
@@ -14,15 +14,10 @@ day_of(const struct visit_outcome *outcome)
 static bool
 leads_to_admission(const struct visit_outcome *outcome, int64_t admitted_ms)
 {
-    if (!outcome->is_emergency || outcome->at_ms < admitted_ms - BEFORE_ADMISSION_MS) {
-        return false;
-    }
-
-    /* The emergency physician may still take an acceptance back after the ward's first order.
-     */
-    const bool may_take_back = !outcome->is_accepted && outcome->is_of_other_visit &&
-                               day_of(outcome) == lookup_day(admitted_ms / 1000);
-    return outcome->at_ms <= admitted_ms || may_take_back;
+    /* The emergency physician may still decide after the ward's first order. */
+    const int64_t late_ms = outcome->is_of_other_visit ? AFTER_ADMISSION_MS : 0;
+    return outcome->is_emergency && outcome->at_ms >= admitted_ms - BEFORE_ADMISSION_MS &&
+           outcome->at_ms - late_ms <= admitted_ms;
 }
 
 void

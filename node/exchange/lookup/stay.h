@@ -3,7 +3,8 @@
  * A result stands in for a test once in a visit.  When an inpatient's laboratory measurement is
  * ordered again on a later day, the ward wants to see how the value moves.  That order is
  * monitoring: it is no repeat, and the acceptance stands.  A stay includes what the member's
- * emergency department decided in the three days before the admission.  Pure. */
+ * emergency department decided from three days before the admission until one day after it.
+ * Pure. */
 #ifndef NODE_LOOKUP_STAY_H
 #define NODE_LOOKUP_STAY_H
 

@@ -365,6 +365,16 @@ def test_a_baby_never_gets_the_mothers_results(net, clock):
     net.run("regulator", "audit", "find")
 
 
+def test_the_case_file_has_a_scan_that_the_emergency_accepts_after_the_admission(net, clock):
+    stay = Stay(net, clock)
+    net.publish("h1", [stay.patient.examination("头颅CT平扫", "未见异常") | {"采样时间": f"{stay.drawn:%Y-%m-%d %H:%M}"}])
+    stay.launch(["血糖"])
+    assert stay.order(["头颅CT平扫"], **stay.emergency).accept().sign()["recognized"]
+
+    found = stay.case_file()
+    assert [row[1] for row in found.rows] == ["Read the report"] and "未见异常" in found.reports
+
+
 def test_the_case_file_names_no_sensitive_test(net, clock):
     stay = Stay(net, clock)
     net.publish("h1", [stay.row("LAB.K", "阴性") | {"项目名称": "HIV抗体", "互认项目代码": "LAB.HIVAB", "单位": "", "参考范围": "阴性"}])

@@ -151,9 +151,12 @@ put_acceptance(const struct desk *desk, const Hr__Answer__Acceptance *one)
 {
     char when[ALERT_TIME_CHARS];
     const bool is_on_paper = one->lack == HR__ANSWER__ACCEPTANCE__LACK__paper;
+    const bool is_only_in_report = one->value[0] == '\0' && one->item[0] != '\0' &&
+                                   one->fate == HR__ANSWER__ACCEPTANCE__FATE__stands &&
+                                   one->lack == HR__ANSWER__ACCEPTANCE__LACK__nothing;
     page_html(desk->p, "<tr><th scope=row>%s<td>%s",
               one->item[0] == '\0' ? _("A sensitive test") : phrase_item(desk, one->item).text,
-              quantity_text(one->value).text);
+              is_only_in_report ? _("Read the report") : quantity_text(one->value).text);
     put_flag(desk, one);
 
     page_html(desk->p, "<td>%s %s%s%s<td>%s %s<td>", one->issuer_name,
