@@ -98,6 +98,7 @@ def test_a_restored_node_takes_an_opt_out_and_backs_it_up(county):
     form = urllib.parse.urlencode({"proof": proof, "type": "RI", "number": card(1)})
     assert "name=do value=out" in county.http("county", "/access/patient", form, Cookie=county.cookie)
     county.http("county", "/access/patient", form + "&do=out", Cookie=county.cookie)
+    assert "现行报告" not in county.text("county", "optout", "out", "--patient", RI(1), codes=(0,)), "nothing is counted while the opt-out waits"
     assert {"opt_out_waits", "outbox"} & {task["kind"] for task in county.todo("county")} == {"opt_out_waits"}
     assert is_backed_up(county, 10)
 
@@ -105,7 +106,9 @@ def test_a_restored_node_takes_an_opt_out_and_backs_it_up(county):
     for day in 3, 4:
         county.courier(day)
     assert township_sees(county, 1, 2) == [[], ["4.2"]]
-    assert not {"opt_out_waits", "restored_decisions"} & {task["kind"] for task in county.todo("county")}
+    for day, kinds in (5, {"restored_decisions"}), (33, set()):
+        county.at(day, 9)
+        assert {"opt_out_waits", "restored_decisions"} & {task["kind"] for task in county.todo("county")} == kinds
 
 
 def test_a_move_and_a_removal_say_whom_they_affect(county):

@@ -114,9 +114,11 @@ put_choice(struct page *page, const struct turn *turn, const struct whom *whom,
               out ? "barred" : "should");
     put_state(page, state);
     page_html(page, "</p><p class=note>");
-    page_html(page, _("Current reports: %lld, of which restricted: %lld."),
-              (long long)json_number(state, "reports"),
-              (long long)json_number(state, "restricted"));
+    if (json_array_size(json_object_get(state, "waits_in")) == 0) {
+        page_html(page, _("Current reports: %lld, of which restricted: %lld."),
+                  (long long)json_number(state, "reports"),
+                  (long long)json_number(state, "restricted"));
+    }
     if (json_number(state, "grants_ended") > 0) {
         page_html(page, " %s", _("Earlier grants to other hospitals were ended."));
     }

@@ -48,10 +48,14 @@ show(struct cli *cli, const json_t *answer, void *ctx)
         cli_print(cli, "not opted out: this hospital shares the patient's results\n");
     }
 
-    cli_print(cli, "  identifiers: %lld; current reports: %lld, of which restricted: %lld\n",
-              (long long)json_number(answer, "identifiers"),
-              (long long)json_number(answer, "reports"),
-              (long long)json_number(answer, "restricted"));
+    /* No reports are counted in a network where the opt-out waits. */
+    if (json_array_size(json_object_get(answer, "waits_in")) == 0) {
+        cli_print(cli,
+                  "  identifiers: %lld; current reports: %lld, of which restricted: %lld\n",
+                  (long long)json_number(answer, "identifiers"),
+                  (long long)json_number(answer, "reports"),
+                  (long long)json_number(answer, "restricted"));
+    }
     JSON_EACH (one, json_object_get(answer, "documents")) {
         cli_print(cli, "  document: %s\n", json_string_value(one));
     }

@@ -13,6 +13,7 @@
 #include "proto/base.h"
 
 #include "crypto/hash_chain.h"
+#include "node/core/engine/replication_warnings.h"
 #include "node/core/engine/warnings.h"
 #include "node/core/home/backup_history_io.h"
 #include "node/core/tokens/account_io.h"
@@ -31,7 +32,8 @@ enum {
     RETRY_MS = 5000,
     CODEMAP_BYTES_MAX = 64 << 20,
     WRITE_BYTES = 64 * 1024,
-    TOKENS_SHOWN_S = 7 * 86400
+    TOKENS_SHOWN_S = 7 * 86400,
+    DECISIONS_SHOWN_S = 30 * 86400 /* two rounds of a weekly drive, and time to act */
 };
 static const char *const files[] = {PROFILES_FILE, CODEMAP_FILE, "tokens", ACCOUNTS_FILE};
 /* The name of the setting that records that a network gets no new results, so that a restore
@@ -366,8 +368,12 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
     }
 
     const bool awaits_journal = !engine_is_rebuilt(network, txn);
-    if (awaits_journal && network->engine->restored && history.restored_s != 0 &&
-        network->current_key != NULL) {
+    /* Most decisions can be repeated only after the wait, and a drive may have missed days. */
+    const bool may_lack_decisions =
+        !network_is_online(network) &&
+        engine_now_ms() / 1000 - history.restored_s < DECISIONS_SHOWN_S;
+    if ((may_lack_decisions || (awaits_journal && network->engine->restored)) &&
+        history.restored_s != 0 && network->current_key != NULL) {
         /* The operator repeats what happened since the task's time, so that is the backup's. */
         warning_raise(status,
                       (struct warning){WARNING_SOON, "restored_decisions",
