@@ -361,6 +361,27 @@ two_clinics_with_one_patient_each_mark_nobody(void **state)
 }
 
 static void
+clinics_with_one_patient_do_not_move_the_median(void **state)
+{
+    (void)state;
+    for (enum fate fate = ACCEPTED; fate <= REPEATED; fate++) {
+        for (unsigned rate = 50; rate <= 70; rate += 10) {
+            struct office_row rows[7] = {0};
+            add_rate(&rows[0], 9 * rate, 900);
+            add_rate(&rows[1], 280, 400);
+            add_rate(&rows[2], 152, 200);
+            for (size_t i = 3; i < 7; i++) {
+                add_visits(&rows[i], 1, 27, fate);
+            }
+
+            (void)mark(rows, 7);
+            assert_int_equal(rows[0].low, rate == 50);
+            assert_false(rows[1].high || rows[2].high);
+        }
+    }
+}
+
+static void
 only_hospitals_can_be_high(void **state)
 {
     (void)state;
@@ -662,6 +683,7 @@ main(void)
         cmocka_unit_test(inpatients_fail_no_cross_check),
         cmocka_unit_test(improper_repeats_stand_out_at_twice_the_totals_rate),
         cmocka_unit_test(two_clinics_with_one_patient_each_mark_nobody),
+        cmocka_unit_test(clinics_with_one_patient_do_not_move_the_median),
         cmocka_unit_test(low_rows_come_first_and_unranked_ones_last),
         cmocka_unit_test(marks_hit_evaders_and_spare_honest_hospitals),
         cmocka_unit_test(the_largest_hospital_is_marked_if_it_lags),
