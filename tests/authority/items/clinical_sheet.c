@@ -145,15 +145,18 @@ the_mark_lasts_until_a_row_changes(void **state)
 }
 
 static void
-a_removed_limit_is_named_as_a_lost_alarm(void **state)
+a_removed_or_widened_limit_is_named_as_a_lost_alarm(void **state)
 {
     static const char *const cases[][2] = {
         {"LAB.AFB,either,,,,,,,3,,,,,,,network,,,\n" POTASSIUM, "Results of "},
         {"LAB.K,number,mmol/L,,1,12,,,3,,,,,3,,network,,,\n",
          "Some results of Potassium (LAB.K) no longer raise an alarm"},
         {POTASSIUM "LAB.K,,,,,,,,,,,28,,,7,network,,,\n", "Some results of Potassium"},
-        {POTASSIUM "LAB.K,,,,,,,,,,,28,,2,7,network,,,\n", ""},
-        {"LAB.K,number,mmol/L,,1,12,,,3,,,,,3,6.5,network,,,\n", ""}};
+        {POTASSIUM "LAB.K,,,,,,,,,,,28,,2,7,network,,,\n", "Some results of Potassium"},
+        {POTASSIUM "LAB.K,,,,,,,,,,,28,,3,5.8,network,,,\n", ""},
+        {"LAB.K,number,mmol/L,,1,12,,,3,,,,,3,6.5,network,,,\n", "Some results of Potassium"},
+        {"LAB.K,number,mmol/L,,1,12,,,3,,,,,2.5,5.8,network,,,\n", "Some results of Potassium"},
+        {"LAB.K,number,mmol/L,,1,12,,,3,,,,,3.2,5.6,network,,,\n", ""}};
     (void)state;
     (void)words_speak(true);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -172,7 +175,7 @@ main(void)
         cmocka_unit_test(an_unedited_export_changes_nothing_in_either_language),
         cmocka_unit_test(only_a_whole_reviewed_table_gets_the_mark),
         cmocka_unit_test(the_mark_lasts_until_a_row_changes),
-        cmocka_unit_test(a_removed_limit_is_named_as_a_lost_alarm),
+        cmocka_unit_test(a_removed_or_widened_limit_is_named_as_a_lost_alarm),
         cmocka_unit_test(rows_are_merged_and_mistakes_are_named)};
     set = policy_set_load_catalog();
     int failed = cmocka_run_group_tests(tests, NULL, NULL) != 0;

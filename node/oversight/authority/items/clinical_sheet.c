@@ -215,28 +215,45 @@ clinical_sheet_compare(struct view rows_before, struct view rows_after,
     }
 }
 
-enum { LIMIT_LOW = 1, LIMIT_HIGH = 2 };
-
-static unsigned
-limits_of(const struct clinical_row *row)
+static double
+cell_or(const struct clinical_row *row, size_t column, double otherwise)
 {
-    return (row->cells[CLINICAL_CRITICAL_LOW].count > 0 ? LIMIT_LOW : 0U) |
-           (row->cells[CLINICAL_CRITICAL_HIGH].count > 0 ? LIMIT_HIGH : 0U);
+    return text_is(row->cells[column], "positive")
+               ? -INFINITY
+               : clinical_cell_number(row->cells[column], otherwise);
 }
 
-/* Return the limits that an item's rows have for the age and specimen of `group`. */
-static unsigned
-limits_for(struct view rows, const struct clinical_row *group)
+/* Return the row of an item that applies to the oldest patients of the row `group`. */
+static struct clinical_row
+row_for(struct view rows, const struct clinical_row *group)
 {
     struct clinical_row general = {0}, special;
     clinical_next_row(&rows, &general);
     while (clinical_next_row(&rows, &special)) {
-        if (!differs(&special, group, CLINICAL_UNTIL_AGE_DAYS) &&
-            !differs(&special, group, CLINICAL_SPECIMEN)) {
-            return limits_of(&special);
+        const bool fits_age = cell_or(group, CLINICAL_UNTIL_AGE_DAYS, INFINITY) <=
+                              cell_or(&special, CLINICAL_UNTIL_AGE_DAYS, INFINITY);
+        if (fits_age && (special.cells[CLINICAL_SPECIMEN].count == 0 ||
+                         !differs(&special, group, CLINICAL_SPECIMEN))) {
+            return special;
         }
     }
-    return limits_of(&general);
+    return general;
+}
+
+/* Whether a limit is removed or widened for the age and specimen of any row of `groups`. */
+static bool
+loses_alarm(struct view groups, struct view before, struct view after)
+{
+    for (struct clinical_row group; clinical_next_row(&groups, &group);) {
+        const struct clinical_row was = row_for(before, &group), now = row_for(after, &group);
+        if (cell_or(&now, CLINICAL_CRITICAL_LOW, -INFINITY) <
+                cell_or(&was, CLINICAL_CRITICAL_LOW, -INFINITY) ||
+            cell_or(&now, CLINICAL_CRITICAL_HIGH, INFINITY) >
+                cell_or(&was, CLINICAL_CRITICAL_HIGH, INFINITY)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void
@@ -248,22 +265,13 @@ clinical_sheet_lost_alarms(struct view rows_before, struct view rows_after,
     while (next_code(lists, code)) {
         const struct view before = rows_in_force(rows_before, code),
                           after = rows_in_force(rows_after, code);
-        struct clinical_row row;
-        unsigned lost = 0, left = 0;
-        for (struct view rest = before; clinical_next_row(&rest, &row);) {
-            lost |= limits_of(&row) & ~limits_for(after, &row);
-        }
-        for (struct view rest = after; clinical_next_row(&rest, &row);) {
-            lost |= limits_for(before, &row) & ~limits_of(&row);
-            left |= limits_of(&row);
-        }
-
-        if (lost != 0) {
+        if (loses_alarm(before, before, after) || loses_alarm(after, before, after)) {
+            const bool has_limit = loses_alarm(after, after, text_view(""));
             page_put(out,
-                     left == 0 ? _("Results of %s (%s) no longer raise an alarm, unless the "
-                                   "laboratory flags them.\n")
-                               : _("Some results of %s (%s) no longer raise an alarm, because "
-                                   "a critical limit is removed.\n"),
+                     has_limit ? _("Some results of %s (%s) no longer raise an alarm, because "
+                                   "a critical limit is removed or widened.\n")
+                               : _("Results of %s (%s) no longer raise an alarm, unless the "
+                                   "laboratory flags them.\n"),
                      item_name(set, code, name), code);
         }
     }

@@ -29,7 +29,8 @@ MUST_USE enum status clinical_sheet_read(const struct sheet *sheet, struct view 
 void clinical_sheet_compare(struct view rows_before, struct view rows_after,
                             const struct policy_set *set, struct page *out);
 
-/* Write one sentence for each test that loses a critical limit, on a line of its own. */
+/* Write one sentence for each test whose critical limit is removed or widened, on a line of its
+ * own. */
 void clinical_sheet_lost_alarms(struct view rows_before, struct view rows_after,
                                 const struct policy_set *set, struct page *out);
 
