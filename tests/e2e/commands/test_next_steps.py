@@ -93,6 +93,12 @@ def test_founding_refuses_an_option_before_any_question(folder, option, value):
     assert not os.path.exists(f"{folder}/node")
 
 
+@pytest.mark.parametrize("address", ["[::1]:8420", "*:8420"])
+def test_founding_writes_any_address_so_that_it_can_be_read(folder, address):
+    run_at(f"{folder}/node", *founding(folder, "--no-passphrase", "--offline", "--http", address), codes=(0,))
+    assert f'\nhttp: "{address}"\n' in pathlib.Path(folder, "node/config.yaml").read_text()
+
+
 def test_other_commands_refuse_an_option_before_any_question(net, folder):
     home = f"{folder}/node"
     run_at(home, *founding(folder, "--no-passphrase", "--offline"), codes=(0,))
@@ -113,6 +119,7 @@ def test_an_import_refuses_another_network_before_its_question(net):
         said = terminal(net.home("h3"), "import", table(net, net.patient(), **changes), "--network", "nope.cn")
         assert fitting(said).startswith("huren: import: nope.cn is no network") and not re.search(QUESTION, said)
     assert net.run("h3", "quarantine", "list") == []
+    net.run("h3", "import", table(net, net.patient()), "--network", "")
 
 
 def test_an_edit_refuses_an_unknown_word_before_the_passphrase(folder):
@@ -250,6 +257,13 @@ def test_the_page_setup_leads_to_the_sources(net, upload):
 
     summary = upload(table(net, net.patient(), 报告单号=None)).partition("See details")[0]
     assert "huren source add" in summary and not re.search("HTTP[:：]", summary)
+
+
+def test_the_page_setup_says_that_it_cuts_its_warnings(net, upload):
+    for count in 1, 8:
+        rows = [f"R{patient.serial},{patient.card},LAB.K,4.1,mmol/L,never" for patient in (net.patient() for _ in range(count))]
+        page = upload(net.file("bad.csv", "\n".join(["report_id,resident_card,item,value,unit,examined_at", *rows])))
+        assert ("… See details" in page) == (count == 8)
 
 
 # ---- corrections and accesses ----

@@ -96,6 +96,10 @@ put_first_lines(struct page *page, const char *look, const char *text)
         page_html(page, "</p>");
         text += count + (text[count] == '\n');
     }
+
+    if (text != NULL && *text != '\0') {
+        page_html(page, "<p class=\"tell %s\">… %s</p>", look, _("See details"));
+    }
 }
 
 /* Return an import's totals, which follow its last empty line, or NULL if it has none. */

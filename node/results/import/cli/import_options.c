@@ -100,8 +100,8 @@ load_profiles(struct cli *cli, const char *gets_patients, struct profiles *all)
 static bool
 is_own_network(struct cli *cli, const struct config *config, const struct choices *choices)
 {
-    if (choices->dry || choices->network == NULL || config == NULL ||
-        config_network(config, choices->network) != NULL) {
+    if (choices->dry || choices->network == NULL || choices->network[0] == '\0' ||
+        config == NULL || config_network(config, choices->network) != NULL) {
         return true;
     }
     return cli_fail(cli, "%s is no network of this data directory; huren status lists them",
