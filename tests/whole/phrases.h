@@ -162,6 +162,8 @@ phrase_field(Hr__Report *report, Hr__Item *item, const char *word)
                   {"type:", &item->value_type},
                   {"organism:", &item->organism},
                   {"drawn:", &item->collected_at},
+                  {"note:", &item->note},
+                  {"remark:", &report->note},
                   {"side:", &report->side},
                   {"id:", &report->report_id},
                   {"title:", &report->service},
