@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "node/results/publish/delay.h"
+#include "store/kv.h"
 #include "tests/publish/own_log.h"
 
 static const int64_t first_turn = FIXTURE_NOW * (int64_t)TURNS_PER_S;
@@ -138,6 +139,41 @@ a_withdrawal_comes_after_the_value_that_it_names(void **state)
 }
 
 static void
+a_record_that_is_read_again_is_no_arrival(void **state)
+{
+    (void)state;
+    struct publish_message withdrawal = {.withdraw = REASON_CANCELLED};
+    (void)own_reset();
+    wait_with("4.2");
+    own.publisher.next += 3;
+    (void)arrive("4.2", withdrawal, true);
+    (void)arrive("4.2", record_of(FIXTURE_NOW), false);
+
+    withdrawal = record_of(FIXTURE_NOW);
+    withdrawal.withdraw = REASON_CANCELLED;
+    assert_delay(arrive("4.2", withdrawal, false), 4, first_turn + 2, first_turn + 2);
+}
+
+static void
+a_row_of_another_size_is_ignored(void **state)
+{
+    (void)state;
+    const struct view network = text(FIXTURE_NETWORK);
+    (void)own_reset();
+    wait_with("4.2");
+    OK(store_kv_drop(own.txn, SPACE_DELAYS, network, text("turn")));
+
+    struct view name, row;
+    uint8_t handle[HANDLE_BYTES], longer[64];
+    OK(store_kv_next(own.txn, SPACE_DELAYS, network, text(""), &name, &row));
+    memcpy(handle, name.bytes, sizeof handle);
+    memset(longer, 1, sizeof longer);
+    OK(store_kv_put(own.txn, SPACE_DELAYS, network, (struct view){handle, sizeof handle},
+                    (struct view){longer, sizeof longer}));
+    assert_delay(remembered("4.2"), 0, 0, 0);
+}
+
+static void
 a_version_stays_dated_once_a_message_has_stated_its_time(void **state)
 {
     (void)state;
@@ -160,6 +196,8 @@ main(void)
         cmocka_unit_test(a_mark_a_remapping_and_a_poll_are_no_copies),
         cmocka_unit_test(a_record_gets_the_earlier_of_its_two_arrivals),
         cmocka_unit_test(a_withdrawal_comes_after_the_value_that_it_names),
+        cmocka_unit_test(a_record_that_is_read_again_is_no_arrival),
+        cmocka_unit_test(a_row_of_another_size_is_ignored),
         cmocka_unit_test(a_version_stays_dated_once_a_message_has_stated_its_time),
     };
     return cmocka_run_group_tests(tests, NULL, own_close);

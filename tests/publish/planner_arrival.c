@@ -14,9 +14,12 @@
 #define CONTESTED " doubtful note:同一报告先前的数值再次传来，无法判断哪个正确"
 #define VOIDED "earlier-withdrawal K=4.2 5turn" NEXT
 #define VOIDED_BLANK "earlier-withdrawal K 5turn" NEXT
+#define IN_PROCESS "earlier-withdrawal K=4.2 in-process"
 #define SCAN " imaging CT.HEAD.PLAIN"
 #define GROWTH " BACT.CULT.BLOOD=大肠埃希菌"
 #define NO_GROWTH " BACT.CULT.BLOOD=无细菌生长"
+#define RESISTANT GROWTH " 青霉素=R organism:大肠埃希菌"
+#define SUSCEPTIBLE GROWTH " 青霉素=S organism:大肠埃希菌"
 #define BOTH_STAND "correct 1: 6.8?; new: 4.2?; contradicts"
 
 static void
@@ -42,6 +45,16 @@ a_version_that_waited_removes_none_that_came_later(void **state)
          "K=4.2 0waited 6turn" NEXT "K=6.8 corrected 0waited 5turn" UNDATED, "correct 1: 6.8"},
         {"the arrival of a stored record does not outrank a correction",
          "K=4.2 0waited 6turn 0reported 12sent | K=6.8 corrected 0reported", "correct 1: 6.8"},
+        {"nor does that of a record that is read now",
+         "K=6.8 corrected 0reported | K=4.2 0waited 0reported sent-is-arrival", "outdated"},
+        {"a message of the stored record stated its time",
+         "K=4.2 0waited dated 0reported 12sent | K=6.8 corrected 0reported", "outdated"},
+        {"its report states that time",
+         "K=4.2 0waited 0reported 12stamped | K=6.8 corrected 0reported", "outdated"},
+        {"a database is read after its arrival",
+         "K=6.8 corrected 0waited 0reported | K=4.2 polled 0reported", "correct 1: 4.2"},
+        {"the later version has only gained a note",
+         "K=4.2 note:溶血" NEXT "K=4.2 0waited" UNDATED, "new: 4.2; contradicts"},
         {"the later value was marked for a third one",
          "K=4.0 replaced | K=6.8 being-corrected" NEXT "K=4.2 1waited" UNDATED,
          "new: 4.2; contradicts"},
@@ -75,7 +88,10 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
         {"it waits when it comes again", "K=6.8" NEXT "K=4.2 seen-before 2waited" UNDATED,
          BOTH_STAND},
         {"more files may follow", "K=6.8" NEXT "K=4.2 seen-before among-files" UNDATED,
-         "doubt 1: 6.8?; outdated; contradicts"},
+         "doubt 1: 6.8?; outdated; contradicts; comes again"},
+        {"they may follow a doubtful value",
+         "K=6.8 doubtful" NEXT "K=4.2 seen-before among-files" UNDATED,
+         "outdated; contradicts; comes again"},
         {"one of them had the correction", "K=6.8" NEXT "K=4.2 seen-before after-files" UNDATED,
          "outdated"},
         {"a further version waits",
@@ -86,6 +102,8 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
          "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=4.2 seen-before" UNDATED, "nothing"},
         {"it already has the note",
          "K=6.8" CONTESTED NEXT "K=4.2" CONTESTED NEXT "K=4.2 seen-before" UNDATED, "nothing"},
+        {"its copy has the note too", "K=4.2" CONTESTED NEXT "K=4.2" CONTESTED UNDATED,
+         "nothing"},
         {"the correction comes again",
          "K=6.8" CONTESTED NEXT "K=4.2 0waited" NEXT "K=6.8 seen-before" UNDATED, "nothing"},
         {"another old value comes",
@@ -98,6 +116,8 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
          "correct 1: 7.0; retire 2"},
         {"both are moved to another patient", "K=6.8" NEXT "K=4.2 1moved" UNDATED,
          "new: 4.2; contradicts"},
+        {"two versions of one value are moved", "K=4.2" NEXT "K=4.2 ref:3.5-5.3 1moved" UNDATED,
+         "correct 1: 4.2"},
         {"one is moved to the patient of the other", "K=6.8" NEXT "K=4.2 2moved" UNDATED,
          "correct 1: 4.2"},
         {"a database holds one of them", "K=6.8" NEXT "K=4.2" NEXT "K=6.8 polled" UNDATED,
@@ -110,6 +130,37 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
          "nothing"},
     };
     assert_phrases(rows, planned);
+}
+
+/* The arena has one block, of which less is left in each round. */
+static void
+a_full_arena_gives_an_error_and_no_partial_contest(void **state)
+{
+    (void)state;
+    enum { BLOCK_BYTES = 16 * 1024, NEEDED_BYTES_MAX = 8 * 1024 };
+    struct story story;
+    phrase_begin();
+    story_read(&story, "K=6.8" NEXT "K=4.2 seen-before" UNDATED);
+
+    size_t whole = 0, refused = 0;
+    for (size_t left = NEEDED_BYTES_MAX; left > 0; left -= 32) {
+        struct report_arena *arena = report_arena_new(BLOCK_BYTES);
+        assert_non_null(report_alloc(arena, BLOCK_BYTES - left));
+        struct plan plan;
+        const enum status st = plan_make(&story.in, arena, &plan);
+        if (st == STATUS_OK) {
+            phrase_seen[0] = '\0';
+            see_plan(&plan, NULL);
+            assert_string_equal(phrase_seen, BOTH_STAND);
+            whole++;
+        } else {
+            assert_int_equal(st, STATUS_NO_MEMORY);
+            refused++;
+        }
+        report_arena_free(arena);
+    }
+    report_arena_free(phrase_memory);
+    assert_true(whole > 0 && refused > 0);
 }
 
 static void
@@ -147,6 +198,11 @@ a_culture_that_waited_ends_no_later_finding(void **state)
         {"another organism waited", GROWTH NEXT " BACT.CULT.BLOOD=屎肠球菌 0waited" UNDATED,
          "correct 1: 屎肠球菌 大肠埃希菌"},
         {"no growth comes again", GROWTH NEXT NO_GROWTH " seen-before" UNDATED, "outdated"},
+        {"a replaced drug result comes again",
+         RESISTANT NEXT SUSCEPTIBLE " seen-before" UNDATED,
+         "doubt 1: 大肠埃希菌 R?; outdated; contradicts"},
+        {"it comes a third time", RESISTANT " doubtful" NEXT SUSCEPTIBLE " seen-before" UNDATED,
+         "outdated"},
     };
     assert_phrases(rows, planned);
 }
@@ -162,6 +218,13 @@ only_another_value_follows_an_undated_withdrawal(void **state)
         {"nobody knows the withdrawn value", VOIDED_BLANK "K=6.8" UNDATED, "outdated"},
         {"it was published", VOIDED_BLANK "K=4.2 replaced | K=6.8" UNDATED,
          "rest: 6.8?; correct -1: 6.8?"},
+        {"only another test was published", VOIDED_BLANK "NA=140 replaced | K=6.8" UNDATED,
+         "outdated"},
+        {"another value was published than the one named",
+         VOIDED "K=4.0 replaced | K=4.2" UNDATED, "outdated"},
+        {"another test follows", VOIDED "NA=140" UNDATED, "new: 140"},
+        {"the database that withdrew it holds it again", VOIDED "K=4.2 polled", "new: 4.2"},
+        {"another database still holds it", VOIDED "K=4.2 polled" OTHER_PROGRAM, "outdated"},
         {"an earlier version follows", VOIDED "K=4.0 doubtful replaced | K=4.0" UNDATED,
          "outdated"},
         {"the other value had waited before", VOIDED "K=4.0 0waited 4turn" UNDATED, "outdated"},
@@ -172,12 +235,70 @@ only_another_value_follows_an_undated_withdrawal(void **state)
          "outdated"},
         {"it was sent before", "earlier-withdrawal K=4.2 | K=4.0 10reported 9sent", "outdated"},
         {"it was sent at once", "earlier-withdrawal K=4.2 | K=6.8" SAME_TIME, "new: 6.8?"},
+        {"only the withdrawal has times", "earlier-withdrawal K=4.2 | K=6.8" UNDATED,
+         "new: 6.8?"},
+        {"the value has only the time of its export",
+         "earlier-withdrawal K=4.2 | K=6.8 0reported 9sent program:FHIR", "new: 6.8?"},
         {"the report was another patient's",
          "earlier-withdrawal K=4.2 wrong-patient" NEXT "K=6.8" UNDATED, "outdated"},
         {"the reissue comes again", VOIDED "K=6.8 doubtful" NEXT "K=6.8" UNDATED, "nothing"},
         {"it is corrected", VOIDED "K=6.8 doubtful" NEXT "K=7.0" UNDATED, "correct 1: 7.0?"},
+        {"it is corrected, and the withdrawn value was doubtful",
+         VOIDED_BLANK "K=4.2 doubtful replaced | K=6.8 doubtful" NEXT "K=7.0" UNDATED,
+         "correct 1: 7.0?"},
+        {"it is corrected back to an earlier reissue",
+         VOIDED "K=7.0 doubtful replaced | K=6.8 doubtful" NEXT "K=7.0 corrected" UNDATED,
+         "correct 1: 7.0?"},
+        {"a database changes its reissue to an earlier version",
+         VOIDED "K=4.0 replaced | K=6.8 doubtful 0reported" OTHER_PROGRAM
+                " | K=4.0 polled 0reported" OTHER_PROGRAM,
+         "correct 1: 4.0?"},
+        {"the value that was published comes after it",
+         VOIDED_BLANK "K=4.2 replaced | K=6.8 doubtful" NEXT "K=4.2 corrected" UNDATED,
+         "outdated"},
+        {"another database still holds the withdrawn value",
+         VOIDED "K=6.8 doubtful" NEXT "K=4.2 polled 0reported" OTHER_PROGRAM, "outdated"},
+        {"a doubtful value that was withdrawn comes after it",
+         VOIDED_BLANK "K=4.2 doubtful replaced | K=6.8 doubtful" NEXT
+                      "K=4.2 seen-before" UNDATED,
+         "correct 1: 6.8?; outdated; contradicts"},
         {"the withdrawn value comes after it",
          VOIDED "K=6.8 doubtful" NEXT "K=4.2 corrected" UNDATED, "outdated"},
+    };
+    assert_phrases(rows, planned);
+}
+
+static void
+an_order_in_process_again_takes_only_versions_that_are_certainly_older(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the value has the same times", IN_PROCESS " | K=4.2" SAME_TIME, "new: 4.2"},
+        {"it has no time", IN_PROCESS " | K=4.2" UNDATED, "new: 4.2"},
+        {"it was reported before and sent later", IN_PROCESS " | K=4.2 9reported", "outdated"},
+        {"both have only a time of sending", IN_PROCESS " 0reported | K=4.2 0reported 9sent",
+         "outdated"},
+        {"another value was sent before the order's report time",
+         IN_PROCESS " 0sent | K=4.0 0reported 9sent", "outdated"},
+        {"the value was sent before that time, but after the order",
+         IN_PROCESS " 11reported 9sent | K=4.2 0reported 10sent", "new: 4.2"},
+        {"it was sent after an order without a report time",
+         IN_PROCESS " 0reported | K=4.2 9reported", "new: 4.2"},
+    };
+    assert_phrases(rows, planned);
+}
+
+static void
+a_later_message_with_the_report_time_of_an_error_is_doubtful(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"the report time is unchanged", "earlier-withdrawal K in-error | K=4.2 10reported",
+         "new: 4.2?"},
+        {"it is later", "earlier-withdrawal K in-error | K=4.2", "new: 4.2"},
+        {"neither has one", "earlier-withdrawal K in-error 0reported | K=4.2 0reported",
+         "new: 4.2"},
+        {"the test was only cancelled", "earlier-withdrawal K | K=4.2 10reported", "new: 4.2"},
     };
     assert_phrases(rows, planned);
 }
@@ -197,12 +318,30 @@ a_late_or_repeated_withdrawal_leaves_the_reissue(void **state)
          "earlier-withdrawal" SCAN NEXT SCAN " doubtful impression:占位" NEXT SCAN
          " impression:占位 withdraw" UNDATED,
          "withdraw 1"},
+        {"it names one by its findings",
+         "earlier-withdrawal" SCAN NEXT SCAN " doubtful findings:高密度影" NEXT SCAN
+         " findings:高密度影 withdraw" UNDATED,
+         "withdraw 1"},
+        {"it has no text",
+         "earlier-withdrawal" SCAN NEXT SCAN " doubtful impression:占位" NEXT SCAN
+         " withdraw" UNDATED,
+         "outdated"},
         {"it has the withdrawn text",
          "earlier-withdrawal" SCAN NEXT SCAN " doubtful impression:占位" NEXT SCAN
          " impression:未见异常 withdraw" UNDATED,
          "outdated"},
         {"a conclusion names no laboratory value",
          VOIDED "K=6.8 doubtful" NEXT "K impression:作废 withdraw" UNDATED, "outdated"},
+        {"another test has the reissue's value",
+         VOIDED "K=6.8 doubtful" NEXT "K GLU=6.8 withdraw" UNDATED, "outdated"},
+        {"it names the reissue and the withdrawn value",
+         VOIDED "K=6.8 doubtful" NEXT "K=6.8 K=4.2 withdraw" UNDATED, "withdraw 1"},
+        {"it names them in the other order",
+         VOIDED "K=6.8 doubtful" NEXT "K=4.2 K=6.8 withdraw" UNDATED, "withdraw 1"},
+        {"the earlier one was of another test",
+         "earlier-withdrawal NA" NEXT "K=6.8" NEXT "K withdraw" UNDATED, "withdraw 1"},
+        {"the value was reported before the earlier one",
+         "earlier-withdrawal K 11at | K=6.8 | K withdraw" UNDATED, "withdraw 1"},
         {"it names a third value", VOIDED "K=6.8 doubtful" NEXT "K=7.0 withdraw" UNDATED,
          "withdraw 1"},
         {"it is reported later",
@@ -230,9 +369,13 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_version_that_waited_removes_none_that_came_later),
         cmocka_unit_test(a_replaced_value_that_comes_again_stands_beside_its_correction),
+        cmocka_unit_test(a_full_arena_gives_an_error_and_no_partial_contest),
         cmocka_unit_test(a_value_beside_a_restricted_one_is_restricted),
         cmocka_unit_test(a_culture_that_waited_ends_no_later_finding),
         cmocka_unit_test(only_another_value_follows_an_undated_withdrawal),
+        cmocka_unit_test(
+            an_order_in_process_again_takes_only_versions_that_are_certainly_older),
+        cmocka_unit_test(a_later_message_with_the_report_time_of_an_error_is_doubtful),
         cmocka_unit_test(a_late_or_repeated_withdrawal_leaves_the_reissue),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

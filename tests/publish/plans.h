@@ -133,7 +133,8 @@ story_add_words(Hr__Report *report, const char *phrase)
     }
 }
 
-/* "9at" is short for "9reported 9sent".  Padding makes a report large, and is not shown. */
+/* "9at" is short for "9reported 9sent".  With "9stamped", the report itself has its time of
+ * sending.  Padding makes a report large, and is not shown. */
 static inline Hr__Report *
 story_report(char *phrase, int usual_hour, int64_t *sent_s)
 {
@@ -142,12 +143,16 @@ story_report(char *phrase, int usual_hour, int64_t *sent_s)
     const int more_rows = phrase_take_number(phrase, "-padding-rows", 0);
     const size_t more_bytes = (size_t)phrase_take_number(phrase, "-padding-bytes", 0);
     const bool is_anonymous = phrase_take(phrase, "no-patient");
-    *sent_s = story_seconds(phrase_take_number(phrase, "sent", hour));
+    const int stamped = phrase_take_number(phrase, "stamped", 0);
+    *sent_s = story_seconds(phrase_take_number(phrase, "sent", stamped != 0 ? stamped : hour));
 
     Hr__Report *report = story_header(phrase);
     story_add_words(report, phrase);
     if (reported != 0) {
         report->reported_at = phrase_time(1, reported);
+    }
+    if (stamped != 0) {
+        report->sent_at = phrase_time(1, stamped);
     }
     if (is_anonymous) {
         report->patient = NULL;
@@ -160,7 +165,7 @@ story_report(char *phrase, int usual_hour, int64_t *sent_s)
 }
 
 /* "2waited" began to wait when entry 2 was the next one.  It first came in "5turn", and last in
- * "7last". */
+ * "7last".  It is "dated" if one of its messages stated a time of sending. */
 static inline struct delay
 story_delay(char *phrase)
 {
@@ -168,6 +173,7 @@ story_delay(char *phrase)
                               (uint64_t)phrase_take_number(phrase, "waited", -1) + 1};
     delay.first_turn = phrase_take_number(phrase, "turn", 0);
     delay.last_turn = phrase_take_number(phrase, "last", (int)delay.first_turn);
+    delay.is_dated = phrase_take(phrase, "dated");
     return delay;
 }
 
@@ -196,6 +202,8 @@ story_withdrawal(char *phrase)
     w.turn = phrase_take_number(phrase, "turn", 0);
     if (phrase_take(phrase, "wrong-patient")) {
         w.reason = REASON_WRONG_PATIENT;
+    } else if (phrase_take(phrase, "in-error")) {
+        w.reason = REASON_IN_ERROR;
     }
     int64_t sent_s;
     const Hr__Report *report = story_report(phrase, 10, &sent_s);
@@ -210,6 +218,7 @@ story_withdrawal(char *phrase)
         w.value_count = WITHDRAWAL_VALUE_HASHES;
     }
     w.version = identity_version(report, sent_s);
+    w.program = withdrawal_program(story_key, report);
     w.specimen = withdrawal_text(story_key, report->specimen);
     assert_true(
         identity_seconds(report->examined_at, &w.collected_first_s, &w.collected_last_s));
@@ -228,6 +237,7 @@ story_message(struct story *s, char *phrase)
     m->reading = story_take_text(phrase, "reading:");
     m->delay = story_delay(phrase);
     m->retried = m->delay.waited_from != 0 && !phrase_take(phrase, "copy");
+    m->is_undated = phrase_take(phrase, "sent-is-arrival");
     m->unsays = phrase_take(phrase, "unreviewed");
     if (phrase_take(phrase, "wrong-patient")) {
         m->withdraw = REASON_WRONG_PATIENT;
@@ -331,6 +341,9 @@ see_plan(const struct plan *plan, const char *shown)
     }
     if (plan->contradicts) {
         see_clause("contradicts");
+    }
+    if (plan->returns) {
+        see_clause("comes again");
     }
     if (phrase_seen[0] == '\0') {
         see_clause("nothing");
