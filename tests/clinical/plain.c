@@ -88,6 +88,7 @@ any_other_wording_is_not(void **state)
                                         "需氧瓶：金葡；厌氧瓶：无细菌生长",
                                         "厌氧瓶阴性，需氧瓶铜绿",
                                         "未见细菌，形如真菌",
+                                        "涂片未见细菌培养阳性",
                                         "有生长，待鉴定",
                                         "未分型沙门菌",
                                         "未鉴定菌",
@@ -264,6 +265,10 @@ a_template_denies_each_of_its_signs(void **state)
         {"a method follows", "未见抗酸杆菌(Ziehl-Neelsen)", true},
         {"a procedure follows", "布鲁菌阴性 已增菌", true},
         {"a condition follows", "布鲁菌阴性 如有细菌生长另发报告", true},
+        {"a file follows the condition", "布鲁菌阴性 如有细菌生长见附件", true},
+        {"a file follows a pending word", "布鲁菌阴性 继续培养见附件", true},
+        {"another test is under way", "布鲁菌阴性 真菌培养及鉴定进行中", true},
+        {"advice has its own clause", "未检出苛养菌，请结合临床", true},
         {"English", "No Brucella isolated", true},
         {"cells are counted", "1+ (per field): leukocytes. No microorganisms seen.", true},
         {"a plain denial needs no answer", "无细菌生长", false},
@@ -322,6 +327,7 @@ a_confirmation_silences_only_a_template_without_other_signs(void **state)
         {"an organism", "未检出苛养菌", NULL, "未分型沙门菌", true, true},
         {"the organism's column repeats it", "未检出苛养菌", NULL, "未检出苛养菌", true, false},
         {"no template", "未分型沙门菌", NULL, "", true, true},
+        {"growth precedes the denial", "大肠埃希菌生长未见真菌", NULL, "", true, true},
         {"only a resistance is denied", "大肠埃希菌ESBL阴性", NULL, "", true, true}};
     struct clinical_item culture;
     assert_true(clinical_find(NULL, "LAB.BACT.CULT.BLOOD", &culture));

@@ -179,6 +179,9 @@ a_name_with_a_suffix_is_a_newborns_unless_the_holder_is_described(void **state)
         leaves[1].report = &own;
         assert_row(identity_suggests_newborn(&l), false);
 
+        identity_compare_with(&l, &leaves[1]);
+        assert_row(strstr(leaves[1].doubt, "name differs") != NULL, false);
+
         /* A nameless report may then be the mother's. */
         Hr__Patient nobody = HR__PATIENT__INIT;
         leaves[0].report = &(Hr__Report){.patient = &nobody};

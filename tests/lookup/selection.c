@@ -239,6 +239,8 @@ unordered_critical_values_of_seven_days_are_opened(void **state)
         {"258 reports", "page TSH | K marked 258x", "..(256o), 2 critical"},
         {"ordered reports leave room", "page K | K marked 256x; NA marked 2d", "(256n)o"},
         {"a hospital's limit cuts one", "page K | K 512x; NA marked 2d", "(512n)., 1 critical"},
+        {"it cuts an ordinary one", "page K | K 513x", ".(512n), 1 unread"},
+        {"it cuts an older one", "page PT | PT 512x; INR marked 20d", "(512n)."},
         {"recent ones leave room for older ones", "page PT | K marked 8x; INR marked 20d",
          "ooooooooo"},
         {"the network has changed the limit", "page own-limits TSH | NA 3d; K 3d", "o."},
@@ -299,6 +301,8 @@ the_two_newest_possible_rechecks_are_opened(void **state)
          "(256o).., 1 critical"},
         {"the recheck is critical, and only counted",
          "page TSH | NA marked 256x; K TSH marked 5d; K marked 3d", "(256o)n., 1 critical"},
+        {"rechecks that are opened anyway leave room",
+         "page K | K; K marked 256x; NA marked 5d; NA 3d", "(257n)oo"},
         {"each test has its own",
          "page TSH | K NA CL ALT AST marked 5d; K 2daily; NA 2daily; CL 2daily; ALT 2daily; "
          "AST 2daily",

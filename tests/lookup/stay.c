@@ -188,6 +188,8 @@ a_stay_includes_the_emergency_of_the_three_days_before_it(void **state)
         {"a second CT",
          "0d-admitted CT.HEAD.PLAIN | CT.HEAD.PLAIN 2d > CT.HEAD.PLAIN emergency",
          "accepted ends-wait"},
+        {"a later outcome does not move the admission",
+         "3d-admitted K | K=4 9d > NA 0d; K 5d emergency", "monitoring ends-wait"},
         {"an outcome shows an earlier admission",
          "0d-admitted K | K=4 9d > NA 5d; K 6d emergency", "monitoring ends-wait"},
     };

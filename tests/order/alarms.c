@@ -48,6 +48,7 @@ the_values_of_one_test_stand_together(void **state)
     (void)state;
     static const struct phrase_row rows[] = {
         {"an older value", "K=1; NA=2; K=3 2d unordered", "1 3 2 of 2"},
+        {"two older ones", "K=1; K=2 2d; K=3 3d", "1 2 3 of 1"},
         {"a newer one", "NA=1 3d; K=2 2d; K=3 name:钾", "1 3 2 of 2"},
         {"unmapped tests", "zinc=1; copper=2; zinc=3", "1 3 2 of 2"},
         {"unclear results", "AFB=1 unclear; GRAM=2 unclear; K=3", "3 1 2 of 3"},

@@ -57,6 +57,7 @@ take_caveat(char *phrase)
     c->severity = phrase_take(phrase, "grave-caveat") ? CAVEAT_CRITICAL : CAVEAT_INFO;
     c->acknowledge = phrase_take(phrase, "unread-correction") ? "a decision" : NULL;
     c->against = strstr(phrase, "warned") != NULL;
+    c->network = phrase_take(phrase, "of-other-network") ? "city" : NULL;
     c->footnote = phrase_take(phrase, "footnote");
     if (phrase_take(phrase, "about-first-inr")) {
         c->quoted = (struct quoted_value){"", phrase_code("INR"), 0};
@@ -134,7 +135,7 @@ add_row(char *phrase)
     Hr__Answer__Result *o = take_result(phrase);
     *r = (struct order_row){.result = o,
                             .details = o->row,
-                            .origin = "",
+                            .origin = phrase_take(phrase, "other-log") ? "h1" : "",
                             .report_id = "",
                             .leaf = made.leaf_count++,
                             .at_ms = o->examined_ms};
@@ -297,6 +298,7 @@ a_lines_own_results_are_a_danger_until_their_recheck(void **state)
         {"one of 8 days", "K | K abnormal 8d", "none"},
         {"the ward monitors an abnormal value", "K | K abnormal monitoring", "none"},
         {"it monitors a critical one", "K | K critical monitoring", "grave"},
+        {"she knows a critical one", "K | K critical known", "grave"},
         {"a related critical value", "PT | INR unresolved", "grave"},
         {"the inpatient's own hospital measured that", "PT | INR unresolved own-ward", "none"},
         {"a narrative report", "SMEAR | SMEAR narrative 7d", "notable"},
@@ -423,6 +425,15 @@ a_row_opens_the_window_for_a_warning_that_still_matters(void **state)
         {"she knows the critical value that it quotes",
          "PT | unresolved INR critical known; PT warned about-first-inr", "news"},
         {"she does not", "PT | unresolved INR critical; PT warned about-first-inr", "line"},
+        {"she knows a harmless value", "PT | unresolved INR known; PT warned about-first-inr",
+         "line"},
+        {"she knows another entry",
+         "PT | PT warned about-first-inr; unresolved INR critical known", "line"},
+        {"she knows one of another log",
+         "PT | unresolved INR critical known other-log; PT warned about-first-inr", "line"},
+        {"she knows another test",
+         "PT | unresolved K critical known; PT warned about-first-inr", "line"},
+        {"a marked change is in no line", "K | CREA changed in-no-line", "window"},
         {"a warning of 8 days", "K | K warned 8d", "news"},
         {"the warned value is the asker's own", "K | K warned own", "nothing"},
         {"it has no verdict", "TNT | TNI warned other-assay", "news"},
@@ -450,6 +461,9 @@ the_lookup_opens_the_window_if_it_may_have_missed_a_recent_result(void **state)
         {"a grave caveat", "K grave-caveat |", "window"},
         {"it is an inpatient's own critical value",
          "K grave-caveat about-first-inr | unresolved INR critical own-ward", "nothing"},
+        {"it is an outside one", "K grave-caveat about-first-inr | unresolved INR critical",
+         "window"},
+        {"it is another network's", "K grave-caveat of-other-network |", "nothing"},
         {"an unread correction", "K unread-correction |", "window"},
         {"a silent hospital has a recent entry", "K silent |", "window"},
         {"it has none", "K silent footnote never-heard |", "news"},

@@ -19,8 +19,14 @@ open_page(struct test_page *page, char name, char *phrase)
     const bool has_banner = phrase_take(phrase, "with-banner");
     const bool has_unresolved = phrase_take(phrase, "with-unresolved");
     const bool has_later_report = phrase_take(phrase, "with-later-report");
+    const bool has_other_assay = phrase_take(phrase, "as-other-assay");
     const int examination = phrase_take_number(phrase, "-examination", 0);
     page_open(page, name, phrase);
+    if (has_other_assay) {
+        page->results[0]->unjudged = true;
+        page->results[0]->asked = page->items[0]->item;
+        page->results[0]->answers = text_of(hr_answer_name(HR_ANSWERS_NOT));
+    }
 
     Hr__Answer__Critical **values = page_take_bytes(sizeof *values);
     values[0] = page_message(&hr__answer__critical__descriptor);
@@ -71,6 +77,9 @@ second_order(const char *given)
 }
 
 #define HIGH "K=6.9 critical barred 1#"
+#define TROPONIN "TNI | TNI=5 abnormal barred 1#"
+#define HEAD "CT.HEAD.PLAIN | CT.HEAD.PLAIN critical barred 1# impression:"
+#define CHEST "CT.CHEST.PLAIN | CT.CHEST.PLAIN critical barred 1# impression:"
 
 static void
 a_confirmed_danger_opens_no_second_window(void **state)
@@ -100,6 +109,13 @@ a_confirmed_danger_opens_no_second_window(void **state)
          "quiet"},
         {"no line showed it", "NA | K=6 abnormal barred 1# > K | K=6 abnormal barred 1#",
          "window"},
+        {"it was shown as normal", "K | K=6 barred 1# > K | K=6 abnormal barred 1#", "window"},
+        {"it stood beside another assay",
+         "TNT as-other-assay | TNI=5 abnormal no-verdict 1# > " TROPONIN, "quiet"},
+        {"it was normal there", "TNT as-other-assay | TNI=5 no-verdict 1# > " TROPONIN,
+         "window"},
+        {"another body part of the report", HEAD "出血 > " CHEST "出血", "quiet"},
+        {"another impression", HEAD "出血 > " HEAD "脑疝", "window note"},
         {"it is now a marked change",
          "K | K=6 abnormal barred 1# > K | K=6 abnormal marked-change barred 1#",
          "window note"},
@@ -122,12 +138,14 @@ own_value(const char *given)
     char *phrase = phrase_copy(given);
     const int64_t age_s = phrase_take_number(phrase, "min", 0) * INT64_C(60);
     const bool is_emergency = phrase_take(phrase, "emergency");
+    const bool is_inpatient = phrase_take(phrase, "inpatient");
     page_open(&page, 'a', phrase);
+    page.lookup.inpatient = is_inpatient;
     page.lookup.at = page.results[0]->examined_ms / 1000 + age_s;
     page.state.encounter = is_emergency ? "emergency" : "outpatient";
     page_remake(&page);
 
-    assert_true(order_has_news(&page.model));
+    assert_int_equal(order_has_news(&page.model), !is_inpatient);
     see_word(order_interrupts(&page.model) ? "window" : "quiet");
     page_close(&page);
 }
@@ -139,6 +157,7 @@ an_emergency_knows_its_own_critical_values_of_six_hours(void **state)
     static const struct phrase_row rows[] = {
         {"six hours", "emergency 360min K | " HIGH " own", "quiet"},
         {"a minute more", "emergency 361min K | " HIGH " own", "window"},
+        {"a ward knows older ones", "inpatient 900min K | " HIGH " own", "quiet"},
         {"another hospital's", "emergency 60min K | " HIGH, "window"},
         {"an outpatient's urgent line", "60min K urgent | " HIGH " own", "window"},
     };

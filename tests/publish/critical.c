@@ -238,6 +238,8 @@ each_change_of_a_critical_culture_is_noted(void **state)
         {"only a value beside it becomes critical", "K=4.1 " GROWTH "; K=6.9 " GROWTH,
          "new 0>1"},
         {"it turns unclear", NO_GROWTH "; " UNCLEAR, "unclear culture 0>1"},
+        {"it does so beside a normal value", "K=4.1 " NO_GROWTH "; K=4.1 " UNCLEAR,
+         "unclear culture 0>1"},
         {"an unclear one turns positive", UNCLEAR "; " GROWTH, "culture 0>1"},
         {"it turns unclear beside a danger", "K=4.1 " NO_GROWTH "; K=6.9 " UNCLEAR,
          "culture 0>1"},

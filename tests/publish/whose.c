@@ -378,6 +378,27 @@ a_withdrawal_without_a_patient_takes_only_what_it_must_mean(void **state)
          "O",
          {{.patient = CARD}, {OTHER_CARD, .k = "5.0"}, {.withdraws = true}}},
 
+        {"it also takes a contradicting value",
+         "",
+         {{CARD, EARLY, .na = "140"},
+          {CARD, EARLY, .k = "5.0", .na = "135"},
+          {.withdraws = true, .sent_s = LATE, .na = "140"}}},
+        {"a database drops only its own value",
+         "C",
+         {{CARD, .sent_s = EARLY},
+          {CARD, EARLY, .k = "5.0"},
+          {.withdraws = true, .sent_s = LATE, .polled = true}}},
+        {"it does not list another test of the report",
+         "C",
+         {{CARD, .sent_s = EARLY},
+          {CARD, EARLY, .k = "", .na = "140"},
+          {.withdraws = true, .sent_s = LATE}}},
+        {"an earlier version was replaced",
+         "",
+         {{CARD, .sent_s = EARLY},
+          {CARD, LATE, .k = "5.0"},
+          {.withdraws = true, .sent_s = LATE + 1, .k = "5.0"}}},
+
         {"it states the day, half a year later",
          "",
          {{.patient = CARD}, {.withdraws = true, .sent_s = LATE + 180 * DAY_S}}},
@@ -394,6 +415,21 @@ a_withdrawal_without_a_patient_takes_only_what_it_must_mean(void **state)
     FOR_ROWS (rows) {
         play(row);
     }
+}
+
+static void
+a_repeated_withdrawal_without_a_patient_leaves_the_reissue(void **state)
+{
+    (void)state;
+    const struct message withdrawal = {.withdraws = true, .k = ""};
+    (void)own_reset();
+    (void)send_message((struct message){.patient = CARD | PASSPORT});
+    assert_int_equal(send_message(withdrawal).outcome, PUBLISH_STEPS);
+    assert_string_equal(holders(), "");
+
+    (void)send_message((struct message){CARD | PASSPORT, .k = "5.0"});
+    assert_int_not_equal(send_message(withdrawal).outcome, PUBLISH_STEPS);
+    assert_string_equal(holders(), "C?P?");
 }
 
 static void
@@ -487,6 +523,7 @@ main(void)
         cmocka_unit_test(two_versions_of_one_report_under_two_patients_are_both_marked),
         cmocka_unit_test(an_outdated_version_stays_under_no_identifier),
         cmocka_unit_test(a_withdrawal_without_a_patient_takes_only_what_it_must_mean),
+        cmocka_unit_test(a_repeated_withdrawal_without_a_patient_leaves_the_reissue),
         cmocka_unit_test(a_withdrawal_of_the_next_days_report_leaves_this_one),
         cmocka_unit_test(a_number_with_over_16_entries_is_not_searched_for_versions),
         cmocka_unit_test(a_correction_is_doubted_beside_a_current_row_that_names_no_patient),

@@ -56,7 +56,7 @@ is_known(const struct order_values *answer, const struct order_row *row, const j
     /* The hospital's own laboratory telephones a critical value. */
     if (row->own) {
         const bool is_fresh = llabs(answer->lookup->at * 1000 - row->at_ms) <= OWN_DRAW_MS;
-        return row->of_own_ward || (is_emergency && is_fresh && row->critical);
+        return row->of_own_ward || (is_emergency && is_fresh);
     }
     return json_object_size(noted) > 0 &&
            json_object_get(noted, known_key_of_row(row).text) != NULL;

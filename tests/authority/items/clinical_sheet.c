@@ -10,6 +10,7 @@
 #include "node/oversight/authority/items/clinical_sheet.h"
 #include "node/results/clinical/review.h"
 #include "node/results/clinical/row.h"
+#include "tests/whole/rows.h"
 
 #define HEADINGS                                                                               \
     "code,kind,unit,other_units,plausible_low,plausible_high,usual_low,usual_high,days,"       \
@@ -17,6 +18,9 @@
     "same_as,until_age_days,specimen,critical_low,critical_high,source,change_rise,"           \
     "change_fall,change_days\n"
 #define POTASSIUM "LAB.K,number,mmol/L,,1,12,,,3,,,,,3,5.8,network,,,\n"
+#define WIDER_POTASSIUM "LAB.K,number,mmol/L,,1,12,,,3,,,,,3,6.5,network,,,\n"
+#define FURTHER(age, specimen, limits)                                                         \
+    "LAB.K,,,,,,,,,,," age "," specimen "," limits ",network,,,\n"
 
 static struct policy_set *set;
 
@@ -168,6 +172,31 @@ a_removed_or_widened_limit_is_named_as_a_lost_alarm(void **state)
     }
 }
 
+static void
+each_age_and_specimen_is_compared_by_the_row_that_applies_to_it(void **state)
+{
+    static const struct {
+        const char *situation, *before, *after;
+        bool is_lost;
+    } rows[] = {
+        {"only adults lose", POTASSIUM FURTHER("28", "", "2,7"),
+         WIDER_POTASSIUM FURTHER("28", "", "2,7"), true},
+        {"only other specimens lose", POTASSIUM FURTHER("", "venous", "2,7"),
+         WIDER_POTASSIUM FURTHER("", "venous", "2,7"), true},
+        {"a specimen gets wider limits", POTASSIUM, POTASSIUM FURTHER("", "venous", "2,7"),
+         true},
+        {"a specimen repeats the limits of its age", POTASSIUM FURTHER("28", "", "2,7"),
+         POTASSIUM FURTHER("28", "venous", "2,7") FURTHER("28", "", "2,7"), false},
+        {"a narrower row is removed", POTASSIUM FURTHER("28", "", "3.2,5.6"), POTASSIUM, true}};
+    (void)state;
+    FOR_ROWS (rows) {
+        struct page said = {0};
+        clinical_sheet_lost_alarms(text_view(row->before), text_view(row->after), set, &said);
+        assert_row(said.size > 0, row->is_lost);
+        free(said.bytes);
+    }
+}
+
 int
 main(void)
 {
@@ -176,6 +205,7 @@ main(void)
         cmocka_unit_test(only_a_whole_reviewed_table_gets_the_mark),
         cmocka_unit_test(the_mark_lasts_until_a_row_changes),
         cmocka_unit_test(a_removed_or_widened_limit_is_named_as_a_lost_alarm),
+        cmocka_unit_test(each_age_and_specimen_is_compared_by_the_row_that_applies_to_it),
         cmocka_unit_test(rows_are_merged_and_mistakes_are_named)};
     set = policy_set_load_catalog();
     int failed = cmocka_run_group_tests(tests, NULL, NULL) != 0;

@@ -1,9 +1,13 @@
 /* Goal: a result whose name means another test than its code gets no item but keeps its alarm,
- * and no right row is overruled.  Method: each case is read from HL7 and from a table. */
+ * and no right row is overruled.  Method: cases are read from HL7 and from a table, or given to
+ * name_check itself. */
 #include "tests/import/fixture.h"
 
+#include "node/results/clinical/code_conflict.h"
 #include "node/results/import/codes/name_check.h"
 #include "node/results/import/review/list.h"
+#include "node/results/import/specimen.h"
+#include "tests/whole/rows.h"
 
 #define CARD "11010519491231002X"
 
@@ -91,6 +95,83 @@ test_a_right_row_holds(void **state)
     }
 }
 
+/* Return the other test that the name of a result without a local code means, or "". */
+static const char *
+other_test(const char *item, const char *name, const char *unit, uint32_t specimens)
+{
+    const struct codemap *codes = fixture_map(map);
+    const struct catalog_item *coded = catalog_by_code(codemap_catalog(codes), text_view(item));
+    assert_non_null(coded);
+
+    const struct codemap_sender sender = {
+        .names = {text_view("LIS"), text_view(""), text_view("")}};
+    const struct codemap_key key = {text_view(""), text_view(item), text_view(unit), specimens};
+    const struct match_query result = {.name = name,
+                                       .code = "",
+                                       .value = "",
+                                       .unit = unit,
+                                       .reference = "",
+                                       .specimen = "",
+                                       .panel = ""};
+    const struct catalog_item *named = name_check(codes, &sender, &key, &result, coded);
+    return named == NULL ? "" : named->code;
+}
+
+static void
+test_only_a_certain_name_of_another_test_counts(void **state)
+{
+    static const struct {
+        const char *situation, *item, *name, *unit;
+        uint32_t specimens;
+        const char *other;
+    } rows[] = {
+        {"a literal name with a wrong unit", "LAB.AST", "钾", "U/L", 0, "LAB.K"},
+        {"another form of a substance in blood", "LAB.T4", "血清游离甲状腺素测定", "pmol/L", 0,
+         "LAB.FT4"},
+        {"only the name is a culture's", "LAB.AST", "真菌培养检查", "", 0, "LAB.FUNGUS.CULT"},
+        {"a blood test's name in urine", "LAB.K", "丙氨酸氨基转移酶", "U/L", SPECIMEN_URINE,
+         ""},
+        {"both tests have the name", "LAB.MG.BLD", "镁", "mmol/L", 0, ""},
+        {"the name ends in its unit", "LAB.TT", "凝血酶时间(秒)", "", 0, ""},
+        {"a wider name", "LAB.GLU.PP2H", "葡萄糖", "mmol/L", 0, ""},
+        {"the name resembles an examination's", "LAB.AST", "常规心电图检查", "", 0, ""},
+        {"a stain is named after its marker", "PATH.IHC", "CEA", "", 0, ""}};
+    (void)state;
+    FOR_ROWS (rows) {
+        assert_row_text(other_test(row->item, row->name, row->unit, row->specimens),
+                        row->other);
+    }
+}
+
+static void
+test_the_issuer_flags_only_a_value_whose_alarm_would_be_lost(void **state)
+{
+    static const struct {
+        const char *situation, *name, *value, *unit, *flag;
+        bool has_note;
+    } rows[] = {{"a critical value", "血清钾测定", "6.9", "mmol/L", "", true},
+                {"the laboratory has flagged it", "血清钾测定", "6.9", "mmol/L", "HH", false},
+                {"a drug level", "庆大霉素浓度", "16", "ug/mL", "", true},
+                {"a drug in an antibiogram", "庆大霉素浓度", "16", "ug/mL", "R", false},
+                {"a reason in place of a value", "钾", "标本溶血", "", "", false},
+                {"the value stands elsewhere", "钾", "见备注", "", "", false}};
+    (void)state;
+    FOR_ROWS (rows) {
+        char text[600];
+        snprintf(text, sizeof text,
+                 "MSH|^~\\&|LIS||||20240301120000||ORU^R01|7|P|2.5.1||||||UNICODE UTF-8\r"
+                 "PID|1||" CARD "^^^^NNCHN||张三\rOBR|1||B1|S^检验|||20240301080300\r"
+                 "OBX|1|ST|11^%s||%s|%s||%s|||F\r",
+                 row->name, row->value, row->unit, row->flag);
+        struct outcome outcome = import_view(text_view(text), map);
+        assert_row_text(text_of(&outcome, "0.items.0.value"), row->value);
+        assert_row_text(text_of(&outcome, "0.items.0.code"), "");
+        assert_row(strstr(text_of(&outcome, "0.items.0.note"), CODE_CONFLICT_NOTE) != NULL,
+                   row->has_note);
+        outcome_free(&outcome);
+    }
+}
+
 static void
 test_a_confirmation_holds_for_its_code_name_and_last_item(void **state)
 {
@@ -98,12 +179,17 @@ test_a_confirmation_holds_for_its_code_name_and_last_item(void **state)
                            "b\tLAB.AST\tjyk\t1\t1\t脂肪酶测定\n"
                            "b\tLAB.ALT\tjyk\t2\t1\t脂肪酶测定\n"
                            "c\tLAB.AST\tjyk\t1\t99\t肌酸激酶测定\n"
+                           "e\tLAB.AST\tjyk\t1\t胆碱酯酶测定\t胆碱酯酶测定\n"
                            "d\tLAB.AST";
     (void)state;
     review_index_confirmations(confirmations, codemap_confirmations(fixture_map(map)));
     expect_reading((struct example){"1", "", "淀粉酶测定", "25", "U/L", "", "LAB.AST", false});
     expect_reading((struct example){"1", "", "脂肪酶测定", "25", "U/L", "", "", false});
     expect_reading((struct example){"1", "", "肌酸激酶测定", "25", "U/L", "", "", false});
+
+    /* A result without a code is confirmed under its name. */
+    assert_string_equal(other_test("LAB.AST", "胆碱酯酶测定", "U/L", 0), "");
+    assert_string_equal(other_test("LAB.ALT", "胆碱酯酶测定", "U/L", 0), "LAB.CHE");
 }
 
 int
@@ -112,6 +198,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_name_of_another_test_outweighs_the_code),
         cmocka_unit_test(test_a_right_row_holds),
+        cmocka_unit_test(test_only_a_certain_name_of_another_test_counts),
+        cmocka_unit_test(test_the_issuer_flags_only_a_value_whose_alarm_would_be_lost),
         cmocka_unit_test(test_a_confirmation_holds_for_its_code_name_and_last_item)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -205,7 +205,7 @@ static void
 test_what_the_charter_adds_is_known_by_name_too(void **state)
 {
     (void)state;
-    static const char *const codes[] = {"LAB.HCG", "LAB.HBEAG"};
+    static const char *const codes[] = {"LAB.HCG", "LAB.HBEAG", "LAB.VAG.YEAST"};
     struct codemap *m;
     Hr__Item item;
     hr__item__init(&item);
@@ -215,12 +215,17 @@ test_what_the_charter_adds_is_known_by_name_too(void **state)
     static char name[] = "血清人绒毛膜促性腺激素", e[] = "乙肝e抗原", loinc[] = "31844-4";
     item.name = name;
     assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_NO);
-    codemap_add_sensitive(m, codes, 2);
+    codemap_add_sensitive(m, codes, 3);
     assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_YES);
     item.name = e;
     assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_YES);
     assert_true(sensitive_code(codemap_sensitive(m), text_view(loinc)));
     assert_true(sensitive_text(codemap_sensitive(m), text_view("HIV")));
+
+    /* This name means the vaginal test only if the specimen says so. */
+    static char shared[] = "霉菌";
+    item.name = shared;
+    assert_int_equal(sensitive_result(codemap_sensitive(m), &item, false), SENSITIVE_NO);
     codemap_free(m);
 }
 
@@ -381,6 +386,7 @@ test_a_protein_a_disease_or_an_advice_restricts_nothing(void **state)
         expect_held(names[i], names[i], false);
     }
     expect_held("血常规+地贫基因", "靶形红细胞", false);
+    expect_held("血常规(五分类)", "靶形红细胞", false);
 
     const struct sensitive *list = codemap_sensitive(fixture_map(NULL));
     assert_false(sensitive_text(list, text_view("建议行BRCA1基因检测或无创DNA检查")));
