@@ -129,9 +129,19 @@ skip_the_report(struct lookup *lookup)
 static void
 spoil_the_briefs(struct lookup *lookup)
 {
-    for (size_t i = 0; i < lookup->candidates.count; i++) {
-        lookup->candidates.at[i].brief_bad = true;
-    }
+    lookup->candidates.at[0].brief_bad = lookup->candidates.at[1].brief_bad = true;
+}
+
+static void
+withdraw_the_reports(struct lookup *lookup)
+{
+    lookup->candidates.at[0].state = lookup->candidates.at[1].state = CANDIDATE_WITHDRAWN;
+}
+
+static void
+leave_the_reports_out(struct lookup *lookup)
+{
+    lookup->candidates.at[0].unused = lookup->candidates.at[1].unused = true;
 }
 
 static void
@@ -144,12 +154,14 @@ skipped_history_is_fetched_first(void **state)
 }
 
 static void
-a_report_with_a_damaged_brief_is_not_fetched(void **state)
+a_report_that_cannot_be_shown_is_not_fetched(void **state)
 {
     struct asked *s = *state;
     publish_test(s, 0, "LAB.K", "林小", 5);
     publish_test(s, 0, "LAB.NA", "林小", 9);
     OK(want_newest_after(s, spoil_the_briefs));
+    OK(want_newest_after(s, withdraw_the_reports));
+    OK(want_newest_after(s, leave_the_reports_out));
 }
 
 int
@@ -161,7 +173,7 @@ main(void)
                                         teardown),
         cmocka_unit_test_setup_teardown(restricted_reports_take_no_place, setup, teardown),
         cmocka_unit_test_setup_teardown(skipped_history_is_fetched_first, setup, teardown),
-        cmocka_unit_test_setup_teardown(a_report_with_a_damaged_brief_is_not_fetched, setup,
+        cmocka_unit_test_setup_teardown(a_report_that_cannot_be_shown_is_not_fetched, setup,
                                         teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -302,7 +302,7 @@ the_two_newest_possible_rechecks_are_opened(void **state)
         {"the recheck is critical, and only counted",
          "page TSH | NA marked 256x; K TSH marked 5d; K marked 3d", "(256o)n., 1 critical"},
         {"rechecks that are opened anyway leave room",
-         "page K | K; K marked 256x; NA marked 5d; NA 3d", "(257n)oo"},
+         "page K | K marked 256x 1d; K; NA marked 5d; NA 3d", "(257n)oo"},
         {"each test has its own",
          "page TSH | K NA CL ALT AST marked 5d; K 2daily; NA 2daily; CL 2daily; ALT 2daily; "
          "AST 2daily",

@@ -132,6 +132,24 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
     assert_phrases(rows, planned);
 }
 
+static void
+a_value_that_contests_two_others_gets_the_note_once(void **state)
+{
+    (void)state;
+    struct story story;
+    struct plan plan;
+    phrase_begin();
+    story_read(&story, "K=6.8" NEXT "K=7.0" NEXT "K=4.2 seen-before" UNDATED);
+    assert_int_equal(plan_make(&story.in, phrase_memory, &plan), STATUS_OK);
+
+    assert_int_equal(plan.count, 3);
+    for (size_t i = 0; i < plan.count; i++) {
+        assert_string_equal(plan.steps[i].report->items[0]->note,
+                            "同一报告先前的数值再次传来，无法判断哪个正确");
+    }
+    report_arena_free(phrase_memory);
+}
+
 /* The arena has one block, of which less is left in each round. */
 static void
 a_full_arena_gives_an_error_and_no_partial_contest(void **state)
@@ -311,6 +329,8 @@ a_late_or_repeated_withdrawal_leaves_the_reissue(void **state)
         {"it comes again", VOIDED "K=6.8 doubtful" NEXT "K=4.2 withdraw" UNDATED, "outdated"},
         {"it names no value", VOIDED_BLANK "K=6.8 doubtful" NEXT "K withdraw" UNDATED,
          "outdated"},
+        {"a database drops the row",
+         VOIDED "K=6.8 doubtful" NEXT "K withdraw polled" UNDATED OTHER_PROGRAM, "withdraw 1"},
         {"it names no result", VOIDED "K=6.8 doubtful" NEXT "withdraw" UNDATED, "nothing"},
         {"a second one names the reissue",
          VOIDED_BLANK "K=6.8 doubtful" NEXT "K=6.8 withdraw" UNDATED, "withdraw 1"},
@@ -369,6 +389,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_version_that_waited_removes_none_that_came_later),
         cmocka_unit_test(a_replaced_value_that_comes_again_stands_beside_its_correction),
+        cmocka_unit_test(a_value_that_contests_two_others_gets_the_note_once),
         cmocka_unit_test(a_full_arena_gives_an_error_and_no_partial_contest),
         cmocka_unit_test(a_value_beside_a_restricted_one_is_restricted),
         cmocka_unit_test(a_culture_that_waited_ends_no_later_finding),

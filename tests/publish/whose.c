@@ -393,6 +393,11 @@ a_withdrawal_without_a_patient_takes_only_what_it_must_mean(void **state)
          {{CARD, .sent_s = EARLY},
           {CARD, EARLY, .k = "", .na = "140"},
           {.withdraws = true, .sent_s = LATE}}},
+        {"another of its tests was reported later",
+         "C",
+         {{CARD, EARLY, .k = "", .na = "140"},
+          {CARD, LATE + 1, .k = "5.0"},
+          {.withdraws = true, .sent_s = LATE, .whole = true}}},
         {"an earlier version was replaced",
          "",
          {{CARD, .sent_s = EARLY},
@@ -428,8 +433,24 @@ a_repeated_withdrawal_without_a_patient_leaves_the_reissue(void **state)
     assert_string_equal(holders(), "");
 
     (void)send_message((struct message){CARD | PASSPORT, .k = "5.0"});
-    assert_int_not_equal(send_message(withdrawal).outcome, PUBLISH_STEPS);
+    assert_int_equal(send_message(withdrawal).outcome, PUBLISH_WAITS);
     assert_string_equal(holders(), "C?P?");
+}
+
+static void
+a_withdrawal_that_found_its_report_needs_no_known_patient(void **state)
+{
+    (void)state;
+    (void)own_reset();
+    (void)send_message((struct message){.patient = CARD});
+
+    struct world_report r;
+    make_report(&(struct message){.withdraws = true}, &r);
+    const struct named nobody = {.count = 0};
+    const struct publish_message withdrawal = {
+        .report = &r.report, .withdraw = REASON_CANCELLED, .known_patient = &nobody};
+    assert_int_equal(own_send(withdrawal).outcome, PUBLISH_STEPS);
+    assert_string_equal(holders(), "");
 }
 
 static void
@@ -524,6 +545,7 @@ main(void)
         cmocka_unit_test(an_outdated_version_stays_under_no_identifier),
         cmocka_unit_test(a_withdrawal_without_a_patient_takes_only_what_it_must_mean),
         cmocka_unit_test(a_repeated_withdrawal_without_a_patient_leaves_the_reissue),
+        cmocka_unit_test(a_withdrawal_that_found_its_report_needs_no_known_patient),
         cmocka_unit_test(a_withdrawal_of_the_next_days_report_leaves_this_one),
         cmocka_unit_test(a_number_with_over_16_entries_is_not_searched_for_versions),
         cmocka_unit_test(a_correction_is_doubted_beside_a_current_row_that_names_no_patient),
