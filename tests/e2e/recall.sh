@@ -95,7 +95,8 @@ out_has "told h3: leaf 2 of $NET/h1/pub was withdrawn by leaf 7"
 out_has "NOT ACKNOWLEDGED, OVERDUE"
 start h1
 wait_status "$A/h1" 90 "[n['recalls'][k] for k in ('outstanding', 'overdue', 'left', 'heard', 'relies_open')] == [1, 0, 0, 0, 0]"
-# The regulator reads it from h1's exchange log alone.
+# The regulator reads it from h1's exchange log alone.  h2's acknowledgement counts once h2's log has arrived too.
+wait_until "h2's log confirms its recall" prints ' 0 unconfirmed, 0 waiting, 2 acknowledged' --home "$A/regulator" recall overdue --hours 0
 wait_until "the recall is overdue" prints '"state":"overdue".*"institution":"h3".*"leaf":2' --home "$A/regulator" --json recall overdue --hours 0
 [ "$code" = 1 ] || fail "an overdue recall gives the exit code $code"
 json "the regulator's list" "[(r['state'], r['issuer'], r['institution'], r['leaf'], r['by'], r['acknowledged_at']) for r in o if r['state'] == 'overdue'] ==
