@@ -131,8 +131,11 @@ def missing(net):
 
 
 def await_resending(net):
-    events = pathlib.Path(net.home("h1"))
-    until("the worker has ended", lambda: any(re.search(r'restore --resend.*"done"', f.read_text()) for f in events.glob("events-*")))
+    def events_since_restore():
+        events = "".join(path.read_text() for path in sorted(pathlib.Path(net.home("h1")).glob("events-*")))
+        return events[events.rindex('"act":"restore",'):]
+
+    until("the worker has ended", lambda: re.search(r'restore --resend.*"done"', events_since_restore()))
     net.settle()
 
 
@@ -214,7 +217,8 @@ def test_what_never_left_the_node_is_published_again(net, clerk):
     net.start(*OTHERS)
 
     restore(net, clerk)
-    until("the county has her current reports", lambda: [county_sees(net, who) for who in (typed, corrected, withdrawn)] == [["4.1"], ["4.8"], []])
+    await_resending(net)
+    assert [county_sees(net, who) for who in (typed, corrected, withdrawn)] == [["4.1"], ["4.8"], []]
 
 
 def test_without_saved_rows_the_clerk_can_enter_everything_again(net, clerk):
