@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 import shutil
+import time
 import urllib.parse
 
 import pytest
@@ -120,6 +121,7 @@ def restore(net, clerk):
     """The host is stopped.  Return what the command says."""
     shutil.rmtree(net.home("h1"))
     said = expect(0, "--home", net.home("h1"), "--lang", "en", "restore", TARGET)
+    time.sleep(1)  # A row that is typed in the second of the restore counts as older than it.
     start_host(net)
     clerk.sign_in_again()
     until("the log is back", lambda: missing(net)[-1]["complete"])
