@@ -14,8 +14,8 @@ from twins import seeded
 
 CULTURES = "blood", "spinal", "urine", "smear"
 MORE_IS_TOLD = (r"(banner's value|card's value|page's value|critical value|critical card|caveat unordered_critical|result's alarm): None > True"
-                r"|launch's interrupt: False > True|(info|warning) card: True > None|line's offer: .* > \('shown', 'critical'\)")
-STANDS_BESIDE = r"result's (place|contradicted|caveat contradicted|caveat same_measurement): .*|info card: True > None|warning card: None > True"
+                r"|launch's interrupt: False > True|(info|warning) card: True > critical|line's offer: .* > \('shown', 'critical'\)")
+STANDS_BESIDE = r"result's (place|contradicted|caveat contradicted|caveat same_measurement): .*|info card: True > (None|critical)|warning card: None > True"
 IS_UNMAPPED = r"(result|FHIR's report|page's value|card's value): True > None|result's caveat too_old: None > True"
 ANYTHING = r".*"
 
