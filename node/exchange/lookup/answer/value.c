@@ -9,23 +9,16 @@
 #include "node/results/rules/facts.h"
 #include "proto/list.h"
 
-/* Return the item's name, or else its catalog code or its local code. */
-static const char *
-value_item_name(const Hr__Item *item)
+const char *
+value_shown_name(struct lookup *lookup, const Hr__Item *item)
 {
     if (item->name[0] != '\0') {
         return item->name;
     }
-    return item->code[0] != '\0' ? item->code : item->local_code;
-}
-
-const char *
-value_shown_name(struct lookup *lookup, const Hr__Item *item)
-{
-    if (item->name[0] == '\0' && item->code[0] != '\0') {
+    if (item->code[0] != '\0') {
         return alerts_item_name(lookup->place.policy, item->code, &lookup->memory);
     }
-    return value_item_name(item);
+    return item->local_code;
 }
 
 char *
