@@ -39,7 +39,7 @@ restriction_trace(struct publisher *publisher, const Hr__Identifier *id, uint64_
         }
 
         out->first_leaf = leaf;
-        leaf = entry.replaces != NO_LEAF ? entry.replaces : entry.follows;
+        leaf = entry.follows;
         out->lacks_original = leaf == NO_LEAF && is_correction(report);
     }
     return STATUS_OK;
