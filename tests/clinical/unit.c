@@ -132,6 +132,8 @@ units_of_one_dimension_differ_by_their_prefixes(void **state)
                 {"cells per cubic millimetre", "/mm3", "10^9/L", -3},
                 {"enzyme units, international or not", "IU/L", "U/L", 0},
                 {"a pH with and without a unit", "pH", "", 0},
+                {"enzyme units in a word", "Units/L", "U/L", 0},
+                {"a pH in units", "units", "", 0},
                 {"two D-dimers in fibrinogen equivalents", "ng/mL FEU", "mg/L FEU", -3},
                 {"a D-dimer that does not state its kind", "mg/L", "mg/L FEU", 0},
                 {"an unknown word in two cases", "GPL/mL", "gpl/ml", 0},

@@ -60,6 +60,8 @@ a_second_report_hides_no_text_blood_group_or_alarm(void **state)
         {"words follow it", "| TNI=12; TNI=阳性 flagged id:2", "stays"},
         {"a smear is reissued", "| CSF.INK=阳性; CSF.INK=阴性 id:2", "stays"},
         {"a copy of an alarm", "| MALARIA=阳性; MALARIA=阳性 id:2", "goes"},
+        {"the copy's interval is another test's",
+         "| HGB=270 flagged; HGB=270 ref:316-354 flagged id:2", "stays"},
         {"a count follows the species", "| MALARIA=恶性疟原虫 flagged; MALARIA=1200 id:2",
          "stays"},
         {"the copy is preliminary", "| K=6.9; K=6.9 id:2 preliminary", "stays"},

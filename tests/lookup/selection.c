@@ -236,10 +236,16 @@ another_assay_is_opened_if_it_may_follow_the_newest_result(void **state)
         {"no result needs it", "K | BG.K", "."},
         {"the two latest days", "K | K 9d; BG.K 3daily", "noo."},
         {"thirty days", "K | K 40d; BG.K 30d 2daily", "no."},
+        {"or the network's longer limit", "potassium-lasts-60-days K | K 70d; BG.K 60d 2daily",
+         "no."},
+        {"a result of another network may need it", "second-network K | BG.K", "o"},
+        {"a withdrawn result needs none", "K | K 3d withdrawn; BG.K", "n."},
         {"a full summary may hide it", "K | K 2d; HGB full", "no"},
         {"a withdrawn report", "K | K 2d; BG.K withdrawn", "n."},
         {"another hospital's result is newer", "K | K 3d; BG.K 2d; K h1", "n.n"},
         {"but only preliminary", "K | K 3d; BG.K 2d; K h1 preliminary", "non"},
+        {"or only possible", "K | K 3d; BG.K 2d; full h1", "non"},
+        {"or dated tomorrow", "K | K 3d; BG.K 2d; K h1 -1d", "non"},
         {"our own result is not offered", "K | K 2d own; BG.K", "n."},
         {"but its alarm may end", "K | K 2d own marked; BG.K", "no"},
         {"the result may end the other's alarm", "K | K; BG.K marked 7d 2daily", "no."},
@@ -316,6 +322,7 @@ the_two_newest_possible_rechecks_are_opened(void **state)
     static const struct phrase_row rows[] = {
         {"three later reports", "page TSH | K marked 5d; K 3daily", "ooo."},
         {"another test", "page TSH | K marked 5d; NA", "o."},
+        {"an item of a later catalog", "page TSH | NET.LAB.X marked 5d; NET.LAB.X", "oo"},
         {"an earlier report", "page TSH | K marked 5d; K 6d", "o."},
         {"a preliminary report", "page TSH | K marked 5d; K preliminary", "o."},
         {"the same day, before and after it in the log", "page TSH | K; K marked; K", ".oo"},
@@ -494,6 +501,9 @@ purposes(const char *given)
     if (use->related) {
         see_word("related");
     }
+    if (!item_set_is_empty(&use->assays)) {
+        see_word("assay");
+    }
 }
 
 static void
@@ -514,6 +524,8 @@ later_stages_learn_why_a_report_was_selected(void **state)
         {"nor of an older one", "page PT | INR marked restricted 20d", ""},
         {"nor does a bad summary", "page K | K marked bad-summary", ""},
         {"a list has no banners", "--critical | K marked", ""},
+        {"it has another assay", "K | K 2d; BG.K", "assay"},
+        {"a restricted report tells of none", "K | K 2d; BG.K restricted", ""},
     };
     assert_phrases(rows, purposes);
 }

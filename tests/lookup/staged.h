@@ -119,6 +119,9 @@ stage_place(char *phrase)
     if (phrase_take(phrase, "own-limits")) {
         stage_charter(PHRASE_OWN_LIMITS);
     }
+    if (phrase_take(phrase, "potassium-lasts-60-days")) {
+        stage_charter("LAB.K,number,mmol/L,,1,12,3.5,5.3,60,,,,,2.8,6.2\n");
+    }
     if (phrase_take(phrase, "reviewed")) {
         clinical_review_mark(text_view(""), mark);
         stage_charter(mark);
@@ -133,6 +136,7 @@ stage_question(char *phrase)
     const bool is_page = phrase_take(phrase, "page");
     q->at_s = FIXTURE_NOW;
     q->all = phrase_take(phrase, "--all");
+    q->for_comparison = phrase_take(phrase, "second-network");
     q->critical = is_page || phrase_take(phrase, "--critical");
     q->history = is_page ? HISTORY_DATED : HISTORY_SHOWN;
     q->has_unknown_test = phrase_take(phrase, "unknown");

@@ -322,6 +322,10 @@ a_reissued_panel_brings_back_the_values_that_it_repeats(void **state)
         {"the withdrawal named no values",
          PANEL_VOIDED_BLANK "K=6.9 NA=140 replaced" NEXT "K=6.9 NA=134" UNDATED,
          "rest: 6.9? 134?; correct -1: 6.9? 134?"},
+        {"a later entry had another test",
+         PANEL_VOIDED_BLANK "CL=99 replaced" NEXT "K=6.9 NA=140 replaced" NEXT
+                            "CL=98 replaced" NEXT "K=6.9 NA=134" UNDATED,
+         "rest: 6.9? 134?; correct -1: 6.9? 134?"},
         {"the value had been corrected before",
          PANEL_VOIDED_BLANK "K=4.2 NA=140 replaced" NEXT "K=6.9 NA=140 replaced" NEXT
                             "K=6.9 NA=134" UNDATED,
@@ -346,6 +350,16 @@ the_old_withdrawal_of_a_panel_leaves_all_of_its_reissue(void **state)
     (void)state;
     static const struct phrase_row rows[] = {
         {"it comes again", REISSUED "K=6.9 NA=140 withdraw" UNDATED, "outdated"},
+        {"it also lists a test without a value", REISSUED "K=6.9 NA=140 CL withdraw" UNDATED,
+         "outdated"},
+        {"the same values were reported later",
+         "earlier-withdrawal K=6.9 NA=140 9at | K=6.9 NA=140 10at | K=6.9 NA=140 "
+         "withdraw" UNDATED,
+         "withdraw 1"},
+        {"the earlier one was for the wrong patient",
+         "earlier-withdrawal K=6.9 NA=140 wrong-patient" NEXT "K=6.9 NA=140" NEXT
+         "K=6.9 NA=140 withdraw" UNDATED,
+         "withdraw 1"},
         {"the values stand in two entries",
          PANEL_VOIDED "K=6.9 doubtful" NEXT "NA=130 doubtful" NEXT
                       "K=6.9 NA=140 withdraw" UNDATED,
@@ -371,6 +385,8 @@ the_old_withdrawal_of_a_panel_leaves_all_of_its_reissue(void **state)
          "outdated"},
         {"it waited, and names what stands",
          "K=6.9 NA=140" NEXT "K=6.9 NA=140 withdraw 0waited" UNDATED, "withdraw 1"},
+        {"it waited, and names one of those values",
+         "K=6.9 NA=140" NEXT "K=6.9 withdraw 0waited" UNDATED, "withdraw 1; rest: 140"},
         {"it is the first, and did not wait",
          "K=6.9 NA=134" NEXT "K=6.9 NA=140 withdraw" UNDATED, "withdraw 1"},
     };
@@ -402,6 +418,8 @@ a_value_that_a_withdrawal_keeps_out_is_a_loss(void **state)
         {"a newer version stands", "earlier-withdrawal K=4.2 | K=6.8 11at | K=4.2 9at",
          "whole"},
         {"nothing was withdrawn", "K=6.8" NEXT "K=4.2 0waited seen-before" UNDATED, "whole"},
+        {"a database has an earlier value", "K=6.8" NEXT "K=4.2 polled seen-before" UNDATED,
+         "whole"},
     };
     assert_phrases(rows, loss_planned);
 }

@@ -12,6 +12,7 @@
 #include "node/results/publish/numbers.h"
 #include "node/results/publish/opt_out_act.h"
 #include "node/results/publish/persons.h"
+#include "node/results/publish/restriction.h"
 #include "tests/publish/own_log.h"
 #include "tests/whole/rows.h"
 
@@ -32,6 +33,13 @@ send_step(char *step, unsigned minute)
     r.report.held = strstr(step, "label") != NULL;
     r.report.sending_application = text_of(strstr(step, "copy") != NULL ? "HIS" : "LIS");
     r.report.n_items = 0;
+    if (strstr(step, "hourless") != NULL) {
+        r.report.examined_at = text_of("2027-01-11");
+        r.report.report_id = text_of("12");
+    }
+    if (strstr(step, "amended") != NULL) { /* Only the report says so, and not its values. */
+        r.report.status = text_of("corrected");
+    }
     if (strstr(step, "retimed") != NULL) {
         r.report.examined_at = text_of("2027-01-11T07:30:00+08:00");
     }
@@ -138,6 +146,11 @@ a_reissue_is_restricted_unless_only_an_opt_out_was_the_reason(void **state)
         {"the patient is still out", "K=4; out; K=4 void; K=6", "[6]"},
         {"the opt-in follows the reissue", "K=4; out; K=4 void; K=6; in", "6"},
         {"the original is unknown", "out; K=5 corrected; in", "[5]"},
+        {"only its report is marked as corrected", "out; K=5 amended; in", "[5]"},
+        {"the original came during the opt-out", "out; K=4; in", "4"},
+        {"the correction was open before", "K=4; K=5 corrected; out; in", "5"},
+        {"the label is two versions back", "K=4 label; K=5; K=6; out; in", "[6]"},
+        {"it came during an opt-out", "out; K=4 label; K=5; in", "[5]"},
     };
     (void)state;
     FOR_ROWS (rows) {
@@ -161,6 +174,16 @@ an_added_test_is_restricted_if_no_result_of_its_report_is_open(void **state)
         {"it has its own label", "K=4; NA=140 label", "4 [140]"},
         {"only an opt-out restricted the report", "K=4; out; K=4 NA=140; in", "4 140"},
         {"that report was withdrawn", "K=4; out; K=4 void; in; K=6 NA=140", "6 140"},
+        {"an open one was withdrawn", "K=4; K=4 void; K=6 NA=140", "6 140"},
+        {"one of the withdrawn results was open",
+         "CL=99; K=4 label; CL=99 void; K=4 void; CL=98 K=5 NA=140", "[5] 98 140"},
+        {"it comes alone after a withdrawal", "K=4 label; K=4 void; NA=140", "140"},
+        {"the withdrawn values stay withdrawn",
+         "K=4 label unordered; K=4 void unordered; K=4 NA=140 unordered", "[140]"},
+        {"one of those was open",
+         "CL=99 unordered; K=4 label unordered; CL=99 K=4 void unordered; "
+         "CL=99 K=4 NA=140 unordered",
+         "140"},
     };
     (void)state;
     FOR_ROWS (rows) {
@@ -175,6 +198,8 @@ a_restriction_follows_its_report_to_another_patient(void **state)
         {"it is reissued after a move", "K=4 label; K=5; move; K=5 other void; K=6 other",
          "[6]"},
         {"the sender mends the card", "K=4 label; K=5; K=5 other", "[5]"},
+        {"that report has a short number and no hour", "K=4 label hourless; K=4 other hourless",
+         "[4]"},
         {"nobody knows whose it is", "K=4 label unordered; K=4 other unordered", "[4] [4]"},
         {"a stranger has the number", "K=4 label; K=5 other", "[4] 5"},
         {"only the wrong patient had opted out", "K=4; out; K=4 other", "4"},
@@ -185,6 +210,17 @@ a_restriction_follows_its_report_to_another_patient(void **state)
     }
 }
 
+static void
+an_entry_without_a_row_counts_as_restricted(void **state)
+{
+    (void)state;
+    struct restriction restriction;
+    (void)own_reset();
+    own_append_bare((struct bare_entry){0});
+    OK(restriction_trace(&own.publisher, own_identifier(CARD), 0, &restriction));
+    assert_true(restriction.is_lasting);
+}
+
 int
 main(void)
 {
@@ -192,6 +228,7 @@ main(void)
         cmocka_unit_test(a_reissue_is_restricted_unless_only_an_opt_out_was_the_reason),
         cmocka_unit_test(an_added_test_is_restricted_if_no_result_of_its_report_is_open),
         cmocka_unit_test(a_restriction_follows_its_report_to_another_patient),
+        cmocka_unit_test(an_entry_without_a_row_counts_as_restricted),
     };
     return cmocka_run_group_tests(tests, NULL, own_close);
 }

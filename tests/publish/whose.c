@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/core/upgrade/report.h"
+#include "node/results/publish/numbers.h"
 #include "node/results/publish/part.h"
 #include "node/results/publish/persons.h"
 #include "tests/publish/own_log.h"
@@ -465,6 +466,55 @@ a_patient_number_decides_a_withdrawal_if_its_holder_had_the_report(void **state)
     }
 }
 
+/* CARD and PASSPORT are two patients here, and each has the report R1001.  The patient number
+ * comes with a report of OTHER_CARD, and its row is then changed as a move or an erasure does.
+ */
+static void
+a_patient_number_decides_by_its_former_holders_too(void **state)
+{
+    enum { NOBODY = 8 };
+    static const struct {
+        const char *situation, *holders;
+        const char *number; /* of the report that came with the patient number */
+        unsigned erased;    /* An erased holder may be NOBODY, whom no row names. */
+        bool has_holder, is_crowded, has_stranger;
+    } rows[] = {
+        {"the number has lost the holder whose report bears it", "C", .number = "R1001"},
+        {"its only holder was erased", "CO", "R2002", .erased = NOBODY},
+        {"it stood for too many people", "O", "R2002", NOBODY, .is_crowded = true},
+        {"it has a new holder", "O", "R2002", NOBODY, .has_holder = true},
+        {"the erased holder's report is still there", "PO", "R2002", CARD, .has_holder = true,
+         .has_stranger = true}};
+    (void)state;
+    FOR_ROWS (rows) {
+        (void)own_reset();
+        (void)send_message((struct message){.patient = CARD});
+        if (row->has_stranger) {
+            (void)send_message((struct message){PASSPORT, .k = "3.9"});
+        }
+        (void)send_message((struct message){OTHER_CARD, .number = row->number, .k = "5.0",
+                                            .local_number = "7"});
+
+        const uint64_t number = numbers_own(&own.context, "7");
+        Hr__PatientNumber *known;
+        Hr__ErasedHolder erased = HR__ERASED_HOLDER__INIT;
+        OK(numbers_read(&own.publisher, number, &known));
+        known->n_persons = row->has_holder;
+        known->crowded = row->is_crowded;
+        if (row->erased == CARD) {
+            erased.person =
+                (ProtobufCBinaryData){HANDLE_BYTES, (uint8_t *)(uintptr_t)own_person(CARD)};
+        }
+        if (row->erased != 0) {
+            OK(numbers_add_erased(&own.publisher, known, &erased));
+        }
+        OK(numbers_write(&own.publisher, number, known));
+
+        (void)send_message((struct message){BY_7});
+        assert_row_text(holders(), row->holders);
+    }
+}
+
 static void
 a_repeated_withdrawal_without_a_patient_leaves_the_reissue(void **state)
 {
@@ -588,6 +638,7 @@ main(void)
         cmocka_unit_test(an_outdated_version_stays_under_no_identifier),
         cmocka_unit_test(a_withdrawal_without_a_patient_takes_only_what_it_must_mean),
         cmocka_unit_test(a_patient_number_decides_a_withdrawal_if_its_holder_had_the_report),
+        cmocka_unit_test(a_patient_number_decides_by_its_former_holders_too),
         cmocka_unit_test(a_repeated_withdrawal_without_a_patient_leaves_the_reissue),
         cmocka_unit_test(a_withdrawal_that_found_its_report_needs_no_known_patient),
         cmocka_unit_test(a_withdrawal_of_the_next_days_report_leaves_this_one),

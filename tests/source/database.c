@@ -10,6 +10,7 @@
 #include "node/results/source/database/binary_columns.h"
 #include "node/results/source/database/cells.h"
 #include "node/results/source/database/windows.h"
+#include "tests/whole/rows.h"
 
 static void
 a_float_is_printed_as_it_was_typed(void **state)
@@ -115,44 +116,55 @@ a_random_key_is_hardly_ever_a_text(void **state)
     assert_in_range(texts, 0, KEYS / 500);
 }
 
-/* Return a profile with the status column "state", and a column "x" that has these members. */
+/* Return a profile with these columns and meanings.  Its change column is "stamp". */
 static struct profile *
-profile_with(const char *column, const char *means, bool is_new)
+profile_of(const char *columns, const char *means, bool is_new)
 {
-    json_auto_t *text = json_sprintf(
-        "{\"name\":\"lis\",\"kind\":\"database\",\"means\":{%s},\"settings\":{\"reads_bytes\":%"
-        "s},"
-        "\"columns\":[{\"heading\":\"state\",\"field\":\"status\"},{\"heading\":\"x\",%s}]}",
-        means, is_new ? "true" : "false", column);
-    char *quoted = strdup(json_string_value(text));
-    for (char *at = quoted; (at = strchr(at, '\'')) != NULL;) {
+    char text[1000];
+    snprintf(text, sizeof text,
+             "{'name':'lis','kind':'database','means':{%s},'columns':[%s],"
+             "'settings':{'changed':'stamp','reads_bytes':%s}}",
+             means, columns, is_new ? "true" : "false");
+    for (char *at = text; (at = strchr(at, '\'')) != NULL;) {
         *at = '"';
     }
 
-    json_auto_t *stored = json_loads(quoted, 0, NULL);
-    free(quoted);
+    json_auto_t *stored = json_loads(text, 0, NULL);
     struct profile *profile = NULL;
     assert_int_equal(profile_decode(stored, &profile), STATUS_OK);
     return profile;
 }
 
+#define COLUMN(heading, field) "{'heading':'" heading "','field':'" field "'}"
+
+/* Return a profile with the status column "state", and a column "x" that has these members. */
+static struct profile *
+profile_with(const char *column, const char *means, bool is_new)
+{
+    char columns[200];
+    snprintf(columns, sizeof columns, COLUMN("state", "status") ",{'heading':'x',%s}", column);
+    return profile_of(columns, means, is_new);
+}
+
 static struct rows
-row_with(const char *cell, enum storage storage)
+row_with(const char *heading, const char *cell, enum storage storage)
 {
     struct rows rows = {0};
-    assert_int_equal(rows_begin(&rows, (struct view[]){text_view("state"), text_view("x")}, 2),
-                     STATUS_OK);
+    assert_int_equal(
+        rows_begin(&rows, (struct view[]){text_view("state"), text_view(heading)}, 2),
+        STATUS_OK);
     assert_int_equal(rows_add(&rows, (struct view[]){text_view("1"), text_view(cell)}),
                      STATUS_OK);
     rows.storage[1] = (uint8_t)storage;
     return rows;
 }
 
+enum outcome { READ, EMPTY, ASKED };
+
 static void
 only_an_older_source_reads_unexplained_codes_as_empty(void **state)
 {
     (void)state;
-    enum outcome { READ, EMPTY, ASKED };
     static const struct {
         const char *column, *means, *cell;
         enum storage storage;
@@ -163,6 +175,8 @@ only_an_older_source_reads_unexplained_codes_as_empty(void **state)
         {"'field':'status'", "", "", STORAGE_BITS, EMPTY, EMPTY},
         {"'field':'status'", "'status':{'x:0':'final'}", "1", STORAGE_BITS, READ, READ},
         {"'field':'status'", "'status':{'x:':'final'}", "1", STORAGE_BITS, ASKED, READ},
+        {"'field':'status'", "'status':{'x:':'final'}", "3", STORAGE_BYTES, ASKED, READ},
+        {"'field':'status'", "'status':{'y:1':'final'}", "1", STORAGE_BITS, ASKED, READ},
         {"'field':'status'", "'status':{'1':'final','state:1':'final'}", "1", STORAGE_BITS,
          ASKED, READ},
         {"'field':'status'", "", "3", STORAGE_BYTES, ASKED, READ},
@@ -177,14 +191,16 @@ only_an_older_source_reads_unexplained_codes_as_empty(void **state)
         {"'field':'specimen'", "", "06", STORAGE_BYTES, ASKED, READ},
         {"'field':'specimen'", "", "血清", STORAGE_BYTES, READ, READ},
         {"'field':'-'", "", "1", STORAGE_BITS, ASKED, READ},
+        {"'field':'-'", "", "", STORAGE_BITS, EMPTY, EMPTY},
         {"'field':'-','declined':true", "", "1", STORAGE_BITS, EMPTY, READ},
         {"'field':'-'", "", "溶血", STORAGE_BYTES, EMPTY, EMPTY},
         {"'suggestion':'findings'", "", "气胸", STORAGE_BYTES, ASKED, ASKED},
+        {"'suggestion':'findings'", "", "", STORAGE_BYTES, EMPTY, EMPTY},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         for (int is_new = 0; is_new <= 1; is_new++) {
             struct profile *profile = profile_with(cases[i].column, cases[i].means, is_new);
-            struct rows rows = row_with(cases[i].cell, cases[i].storage);
+            struct rows rows = row_with("x", cases[i].cell, cases[i].storage);
             bool asks[CSV_COLUMNS_MAX];
             binary_columns_filter(profile, &rows, asks);
 
@@ -200,20 +216,69 @@ only_an_older_source_reads_unexplained_codes_as_empty(void **state)
 }
 
 static void
+an_older_sources_bit_depends_on_its_other_columns(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *situation, *columns, *means, *heading;
+        enum outcome outcome;
+    } rows[] = {{"the only status column needs no heading in its codes",
+                 COLUMN("state", "note") "," COLUMN("x", "status"), "'status':{'1':'final'}",
+                 "x", READ},
+                {"nor does a flag beside two status columns",
+                 COLUMN("state", "status") "," COLUMN("y", "status") "," COLUMN("x", "flags"),
+                 "'flags':{'1':'A'}", "x", READ},
+                {"the view has gained the column", COLUMN("state", "status"), "", "x", ASKED},
+                {"its heading is harmless", COLUMN("state", "status"), "", "科室", EMPTY},
+                {"it is the change column", COLUMN("state", "status"), "", "stamp", READ}};
+    FOR_ROWS (rows) {
+        struct profile *profile = profile_of(row->columns, row->means, false);
+        struct rows table = row_with(row->heading, "1", STORAGE_BITS);
+        bool asks[CSV_COLUMNS_MAX];
+        binary_columns_filter(profile, &table, asks);
+
+        assert_row_text(rows_cell(&table, 0, 1), row->outcome == READ ? "1" : "");
+        assert_row(asks[1], row->outcome == ASKED);
+        rows_free(&table);
+        profile_free(profile);
+    }
+}
+
+static void
 an_older_status_code_does_not_explain_a_bit(void **state)
 {
     (void)state;
-    struct profile *profile =
-        profile_with("'field':'status'",
-                     "'status':{'0':'unreviewed','1':'final','state:1':'corrected'}", false);
-    struct rows rows = row_with("1", STORAGE_BITS);
-    binary_columns_prepare(profile, &rows);
+    static const struct {
+        const char *situation, *field, *heading, *codes, *kept_codes;
+        bool is_new;
+    } rows[] = {
+        {"the bit is a status", "'field':'status'", "x",
+         "'status':{'0':'unreviewed','1':'final','state:1':'corrected'}",
+         "state:0=unreviewed state:1=corrected ", false},
+        {"it is explained", "'field':'status'", "x", "'status':{'1':'final','x:0':'final'}",
+         "1=final x:0=final ", false},
+        {"it is a note", "'field':'note'", "x", "'status':{'1':'final'}", "1=final ", false},
+        {"the profile lacks it", "'field':'status'", "y", "'status':{'1':'final'}", "1=final ",
+         false},
+        {"the operator has seen it", "'field':'status'", "x", "'status':{'1':'final'}",
+         "1=final ", true}};
+    FOR_ROWS (rows) {
+        struct profile *profile = profile_with(row->field, row->codes, row->is_new);
+        struct rows table = row_with(row->heading, "1", STORAGE_BITS);
+        binary_columns_prepare(profile, &table);
 
-    json_auto_t *expected =
-        json_pack("{s:s,s:s}", "state:0", "unreviewed", "state:1", "corrected");
-    assert_true(json_equal(json_object_get(profile->means, "status"), expected));
-    rows_free(&rows);
-    profile_free(profile);
+        static const char *const keys[] = {"0", "1", "state:0", "state:1", "x:0", "x:1"};
+        const json_t *codes = json_object_get(profile->means, "status");
+        char kept[200] = "";
+        for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+            if (json_has_text(codes, keys[i])) {
+                sprintf(strchr(kept, '\0'), "%s=%s ", keys[i], json_text(codes, keys[i]));
+            }
+        }
+        assert_row_text(kept, row->kept_codes);
+        rows_free(&table);
+        profile_free(profile);
+    }
 }
 
 static void
@@ -292,6 +357,7 @@ main(void)
         cmocka_unit_test(bytes_are_read_only_if_they_are_text),
         cmocka_unit_test(a_random_key_is_hardly_ever_a_text),
         cmocka_unit_test(only_an_older_source_reads_unexplained_codes_as_empty),
+        cmocka_unit_test(an_older_sources_bit_depends_on_its_other_columns),
         cmocka_unit_test(an_older_status_code_does_not_explain_a_bit),
         cmocka_unit_test(half_a_character_costs_no_other),
         cmocka_unit_test(a_counters_window_is_never_too_short_and_needs_few_marks),

@@ -399,6 +399,7 @@ test_a_joined_title_restricts_unmapped_rows_without_a_unit(void **state)
         bool held;
     } rows[] = {
         {"血常规+地贫基因", "X1^靶形红细胞||7|||", true},
+        {"血常规+地贫基因", "X1^靶形红细胞||7|无||", true},
         {"羊水染色体核型+CMA", "X1^芯片分析||7|||", true},
         {"电解质、无创DNA", "X1^21三体||7|/||", true},
         {"电解质，无创DNA", "X1^21三体||7|||H", true},
@@ -408,6 +409,9 @@ test_a_joined_title_restricts_unmapped_rows_without_a_unit(void **state)
         {"血常规+地贫基因", "2823-3^钾^LN||7|||", false},
         {"血常规+地贫基因", "X1^地贫基因||7|||AA", true},
         {"地贫基因", "X1^涂片所见||7|g/L||AA", true},
+        {"地贫基因(α，β)", "X1^涂片所见||7|g/L||", true},
+        {"血常规(五分类，地贫基因)", "X1^涂片所见||7|g/L||", false},
+        {"血常规+地贫基因", "X1^结果||7|g/L||", true},
         {"血常规+网织红细胞", "X1^靶形红细胞||7|||", false},
         {"乙肝五项+HIV抗体", "X1^乙肝表面抗原||7|||", false},
     };
@@ -435,6 +439,7 @@ test_the_title_of_a_later_row_restricts_that_row(void **state)
     static const char table[] =
         "报告单号,身份证号,检查项目,项目代码,项目名称,结果,采样时间\n"
         "B1,11010519491231002X,电解质,X0,外观,黄,2024-03-01 08:03\n"
+        "B1,11010519491231002X,肝功能,X3,乳糜程度,轻度,2024-03-01 08:03\n"
         "B1,11010519491231002X,羊水染色体核型+CMA,X1,芯片分析,重复,2024-03-01 08:03\n"
         "B1,11010519491231002X,羊水染色体核型+CMA,X2,送检量,足量,2024-03-01 08:03\n";
     (void)state;
@@ -443,6 +448,22 @@ test_the_title_of_a_later_row_restricts_that_row(void **state)
     assert_true(is_held(&outcome, "重复"));
     assert_false(is_held(&outcome, "黄"));
     assert_false(is_held(&outcome, "足量"));
+    assert_false(is_held(&outcome, "轻度"));
+    outcome_free(&outcome);
+}
+
+static void
+test_the_operator_learns_of_a_row_that_a_tables_title_restricts(void **state)
+{
+    static const char table[] =
+        "报告单号,身份证号,检查项目,项目代码,项目名称,结果,采样时间\n"
+        "B1,11010519491231002X,羊水染色体核型+CMA,X1,芯片分析,重复,2024-03-01 08:03\n";
+    (void)state;
+    struct outcome outcome = import_view(text_view(table), NULL);
+    char *warnings = json_dumps(outcome.reports, 0);
+    assert_true(is_held(&outcome, "重复"));
+    assert_non_null(strstr(warnings, "*,sensitive,X1,no"));
+    free(warnings);
     outcome_free(&outcome);
 }
 
@@ -461,6 +482,7 @@ main(void)
         cmocka_unit_test(test_a_protein_a_disease_or_an_advice_restricts_nothing),
         cmocka_unit_test(test_a_joined_title_restricts_unmapped_rows_without_a_unit),
         cmocka_unit_test(test_the_title_of_a_later_row_restricts_that_row),
+        cmocka_unit_test(test_the_operator_learns_of_a_row_that_a_tables_title_restricts),
         cmocka_unit_test(test_words_are_found_at_every_place),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

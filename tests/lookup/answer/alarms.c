@@ -225,6 +225,12 @@ a_critical_value_is_an_alarm_for_seven_days_or_until_its_recheck(void **state)
          "alarm"},
         {"two wrongly mapped tests have no names",
          "--all | K=9 unit:min name: flagged 2d; NA=2 unit:min name:", "alarm"},
+        {"a test without a name has the same local code",
+         "--all | x=90 name: local:ZN flagged 2d; x=12 name: local:ZN", "rechecked"},
+        {"it has another", "--all | x=90 name: local:ZN flagged 2d; x=12 name: local:CU",
+         "alarm"},
+        {"a named test needs no common code",
+         "--all | zinc=90 local:ZN flagged 2d; zinc=12 local:0412", "rechecked"},
     };
     assert_phrases(rows, alarm_of_first_row);
 }
@@ -596,6 +602,8 @@ a_banner_has_a_name_that_a_physician_can_read(void **state)
     (void)state;
     static const struct phrase_row rows[] = {
         {"the report gives only a code", "page TSH | K=6.9 name:", "Potassium=6.9"},
+        {"that code is of a later catalog", "page TSH | NET.LAB.X=9 name: local:ZN flagged",
+         "NET.LAB.X=9"},
         {"it gives only a local code", "page TSH | x=9 name: local:ZN flagged", "ZN=9"},
         {"a value needs no title", "page TSH | K=6.9 title:生化", "K=6.9"},
         {"a bottle gets its title", "page TSH | BACT.CULT.BLOOD=阳性 name:需氧瓶 title:血培养",
@@ -855,6 +863,9 @@ first_answer_within_its_budget(const char *given)
     see_values(a->critical_values, a->n_critical_values);
     see_values(a->other_abnormal, a->n_other_abnormal);
     see_values(a->unresolved, a->n_unresolved);
+    for (size_t i = 0; i < a->n_assays; i++) {
+        see_value(a->assays[i]->value);
+    }
 }
 
 static void
@@ -870,6 +881,8 @@ an_answer_is_whole_unless_it_notes_a_lack_of_memory(void **state)
          "K | K=4.2 NA=110 " TEN_TIMES("a=1 b=1 c=1 "), "NA=110"},
         {"so is that of abnormal ones",
          "--critical K | K=4.2 NA=130 " TEN_TIMES("a=1 b=1 c=1 "), "NA=130"},
+        {"and that of other assays",
+         "K | K=4.2 2d; BG.K=5.9 bad-summary " TEN_TIMES("a=1 b=1 c=1 d=1 e=1 "), "BG.K=5.9"},
     };
     assert_phrases(rows, first_answer_within_its_budget);
 }
