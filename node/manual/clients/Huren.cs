@@ -21,7 +21,7 @@ static class Huren {
       // with the same person and visit, and keep only the new page.
       XElement page = Call("launch", M("patient", a[1]),
           new XElement("peek", new XAttribute("type", "boolean"), true),
-          new XElement("whole_lines", new XAttribute("type", "boolean"), true),
+          M("encounter", "outpatient"), // or inpatient, or emergency
           new XElement("items", new XAttribute("type", "array"),
               a.Skip(2).Select(item => M("item", item))),
           M("person", "D1024"), M("department", "03"),

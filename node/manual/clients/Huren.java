@@ -14,7 +14,7 @@ public class Huren {
       // After any change, send the whole order as the physician wrote it,
       // with the same person and visit, and keep only the new page.
       Object page = call("launch", "patient", a[1], "peek", true,
-          "whole_lines", true,
+          "encounter", "outpatient", // or inpatient, or emergency
           "items", Arrays.copyOfRange(a, 2, a.length),
           "person", "D1024", "department", "03", "encounter_id", "V77",
           "purpose", "order", "basis", "consent", "consent_how", "written",
