@@ -120,6 +120,8 @@ def test_the_page_accepts_what_it_proposes(network, folder, old, region):
     assert own["adjusted_prompts"] == own["recognized"] > 0 and own["prompts"] > own["recognized"], own
     assert own["violations"] == own["unsigned"] == own["unexplained"] == 0, own
     assert own["advised_by_network"] > 0, own
+    has_limit_for_every_item = region in ("hunan", "template")  # An old result then needs an answer, or is not eligible.
+    assert (own["grey"] == 0) == has_limit_for_every_item, own
     assert figures(net, "department", "regulator") == figures(net, "department")
     for auditor, kind in ("regulator", "find"), ("regulator", "replay"), ("regulator", "reconcile"), ("h2", "find"):
         summary = net.run(auditor, "audit", kind, *["--least", "1"] * (kind == "find"), codes=(0, 1))[-1]["summary"]

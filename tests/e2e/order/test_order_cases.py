@@ -345,13 +345,6 @@ def test_control_recall_interrupts(p):
     assert accepted and p.opens_window("血脂")
 
 
-def test_worth_grey_row(p):
-    "a grey row needs no answer, and nothing is recorded for it"
-    p.lab(300, KIDNEY)
-    page = p.order("肾功能")
-    assert page.choice is None and "已确认" in page.post("take").text and page.sign() == ("keep", "")
-
-
 def test_context_restricted(p):
     "a restricted examination is not listed, and a listed one shows its impression"
     p.examination(2, "CT.CHEST.PLAIN", "胸部CT平扫", "艾滋病合并肺孢子菌肺炎。")
