@@ -124,6 +124,11 @@ put_prose(struct output *o, const char *bytes, size_t count)
 static void
 put_pending(struct output *o, bool keeps_last_line)
 {
+    /* Closing the stream must need no memory, or a finished command could still fail. */
+    if (o->pending.size == 0) {
+        return;
+    }
+
     char *text = page_take(&o->pending), *line_end = strrchr(text, '\n');
     o->pending = (struct page){0};
     if (keeps_last_line && line_end != NULL) {
@@ -160,6 +165,7 @@ output_close(void *cookie)
     put_pending(o, false);
     (void)put_text(o->to, (struct view){o->begun, o->begun_count}, true);
     int failed = fflush(o->to);
+    free(o->pending.bytes);
     free(o);
     return failed;
 }
