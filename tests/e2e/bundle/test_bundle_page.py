@@ -55,7 +55,8 @@ class Staff(Browser):
     def next_step(self, home, role, button):
         """Open the first page, and press its one main button."""
         self.sign_in(home, role)
-        assert self.text(".main") == button and "huren" not in self.text("main"), f"the next step is not {button}: {self.text()}"
+        has_command = re.search("huren(?!-420581)", self.text("main"))  # The status strip names the network.
+        assert self.text(".main") == button and not has_command, f"the next step is not {button}: {self.text()}"
         self.submit(".main")
 
     def choose(self, *files, field="[type=file]"):
