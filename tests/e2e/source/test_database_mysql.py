@@ -23,6 +23,7 @@ def net(work):
 
 @pytest.fixture(scope="module")
 def db():
+    os.environ["LD_LIBRARY_PATH"] = os.path.dirname(os.environ["HR_MYODBC"])  # The manual advises this for a driver with its own OpenSSL.
     with start("MySQL") as database:
         yield database
 
