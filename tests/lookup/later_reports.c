@@ -32,7 +32,8 @@ add_leaf(char *phrase)
     assert_true(lookup.leaf_count < LEAVES_MAX);
     struct lookup_leaf *leaf = &leaves[lookup.leaf_count];
     *leaf = (struct lookup_leaf){.c.leaf = lookup.leaf_count++};
-    leaf->paper = phrase_take(phrase, "paper");
+    static const struct lookup_paper paper = {.hospital = "", .day = "", .words = ""};
+    leaf->paper = phrase_take(phrase, "paper") ? &paper : NULL;
     leaf->in_doubt = phrase_take(phrase, "other-name");
     leaf->c.held = phrase_take(phrase, "restricted");
     leaf->c.waits_s = phrase_take(phrase, "stand-in") ? FIXTURE_NOW : 0;

@@ -69,7 +69,8 @@ a_member_s_paper_is_decided_beside_its_log_and_not_suggested(void **state)
     OK(read_paper(s, "{'hospital':' Hospital 0','day':'2027-01-12','number':'R1','marks':"
                      "['★','鄂HR']}"));
     assert_string_equal(paper.institution, "h0");
-    s->a.question.paper = &paper;
+    s->a.question.papers = &paper;
+    s->a.question.paper_count = 1;
     struct lookup *l = decide(s);
     assert_int_equal(l->result_count, 2);
     assert_true(
@@ -91,7 +92,8 @@ of_an_unknown_hospital_the_rules_demand_nothing(void **state)
     struct asked *s = *state;
     OK(read_paper(s, "{'hospital':'远方医院','day':'2027-01-12','number':'7'}"));
     assert_string_equal(paper.institution, "");
-    s->a.question.paper = &paper;
+    s->a.question.papers = &paper;
+    s->a.question.paper_count = 1;
     struct lookup *l = decide(s);
     assert_int_equal(l->result_count, 1);
     assert_true(lookup_strongest(&l->results[0]) < HR_SHOULD);

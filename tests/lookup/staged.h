@@ -282,7 +282,8 @@ stage_leaf(struct candidate *c, char *phrase)
     }
 
     struct lookup_leaf *leaf = &l->leaves[row.leaf];
-    leaf->paper = phrase_take(phrase, "paper");
+    static const struct lookup_paper paper = {.hospital = "", .day = "", .words = ""};
+    leaf->paper = phrase_take(phrase, "paper") ? &paper : NULL;
     leaf->in_doubt = phrase_take(phrase, "other-name");
     leaf->use.critical = phrase_take(phrase, "as-danger");
     leaf->use.related = phrase_take(phrase, "as-related");

@@ -67,7 +67,9 @@ stage_stay(const char *given)
     const bool is_outpatient = phrase_take(question, "outpatient");
     const bool states_kind = !phrase_take(question, "unstated");
     const int admitted_days = phrase_take_number(question, "d-admitted", -1);
+    const bool has_number = !phrase_take(question, "unnumbered");
     struct lookup *l = stage(question, STAGE_ROWS);
+    l->question.encounter_hash = text_view(has_number ? "visit" : "");
     if (states_kind) {
         l->question.encounter = is_outpatient ? HR__DECISION__ENCOUNTER__OF__outpatient
                                               : HR__DECISION__ENCOUNTER__OF__inpatient;
@@ -220,6 +222,14 @@ a_row_names_the_latest_acceptance_or_the_monitored_one(void **state)
     assert_phrases(rows, named_acceptance);
 }
 
+static bool
+last_repeats(const struct visit_outcomes *visit, const char *person)
+{
+    const struct lookup_result potassium = {.asked = "LAB.K", .code = "LAB.K"};
+    const struct visit_outcome *last = stay_last_outcome(visit, person, &potassium);
+    return last != NULL && !last->is_accepted;
+}
+
 /* See whether the first outcome stands, and whose last outcome for potassium is a repeat. */
 static void
 standing(const char *given)
@@ -230,8 +240,7 @@ standing(const char *given)
     if (next != NULL) {
         SEE(" next:%td", next - v->at);
     }
-    SEE("%s%s", stay_is_repeated(v, "D1", "LAB.K") ? " D1" : "",
-        stay_is_repeated(v, "D2", "LAB.K") ? " D2" : "");
+    SEE("%s%s", last_repeats(v, "D1") ? " D1" : "", last_repeats(v, "D2") ? " D2" : "");
 }
 
 static void

@@ -4,7 +4,8 @@
  * and one of the following.  The value is the look-up's time in milliseconds.
  *
  *   'A' and the hash of a visit number: the visit's first inpatient look-up.
- *   'B', a log and an index: an emergency's decision on a report that the patient brought.
+ *   'B', a log and an index: a decision on a report that the patient brought, in an emergency
+ *   or without a visit number.
  *
  * An erasure drops all rows under the handle, also in releases that do not read them. */
 #ifndef NODE_LOOKUP_DAEMON_ADMISSION_H
@@ -20,7 +21,8 @@ MUST_USE enum status admission_read(const struct lookup_run *run, struct store_t
 /* Store this look-up's time if it is that first one. */
 MUST_USE enum status admission_write(const struct lookup_run *run, struct store_txn *txn);
 
-/* If the look-up is an emergency's, note its decisions on a brought result. */
+/* If the look-up is an emergency's or has no visit number, note its decisions on a brought
+ * result. */
 MUST_USE enum status admission_note_brought(const struct lookup_run *run, struct store_txn *txn,
                                             const struct lookup_result *result);
 MUST_USE enum status admission_list_brought(const struct lookup_run *run, struct store_txn *txn,
