@@ -1,4 +1,5 @@
 /* Escape sequences of HL7 v2 (INTERFACES.md 1.3). */
+#include <stdlib.h>
 #include <string.h>
 
 #include "proto/hl7/hl7v2.h"
@@ -33,7 +34,7 @@ enum { HEX_BYTES_MAX = 64 };
 static bool
 put_hex(struct writer *w, enum charset charset, struct view digits)
 {
-    uint8_t raw[HEX_BYTES_MAX], text[HEX_BYTES_MAX * 3];
+    uint8_t raw[HEX_BYTES_MAX];
     size_t n = 0, count = 0;
     for (size_t i = 0; i < digits.count; i++) {
         int high = hex_digit(digits.bytes[i]);
@@ -50,10 +51,9 @@ put_hex(struct writer *w, enum charset charset, struct view digits)
         raw[n++] = (uint8_t)(high * 16 + low);
         i++;
     }
-    struct view bytes = {raw, n};
-    if (n == 0 || (!charset_decode_as(charset, bytes, text, &count) &&
-                   !charset_decode_as(CHARSET_UTF8, bytes, text, &count) &&
-                   !charset_decode_as(CHARSET_GB18030, bytes, text, &count))) {
+    uint8_t *text = (uint8_t *)charset_read((struct view){raw, n}, &charset, &count);
+    if (n == 0 || text == NULL) {
+        free(text);
         return false;
     }
     if (count == 2 && memcmp(text, "\r\n", 2) == 0) {
@@ -63,6 +63,7 @@ put_hex(struct writer *w, enum charset charset, struct view digits)
         text[0] = '\n';
     }
     put(w, text, count);
+    free(text);
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "node/core/table/sheet_builder.h"
 
 #include "proto/base.h"
+#include "proto/encoding/charset.h"
 #include "proto/list.h"
 
 void
@@ -24,15 +25,8 @@ sheet_builder_row(struct sheet_builder *builder, const char *const *cells)
 static char *
 copy_as_utf8(struct view text)
 {
-    uint8_t *decoded;
-    size_t bad_at, count;
-    const char *charset;
-    char error[1];
-    if (!text_is_utf8(text, &bad_at) &&
-        sheet_decode(text, "", &decoded, &count, &charset, error, sizeof error) == STATUS_OK) {
-        return (char *)decoded;
-    }
-    return xstrndup((const char *)text.bytes, text.count);
+    char *decoded = charset_read(text, &(enum charset){CHARSET_UTF8}, &(size_t){0});
+    return decoded != NULL ? decoded : xstrndup((const char *)text.bytes, text.count);
 }
 
 void

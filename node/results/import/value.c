@@ -150,7 +150,7 @@ decoded(struct message *m, struct view data, const char *encoding)
 static char *
 text_of_bytes(struct message *m, struct view bytes)
 {
-    size_t count = bytes.count;
+    size_t count;
     for (size_t i = 0; i < bytes.count; i++) {
         if (bytes.bytes[i] < ' ' && strchr("\t\n\r", bytes.bytes[i]) == NULL) {
             return NULL;
@@ -159,15 +159,13 @@ text_of_bytes(struct message *m, struct view bytes)
     if (bytes.count == 0 || text_begins(bytes, "%PDF")) {
         return NULL;
     }
-    if (!text_is_utf8(bytes, NULL)) {
-        uint8_t *text = report_alloc(m->run->arena, 2 * bytes.count + 1);
-        if (text == NULL || !charset_decode_as(CHARSET_GB18030, bytes, text, &count)) {
-            return NULL;
-        }
-        bytes.bytes = text;
+    char *text = charset_read(bytes, &(enum charset){CHARSET_NONE}, &count);
+    if (text == NULL) {
+        return NULL;
     }
-    return markup_to_text(m->run->arena,
-                          report_text(m->run->arena, (struct view){bytes.bytes, count}));
+    char *kept = report_text(m->run->arena, text_view(text));
+    free(text);
+    return markup_to_text(m->run->arena, kept);
 }
 
 /* Source ^ type ^ subtype ^ encoding ^ data.  Texts are read, other files only named. */
