@@ -43,6 +43,15 @@ html_proof(struct page *p, const struct live_session *s)
 }
 
 void
+html_revision(struct page *p, json_t *revision)
+{
+    char *text = json_dumps(revision, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
+    page_html(p, "<input type=hidden name=revision value=\"%s\">", text);
+    free(text);
+    json_decref(revision);
+}
+
+void
 html_form(struct page *p, const struct live_session *s, const char *path)
 {
     page_html(p, "<form method=post action=%s>", path);

@@ -37,7 +37,10 @@ void html_end(struct page *p);
 
 /* The hidden field that each form needs (live_session.proof). */
 void html_proof(struct page *p, const struct live_session *s);
-/* Begin a form with that field. */
+/* The hidden field of a form that writes a whole object (commands/form_revision.h).  Takes
+ * `revision`. */
+void html_revision(struct page *p, json_t *revision);
+/* Begin a form with the proof. */
 void html_form(struct page *p, const struct live_session *s, const char *path);
 /* The same for a form whose first field is the type of a patient's document. */
 void html_patient_form(struct page *p, const struct live_session *s, const char *path,

@@ -163,6 +163,13 @@ turn_field(const struct turn *t, const char *name, char *out, size_t cap)
     return out;
 }
 
+json_t *
+turn_revision(const struct turn *t)
+{
+    char text[16 * 1024];
+    return json_loads(turn_field(t, "revision", text, sizeof text), JSON_DECODE_ANY, NULL);
+}
+
 bool
 turn_is_ticked(const struct turn *t, const char *name)
 {

@@ -84,6 +84,8 @@ void turn_remember(struct turn *t);
 
 /* The value of a field of the form; "" if it has none. */
 const char *turn_field(const struct turn *t, const char *name, char *out, size_t cap);
+/* What html_revision put into the form, as a new reference; NULL if it has none. */
+json_t *turn_revision(const struct turn *t);
 /* Was this box ticked, or this button pressed? */
 bool turn_is_ticked(const struct turn *t, const char *name);
 /* The file that a multipart form sent in this field; it lives as long as the request.  False:

@@ -217,7 +217,7 @@ def region(commission, month, form):
     reminder = commission.get(f"reminder/{month}").text
     assert "Hospital 2" in reminder and "Hospital 4" not in reminder
     finding = re.search(r"/ledger/\S+/x\.(\d{4}-[\w-]+)", commission.get("audit").html)[1]
-    revision = re.search(r"name=revision value=(\d+)", commission.get(f"ledger/x.{finding}").html)[1]
+    revision = re.search(r'name=revision value="(\d+)"', commission.get(f"ledger/x.{finding}").html)[1]
     commission.post(f"ledger/{month}/x.{finding}", revision=revision, state="explained", measure="答复属实")
     assert "答复属实" in huren("regulator", "audit", "ledger", "--state", "explained")
 

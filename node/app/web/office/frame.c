@@ -224,8 +224,7 @@ office_form_begin(struct office *office, struct markup url, bool upload, const j
                      : "<form method=post action=\"%p\">",
               url.html);
     html_proof(&office->out, office->turn->session);
-    page_html(&office->out, "<input type=hidden name=revision value=%lld>",
-              json_number(record, "revision"));
+    html_revision(&office->out, json_integer(json_number(record, "revision")));
 }
 
 void

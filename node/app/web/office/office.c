@@ -239,9 +239,8 @@ office_save(struct office *office, unsigned file, json_t *changes)
 bool
 office_save_document(struct office *office, const char *name, json_t *record)
 {
-    char revision[24];
-    turn_field(office->turn, "revision", revision, sizeof revision);
-    json_set_number(record, "revision", strtoll(revision, NULL, 10));
+    json_auto_t *revision = turn_revision(office->turn);
+    json_set_number(record, "revision", json_integer_value(revision));
     return office_save(office, OFFICE_DOCUMENTS, json_pack("{s:o}", name, record));
 }
 
