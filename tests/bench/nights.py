@@ -70,7 +70,9 @@ def one_round(auditor: Any, folder: pathlib.Path) -> None:
         max(path for path in home.glob("audit/months/*.json") if json.loads(path.read_text())["closed"]).unlink()
     closing = both(lambda who: cost(who, homes[who], "audit", "nightly", "--monthly"))
     reconcile = both(lambda who: cost(who, homes[who], "audit", "reconcile"))
-    backup = both(lambda who: cost(who, homes[who], "backup", folder / f"{who}.backup"))
+    # A release without this option encrypts no backup by default.
+    plain = {who: ["--unencrypted"] * (b"--unencrypted" in pathlib.Path(program).read_bytes()) for who, program in PROGRAMS.items()}
+    backup = both(lambda who: cost(who, homes[who], "backup", folder / f"{who}.backup", *plain[who]))
 
     settings = {who: [f"audit_export: {folder / who}.tables", "audit_export_when: closing"] for who in PROGRAMS}
     exported = both(lambda who: auditor.copy(PROGRAMS[who], folder / f"{who}.exported", homes[who], *settings[who]))

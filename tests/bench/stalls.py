@@ -150,7 +150,8 @@ def jobs(node: Node, issuer: Node, newcomer: Node, percent: int) -> Iterator[str
         fetch(node, "/" + page, Cookie=cookie)
     out.mkdir()
     patient = "--patient", "RI:" + panels.card(ordered[1])
-    for words in (("backup", out / "backup"), ("backup", out / "backup"), ("audit", "who", *patient), ("erase", "--yes", "--reason", "wish", *patient),
+    backup = "backup", out / "backup", "--unencrypted"
+    for words in (backup, backup, ("audit", "who", *patient), ("erase", "--yes", "--reason", "wish", *patient),
                   ("bundle", "create", "--for", newcomer.home.name, "-o", out), ("bundle", "create", "--for", "regulator", "--since", "start", "-o", out)):
         yield words[0]
         node.huren(*words)

@@ -17,7 +17,7 @@ settle
 "$HUREN" --home "$A/h1" import "$work/b.hl7" >"$work/import.out" 2>&1 &
 importing=$!
 for i in 1 2 3; do
-    expect 0 --home "$A/h1" --json backup "$work/hot$i"
+    expect 0 --home "$A/h1" --json backup "$work/hot$i" --unencrypted
     json "backup $i says what it holds" "o['logs'] == 2 and not o['sealed'] and o['files'] >= 4" <"$work/out"
 done
 wait "$importing" || { fail "the import beside the backups failed:"; cat "$work/import.out"; }
@@ -27,11 +27,11 @@ for i in 1 2 3; do
     [ ! -e "$work/hot$i/last-signed" ] || fail "last-signed is in a backup"
 done
 settle
-expect 0 --home "$A/h1" backup "$work/b"
+expect 0 --home "$A/h1" backup "$work/b" --unencrypted
 out_has "SECRET"
 out_has "/h1/pub up to 210"
 mkdir "$work/mine" && echo "a text of somebody" >"$work/mine/x.txt"
-expect 2 --home "$A/h1" backup "$work/mine"
+expect 2 --home "$A/h1" backup "$work/mine" --unencrypted
 err_has "choose another"
 err_lines 1
 (umask 077; echo "correct horse battery" >"$work/pass"; echo "another" >"$work/wrong")
@@ -113,7 +113,7 @@ json "the warning has ended" "all(w['kind'] != 'store_check' for w in o['warning
 before=$(cat "$work/b/BACKUP")
 for loss in "truncate -s 0 data.mdb owner" "rm data.mdb" "rm -r ../store"; do
     (cd "$work/lost/store" && $loss)
-    for command in todo serve keys "import $work/a.hl7" "backup $work/b" "backup $work/none"; do
+    for command in todo serve keys "import $work/a.hl7" "backup $work/b --unencrypted" "backup $work/none --unencrypted"; do
         expect 2 --home "$work/lost" $command
         err_has "are lost; restore a backup"
     done

@@ -113,7 +113,7 @@ status
 --home $A/h1 policy list
 --home $A/h1 policy adopt $work/a.hl7
 --home $A/h1 policy
---home $A/h1 backup $A/h2
+--home $A/h1 backup $A/h2 --unencrypted
 --home $work/none restore $work
 --home $work/none init
 --home $work/none init --institution '!' --name a
@@ -151,7 +151,7 @@ policy simulate --pack policy/packs/hubei-2023 --log $work
 --home $A/h1 move
 --home $A/h1 move --patient RI:$(card 1)
 --home $A/h1 move --help
---home $A/h1 backup $work/copy-$RANDOM
+--home $A/h1 backup $work/copy-$RANDOM --unencrypted
 --home $A/h1 restore $work/nothing
 --home $A/h1 audit verify
 --home $work/new-$RANDOM init --institution h7 --name Seven --network x.cn

@@ -142,7 +142,7 @@ for h in h2 h3; do
 done
 
 # -- a restored home signs only when most witnesses have heard of it ------------------------------
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 publish 4
 round h1 h2 h3
 cp -r "$stick" "$work/before"

@@ -28,7 +28,7 @@ wait_until "h1 has copied the records" has_copies
 given h1 "given given given given"
 given h2 "given given given given"
 at_rest h1 4
-expect 0 --home "$A/h1" backup "$work/before"
+expect 0 --home "$A/h1" backup "$work/before" --unencrypted
 
 messages 0 1 --tag P --value 5.00 --status C >"$work/corrected.hl7"
 messages 1 1 --tag P --status X >"$work/withdrawn.hl7"

@@ -27,7 +27,7 @@ messages 2 1 --tag P --status X >"$work/withdrawal.hl7"
 messages 3 1 --tag P --status C --value 5.55 >"$work/correction.hl7"
 messages 20 1 --tag P >"$work/new.hl7"
 expect 0 --home "$A/h1" import "$work/before.hl7"
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 expect 0 --home "$A/h1" import "$work/since.hl7"
 settle
 sees "before the loss" h2 2 4.10

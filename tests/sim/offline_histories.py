@@ -14,14 +14,14 @@ OFFLINE_SEED, READER, ISSUER, PATIENT = 8, "h1", "h3", 1
 
 def early_question(county):
     """Two look-ups follow the restore at once, before the issuer has its log back."""
-    county.insist(ISSUER, "backup", f"{ISSUER}.backup")
+    county.insist(ISSUER, "backup", f"{ISSUER}.backup", "--unencrypted")
     care.add_report(county, ISSUER, PATIENT)
     operations.restore(county, ISSUER, 0)
 
 
 def old_keys(county):
     """The restored node signs with a key that has ended, so nobody reads what it lacks."""
-    county.insist(ISSUER, "backup", f"{ISSUER}.backup")
+    county.insist(ISSUER, "backup", f"{ISSUER}.backup", "--unencrypted")
     care.add_report(county, READER, PATIENT)
     operations.rotate_keys(county, ISSUER)
     operations.pass_days(county)
@@ -38,7 +38,7 @@ def erased_question(county):
 
 def lost_grant(county):
     """The reader is restored from a backup that is older than its grant."""
-    county.insist(READER, "backup", f"{READER}.backup")
+    county.insist(READER, "backup", f"{READER}.backup", "--unencrypted")
     report = care.add_report(county, ISSUER, PATIENT, held=True)
     report.granted |= {READER}
     care.change(county, report, "release", *care.about(PATIENT), "--report", report.number, "--to", READER)

@@ -59,7 +59,7 @@ def back_up_or_restore(county):
         return restore(county, *county.backups.popitem())
     name = county.dice.choice(HOSPITALS)
     county.heal(name)
-    county.insist(name, "backup", f"{name}.backup")
+    county.insist(name, "backup", f"{name}.backup", "--unencrypted")
     county.backups[name] = county.now_s
 
 

@@ -49,7 +49,7 @@ def play(county, replication, history, user=READER):
     report = care.add_report(county, ISSUER, PATIENT)
     county.settle()
     if "restore" in history:
-        county.insist(READER, "backup", f"{READER}.backup")
+        county.insist(READER, "backup", f"{READER}.backup", "--unencrypted")
     answer, _ = care.Look(county, user, PATIENT, ("--item", "LAB.K", "--encounter-id", "V1")).judge()
     [result] = values_of(answer)
     decision = result["decisions"][0]["decided"]

@@ -296,6 +296,7 @@ read_backup(const struct reader *r, const struct yaml_backup *y, struct config_b
     out->external = strcmp(given(y->target), "none") == 0;
     out->target = out->external ? "" : given(y->target);
     out->passphrase_file = given(y->passphrase_file);
+    out->unencrypted = y->passphrase_file != NULL && y->passphrase_file[0] == '\0';
     if (y->target != NULL && !out->external && y->target[0] != '/') {
         return refuse(r, "target", y->target, _("is not an absolute path like /mnt/backup"));
     }

@@ -64,6 +64,7 @@ enum { CONFIG_BACKUP_KEEP = 7, CONFIG_BACKUP_KEEP_MAX = 366 };
 struct config_backup {
     const char *target;          /* an absolute path; "": the daemon makes none */
     const char *passphrase_file; /* relative to the data directory; "": no encryption */
+    bool unencrypted;            /* `passphrase_file: ""`: the operator wants no encryption */
     bool external;               /* `target: none`: the hospital backs up by other means */
     uint32_t period_s, offset_s; /* due every period, counted from this time after midnight */
     uint32_t keep;               /* full backups */

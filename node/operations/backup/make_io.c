@@ -484,8 +484,8 @@ read_old(struct making *making, struct backup *old)
     }
     if (!old->sealed && making->passphrase.count > 0) {
         return backup_refuse(STATUS_BAD_KEY, making->error,
-                             _("%s holds a backup without a passphrase: choose a new folder "
-                               "for an encrypted one"),
+                             _("%s holds an unencrypted backup: back up to a new folder, and "
+                               "then delete this one"),
                              making->to);
     }
 

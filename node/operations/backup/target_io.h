@@ -18,6 +18,10 @@ MUST_USE enum status backup_to_target(const char *home, const struct config *con
                                       char folder[HOME_IO_PATH_CHARS], struct backup *backup,
                                       char error[BACKUP_ERROR_CHARS]);
 
+/* Read the passphrase file `name` of config.yaml.  If `name` is "", change nothing. */
+MUST_USE enum status backup_read_passphrase(const char *home, const char *name, uint8_t **out,
+                                            size_t *count, char error[BACKUP_ERROR_CHARS]);
+
 /* Resolve `from` to the path of one backup.  If `from` or its BACKUP_SUBFOLDER is a backup
  * target, choose the newest finished backup there.  Return STATUS_REFUSED if the target has
  * backups of several institutions. */

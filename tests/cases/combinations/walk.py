@@ -191,7 +191,7 @@ def step(op):
             x["stands"] &= owner[x["number"]] != n
         return f"patient {n}", [n]
     if op == "backup":
-        run("h1", "backup", work + "/backup")
+        run("h1", "backup", work + "/backup", "--unencrypted")
         backups.append((len(sent), {x["id"] for x in reports if x["released"]}))
         return "", []
     if op == "restore" and backups:  # as `huren help restore` says

@@ -23,7 +23,7 @@ def scenario():
     run("h1", "import", table("short.csv", potassium("R8", 0, "4.40", 病历号="4711", 姓名="欧阳测试", 采样时间="2999-01-01 08:00:00")))
     run("h1", "import", write("broken.hl7", f"MSH|broken {card(1)}\r"))
     assert waiting("h1") == 6, run.said
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     assert len(stored(work + "/backup")) == 2
     erase("h1", 1)
     left = "".join(text("h1", "quarantine", "show", record["id"]) for record in must("h1", "quarantine", "list"))
@@ -32,7 +32,7 @@ def scenario():
     must("h1", "quarantine", "drop", "--all")
     assert reports(4) == 0, "the stand-in outlives its message"
 
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     assert len(stored(work + "/backup")) == 1
     assert glob.glob(work + "/backup/**/data.mdb", recursive=True) == [work + "/backup/2/store/data.mdb"]
     must("elsewhere", "restore", work + "/backup")

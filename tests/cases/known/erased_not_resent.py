@@ -11,7 +11,7 @@ def holders(patient):
 def scenario():
     up(4, usb=True, HR_REPLICATION="full")
     carry()
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     must("h1", "import", edit(hl7("R1", 1, "4.10"), "^^^^NI", "^^^^NI~E22345678^^^^PPN"))
     publish("h1", "R2", 2, "4.20")
     shown("h2", 1, "4.10")

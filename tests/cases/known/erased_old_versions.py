@@ -5,7 +5,7 @@ from case_steps import decision, erase, home, homes, must, need, pdf, publish, r
 def scenario():
     up(4)
     publish("h1", "R1", 1, "4.10", file=pdf("hers"))
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     assert stored(home("h1"))
     shown("h2", 1, "4.10")
     must("h2", "doubt", decision(), "value")

@@ -9,7 +9,7 @@ def scenario():
     recognizes("h2", 1, "4.10")
     stop("h2")
     homes.remove("h2")
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     correction = publish("h1", "R1", 1, "6.90", "C")
     erase("h1", 1)
     restore("h1", work + "/backup")

@@ -13,7 +13,7 @@ def scenario():
     up(4)
     sent = [publish("h1", "R1", 1, "4.10"), *(publish("h1", "R1", 1, value, "C") for value in ("4.20", "4.30"))]
     shown("h1", 1, "4.30")  # Its text makes the restored node erase again, with the earlier versions.
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     sent.append(publish("h1", "R1", 1, "6.90", "C"))
     shown("h2", 1, "6.90")
     must("h2", "doubt", decision(), "value")

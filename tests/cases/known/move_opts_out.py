@@ -13,7 +13,7 @@ def scenario():
     for number in "61", "62", "63":
         publish("h1", "R" + number, 1, "4." + number, number=number)
     must("h1", "optout", "out", "--patient", RI(1))
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     assert "nothing was moved" in typed("n\n", "h1", "move", "61", "--to", RI(2)) and not carried()
     assert "opts out " + RI(2) in text("h1", "move", "61", "--to", RI(2), codes=(0,))
     for number, patient, moved in ("62", 3, 1), ("63", 4, 1), ("64", 5, 0):

@@ -7,7 +7,7 @@ from messages import card
 
 def scenario():
     up()
-    must("h2", "backup", work + "/backup")
+    must("h2", "backup", work + "/backup", "--unencrypted")
     publish("h1", "SH260117", 1, "4.10")
     recognizes("h2", 1, "4.10")
     meet(restore, "h2", work + "/backup")

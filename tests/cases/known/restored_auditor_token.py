@@ -15,7 +15,7 @@ def scenario():
         return http.status == 200
 
     need(works, "the token never worked")
-    must(h, "backup", work + "/backup")
+    must(h, "backup", work + "/backup", "--unencrypted")
     must(h, "token", "revoke", token["id"])
     time.sleep(6)
     restore(h, work + "/backup")

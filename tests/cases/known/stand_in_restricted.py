@@ -19,7 +19,7 @@ def scenario():
         soon(lambda: look("h2", patient, "--all") or look.answer["results"], f"patient {patient} has no stand-in")
         assert "待发布" not in run.out and "HIV" not in run.out, run.out
 
-    must("h1", "backup", work + "/backup")
+    must("h1", "backup", work + "/backup", "--unencrypted")
     publish("h1", "W6", 6, "4.20", "Z", examined=hours(2))
     restore("h1", work + "/backup")
     soon(lambda: [row.get("report") for row in run("h1", "restore", "--missing")] == ["W6", None], lambda: "the missing reports are " + run.out)

@@ -370,7 +370,7 @@ def moving():
 
 def restoring():
     """Patient 2 is out in the backup and opts in later; patient 1 does the opposite; patient 8 is erased."""
-    must("h1", "backup", f"{WORK}/backup")
+    must("h1", "backup", f"{WORK}/backup", "--unencrypted")
     opt("in", patient(2))
     opt("out", patient(1))
     opt("out", patient(8))

@@ -37,7 +37,7 @@ lists "a moved report takes its accesses along" PP:E87654321 given
 lists "and they stay listed for the first patient" "RI:$(card 4)" given
 
 # -- an opt-out after the backup
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 expect 0 --home "$A/h1" optout out --patient "RI:$(card 1)"
 round h1 h2 regulator h1
 rm -r "${A:?}/h1" "$work"/stick/*

@@ -39,7 +39,7 @@ RUNS = """lookup --patient {patient} --item LAB.PLT; lookup --patient {patient} 
     lookup --waiting; images {log} {leaf} --folder .; report --html --patient {patient} R1; report --html --patient {patient} R1 --slip -o slip.html;
     recall list; recall overdue; doubt list; quarantine list; erase --patient {patient} --reason wish --dry-run; optout status --patient {patient};
     emergency list --all; release --list; audit who --patient {patient} --html sheet.html; audit export tables exch; audit find; figures; log tiles pub tiles;
-    import --unmapped; source list; map --exact --dry-run; token log; status; todo; backup copy; bundle create --all -o ."""
+    import --unmapped; source list; map --exact --dry-run; token log; status; todo; backup copy --unencrypted; bundle create --all -o ."""
 NOT_RUN = {"They set up, run or repair the node.": "network join init charter keys serve console mllp archive restore resume rollback doctor alarm ping demo",
            "They read no stored result.": "catalog policy verify help", "They change something, and print no result.": "move outcome"}
 

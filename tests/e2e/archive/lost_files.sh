@@ -22,7 +22,7 @@ echo "== nothing was backed up yet"
 mv "$h/archive" "$work/blocks"
 flip "$file"
 todo_says "missing or damaged" || fail "todo does not list the files"
-expect 1 --home "$h" backup "$work/lacking"
+expect 1 --home "$h" backup "$work/lacking" --unencrypted
 out_has INCOMPLETE
 err_has "${file#"$h/"} is missing"
 mkdir "$work/target"
@@ -41,12 +41,12 @@ wait_until "the list is empty" todo_says "are back"
 expect 0 --home "$h" source remove lis
 
 echo "== a backup repairs the node, and the node its backup"
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 mv "$file" "$work/attachment"
 expect 1 --home "$h" archive --verify
 wait_until "the backup returns the attachment" cmp -s "$file" "$work/attachment"
 for copy in "$work"/backup/archive/*/{*/*.block,attachments/*/*} "$work/backup/store/data.mdb"; do flip "$copy"; done
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 expect 0 --home "$work/whole" restore "$work/backup"
 diff -r "$h/attachments" "$work/whole/attachments" || fail "the attachment was not restored"
 python3 scripts/check_data_directory.py "$h" "$work/whole" || fail "the table of the data directory"
@@ -62,5 +62,5 @@ expect 0 --home "$h" archive --repair "$work/backup"
 ! todo_says "missing or damaged" || fail "an erased file counts as lost"
 
 flip "$h/seed"
-expect 2 --home "$h" backup "$work/backup"
+expect 2 --home "$h" backup "$work/backup" --unencrypted
 err_has "seed is damaged"

@@ -33,7 +33,7 @@ saves h1:h3 1
 h1 optout in --patient "$first"
 
 # The backup has the old files, and the sender repeats what came after it.
-h1 backup "$work/backup"
+h1 backup "$work/backup" --unencrypted
 sends "$work/corrected.hl7"
 settle
 saves h2 1 ecg.png corrected.pdf

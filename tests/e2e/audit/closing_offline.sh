@@ -112,7 +112,7 @@ in_days 30 expect 0 "${r[@]}" audit nightly
 in_days 30 expect 0 "${r[@]}" audit export "$work/tables" exch --check
 
 # -- a restored regulator -------------------------------------------------------------------------------
-in_days 30 expect 0 "${r[@]}" backup "$work/backup"
+in_days 30 expect 0 "${r[@]}" backup "$work/backup" --unencrypted
 in_days 30 expect 0 --home "$work/restored" restore "$work/backup"
 out_has "since the backup to the ledger"
 ! grep -E 'laboratory|LIS|code map' "$work/out" || fail "a regulator gets a hospital's advice"

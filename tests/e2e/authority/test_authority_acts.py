@@ -80,7 +80,7 @@ def standing():
 
 def revocations():
     token = must("authority", "token", "new", "--role", "official")[0]["id"]
-    must("authority", "backup", work + "/backup")
+    must("authority", "backup", work + "/backup", "--unencrypted")
     must("authority", "token", "revoke", token)
     soon(lambda: size("regulator", "authority") > 0, "the auditor lacks the journal of the authority")
     lost = lose("authority")

@@ -103,7 +103,7 @@ def rights_follow_the_draft(c):
     signs(c, "its name changes", "edit", T1, "--name", "石桥镇中心卫生院")
     assert [task["advice"] for task in tasks(c, "t1", "name")] == [True], c.said
 
-    c.must("t2", "backup", "backup")
+    c.must("t2", "backup", "backup", "--unencrypted")
     restore(c, "t2", days=(3, 4))
     signs(c, "its accepted logs", "link", tasks(c, "t2", "unlinked")[0]["about"])
     assert not tasks(c, "t2", "unlinked"), "the log is not accepted"

@@ -35,11 +35,11 @@ PY
 reports 4000
 for under in "" "--passphrase-file $work/pass"; do
     to=$work/b${under:+-sealed}
-    expect 0 --home "$home" backup "$to" $under
+    expect 0 --home "$home" backup "$to" ${under:---unencrypted}
     before=$(bytes "$to")
     for n in 2 3; do
         reports 40
-        expect 0 --home "$home" --json backup "$to" $under
+        expect 0 --home "$home" --json backup "$to" ${under:---unencrypted}
         json "the backup says what it added" "0 < o['added_bytes'] * 10 < o['bytes'] and o['logs'] == 2" <"$work/out"
         after=$(bytes "$to")
         [ $((after - before)) -lt $((before / 10)) ] || fail "backup $n of $to added $((after - before)) bytes to $before"
@@ -60,19 +60,19 @@ out_has "--passphrase-file"
 ! grep -qF "is whole" "$work/out" || fail "a sealed backup is called whole without its passphrase"
 expect 2 --home "$home" backup "$work/b" --passphrase-file "$work/pass"
 err_has "choose a new folder"
-expect 2 --home "$home" backup "$work/b-sealed"
+expect 2 --home "$home" backup "$work/b-sealed" --unencrypted
 err_has "passphrase"
 expect 2 --home "$home" backup "$work/b-sealed" --passphrase-file "$work/wrong"
 err_has "not its passphrase"
 echo keys >"$work/back/network-keys-test" # Only an authority has such a file.
-for n in 1 2; do expect 0 --home "$work/back" backup "$work/keys"; done
+for n in 1 2; do expect 0 --home "$work/back" backup "$work/keys" --unencrypted; done
 expect 0 --home "$work/keys-back" restore "$work/keys"
 out_has "Before you sign any change"
 
 # -- what befalls it ------------------------------------------------------------------------
 reports 300
 for pause in 0.01 0.03 0.05 0.08 0.12 0.2 0.4; do # killed: the backup before it is there, or the new one
-    "$HUREN" --home "$home" backup "$work/b" >/dev/null 2>&1 &
+    "$HUREN" --home "$home" backup "$work/b" --unencrypted >/dev/null 2>&1 &
     pid=$!
     sleep "$pause"
     kill -9 "$pid" 2>/dev/null || true
@@ -80,31 +80,31 @@ for pause in 0.01 0.03 0.05 0.08 0.12 0.2 0.4; do # killed: the backup before it
     expect 0 verify "$work/b"
 done
 for pause in 0.02 0.04 0.06 0.08 0.1 0.13 0.16 0.2 0.3; do # the first one, too, into a folder of its own
-    "$HUREN" --home "$home" backup "$work/first" >/dev/null 2>&1 &
+    "$HUREN" --home "$home" backup "$work/first" --unencrypted >/dev/null 2>&1 &
     pid=$!
     sleep "$pause"
     kill -9 "$pid" 2>/dev/null || true
     wait "$pid" 2>/dev/null || true
 done
-expect 0 --home "$home" backup "$work/first"
+expect 0 --home "$home" backup "$work/first" --unencrypted
 same "$work/first" "after backups that were killed"
-expect 0 --home "$home" backup "$work/b"
+expect 0 --home "$home" backup "$work/b" --unencrypted
 [ -z "$(find "$work/b" "$home" -name '*.new*')" ] || fail "something of a killed backup is left: $(find "$work/b" "$home" -name '*.new*')"
 same "$work/b" "after a killed backup"
 reports 100
-for n in 1 2 3; do "$HUREN" --home "$home" backup "$work/b" >"$work/out$n" 2>&1 & done
+for n in 1 2 3; do "$HUREN" --home "$home" backup "$work/b" --unencrypted >"$work/out$n" 2>&1 & done
 wait
 for n in 1 2 3; do grep -q checked "$work/out$n" || fail "of three backups at once one failed: $(cat "$work/out$n")"; done
 same "$work/b" "three at once"
 if mkdir "$work/full" && mount -t tmpfs -o size=12m tmpfs "$work/full" 2>/dev/null; then
-    expect 0 --home "$home" backup "$work/full/b"
+    expect 0 --home "$home" backup "$work/full/b" --unencrypted
     head -c 20m /dev/zero >"$work/full/ballast" 2>/dev/null || true
     reports 100
-    expect 2 --home "$home" backup "$work/full/b"
+    expect 2 --home "$home" backup "$work/full/b" --unencrypted
     err_has "space"
     expect 0 verify "$work/full/b"
     rm "$work/full/ballast"
-    expect 0 --home "$home" backup "$work/full/b"
+    expect 0 --home "$home" backup "$work/full/b" --unencrypted
     same "$work/full/b" "after a full disk"
     umount "$work/full"
 else
@@ -113,18 +113,18 @@ fi
 
 # -- what is there already ------------------------------------------------------------------
 rm "$work"/b/*/BACKUP.marks # as after a release that knew no additions: all is copied, and replaces what was there
-expect 0 --home "$home" backup "$work/b"
+expect 0 --home "$home" backup "$work/b" --unencrypted
 [ ! -e "$work/b/store/data.mdb" ] || fail "the old copy of the store stays beside the new one"
 [ -z "$(find "$work/b" -empty)" ] || fail "empty folders stay: $(find "$work/b" -empty)"
 same "$work/b" "without marks"
-expect 0 --home "$work/back" backup "$work/b" # a restored home goes on in the folder
+expect 0 --home "$work/back" backup "$work/b" --unencrypted # a restored home goes on in the folder
 out_has "added now"
-expect 2 --home "$work/net/h2" backup "$work/b"
+expect 2 --home "$work/net/h2" backup "$work/b" --unencrypted
 err_has "is the backup of h1, not of h2"
 reports 50
-expect 0 --home "$home" backup "$work/b"
+expect 0 --home "$home" backup "$work/b" --unencrypted
 reports 50
-expect 0 --home "$home" backup "$work/b"
+expect 0 --home "$home" backup "$work/b" --unencrypted
 last=$(ls -d "$work"/b/[0-9]* | sort -V | tail -1)
 mv "$last/store/changes" "$work/changes"
 expect 1 verify "$work/b"

@@ -20,7 +20,7 @@ lines 0
 messages 0 3 >"$work/a.hl7"
 expect 0 --home "$home" import "$work/a.hl7"
 lines 0 missing
-expect 0 --home "$home" backup "$work/manual"
+expect 0 --home "$home" backup "$work/manual" --unencrypted
 out_has "own disk"
 lines 0 disk
 expect 2 --home "$home" backup --scheduled
@@ -62,7 +62,7 @@ mkdir "$target/h1-20190101-020000" "$target/h1-20190102-020000"
 echo ours >"$target/h1-20190101-020000/notes.txt"
 touch "$target/h1-20190102-020000/"{BACKUP.begun,seed}
 ln -s "$work/manual" "$target/h1-20180101-020000"
-expect 0 --home "$A/h2" backup "$target/h2-20200101-020000"
+expect 0 --home "$A/h2" backup "$target/h2-20200101-020000" --unencrypted
 cp -a "$target/h2-20200101-020000" "$target/h1-20170101-020000"
 before=$(find "$target" | sort)
 chmod 644 "$work/backup.pass"

@@ -8,7 +8,7 @@ cd "$work"
 chmod 755 .
 mkdir -m 700 disk new
 expect 0 --home old init --institution h1 --name H1 --network "$NET"
-expect 0 --home old doctor --setup --backup "$work/disk"
+expect 0 --home old doctor --setup --backup "$work/disk" --unencrypted
 expect 0 --home old backup --scheduled
 touch outside
 ln -s "$work/outside" disk/link

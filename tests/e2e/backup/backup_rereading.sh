@@ -12,9 +12,9 @@ for patient in $(seq 10); do add_report "$patient" no 9000000; done
 expect 0 --home "$h" source run lis
 scripts/alliance.sh stop "$h"
 damage() { printf XXXX | dd of="$(find "$1"/archive/*/attachments -type f | sort | tail -1)" bs=1 seek=60 conv=notrunc status=none; }
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 damage "$work/backup"
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 expect 0 verify "$work/backup"
 
 mkdir "$work/target"

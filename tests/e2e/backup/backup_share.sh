@@ -6,7 +6,7 @@
 cc -shared -fPIC -o "$work/share.so" tests/inject/foreign_share.c || fail "cc"
 expect 0 --home "$work/h1" init --institution h1 --name 某县人民医院 --network x.example
 for _ in whole changes; do
-    LD_PRELOAD="$work/share.so ${LD_PRELOAD:-}" expect 0 --home "$work/h1" backup "$work/share"
+    LD_PRELOAD="$work/share.so ${LD_PRELOAD:-}" expect 0 --home "$work/h1" backup "$work/share" --unencrypted
     chmod -R 777 "$work/share"
 done
 umask 0

@@ -43,11 +43,11 @@ for mode in ${HR_MODES:-digest index full offline-full}; do
         sed -i 's/^  - name: .*/&\n    digest_s: 1/' "$A"/h*/config.yaml
     fi
     at 0 h2 import "$work/first.hl7"
-    at 0 h2 backup "$A/backup-h2"
+    at 0 h2 backup "$A/backup-h2" --unencrypted
     wait_until "$mode: h3 sees the first result" sees 1
     at 0 h3 outcome "$(python3 -S -c 'import json, sys
 print(json.load(sys.stdin)["results"][0]["decisions"][0]["decided"])' <"$work/out")" recognized
-    at 0 h3 backup "$A/backup-h3"
+    at 0 h3 backup "$A/backup-h3" --unencrypted
     wait_until "$mode: h3 sees the second result" sees 2
     at 0 h2 import "$work/late.hl7"
     wait_until "$mode: the log has spread" spread

@@ -17,7 +17,7 @@ add_source -
 expect 0 --home "$h" source run lis
 expect 0 --home "$h" token new --role doctor --name D1
 settle
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 add_source held
 expect 0 --home "$h" token revoke "$(grep ' D1$' "$h/tokens" | cut -c1-8)"
 restore_after 3
@@ -34,7 +34,7 @@ wait_until "the other sender's report is shown" is_shown 3
 settle
 ! is_shown 2 || fail "the confidential report is shown"
 
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 size=$(sed -n 's|.*/h1/pub up to ||p' "$work/out")
 expect 0 --home "$h" map --system sensitive X1 yes
 restore_after $((size + 1))
@@ -50,7 +50,7 @@ printf '%s\n' 报告单号,身份证号,采样时间,项目名称,结果,上次�
 read_column() { expect 0 --home "$h" source add table "$work/table.csv" --column "$1=value" --column "$2=-" --yes; }
 read_column 上次结果 结果
 expect 0 --home "$h" restore --confirm # This journals the new source before the backup.
-expect 0 --home "$h" backup "$work/backup"
+expect 0 --home "$h" backup "$work/backup" --unencrypted
 size=$(sed -n 's|.*/h1/pub up to ||p' "$work/out")
 read_column 结果 上次结果
 restore_after $((size + 1))

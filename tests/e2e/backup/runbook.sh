@@ -8,10 +8,30 @@ cd "$work"
 guide() { python3 -S "$lib/guide.py" "$@"; }
 mkdir bin && ln -s "$HUREN" bin/huren
 printf '%s\n' 机构代码,机构名称,等级,性质 zh,第一医院,二级甲等,公立 en,第二医院,二级甲等,公立 >hospitals.csv
-expect 0 --home authority network create --name 卫健局 --region 420581 --hospitals hospitals.csv --listen "tcp://127.0.0.1:$(free_port)" \
-    --no-service --no-passphrase --backup "$work/bin"
-try --home authority todo
-out_has "The backups are not encrypted"
+(umask 077 && echo "a passphrase" >given.pass)
+create=(--home authority network create --name 卫健局 --region 420581 --hospitals hospitals.csv --listen "tcp://127.0.0.1:$(free_port)"
+    --no-service --no-passphrase --backup "$work/bin")
+expect 2 "${create[@]}"
+err_has "give --backup-passphrase-file FILE, or else --unencrypted"
+[ ! -e authority ] || fail "the refusal left a data directory"
+expect 0 "${create[@]}" --backup-passphrase-file given.pass
+expect 0 --home authority backup by-hand
+expect 1 --home nothing restore by-hand
+expect 0 verify by-hand --passphrase-file given.pass
+
+echo "== a schedule without a passphrase goes on, and is urgent until the operator chooses"
+sed -i '/^  passphrase_file:/d' authority/config.yaml
+expect 0 --home authority backup --scheduled
+expect 1 --home authority --json todo
+out_has '"level":"now","kind":"backup_unencrypted"'
+expect 0 --home authority doctor --setup --unencrypted
+try --home authority --json todo
+! grep -q backup_unencrypted "$work/out" || fail "the task outlasts the choice"
+expect 2 --home authority backup refused
+err_has "give --passphrase-file FILE, or else --unencrypted"
+[ ! -e refused ] || fail "the refusal left a folder"
+guide type "$HUREN" --home authority backup typed >out || { fail "a backup at a terminal"; cat out; }
+expect 1 --home nothing restore typed
 "$HUREN" --home authority serve >authority.log 2>&1 &
 started+=($!)
 wait_ready authority.log
@@ -30,5 +50,7 @@ for language in zh en; do
     for file in seed backup.pass; do cmp $language/$file new-$language/$file || fail "$file did not come back"; done
     python3 "$source_tree/scripts/check_data_directory.py" $language new-$language || fail "the table of the data directory"
 done
-expect 0 --home en backup clear
+expect 0 --home en backup clear --unencrypted
 [ ! -e clear/backup.pass ] || fail "an unencrypted backup holds the passphrase"
+expect 2 --home en backup clear
+err_has "back up to a new folder, and then delete this one"

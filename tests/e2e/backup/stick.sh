@@ -17,7 +17,7 @@ mkdir "$work/stick"
 for under in "" "--passphrase-file $work/pass"; do
     to=$work/stick/monday${under:+-sealed}
     code=0
-    HR_SHORT_FOLDER=$work/stick HR_SHORT_BYTES=100000 LD_PRELOAD=$short:${LD_PRELOAD:-} "$HUREN" --home "$home" backup "$to" $under >"$work/out" 2>"$work/err" || code=$?
+    HR_SHORT_FOLDER=$work/stick HR_SHORT_BYTES=100000 LD_PRELOAD=$short:${LD_PRELOAD:-} "$HUREN" --home "$home" backup "$to" ${under:---unencrypted} >"$work/out" 2>"$work/err" || code=$?
     [ "$code" = 0 ] || fail "backup: exit $code: $(cat "$work/err")"
     [ -f "$to/store/data.mdb.3" ] || fail "it lies in no parts: $(ls -l "$to/store")"
     [ -z "$(find "$work/stick" -size +100000c)" ] || fail "a file is larger than the stick takes"
@@ -26,7 +26,7 @@ for under in "" "--passphrase-file $work/pass"; do
     messages "$((1000 + ${#under}))" 400 --tag "T${#under}" >"$work/t.hl7"
     expect 0 --home "$home" import "$work/t.hl7"
     code=0
-    HR_SHORT_FOLDER=$work/stick HR_SHORT_BYTES=100000 LD_PRELOAD=$short:${LD_PRELOAD:-} "$HUREN" --home "$home" backup "$to" $under >"$work/out" 2>"$work/err" || code=$?
+    HR_SHORT_FOLDER=$work/stick HR_SHORT_BYTES=100000 LD_PRELOAD=$short:${LD_PRELOAD:-} "$HUREN" --home "$home" backup "$to" ${under:---unencrypted} >"$work/out" 2>"$work/err" || code=$?
     [ "$code" = 0 ] || fail "a second backup: exit $code: $(cat "$work/err")"
     [ -f "$to/2/store/changes.2" ] || fail "what is new lies in no parts: $(ls -l "$to/2/store")"
    
@@ -40,14 +40,14 @@ for under in "" "--passphrase-file $work/pass"; do
     expect 1 --home "$work/none" restore "$to" $under
     err_has "damaged"
 done
-expect 0 --home "$home" backup "$work/whole"
+expect 0 --home "$home" backup "$work/whole" --unencrypted
 [ "$(ls "$work/whole/store")" = data.mdb ] || fail "a backup lies in parts though the disk takes it whole"
 head -1 "$work/whole/BACKUP" | has -x "huren backup v3" || fail "earlier releases cannot restore it"
 
 on_share() { HR_SHARE=1 HR_SHORT_FOLDER=$work/share LD_PRELOAD=$short:${LD_PRELOAD:-} expect "$@"; }
 mkdir "$work/share"
-on_share 0 --home "$home" backup "$work/share/b"
-on_share 0 --home "$home" --json backup "$work/share/b"
+on_share 0 --home "$home" backup "$work/share/b" --unencrypted
+on_share 0 --home "$home" --json backup "$work/share/b" --unencrypted
 json "the marks of the first backup fit its store" "o['added_bytes'] < 20000" <"$work/out"
 on_share 0 --home "$work/from-share" restore "$work/share/b"
 on_share 2 --home "$work/share/home" restore "$work/share/b"

@@ -49,7 +49,7 @@ def township_leaves_and_returns(c):
     c.courier(2)
 
     sign(c, "edit", CODE["t1"], "--standing", "suspended")
-    c.must("t1", "backup", "backup")
+    c.must("t1", "backup", "backup", "--unencrypted")
     sign(c, "remove", CODE["t1"])
     correct(c, "t1", 4.9)
     correct(c, "county", 4.8, patient=2)

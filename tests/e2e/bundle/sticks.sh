@@ -58,7 +58,7 @@ done
 [ "$(ls "$work/other")" = a.hrb ] || fail "our files were written to the stick of another county"
 
 # -- a home that was restored is healed by two rounds of the stick -----------------------------------------
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 rm -r "$A/h1"
 expect 0 --home "$A/h1" restore "$work/backup"
 echo "backup: {target: none}" >>"$A/h1/config.yaml"

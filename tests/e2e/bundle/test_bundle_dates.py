@@ -109,7 +109,7 @@ def unsigned_results_are_not_covered(c):
     """A restored township may not sign for two rounds, so its drive must not vouch for that time."""
     c.found(TWO)
     c.at(0, 10)
-    c.must("t1", "backup", "t1.backup")
+    c.must("t1", "backup", "t1.backup", "--unencrypted")
     c.courier(1)
     shutil.rmtree(c.work + "/t1")
     c.must("t1", "restore", "t1.backup")

@@ -34,7 +34,7 @@ def wrong_clock_concerns_its_own_months(c):
 
 def restore_is_blamed_only_for_earlier_reports(c):
     found_with_result(c, "county")
-    c.must("t1", "backup", "backup")
+    c.must("t1", "backup", "backup", "--unencrypted")
     restore(c, "t1", days=(2, 3, 4))
     c.at(5, 9)
     c.publish("county", "R2", 2)

@@ -74,8 +74,8 @@ def test_roles_are_separated_by_commas(net, folder):
 
 
 @pytest.mark.parametrize("language, warnings, routine", [
-    ("en", ["WARNING: a hospital that is the auditor", "Until there are four", "without a telephone number: 2", "Keep a copy in a safe"], "Officials: 1"),
-    ("zh", ["警告", "电话", "保险柜"], "hubei-2023")])
+    ("en", ["The network has no auditor", "Until there are four", "without a telephone number: 2", "Keep a copy in a safe"], "Officials: 1"),
+    ("zh", ["没有审计机构", "电话", "保险柜"], "hubei-2023")])
 def test_founding_keeps_its_warnings_and_secrets(folder, language, warnings, routine):
     home, words = f"{folder}/node", founding(folder, "--no-passphrase", "--listen", f"tcp://127.0.0.1:{free_port()}")
     whole = terminal(home, *words, "--dry-run", language=language)
@@ -89,6 +89,7 @@ def test_founding_keeps_its_warnings_and_secrets(folder, language, warnings, rou
     assert re.search(r"\b\w{5}(-\w{5}){5}\b", said), "the spare key's passphrase"
     assert re.search(r"\b[0-9a-f]{4}(-[0-9a-f]{4}){4}\b", said), "the operator's invitation"
     assert "420581:county_group" in run_at(home, "charter", "show", "members").stdout.replace(" (", ":"), "the authority's row got the answer too"
+    assert "auditor" not in run_at(home, "charter", "show", "members").stdout
 
 
 @pytest.mark.parametrize("option, value", [("--listen", "127.0.0.1:7411"), ("--advertise", "east:7411"), ("--http", "8420"), ("--http", "http://127.0.0.1:8420"),

@@ -107,7 +107,7 @@ start h2
 for h in h1 h2; do wait_until "$h has the quality round" "$HUREN" --home $h charter show quality:2 >/dev/null 2>&1; done
 expect 0 --home h2 join
 out_has "is a member"
-expect 0 --home h2 backup before-import
+expect 0 --home h2 backup before-import --unencrypted
 expect 0 --home h2 import results.xlsx
 out_has "= LAB.K"
 out_has "1 published, 0 corrected"
@@ -152,7 +152,7 @@ echo "== a restored authority has no invitations, says so, and still admits a ho
 stop h2 # It would count as a running witness.
 expect 0 --home a network invite 420581004 --name 某村卫生室
 join 0 h4 invitations/420581004.invitation
-expect 0 --home a backup authority
+expect 0 --home a backup authority --unencrypted
 stop a
 rm -r a
 expect 0 --home a restore authority

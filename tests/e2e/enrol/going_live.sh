@@ -46,7 +46,7 @@ get /setup
 out_has "before going live: 5"
 token=$("$HUREN" --home h1 token new --role operator --name IT1 --bound 2>/dev/null)
 # After a backup, the log of results journals each revocation, which is no first result.
-expect 0 --home h1 backup early
+expect 0 --home h1 backup early --unencrypted
 for id in $(grep -v ,bound h1/tokens | cut -c1-8); do expect 0 --home h1 token revoke "$id"; done
 wait_status h1 60 "log['h1/pub']['size'] > 0"
 wait_status authority 60 "log['h1/pub']['size'] > 0"
@@ -73,7 +73,7 @@ cmp out h1/pages.pem || fail "the download is not the certificate"
 
 # The first exchange log that a node sees of a member needs no link.
 wait_status authority 60 "log['h1/exch']['size'] > 0"
-expect 0 --home h1 backup copy
+expect 0 --home h1 backup copy --unencrypted
 kill "${started[-1]}" && wait "${started[-1]}"
 expect 0 --home restored restore copy
 serve restored

@@ -120,7 +120,7 @@ wait_until "the erasure ends" exits 1 --home "$A/h1" --json erase --patient "$yo
 # -- interrupted, and the same without a daemon ---------------------------------------------------
 messages 30 1 --tag A >"$work/d.hl7"
 expect 0 --home "$A/h1" import "$work/d.hl7"
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 messages 31 1 --tag A >"$work/e.hl7" # of whom the backup knows nothing
 expect 0 --home "$A/h1" import "$work/e.hl7"
 expect 0 --home "$A/h1" --json erase --patient "RI:$(card 31)" --reason purpose --yes

@@ -135,7 +135,7 @@ def new_requests_reach_both(net):
     send(net, everybody)
     arrived(net)
     assert readable(net, out) == [1, 1]
-    net.run("h1", "backup", WORK + "/backup")
+    net.run("h1", "backup", WORK + "/backup", "--unencrypted")
     assert net.call("h1", "optout", action="out", patient="RI:" + out.card)["restricted"] == 2
     sheet = request(net, out, "audit", "who")
     assert [line["at"] for line in sheet] == sorted(line["at"] for line in sheet)

@@ -177,7 +177,7 @@ def test_a_log_that_cannot_be_written_raises_an_alarm_and_stops_no_look_up():
 
 def test_a_restore_keeps_the_log_and_13_months_are_kept(net, work):
     back = pathlib.Path(work, "back")
-    net.text("h1", "backup", f"{work}/copy", codes=(0,))
+    net.text("h1", "backup", f"{work}/copy", "--unencrypted", codes=(0,))
     expect(0, "--home", back, "restore", f"{work}/copy")
     assert {e["act"] for e in events(back)} >= {"POST /logout", "backup", "restore"}
     for month in range(1, 13):

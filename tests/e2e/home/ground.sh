@@ -54,7 +54,7 @@ expect 0 --home "$A/regulator" --json status
 json "the auditor sees one linked log" "[l['linked'] for l in o['networks'][0]['logs'] if '/h1/exch/' in l['origin']] == [True]" <"$work/out"
 
 # -- a restore ------------------------------------------------------------------------------------
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 messages 10 3 --tag B >"$work/b.hl7"
 expect 0 --home "$A/h1" import "$work/b.hl7"
 settle

@@ -243,7 +243,7 @@ def codes_are_reviewed_in_a_workbook(net, host, first, page, clinic):
     shutil.rmtree(HOME / "codes")
     net.run("h1", "map", "--update")
     assert page.confirmed() == confirmed and "7001 钾离子" in page.rows, page.rows
-    net.run("h1", "backup", net.work + "/backup")
+    net.run("h1", "backup", net.work + "/backup", "--unencrypted")
     net.run("copy", "restore", net.work + "/backup", codes=(0, 1))
     assert pathlib.Path(net.home("copy"), "confirmations.tsv").read_bytes() == (HOME / "confirmations.tsv").read_bytes()
     assert not os.path.exists(net.home("copy") + "/codes")

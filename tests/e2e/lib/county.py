@@ -328,7 +328,7 @@ class County:
     def run(self, workers):
         if self.seconds >= 60:
             for h in self.hospitals[:3]:
-                huren(h.home, "backup", str(self.a / f"{h.name}.backup"))
+                huren(h.home, "backup", str(self.a / f"{h.name}.backup"), "--unencrypted")
         threads = [threading.Thread(target=self.work) for _ in range(workers)]
         threads.append(threading.Thread(target=self.disturb))
         for t in threads:

@@ -125,7 +125,10 @@ def operate_node(reader: Reader) -> None:
     reader.types("status", "issuer", waits=True)
     reader.types("token", "issuer")
     reader.own_words["/mnt/stick/monday"] = "stick-monday"
-    reader.types("backup", "issuer")
+    secret = pathlib.Path("backup.pass")
+    secret.touch(0o600)
+    secret.write_text("a passphrase\n")
+    reader.types("backup", "issuer", "--passphrase-file", str(secret))
 
 
 def main(language: str) -> None:

@@ -234,7 +234,7 @@ class Backup(Scenario):
         fresh(made("h1", ["charter", "adopt", *documents], ["import", o.messages]), home)
 
     def command(self, home):
-        return ["backup", home + ".backup"]
+        return ["backup", home + ".backup", "--unencrypted"]
 
     def done(self, home, out):
         target = home + ".backup"
@@ -270,7 +270,7 @@ class Restore(Scenario):
 
     def prepare(self, home):
         if not os.path.exists(self.backup()):
-            must(f"{o.network}/{made('h1', ['charter', 'adopt', *documents], ['import', o.messages])}", "backup", self.backup())
+            must(f"{o.network}/{made('h1', ['charter', 'adopt', *documents], ['import', o.messages])}", "backup", self.backup(), "--unencrypted")
         shutil.rmtree(home, ignore_errors=True)
 
     def command(self, home):

@@ -23,7 +23,7 @@ kill -CONT "$(cat "$A/h1/serve.pid")"
 out_has "OUT OF CONTACT with Hospital 1"
 wait_until "the warning ends" answers h2 nothing_found ""
 
-h 0 h1 backup "$work/backup"
+h 0 h1 backup "$work/backup" --unencrypted
 messages 3 1 >"$work/b.hl7"
 h 0 h1 import "$work/b.hl7"
 settle

@@ -47,7 +47,7 @@ publish="'1:62 8:64 9:52 / 1:16 2 3:32 5:6'" correct="'2:64 8:64 9:69 / 1:16 2 3
 pry 1 && says "open summaries" "o == {'days': ['$(day -3)', '$(day -3)', '$(day -2)'], 'shapes': []}"
 pry 2 && says "private summaries" "o == {'days': [], 'shapes': [$publish, $correct, $publish]}"
 pry 4 && says "a restricted report looks like any other" "o == {'days': [], 'shapes': [$publish]}"
-h 0 h2 backup "$work/backup"
+h 0 h2 backup "$work/backup" --unencrypted
 h 0 h1 bundle create --for h2 --since start -o "$work/all.hrb"
 
 # -- the same answer, and one line for each look-up ---------------------------------------------------

@@ -21,7 +21,7 @@ def test_the_pages_of_both_offices(net):
 
 
 def test_the_commission_sees_an_outage(net):
-    net.run("h4", "backup", f"{net.work}/backup")
+    net.run("h4", "backup", f"{net.work}/backup", "--unencrypted")
     net.stop("h4")
     until("the regulator misses h4", lambda: any(m["institution"] == "h4" and m["fails"] for m in net.network("regulator")["members"]), 270)
     assert "so others cannot fetch its results" in Office("regulator", "commission").get("members").text

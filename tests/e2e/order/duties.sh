@@ -41,7 +41,7 @@ for region in ${HR_REGIONS:-hubei shanxi chuanyu hunan taiyuan}; do
     if [ "$region" = shanxi ]; then
         settle
         scripts/alliance.sh stop "$A/h2"
-        expect 0 --home "$A/h2" backup "$work/backup"
+        expect 0 --home "$A/h2" backup "$work/backup" --unencrypted
         rm -rf "$A/h2"
         expect 0 --home "$A/h2" restore "$work/backup"
         scripts/alliance.sh start "$A/h2"

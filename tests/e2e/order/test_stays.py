@@ -411,7 +411,7 @@ def test_the_case_file_says_what_it_lacks(net, clock):
     assert found.name == "chart-incomplete.zip" and not found.rows and "has erased the patient's data" in found.text
     assert not silent.case_file(encounter_id="another").rows
 
-    net.run("h2", "backup", f"{net.work}/backup")
+    net.run("h2", "backup", f"{net.work}/backup", "--unencrypted")
     lost = admit(net, clock)
     net.stop("h2")
     shutil.rmtree(net.home("h2"))

@@ -29,10 +29,10 @@ wait_until "h2 has a copy" has_sealed_bytes h2
 ! has_sealed_bytes h1 || fail "the issuer stores the record uncompressed"
 expect 0 --home "$A/h1" report --html --patient "RI:$(card 1)" R1-1 --slip -o "$work/slip.html"
 
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 panels 3 1 >"$work/b.hl7"
 expect 0 --home "$A/h1" import "$work/b.hl7"
-expect 0 --home "$A/h1" backup "$work/backup"
+expect 0 --home "$A/h1" backup "$work/backup" --unencrypted
 expect 0 --home "$work/restored" restore "$work/backup"
 expect 0 --home "$work/restored" audit verify
 for p in 1 3; do

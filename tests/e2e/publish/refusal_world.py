@@ -130,7 +130,7 @@ class World(Network):
         self.official("renew", "members", "--new-epoch")
 
     def backup(self):
-        self.run("h1", "backup", self.work + "/backup")
+        self.run("h1", "backup", self.work + "/backup", "--unencrypted")
         self.maps_since_backup, self.input_since_backup = [], []
 
     def restore(self):

@@ -123,7 +123,7 @@ class Model:
     def restore(self):
         """The others have the whole log.  As the manual says, the operator repeats the setting, and the laboratory resends."""
         backup, since, fed = f"{self.net.work}/backup{self.version}", len(self.sent), self.fed
-        self.net.run("hospital", "backup", backup)
+        self.net.run("hospital", "backup", backup, "--unencrypted")
         self.change_setting()
         self.add()
         self.correct()

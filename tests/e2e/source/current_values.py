@@ -274,7 +274,7 @@ def restored_marks():
     store(60, "4.1")
     store(61, "4.1")
     poll()
-    huren("h1", "backup", WORK / "backup", ok=(0,))
+    huren("h1", "backup", WORK / "backup", "--unencrypted", ok=(0,))
     store(62, "4.1")
     poll()
     messages = message(63, "4.10", sodium="140"), message(63, "4.90", "Q5", now())

@@ -68,6 +68,6 @@ settle
 try --home "$A/h2" --json lookup --patient "RI:$(card 6)" --item LAB.K
 json "the look-up points to the report" "o['items'][0]['state'] == 'not_asked' and 'unmapped' in [u['why'] for u in o['unseen']]" <"$work/out"
 
-try "${h1[@]}" backup "$work/backup"
+try "${h1[@]}" backup "$work/backup" --unencrypted
 try --home "$work/restored" restore "$work/backup"
 cmp "$A/h1/sources.json" "$work/restored/sources.json" || fail "the restored profiles"

@@ -85,7 +85,7 @@ def test_revival(lab):
 
 def test_restore(lab):
     """A restored node fetches what came after its backup, and withdraws what was deleted meanwhile."""
-    huren("backup", lab.db.folder / "backup")
+    huren("backup", lab.db.folder / "backup", "--unencrypted")
     lab.db.commit(lab.insert() + lab.insert() + f"UPDATE jg SET 结果 = '5.0', gxsj = {ago(30)} WHERE id IN (2, 3, 4);")
     lab.run()
     lab.agree()

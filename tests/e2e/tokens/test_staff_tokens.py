@@ -159,7 +159,7 @@ def test_a_hospital_that_is_the_auditor_causes_a_warning(net, work):
     first.write_text((authority / "members.yaml").read_text().replace("version: 2\nprevious: members-1.charter", "version: 1"))
     assert warning in run_at(f"{work}/none", "charter", "build", "members", first, "--network-keys", f"{work}/keys", "-o", f"{work}/first.charter").stderr
     hospitals = net.file("list.csv", "机构名称,级别,所有制\n某县人民医院,二级,公立\n某县中医院,二级,公立\n")
-    plan = expect(0, "--home", f"{work}/none", "network", "create", "--name", "某县人民医院", "--region", "420581", "--offline", "--hospitals", hospitals, "--dry-run")
+    plan = expect(0, "--home", f"{work}/none", "network", "create", "--name", "某县人民医院", "--region", "420581", "--offline", "--hospitals", hospitals, "--dry-run", "--auditor")
     assert "WARNING: a hospital that is the auditor" in plan
 
 

@@ -36,7 +36,7 @@ def test_around_backup():
     account("kept")
     account("changed")
     (WORK / "invitation").write_text(invitation := invite("late", "--role", "doctor"))
-    node.run("backup", str(WORK / "backup"), codes=(0,))
+    node.run("backup", str(WORK / "backup"), "--unencrypted", codes=(0,))
     for change in lambda: accept(invitation), lambda: attempt("changed", new=SECOND, again=SECOND):
         before = journal_size()
         assert change().status in (200, 303)

@@ -17,7 +17,9 @@ cat >"$work/bin/huren" <<END
 home=\${HUREN_HOME:-} last=
 for word; do [ "\$last" != --home ] || home=\$word; last=\$word; done
 [ "\$home" != . ] || home=\$PWD
-case " \$HR_OLD_HOMES " in *" \${home##*/} "*) : >"$work/older" && exec "$old" "\$@" ;; esac
+words=() # The older release needs no option for an unencrypted backup.
+for word; do [ "\$word" = --unencrypted ] || words+=("\$word"); done
+case " \$HR_OLD_HOMES " in *" \${home##*/} "*) : >"$work/older" && exec "$old" "\${words[@]}" ;; esac
 exec "$HUREN" "\$@"
 END
 chmod +x "$work/bin/huren"

@@ -166,7 +166,7 @@ def correct_and_withdraw(host, other, browser, headings):
 
 def restore(host, other, browser, token, headings):
     late = f"孙福生,{card(6)},{DAY} 09:15,肾功能,血清,尿酸,486,umol/L,208-428,L6"
-    host.run("backup", str(A / "backup"), codes=(0,))
+    host.run("backup", str(A / "backup"), "--unencrypted", codes=(0,))
     upload(browser, headings, late)
     click(browser, "[name=publish]")
     host.run("--member", "h3", "erase", "--patient", f"RI:{card(2)}", "--reason", "wish", "--yes", codes=(0,))

@@ -188,7 +188,7 @@ def pages(host, staff):
 def test_commands_that_a_clinic_lacks(host):
     of(host, "h2", "token", "new", "--role", "doctor", codes=(2,))
     of(host, "h3", "token", "new", "--role", "commission", codes=(2,))
-    of(host, "h3", "backup", str(A / "refused"), codes=(2,))
+    of(host, "h3", "backup", str(A / "refused"), "--unencrypted", codes=(2,))
 
 
 def test_database(host, other):
@@ -211,7 +211,7 @@ def test_database(host, other):
 
 
 def restore(host, other):
-    host.run("backup", str(A / "backup"), codes=(0,))
+    host.run("backup", str(A / "backup"), "--unencrypted", codes=(0,))
     late = file_of("机构," + HEAD, "h3," + row(5, 3.6, "L1"), "h4," + row(5, 3.7, "L1"))
     of(host, "h4", "optout", "out", *who(1), codes=(0,))
     of(host, "h3", "erase", *who(1), "--reason", "wish", "--yes", codes=(0,))

@@ -397,7 +397,7 @@ def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(net, county):
         return "doubtful" in [caveat["kind"] for caveat in c.caveats()]
 
     typed, loaded, late, undisputed, recalled = patients(net, 5)
-    c.must("county", "backup", backup)
+    c.must("county", "backup", backup, "--unencrypted")
     table = [row for who in (loaded, late, undisputed) for row in c.rows(f"R{who.serial}", who.serial)]
     c.load("county", table)
     desk = serve()

@@ -58,6 +58,21 @@ on_network_status(struct network *network, json_t *status)
                       _("If one official's key is lost, the officials can never be changed "
                         "again. Add a recovery key or another official."));
     }
+
+    for (size_t i = 0; i < charter_member_count(network->charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(network->charter, i);
+        if (charter_has_role(member, "hospital") && charter_has_role(member, "auditor") &&
+            charter_is_member(member, engine_now_ms() / 1000)) {
+            warning_raise(status,
+                          (struct warning){WARNING_SOON, "hospital_audits",
+                                           .about = member->institution,
+                                           .command = "huren help charter", .advice = true},
+                          _("%s is a hospital and an auditor, so it can link the other "
+                            "hospitals' look-ups to its own patients. Unless they agree to "
+                            "that, give this role to the health commission instead."),
+                          member->name);
+        }
+    }
 }
 
 const struct part engine_upgrade_advice_part = {.status = on_status,
