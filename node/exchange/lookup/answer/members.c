@@ -409,6 +409,7 @@ static const struct answer_member lookup[] = {
      "whatever was asked for, until the look-up's person acknowledges them.",
      ALWAYS},
     {"all", "All reports were asked for, so nothing is preselected.", IF_ANY},
+    {"visit_unstated", "The call stated no kind of visit, so nothing is preselected.", IF_ANY},
     {"older_left_out", "With `all`: older results that are not shown.", IF_ANY},
     {"unread", "With `all`: the oldest reports, which exceed the limits of a look-up.", IF_ANY},
     {"critical_values",

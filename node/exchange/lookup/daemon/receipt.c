@@ -391,6 +391,20 @@ warn_of_slow_disk(const struct engine *e, json_t *status)
     }
 }
 
+static void
+on_status(const struct engine *engine, json_t *status)
+{
+    enum { REMINDED_S = 86400 };
+    warn_of_slow_disk(engine, status);
+    if (engine_now_ms() / 1000 - lookups_of(engine)->visit_unstated_s < REMINDED_S) {
+        warning_raise(status,
+                      (struct warning){WARNING_SOON, "visit_unstated",
+                                       .command = "huren help connect", .advice = true},
+                      _("Orders arrive without the kind of visit, so no result is preselected "
+                        "for them. Ask the vendor of your HIS to send it."));
+    }
+}
+
 static const struct part_frame frames[] = {
     {FRAME_RECEIPT, PACE_KEPT, engine_receipt_frame, NULL}, {0}};
 
@@ -420,7 +434,7 @@ read_timeout(struct engine *e, char *error, size_t error_bytes)
 const struct part engine_receipt_part = {
     .begin = read_timeout,
     .frames = frames,
-    .status = warn_of_slow_disk,
+    .status = on_status,
     .network_status = on_network_status,
     .changed = on_changed,
     .state_bytes = sizeof(struct lookups),

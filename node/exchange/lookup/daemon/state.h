@@ -26,6 +26,7 @@ struct lookups {
     int64_t due_saved_ms;    /* when receipt.c last looked for receipts to store as due */
     /* The job that stores the due receipts.  Its `write` is NULL while it is not queued. */
     struct job due_job;
+    int64_t visit_unstated_s; /* when a program last stated no kind of visit for an order */
 };
 
 struct lookups_network {
