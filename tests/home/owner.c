@@ -163,8 +163,67 @@ test_a_file_that_root_writes_belongs_to_the_user_at_once(void **state)
 {
     (void)state;
     const struct view text = {(const uint8_t *)"{}", 2};
-    assert_int_equal(owner_io_write(home, in_home("sources.json"), text, error), STATUS_OK);
-    assert_int_equal(owner_of("sources.json"), USER);
+    assert_int_equal(owner_io_enter(home, error), STATUS_OK);
+    assert_int_equal(file_write(in_home("codemap.csv"), text, 0644, true, error), STATUS_OK);
+    assert_int_equal(owner_of("codemap.csv"), USER);
+
+    /* A link may lead the file out of the home, here into a folder with a similar name. */
+    assert_int_equal(mkdir(in_home("../h2"), 0755), 0);
+    assert_int_equal(symlink("../h2", in_home("out")), 0);
+    assert_int_equal(file_write(in_home("out/file"), text, 0600, true, error), STATUS_OK);
+    assert_int_equal(owner_of("../h2/file"), 0);
+}
+
+static void
+test_root_gives_what_only_root_could_read(void **state)
+{
+    static const struct {
+        const char *name;
+        mode_t mode;
+        gid_t group;
+        uid_t owner;
+    } files[] = {{"umask-027", 0640, 0, USER},
+                 {"a/b/c/deep", 0600, 0, USER},
+                 {"attachments/ab/restored", 0600, 0, USER},
+                 {"shared-key", 0640, USER, 0},
+                 {"public", 0644, 0, 0},
+                 {"lost+found/1", 0600, 0, 0}};
+    (void)state;
+
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        char path[HOME_IO_PATH_CHARS];
+        assert_int_equal(home_io_path(home, files[i].name, path), STATUS_OK);
+        assert_true(file_make_folders(path));
+        put(files[i].name, files[i].mode, 0);
+        assert_int_equal(chown(path, 0, files[i].group), 0);
+    }
+    assert_true(owner_io_keep(home));
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        assert_int_equal(owner_of(files[i].name), files[i].owner);
+    }
+    assert_int_equal(owner_of("lost+found"), 0);
+}
+
+static void
+test_root_refuses_a_link_of_the_user_that_leads_to_root(void **state)
+{
+    static const struct {
+        const char *name, *target;
+        uid_t owner;
+        enum status expected;
+    } links[] = {
+        {"polling", "..", USER, STATUS_REFUSED},  {"archive", "..", USER, STATUS_REFUSED},
+        {"a/b/cache", "/", USER, STATUS_REFUSED}, {"notes", "../secret", USER, STATUS_REFUSED},
+        {"polling", "..", 0, STATUS_OK},          {"polling", "store", USER, STATUS_OK},
+        {"key", "shared-key", USER, STATUS_OK},   {"store/archive", "/", USER, STATUS_OK}};
+    (void)state;
+
+    for (size_t i = 0; i < sizeof links / sizeof *links; i++) {
+        assert_int_equal(symlink(links[i].target, in_home(links[i].name)), 0);
+        assert_int_equal(lchown(in_home(links[i].name), links[i].owner, 0), 0);
+        assert_int_equal(owner_io_enter(home, error), links[i].expected);
+        assert_int_equal(unlink(in_home(links[i].name)), 0);
+    }
 }
 
 int
@@ -175,6 +234,8 @@ main(void)
         cmocka_unit_test(test_root_gives_away_nothing_that_was_linked_into_a_home),
         cmocka_unit_test(test_a_file_of_somebody_else_is_named_with_the_way_out),
         cmocka_unit_test(test_a_file_that_root_writes_belongs_to_the_user_at_once),
+        cmocka_unit_test(test_root_gives_what_only_root_could_read),
+        cmocka_unit_test(test_root_refuses_a_link_of_the_user_that_leads_to_root),
     };
     return cmocka_run_group_tests_name("owner", tests, setup, teardown);
 }

@@ -4,7 +4,6 @@
 
 #include "node/core/attachments/references.h"
 #include "node/core/attachments/vault_io.h"
-#include "node/core/home/owner_io.h"
 #include "node/core/home/state_file_io.h"
 
 enum { LIST_BYTES_MAX = 512 * MISSING_LISTED_MAX };
@@ -98,8 +97,8 @@ missing_save(const char *home, const json_t *list)
     }
     if (json_object_size(list) == 0) {
         (void)unlink(path);
-    } else if (state_file_write(path, list, JSON_COMPACT, error) == STATUS_OK) {
-        (void)owner_io_keep(home);
+    } else {
+        (void)!state_file_write(path, list, JSON_COMPACT, error);
     }
 }
 

@@ -4,6 +4,8 @@
 #ifndef NODE_HOME_OWNER_H
 #define NODE_HOME_OWNER_H
 
+#include <sys/types.h>
+
 #include "node/core/home/file_io.h"
 
 /* Check that this user may access the data directory's files.  STATUS_IO: the user may not, and
@@ -11,15 +13,33 @@
  * files are ignored. */
 MUST_USE enum status owner_io_may_run(const char *home, char error[FILE_ERROR_CHARS]);
 
-/* Hand root's private files in another user's data directory and its direct subfolders over to
- * that user.  Does nothing unless the process is root.  Returns false with errno set on
- * failure. */
+enum { OWNER_UNIT_CHARS = 128 };
+
+/* Get the systemd unit for this data directory: huren for /var/lib/huren, and huren@NAME for
+ * /var/lib/huren-NAME.  Return false for any other path. */
+bool owner_io_unit(const char *home, char out[OWNER_UNIT_CHARS]);
+
+/* Give root's new, empty data directory to the user huren, if it is that of a packaged service.
+ * Returns false with errno set on failure. */
+MUST_USE bool owner_io_give_home(const char *home);
+
+/* Begin a command in `home`.  If root runs it in another user's data directory, call
+ * owner_io_watch and owner_io_keep.  STATUS_REFUSED: the directory holds a link that root must
+ * not follow. */
+MUST_USE enum status owner_io_enter(const char *home, char error[FILE_ERROR_CHARS]);
+
+/* From now on, a file that root writes below `home` with file_write or a file_draft belongs to
+ * the directory's owner before it gets its name, because a running daemon may read it at once.
+ * Call this before any thread starts. */
+void owner_io_watch(const char *home);
+
+/* Hand root's private files in another user's data directory over to that user.  A file that
+ * everybody may read, or that root shares with another group, stays root's.  Does nothing
+ * unless the process is root.  Returns false with errno set on failure. */
 bool owner_io_keep(const char *home);
 
-/* Replace a private file of the data directory, as file_write does.  If root writes it, the
- * file is given to the directory's owner before the rename, because a running daemon may read
- * it at once. */
-MUST_USE enum status owner_io_write(const char *home, const char *path, struct view bytes,
-                                    char error[FILE_ERROR_CHARS]);
+/* Is `name`, in the open `folder` or AT_FDCWD, a link by which `user` would lead root into
+ * somebody else's folder or to a private file of root's? */
+bool owner_io_is_lure(uid_t user, int folder, const char *name);
 
 #endif

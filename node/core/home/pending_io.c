@@ -3,7 +3,6 @@
 #include "proto/base.h"
 
 #include "node/core/home/home_io.h"
-#include "node/core/home/owner_io.h"
 
 static const char pending[] = "invitation", ended[] = "invitation.ended";
 
@@ -53,10 +52,8 @@ pending_write(const char *home, const struct invitation *invitation,
 {
     char path[HOME_IO_PATH_CHARS], text[INVITATION_BYTES_MAX];
     invitation_encode(invitation, text);
-    enum status st = pending_path(home, pending, path, error);
-    THEN(st, file_write(path, text_view(text), 0600, true, error));
-    (void)owner_io_keep(home);
-    return st;
+    TRY(pending_path(home, pending, path, error));
+    return file_write(path, text_view(text), 0600, true, error);
 }
 
 void

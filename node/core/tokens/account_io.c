@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "node/core/home/change_lock_io.h"
-#include "node/core/home/owner_io.h"
 #include "node/core/home/state_file_io.h"
 
 #define LEVEL_FILE "level3"
@@ -76,7 +75,7 @@ change_rows(const char *home, const char *name, accounts_edit *edit, void *ctx,
     enum status st = rows == NULL ? STATUS_IO : edit(rows, ctx);
     if (st == STATUS_OK) {
         char *text = json_dumps(rows, JSON_COMPACT);
-        st = owner_io_write(home, path, text_view(text), error);
+        st = file_write(path, text_view(text), 0600, true, error);
         free(text);
     }
     (void)close(lock);
@@ -247,7 +246,8 @@ accounts_set_level(const char *home, enum account_level level, char error[FILE_E
         st = unlink(path) == 0 ? file_sync_folder(path, error)
                                : file_trouble(errno, _("cannot write"), path, error);
     } else if (level == before + 1) {
-        st = owner_io_write(home, path, text_view(level == LEVEL_3 ? "on\n" : pending), error);
+        st =
+            file_write(path, text_view(level == LEVEL_3 ? "on\n" : pending), 0600, true, error);
     }
 
     (void)close(lock);

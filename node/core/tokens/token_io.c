@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "node/core/home/home_io.h"
-#include "node/core/home/owner_io.h"
 #include "node/core/tokens/changes_io.h"
 
 bool
@@ -50,7 +49,7 @@ tokens_save(const char *home, const struct live_tokens *tokens, char error[FILE_
     snprintf(path, sizeof path, "%s/tokens", home);
     live_tokens_write(tokens, &text, &count);
     const enum status st =
-        owner_io_write(home, path, (struct view){(uint8_t *)text, count}, error);
+        file_write(path, (struct view){(uint8_t *)text, count}, 0600, true, error);
     free(text);
     return st;
 }
