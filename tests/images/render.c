@@ -267,6 +267,24 @@ only_an_ordinary_compressed_slice_starts_no_program(void **state)
     }
 }
 
+/* This cuts the only tile-part into three, each of which claims that there are two. */
+#define MISCOUNT                                                                               \
+    "python3 -c \"import struct as s; b = open('f', 'rb').read(); start = "                    \
+    "b.index(b'\\xff\\x4f\\xff\\x51'); "                                                       \
+    "at = b.index(b'\\xff\\x90\\0\\n', start); end = at + s.unpack_from('>I', b, at + 6)[0]; " \
+    "d = b[at + 14:end]; n = len(d) // 3; "                                                    \
+    "parts = b''.join(s.pack('>HHHIBBH', 0xff90, 10, 0, 14 + len(p), i, 2, 0xff93) + p for "   \
+    "i, p in enumerate((d[:n], d[n:2 * n], d[2 * n:]))); "                                     \
+    "size = s.pack('<I', s.unpack_from('<I', b, start - 4)[0] + 28); "                         \
+    "open('f', 'wb').write(b[:start - 4] + size + b[start:at] + parts + b[end:])\""
+
+static void
+a_slice_with_a_miscounted_tile_part_keeps_its_detail(void **state)
+{
+    (void)state;
+    assert_true(compare_decoders("cp 00001.dcm g && true", "gdcmconv --j2k f f && " MISCOUNT));
+}
+
 /* Each of these decodes without an error, but would show shifted rows or undefined samples. */
 static void
 a_slice_that_contradicts_its_header_is_not_decoded(void **state)
@@ -366,6 +384,7 @@ main(void)
         cmocka_unit_test(both_readers_agree_on_the_files_of_pydicom),
         cmocka_unit_test(only_a_spacing_gives_a_size),
         cmocka_unit_test(only_an_ordinary_compressed_slice_starts_no_program),
+        cmocka_unit_test(a_slice_with_a_miscounted_tile_part_keeps_its_detail),
         cmocka_unit_test(a_slice_that_contradicts_its_header_is_not_decoded),
         cmocka_unit_test(dcmtk_draws_after_the_death_of_the_forker)};
     char folder[SCRATCH_PATH_CHARS];
