@@ -2,10 +2,14 @@
 #ifndef NODE_UPGRADE_COPIES_H
 #define NODE_UPGRADE_COPIES_H
 
-/* The store as it was before the last conversion. */
+/* The store as it was before its rows were converted, or before any update to 0.15.0 or
+ * earlier. */
 #define UPGRADE_COPY "store-before-upgrade"
 
-/* The store that `huren rollback` replaced. */
+/* The store that a rollback of 0.15.0 or earlier replaced. */
 #define ROLLBACK_COPY "store-before-rollback"
+
+/* The name in SPACE_HOME of the last update's time, in Unix seconds. */
+#define UPDATED_NAME "updated"
 
 #endif

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "node/core/net/net.h"
@@ -20,6 +21,8 @@
 enum {
     /* Only a store older than this format needs upgrade_logs and upgrade_values. */
     ROWS_SINCE = 3,
+    /* From this format on, an update converts no rows, and so needs no copy of the store. */
+    IDENTIFIERS_SINCE = 7,
     /* bytes copied per second on a slow disk, for time estimates */
     COPY_BYTES_S = 64 * 1024 * 1024,
     ENTRIES_S = 40000, /* entries converted per second, for time estimates */
@@ -160,8 +163,8 @@ put_form(struct engine *engine, bool converting)
                  : st;
     }
 
-    for (size_t i = 0;
-         !converting && store_form(engine->store).number < 7 && i < engine->network_count;
+    for (size_t i = 0; !converting && store_form(engine->store).number < IDENTIFIERS_SINCE &&
+                       i < engine->network_count;
          i++) {
         THEN(st, channels_keep_senders(txn, engine->networks[i].name));
     }
@@ -170,6 +173,8 @@ put_form(struct engine *engine, bool converting)
         THEN(st, note_requests_apart(engine, txn));
     }
 
+    THEN(st, store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(UPDATED_NAME),
+                              (uint64_t)time(NULL)));
     THEN(st, store_form_put(txn, converting));
     return store_finish(txn, st);
 }
@@ -222,7 +227,7 @@ upgrade(struct engine *engine, const struct store_form *form, char *error, size_
 
     enum status st = put_form(engine, true);
     THEN(st, converts ? convert_all(engine, entries) : STATUS_OK);
-    for (size_t i = 0; form->number < 7 && i < engine->network_count; i++) {
+    for (size_t i = 0; i < engine->network_count; i++) {
         THEN(st, upgrade_identifiers(&engine->networks[i]));
     }
 
@@ -244,7 +249,7 @@ upgrade(struct engine *engine, const struct store_form *form, char *error, size_
 
 /* Convert the newly opened store of `engine`, if an earlier release wrote it.
  *
- * The store is first copied for a rollback, and then converted in place.  The next start
+ * A store whose rows change is first copied, and then converted in place.  The next start
  * resumes an interrupted conversion.  Earlier releases refuse the store once the conversion has
  * begun.  Progress goes to the daemon's log, or else to stderr.
  *
@@ -262,7 +267,9 @@ upgrade_home(struct engine *engine, char *error, size_t error_bytes)
 
     engine->say = say == NULL ? say_on_stderr : say;
     home_io_converts(engine->home, true);
-    enum status st = upgrade(engine, &form, error, error_bytes);
+    enum status st = form.number < IDENTIFIERS_SINCE
+                         ? upgrade(engine, &form, error, error_bytes)
+                         : put_form(engine, false);
     home_io_converts(engine->home, false);
     engine->say = say;
 

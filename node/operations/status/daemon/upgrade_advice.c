@@ -1,6 +1,6 @@
-/* status/daemon/upgrade_advice.c: the steps that remain after an upgrade.  They are shown until
- * the operator deletes the copy of the store that the upgrade left. */
+/* status/daemon/upgrade_advice.c: the steps that remain after an update. */
 #include "proto/base.h"
+#include <time.h>
 #include <unistd.h>
 
 #include "node/core/engine/parts.h"
@@ -8,13 +8,10 @@
 #include "node/core/engine/warnings.h"
 #include "node/core/upgrade/copies.h"
 #include "node/oversight/authority/officials.h"
+#include "store/kv.h"
+#include "store/log.h"
 
-static bool
-has_copy(const struct engine *engine, char path[HOME_IO_PATH_CHARS])
-{
-    return home_io_path(engine->path, UPGRADE_COPY, path) == STATUS_OK &&
-           access(path, F_OK) == 0;
-}
+enum { ADVICE_S = 30 * 86400 };
 
 static struct warning
 advice(const char *about, const char *command)
@@ -27,24 +24,20 @@ static void
 on_status(const struct engine *engine, json_t *status)
 {
     char path[HOME_IO_PATH_CHARS];
-    if (has_copy(engine, path)) {
+    if (home_io_path(engine->path, UPGRADE_COPY, path) == STATUS_OK &&
+        access(path, F_OK) == 0) {
         warning_raise(status, advice("copy", "huren help upgrade"),
                       _("The upgrade left a copy of the store, with patients' data, in %s. "
-                        "Delete it when you are sure that you will not roll back."),
+                        "Delete it when the node works and you have a new backup."),
                       path);
     }
 }
 
 static void
-on_network_status(struct network *network, json_t *status)
+advise_officials(const struct network *network, json_t *status)
 {
-    char path[HOME_IO_PATH_CHARS];
     struct charter_settings settings;
     struct officials all;
-    if (!network_is_authority(network) || !has_copy(network->engine, path)) {
-        return;
-    }
-
     charter_settings(network->charter, &settings);
     if (settings.format < CHARTER_FORMAT_5) {
         warning_raise(
@@ -75,5 +68,28 @@ on_network_status(struct network *network, json_t *status)
     }
 }
 
-const struct part engine_upgrade_advice_part = {.status = on_status,
-                                                .network_status = on_network_status};
+static void
+inspect(struct network *network, struct store_txn *txn, json_t *status)
+{
+    uint64_t updated_s;
+    if (store_kv_get_u64(txn, SPACE_HOME, text_view(""), text_view(UPDATED_NAME), &updated_s) !=
+            STATUS_OK ||
+        (uint64_t)time(NULL) > updated_s + ADVICE_S) {
+        return;
+    }
+    if (network_is_authority(network)) {
+        advise_officials(network, status);
+    }
+
+    /* The log keeps only the plain texts, so it cannot show which reports are concerned. */
+    struct store_log log;
+    if (store_log_get(txn, network->pub.id, &log) == STATUS_OK && log.size > 0) {
+        warning_raise(
+            status, advice("texts", "huren help upgrade"),
+            _("Releases before 0.16.0 could drop signs and exponents from RTF or HTML, "
+              "so that 3×4mm became 34mm. If a system sends such texts, import its "
+              "reports again. Each text that changes is published as a correction."));
+    }
+}
+
+const struct part engine_upgrade_advice_part = {.status = on_status, .inspect = inspect};
