@@ -114,12 +114,57 @@ test_markup_of_templates_becomes_text(void **state)
          "\\E\\'c1\\E\\'bd\\E\\'b7\\E\\'ce\\E\\par clear}",
          "两肺\nclear"},
         {"{\\E\\rtf1 \\E\\u20004?\\E\\u32954?\\E\\b  clear\\E\\b0 .}", "两肺 clear."},
+        {"10<sup>9</sup>/L, 10<SUP>&minus;3</SUP>, 10<sup>1</sup><sup>2</sup>5",
+         "10^9/L, 10^−3, 10^12 5"},
+        {"Ca<sup>2+</sup>, m<sup>2</sup>, 3<sup>+</sup>, H<sub>2</sub>O", "Ca2+, m2, 3+, H2O"},
+        {"10<span style=\"vertical-align: super\">9</span>/L 5", "10^9/L 5"},
+        {"3&#150;5, 3<img src=\"x\">4, <b>1</b>2, 3{{BY}}4", "3–5, 3 4, 12, 3 4"},
+        {"<table><tr><td>3<td>4</table>", "3 4"},
     };
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         char row[900];
         (void)snprintf(row, sizeof row, "OBX|1|TX|SJ^检查所见||%s||||||F\r", texts[i][0]);
         struct outcome o = run_rows(row);
         EXPECT(&o, "0.findings", texts[i][1]);
+        outcome_free(&o);
+    }
+}
+
+/* The expected texts follow Microsoft's RTF specification and code pages. */
+static void
+test_rtf_keeps_every_character(void **state)
+{
+    (void)state;
+    static const char fonts[] =
+        "{\\fonttbl{\\f0\\fcharset134 SimSun;}{\\f1\\fcharset0 Arial;}"
+        "{\\f2\\fcharset2 Symbol;}{\\f3\\fcharset161 Arial;}{\\f4 Mono;}}";
+    static const char *const texts[][2] = {
+        {"3{\\f1\\'d7}4mm \\'bd\\'e1\\'bd\\'da", "3×4mm 结节"},
+        {"35\\f1\\'b1\\'b5m\\f0\\'b7\\'ce", "35±µm肺"},
+        {"\\'81A, {\\f3\\'ec}m", "丄, μm"},
+        {"3{\\f2\\'b4}4{\\f2 m}m, 3\\u-3916?4", "3×4μm, 3×4"},
+        {"\\f4\\u32467?35\\'b1\\'b5m", "结35±µm"},
+        {"3\\endash 5, 2\\_3, 1\\~2, 1\\-2", "3–5, 2-3, 1 2, 12"},
+        {"{\\uc0\\u32467 \\u33410 12}{\\uc2\\u32467\\'bd\\'e1 3}\\u32467?4", "结节12结 3结4"},
+        {"\\u-10174?\\u-8265?1", "𠮷1"},
+        {"10{\\super 9}5, 10\\super -3\\nosupersub /L, Ca{\\super 2+}",
+         "10^9 5, 10^-3/L, Ca2+"},
+        {"{\\deleted 3}4mm, 3{\\pict 00ff}4, {\\b 1}2", "4mm, 3 4, 12"},
+        {"3\\'d7\\par 4", "3\uFFFD\n4"},
+        {"3\\u-10174?4", "3\uFFFD4"},
+        {"3{\\field{\\*\\fldinst SYMBOL 180}{\\fldrslt}}4", "3\uFFFD4"},
+    };
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        char table[900];
+        (void)snprintf(
+            table, sizeof table,
+            "报告单号,身份证号,检查项目,检查时间,检查所见\n"
+            "R1,11010519491231002X,胸部CT平扫,2026-10-06 08:00,\"{\\rtf1\\ansi\\deff0%s%s}\"\n",
+            fonts, texts[i][0]);
+        struct outcome o = run(table);
+        EXPECT(&o, "0.findings", texts[i][1]);
+        assert_int_equal(warned(&o, 0, "cannot be decoded"),
+                         strstr(texts[i][1], "\uFFFD") != NULL);
         outcome_free(&o);
     }
 }
@@ -195,6 +240,7 @@ main(void)
         cmocka_unit_test(test_words_inside_sentences_are_no_headings),
         cmocka_unit_test(test_what_was_added_later_ends_the_impression),
         cmocka_unit_test(test_markup_of_templates_becomes_text),
+        cmocka_unit_test(test_rtf_keeps_every_character),
         cmocka_unit_test(test_a_text_in_a_file_is_text),
         cmocka_unit_test(test_the_suffix_of_a_code_names_the_part),
         cmocka_unit_test(test_a_laboratory_report_in_words_keeps_the_flag_of_any_part),

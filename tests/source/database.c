@@ -83,7 +83,7 @@ bytes_are_read_only_if_they_are_text(void **state)
         {BYTES("\377\330\377\340"), NULL},
         {BYTES("GIF89a\1\0\1\0;"), NULL},
         {BYTES("\r\n%PDF-1.4 words"), NULL},
-        {BYTES("\357\273\277{\\rtf1 words}"), NULL},
+        {BYTES("\357\273\277{\\rtf1 words}"), "{\\rtf1 words}"},
         {BYTES("<?xml version=\"1.0\"?><svg/>"), NULL},
         {BYTES("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk"), NULL},
         {BYTES("a\0b"), NULL},

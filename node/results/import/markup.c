@@ -1,7 +1,10 @@
 #include "node/results/import/markup.h"
 
 #include "proto/base.h"
+#include <ctype.h>
 
+#include "node/results/import/rtf.h"
+#include "node/results/import/run.h"
 #include "proto/encoding/charset.h"
 
 enum { NAME_CHARS_MAX = 40, PASSES_MAX = 3 };
@@ -24,13 +27,13 @@ tag_named(struct view name)
                           "center|pre")) {
         return LINE_TAG;
     }
-    if (text_is_any(name, "td|th")) {
+    if (text_is_any(name, "td|th|img")) {
         return CELL_TAG;
     }
     if (text_is_any(name, "head|style|script|title")) {
         return HIDDEN_TAG;
     }
-    if (text_is_any(name, "span|b|i|u|em|strong|font|sub|sup|a|img|meta|link|o:p")) {
+    if (text_is_any(name, "span|b|i|u|em|strong|font|sub|sup|a|meta|link|o:p")) {
         return INLINE_TAG;
     }
     return NO_TAG;
@@ -106,12 +109,15 @@ entity_at(const char *at, const char **end)
     static const struct {
         const char *name;
         uint32_t point;
-    } known[] = {{"&nbsp;", ' '},    {"&lt;", '<'},       {"&gt;", '>'},
-                 {"&amp;", '&'},     {"&quot;", '"'},     {"&apos;", '\''},
-                 {"&ensp;", ' '},    {"&emsp;", ' '},     {"&times;", 0xD7},
-                 {"&middot;", 0xB7}, {"&ldquo;", 0x201C}, {"&rdquo;", 0x201D},
-                 {"&deg;", 0xB0},    {"&plusmn;", 0xB1},  {"&le;", 0x2264},
-                 {"&ge;", 0x2265},   {"&mu;", 0x3BC},     {"&hellip;", 0x2026}};
+    } known[] = {
+        {"&nbsp;", ' '},     {"&lt;", '<'},        {"&gt;", '>'},       {"&amp;", '&'},
+        {"&quot;", '"'},     {"&apos;", '\''},     {"&ensp;", ' '},     {"&emsp;", ' '},
+        {"&times;", 0xD7},   {"&middot;", 0xB7},   {"&ldquo;", 0x201C}, {"&rdquo;", 0x201D},
+        {"&deg;", 0xB0},     {"&plusmn;", 0xB1},   {"&le;", 0x2264},    {"&ge;", 0x2265},
+        {"&mu;", 0x3BC},     {"&hellip;", 0x2026}, {"&minus;", 0x2212}, {"&ndash;", 0x2013},
+        {"&mdash;", 0x2014}, {"&sup2;", 0xB2},     {"&sup3;", 0xB3},    {"&micro;", 0xB5},
+        {"&divide;", 0xF7},  {"&asymp;", 0x2248},  {"&alpha;", 0x3B1},  {"&beta;", 0x3B2},
+        {"&gamma;", 0x3B3},  {"&permil;", 0x2030}};
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         size_t length = strlen(known[i].name);
         if (strncmp(at, known[i].name, length) == 0) {
@@ -127,13 +133,22 @@ entity_at(const char *at, const char **end)
     char *stop;
     unsigned long point = strtoul(at + 2 + hex, &stop, hex ? 16 : 10);
     *end = stop + 1;
-    return *stop == ';' && stop > at + 2 + hex && point < 0x110000 ? (uint32_t)point : 0;
+
+    /* Browsers read the numbers of control characters as CP1252, in which &#150; is a dash. */
+    uint8_t sign[3];
+    uint32_t shown = point < ' ' && point != '\n' ? ' ' : (uint32_t)point;
+    if (point >= 0x80 && point < 0xA0) {
+        const size_t length =
+            charset_decode_page(1252, (struct view){&(uint8_t){(uint8_t)point}, 1}, sign);
+        (void)text_next((struct view){sign, length}, 0, &shown);
+    }
+    return *stop == ';' && stop > at + 2 + hex && point < 0x110000 ? shown : 0;
 }
 
 static size_t
 put_break(char *out, size_t length)
 {
-    while (length > 0 && (out[length - 1] == ' ' || out[length - 1] == '\t')) {
+    while (length > 0 && strchr((char[]){' ', '\t', MARK_GAP, '\0'}, out[length - 1]) != NULL) {
         length--;
     }
     if (length > 0 && out[length - 1] != '\n') {
@@ -162,12 +177,37 @@ placeholder_length(const char *at)
     return text_begins_any(text, "[b]|[/b]|[i]|[/i]|[u]|[/u]|[br]|[p]|[/p]");
 }
 
+/* Return the mark that the tag from `at` to `end` leaves, or 0.  *raiser keeps the name of the
+ * element that raises or lowers the text, so that its end is known. */
+static char
+mark_of_tag(const char *at, const char *end, struct view *raiser)
+{
+    const bool closes = at[1] == '/';
+    const struct view tag = part(at, end),
+                      name = part(at + 1 + closes, at + strcspn(at, " \t\n>"));
+    if (closes) {
+        const bool ends_raiser = view_equal(name, *raiser);
+        raiser->count = ends_raiser ? 0 : raiser->count;
+        return ends_raiser ? MARK_BASELINE : 0;
+    }
+
+    const bool raises =
+        text_is_any(name, "sup") || text_has_any(tag, "align:super|align: super");
+    const bool lowers = text_is_any(name, "sub") || text_has_any(tag, "align:sub|align: sub");
+    if (!raises && !lowers) {
+        return 0;
+    }
+    *raiser = name;
+    return raises ? MARK_RAISED : MARK_LOWERED;
+}
+
 /* Copy the text without its markup to `out`, which is as large as the text.  *changed is set if
  * there was markup. */
 static void
 without_tags(const char *text, char *out, bool *changed)
 {
     size_t used = 0;
+    struct view raiser = text_view("");
     for (const char *at = text, *end = text; *at != '\0';) {
         enum tag tag = *at == '<' ? tag_at(text, at, &end) : NO_TAG;
         uint32_t point = *at == '&' ? entity_at(at, &end) : 0;
@@ -176,6 +216,8 @@ without_tags(const char *text, char *out, bool *changed)
         size_t left_out = strchr("{$[", *at) != NULL ? placeholder_length(at) : 0;
         if (left_out > 0) {
             *changed = true;
+            out[used] = MARK_GAP;
+            used += *at != '['; /* BBCode only changes the style. */
             at += left_out;
             continue;
         }
@@ -191,8 +233,11 @@ without_tags(const char *text, char *out, bool *changed)
             end = close == NULL ? end : close;
         } else if (tag == LINE_TAG) {
             used = put_break(out, used);
-        } else if (tag == CELL_TAG && at[1] == '/') {
-            out[used++] = ' ';
+        } else if (tag == CELL_TAG) {
+            out[used++] = at[1] == '/' ? ' ' : MARK_GAP;
+        } else if (tag == INLINE_TAG) {
+            out[used] = mark_of_tag(at, end, &raiser);
+            used += out[used] != 0;
         }
         memcpy(out + used, bytes, length);
         used += length;
@@ -201,149 +246,63 @@ without_tags(const char *text, char *out, bool *changed)
     out[used] = '\0';
 }
 
-/* ---- RTF ---- */
+/* ---- the plain text ---- */
 
-/* Does this group hold no text: {\fonttbl ...}, {\*\generator ...}? */
 static bool
-is_hidden_group(const char *at)
+begins_number(const char *at)
 {
-    return text_begins_any((struct view){(const uint8_t *)at, strnlen(at, 16)},
-                           "\\*|\\fonttbl|\\colortbl|\\stylesheet|\\info|"
-                           "\\pict|\\header|\\footer|\\listtable") > 0;
+    const struct view start = {(const uint8_t *)at, strnlen(at, 3)};
+    return isdigit((uint8_t)at[text_begins_any(start, "-|+|−|–")]);
 }
 
-struct rtf {
-    const char *at;
-    uint8_t *out; /* pending bytes from \'hh escapes, in GB 18030 */
-    size_t count;
-    char *text; /* the decoded text, in UTF-8 */
-    size_t length;
-    int depth, hidden; /* `hidden` is the depth of the group being skipped, or 0. */
-    int skip;          /* fallback characters still to skip after a \uN escape */
-};
-
-/* Decode the bytes that \'hh escapes have collected, and append them to the text. */
+/* Remove the marks, but keep the numbers on their sides apart: a raised 9 behind 10 becomes
+ * 10^9. Ca2+, m2 and 3+ need no sign. */
 static void
-flush(struct rtf *rtf)
+resolve_marks(char *text)
 {
-    size_t length = 0;
-    if (rtf->count > 0 &&
-        charset_decode_as(CHARSET_GB18030, (struct view){rtf->out, rtf->count},
-                          (uint8_t *)rtf->text + rtf->length, &length)) {
-        rtf->length += length;
-    }
-    rtf->count = 0;
-}
-
-static void
-put(struct rtf *rtf, const char *bytes, size_t count)
-{
-    if (rtf->hidden > 0 || count == 0) {
-        return;
-    }
-    if (rtf->skip > 0) {
-        rtf->skip--;
-        return;
-    }
-    flush(rtf);
-    memcpy(rtf->text + rtf->length, bytes, count);
-    rtf->length += count;
-}
-
-/* Read the escape, control symbol or control word that begins at the current backslash. */
-static void
-read_control(struct rtf *rtf)
-{
-    const char *name = ++rtf->at;
-    if (*name == '\'') {
-        char hex[3] = {name[1], name[1] == '\0' ? '\0' : name[2], '\0'}, *end;
-        uint8_t byte = (uint8_t)strtoul(hex, &end, 16);
-        rtf->at += 1 + (end - hex);
-        if (rtf->hidden == 0 && rtf->skip == 0 && end == hex + 2) {
-            rtf->out[rtf->count++] = byte;
+    size_t used = 0;
+    char level = MARK_BASELINE, next_level = MARK_BASELINE;
+    bool has_gap = false;
+    for (const char *at = text; *at != '\0'; at++) {
+        if (*at >= MARK_BASELINE && *at <= MARK_GAP) {
+            has_gap |= *at == MARK_GAP;
+            next_level = *at == MARK_GAP ? next_level : *at;
+            continue;
         }
-        rtf->skip -= rtf->skip > 0;
-        return;
-    }
-    if (!text_is_letter((uint8_t)*name)) {
-        if (*name == '~') {
-            put(rtf, " ", 1);
-        } else if (*name == '\\' || *name == '{' || *name == '}') {
-            put(rtf, name, 1);
+
+        const bool follows_digit = used > 0 && isdigit((uint8_t)text[used - 1]);
+        const bool rises = next_level == MARK_RAISED && level != MARK_RAISED;
+        if (follows_digit && rises && begins_number(at)) {
+            text[used++] = '^';
+        } else if (follows_digit && (has_gap || next_level != level) && isdigit((uint8_t)*at)) {
+            text[used++] = ' ';
         }
-        rtf->at += *name != '\0';
-        return;
+        text[used++] = *at;
+        level = next_level;
+        has_gap = false;
     }
-
-    while (text_is_letter((uint8_t)*rtf->at)) {
-        rtf->at++;
-    }
-
-    struct view word = part(name, rtf->at);
-    char *end = (char *)(uintptr_t)rtf->at;
-    const bool has_number = *rtf->at == '-' || (*rtf->at >= '0' && *rtf->at <= '9');
-    const long number = has_number ? strtol(rtf->at, &end, 10) : 0;
-    rtf->at = end + (*end == ' ');
-    if (text_is(word, "par") || text_is(word, "line") || text_is(word, "row")) {
-        put(rtf, "\n", 1);
-    } else if (text_is(word, "tab") || text_is(word, "cell")) {
-        put(rtf, " ", 1);
-    } else if (text_is(word, "u")) {
-        uint8_t bytes[4];
-        size_t width = text_put((uint32_t)(number < 0 ? number + 65536 : number), bytes);
-        put(rtf, (const char *)bytes, width);
-        rtf->skip = 1;
-    }
+    text[used] = '\0';
 }
 
+/* Return a copy without the markup and with marks, or `text` itself if it has no markup. */
 static char *
-rtf_to_text(struct report_arena *arena, const char *text)
+without_markup(struct report_arena *arena, char *text)
 {
-    size_t count = strlen(text);
-    struct rtf rtf = {.at = text,
-                      .out = report_alloc(arena, count + 1),
-                      .text = report_alloc(arena, 4 * count + 1)};
-    while (rtf.out != NULL && rtf.text != NULL && *rtf.at != '\0') {
-        if (*rtf.at == '\\') {
-            read_control(&rtf);
-        } else if (*rtf.at == '{' || *rtf.at == '}') {
-            rtf.depth += *rtf.at == '{' ? 1 : -1;
-            if (*rtf.at == '{' && rtf.hidden == 0 && is_hidden_group(rtf.at + 1)) {
-                rtf.hidden = rtf.depth;
-            } else if (rtf.depth < rtf.hidden) {
-                rtf.hidden = 0;
-            }
-            rtf.at++;
-        } else {
-            put(&rtf, rtf.at, *rtf.at != '\n' && *rtf.at != '\r');
-            rtf.at++;
-        }
-    }
-    if (rtf.text == NULL || rtf.out == NULL) {
-        return report_text(arena, text_view(""));
-    }
-
-    flush(&rtf);
-    return report_text(arena, text_trim((struct view){(uint8_t *)rtf.text, rtf.length}));
-}
-
-char *
-markup_to_text(struct report_arena *arena, char *text)
-{
-    const char *first = strpbrk(text, "<&{$[");
-    if (first == NULL) {
-        return text;
-    }
-    if (strncmp(first, "{\\rtf", 5) == 0) {
-        return rtf_to_text(arena, first);
+    const char *rtf = strstr(text, "{\\rtf");
+    char *out = rtf == NULL ? NULL : report_alloc(arena, 4 * strlen(text) + 1);
+    if (out != NULL) {
+        memcpy(out, text, (size_t)(rtf - text));
+        rtf_to_text(rtf, out + (rtf - text));
+        return out;
     }
 
     /* Senders escape their markup up to twice, as in &lt;p&gt;.  Each pass removes one layer.
      */
     char *plain = text;
-    for (int pass = 0; pass < PASSES_MAX; pass++) {
+    for (int pass = 0; pass < PASSES_MAX && strpbrk(plain, pass == 0 ? "<&{$[" : "<&") != NULL;
+         pass++) {
         bool changed = false;
-        char *out = report_alloc(arena, strlen(plain) + 1);
+        out = report_alloc(arena, strlen(plain) + 1);
         if (out == NULL) {
             return text;
         }
@@ -352,9 +311,24 @@ markup_to_text(struct report_arena *arena, char *text)
             break;
         }
         plain = out;
-        if (strpbrk(plain, "<&") == NULL) {
-            break;
-        }
     }
-    return plain == text ? text : report_text(arena, text_trim(text_view(plain)));
+    return plain;
+}
+
+char *
+markup_to_text(struct import_run *run, char *text)
+{
+    char *plain = without_markup(run->arena, text);
+    if (plain == text) {
+        return text;
+    }
+
+    resolve_marks(plain);
+    if (strstr(plain, "\uFFFD") != NULL && strstr(text, "\uFFFD") == NULL) {
+        import_warn(run, (struct place){0},
+                    _("a formatted text has a character that cannot be decoded, and shows it "
+                      "as U+FFFD"),
+                    text_view(""));
+    }
+    return report_text(run->arena, text_trim(text_view(plain)));
 }

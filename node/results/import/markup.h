@@ -4,9 +4,11 @@
 #ifndef NODE_IMPORT_MARKUP_H
 #define NODE_IMPORT_MARKUP_H
 
-#include "proto/report.h"
+struct import_run;
 
-/* The text without markup; `text` itself if it has none. */
-char *markup_to_text(struct report_arena *arena, char *text);
+/* Return the text without markup, in the run's arena, or `text` itself if it has none.  `text`
+ * comes from report_text.  A character that cannot be decoded becomes U+FFFD, with a warning.
+ */
+char *markup_to_text(struct import_run *run, char *text);
 
 #endif

@@ -33,7 +33,7 @@ message_sentences(struct message *m, struct view leaf, bool *cut)
                 leaf.bytes[leaf.count - 1] == (uint8_t)m->d.truncation;
     *cut = *cut || ends;
     leaf.count -= ends;
-    char *text = markup_to_text(m->run->arena, message_text(m, leaf));
+    char *text = markup_to_text(m->run, message_text(m, leaf));
     return ends ? report_join(m->run->arena, text, "", mark) : text;
 }
 

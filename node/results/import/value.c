@@ -165,7 +165,7 @@ text_of_bytes(struct message *m, struct view bytes)
     }
     char *kept = report_text(m->run->arena, text_view(text));
     free(text);
-    return markup_to_text(m->run->arena, kept);
+    return markup_to_text(m->run, kept);
 }
 
 /* Source ^ type ^ subtype ^ encoding ^ data.  Texts are read, other files only named. */

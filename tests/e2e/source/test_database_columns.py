@@ -123,14 +123,15 @@ def test_every_type_is_read(net, db):
 def test_bytes_that_are_no_text_are_named_and_stop_no_report(net, db):
     view = View(net, db, SCAN, findings=blob(db), reviewer=blob(db))
     huge = {"PostgreSQL": "convert_to('%PDF-' || repeat('x', 17000000), 'UTF8')", "SQLite": "zeroblob(17000000)"}.get(db.kind, "CONCAT('%PDF-', REPEAT('x', 900000))")
-    files = PICTURE, b"%PDF-1.4\nplain words", rb"{\rtf1 plain words}", bytes.fromhex("9f3ac4e871b24d5aa6c3d9e07b41f28c"), Sql(huge)
+    files = PICTURE, b"%PDF-1.4\nplain words", bytes.fromhex("9f3ac4e871b24d5aa6c3d9e07b41f28c"), Sql(huge)
     patients = [view.add(findings=file, reviewer=PICTURE) for file in files]
     plain = view.add(findings=SCAN["findings"].encode(), reviewer=b"")
+    formatted = view.add(findings=rb"{\rtf1 plain {\b words}}", reviewer=b"")
     view.connect()
     view.run()
 
     assert [[(result.get("findings", ""), result["impression"]) for result in view.shown(one)] for one in patients] == [[("", SCAN["impression"])]] * len(files)
-    assert view.shown(plain)[0]["findings"] == SCAN["findings"]
+    assert [view.shown(one)[0]["findings"] for one in (plain, formatted)] == [SCAN["findings"], "plain words"]
     assert view.unread() == {"findings": "no_text", "reviewer": "no_text"} and len(view.tasks()) == 1
     assert "'findings', 'reviewer'" in run_at(net.home("h1"), "source", "list").stdout
 
