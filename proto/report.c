@@ -6,7 +6,7 @@
 #include "proto/memory.h"
 #include "proto/text.h"
 
-enum { CHUNK_BYTES = 16 * 1024 };
+enum { CHUNK_BYTES = 16 * 1024, GROWING_MAX = 8 };
 
 struct chunk {
     struct chunk *next;
@@ -14,8 +14,15 @@ struct chunk {
     max_align_t bytes[];
 };
 
+/* A text that report_append made for the variable `owner`, with room to grow. */
+struct growing {
+    char **owner, *text;
+    size_t count, room;
+};
+
 struct report_arena {
     struct chunk *chunks;
+    struct growing growing[GROWING_MAX]; /* The one that was used last comes first. */
     size_t taken, bytes_max;
     bool failed;
 };
@@ -65,6 +72,7 @@ report_arena_reset(struct report_arena *a)
     a->chunks = keep;
     a->taken = keep == NULL ? 0 : keep->size;
     a->failed = false;
+    memset(a->growing, 0, sizeof a->growing);
 }
 
 bool
@@ -268,6 +276,47 @@ report_join(struct report_arena *a, char *old, const char *between, char *more)
     memcpy(out + n, between, m);
     memcpy(out + n + m, more, k + 1);
     return out;
+}
+
+/* Return the state of *text, which has no room if it is new here.  It then takes the place of
+ * the text that was unused for longest. */
+static struct growing *
+growing_of(struct report_arena *a, char **text)
+{
+    size_t at = 0;
+    while (at < GROWING_MAX - 1 && a->growing[at].owner != text) {
+        at++;
+    }
+
+    const struct growing found = a->growing[at];
+    memmove(a->growing + 1, a->growing, at * sizeof found);
+    a->growing[0] = found.owner == text && found.text == *text
+                        ? found
+                        : (struct growing){text, *text, strlen(*text), 0};
+    return a->growing;
+}
+
+void
+report_append(struct report_arena *a, char **text, const char *between, char *more)
+{
+    if (a->failed || (*text)[0] == '\0' || more[0] == '\0') {
+        *text = (*text)[0] == '\0' ? more : *text;
+        return;
+    }
+
+    struct growing *growing = growing_of(a, text);
+    const size_t count = growing->count + strlen(between) + strlen(more);
+    if (count >= growing->room) {
+        char *larger = report_alloc(a, 2 * count);
+        if (larger == NULL) {
+            return;
+        }
+        *text = growing->text = memcpy(larger, *text, growing->count);
+        growing->room = 2 * count;
+    }
+
+    (void)stpcpy(stpcpy(*text + growing->count, between), more);
+    growing->count = count;
 }
 
 Hr__Report *

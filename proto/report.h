@@ -57,6 +57,11 @@ bool report_add_flag(struct report_arena *a, Hr__Item *item, char *flag);
 /* Append `more` to the text `old`, with `between` between them.  Never returns NULL. */
 char *report_join(struct report_arena *a, char *old, const char *between, char *more);
 
+/* Like `*text = report_join(a, *text, between, more)`, for a loop over many pieces: time and
+ * memory are in proportion to the whole text.  It grows in place, so between two calls nobody
+ * may change the text, or keep a pointer to it and expect it to stay. */
+void report_append(struct report_arena *a, char **text, const char *between, char *more);
+
 /* Make a shallow copy whose items can be changed.  NULL: the arena is full. */
 Hr__Report *report_editable(struct report_arena *arena, const Hr__Report *report);
 
