@@ -104,6 +104,9 @@ engine_waiting_look(struct lookup_run *run, struct store_txn *txn, size_t first_
         struct lookup_leaf *leaf = &run->lookup->leaves[i];
         struct waiting_leaf row;
         leaf->by_drive = engine_coverage(n, txn, leaf->c.node).by_drive;
+        leaf->needs_confirming =
+            leaf->record != NULL && !leaf->c.held && engine_session(n, leaf->c.node) != 0 &&
+            blind_spots_miss_results(n, charter_member_place(n->charter, leaf->c.node));
         st = strcmp(leaf->c.node, n->engine->institution) == 0
                  ? STATUS_NOT_FOUND
                  : waiting_leaf_get(txn, n->name, run->stated.member, leaf->c.origin,
