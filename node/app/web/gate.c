@@ -3,6 +3,7 @@
 #include "proto/base.h"
 #include <strings.h>
 
+#include "node/app/web/problem.h"
 #include "node/app/web/turn.h"
 #include "proto/list.h"
 #include "proto/patient/identifier.h"
@@ -65,11 +66,18 @@ accept_token(struct turn *turn, const struct live_token *token)
     return true;
 }
 
+static const struct live_tokens *
+tokens_of(struct turn *turn)
+{
+    const struct live_tokens *tokens = turn->site->options.tokens(turn->site->options.ctx);
+    turn->is_unanswered |= tokens->lacks_tokens;
+    return tokens;
+}
+
 bool
 gate_id(struct turn *turn, const char *id)
 {
-    const struct site_options *options = &turn->site->options;
-    const struct live_token *token = live_token_by_id(options->tokens(options->ctx), id);
+    const struct live_token *token = live_token_by_id(tokens_of(turn), id);
     return token != NULL && accept_token(turn, token);
 }
 
@@ -101,8 +109,7 @@ refusal_of(const struct turn *turn, const struct live_token *token)
 bool
 gate_text(struct turn *turn, const char *text)
 {
-    const struct site_options *options = &turn->site->options;
-    const struct live_token *token = live_token_by_text(options->tokens(options->ctx), text);
+    const struct live_token *token = live_token_by_text(tokens_of(turn), text);
     turn->guessed = token == NULL;
     turn->refusal = refusal_of(turn, token);
     snprintf(turn->shown, sizeof turn->shown, "%s", token == NULL ? "" : token->id);
@@ -112,9 +119,7 @@ gate_text(struct turn *turn, const char *text)
 bool
 gate_proxy(struct turn *turn, char member[INSTITUTION_CHARS_MAX + 1])
 {
-    const struct site_options *options = &turn->site->options;
-    const struct live_token *token =
-        live_token_by_text(options->tokens(options->ctx), turn->q->proxy_token);
+    const struct live_token *token = live_token_by_text(tokens_of(turn), turn->q->proxy_token);
     /* Check the proxy's token on a copy of the turn, so that the request never acts with that
      * token. */
     struct turn of_proxy = *turn;
@@ -144,6 +149,7 @@ accept_jwt(struct turn *turn, const char *text)
     const char *issuer = jwt_check(text_view(text), options->clients(options->ctx), &call,
                                    &turn->site->gate.jwts, &turn->refusal);
     if (issuer == NULL) {
+        turn->is_unanswered |= tokens_of(turn)->lacks_clients;
         return false;
     }
 
@@ -255,6 +261,8 @@ gate_finish(struct turn *turn)
     struct live_answer *answer = turn->a;
     if (answer->retry_s > 0) {
         answer->status = 429;
+    } else if (turn->is_unanswered && turn->token.role == LIVE_NOBODY) {
+        live_problem(answer, 503, NULL, "the node cannot read its tokens now: try again");
     }
     if (turn->refusal == NULL || turn->token.role != LIVE_NOBODY ||
         (answer->status != 401 && answer->status != 403)) {

@@ -90,10 +90,26 @@ plain_data(void *ctx, struct view json)
     caller_leave_turn();
 }
 
+/* Did the call fail through the node's own trouble, so that it may succeed later?  The note's
+ * status decides if it has one, and otherwise its reason. */
+static bool
+is_own_trouble(struct view json)
+{
+    json_auto_t *note = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    const json_int_t st = json_number(note, "status");
+    if (st == STATUS_OK) {
+        return text_is_any(text_view(json_text(note, "reason")),
+                           "no_memory|daemon_hangs|store_failed|not_logged|not_stored|ended");
+    }
+    return st == STATUS_NO_SPACE || st == STATUS_NO_MEMORY || st == STATUS_IO ||
+           st == STATUS_CORRUPT || st == STATUS_BUSY || st == STATUS_UNAVAILABLE;
+}
+
 static void
 plain_note(void *ctx, struct view json)
 {
     struct plain *p = ctx;
+    unanswered_calls += is_own_trouble(json);
     caller_take_turn();
     if (p->to != NULL && p->to->note != NULL) {
         p->to->note(p->to->ctx, json);

@@ -99,10 +99,10 @@ finish(void *ctx, enum status st)
     if (st == STATUS_OK || run->is_refused) {
         send_held(run);
     } else if (row->failure == 0) {
-        engine_fail(run->caller, CALL_STORE, "{s:i}", "why", (int)st);
+        engine_fail(run->caller, CALL_STORE, "{s:i,s:i}", "why", (int)st, "status", (int)st);
     } else {
-        engine_fail(run->caller, row->failure, "{s:s}", "why",
-                    engine_why(run->rpc.engine, st, why));
+        engine_fail(run->caller, row->failure, "{s:s,s:i}", "why",
+                    engine_why(run->rpc.engine, st, why), "status", (int)st);
     }
 
     keep_only(run, 0);

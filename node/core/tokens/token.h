@@ -75,6 +75,9 @@ struct live_tokens {
     size_t count, room;
     struct live_token *at;
     json_t *places; /* by ID: the index of the first token that has it */
+    /* The file of tokens, or that of clients' keys, cannot be read, so an unknown caller may be
+     * a valid one. */
+    bool lacks_tokens, lacks_clients;
 };
 
 /* Append a copy of a token. */

@@ -306,7 +306,9 @@ tokens(void *ctx)
     if (!tokens_load(c->home, &c->tokens, error)) {
         fprintf(stderr, "%s\n", error);
         c->tokens_seen = (struct file_seen){0}; /* The next request tries again. */
+        c->tokens.lacks_tokens = true;
     }
+    c->tokens.lacks_clients = now == NULL && c->clients_path[0] != '\0';
     for (void *at = json_object_iter(now); at != NULL; at = json_object_iter_next(now, at)) {
         struct live_token client;
         live_token_of_client(json_object_iter_key(at), &client);
