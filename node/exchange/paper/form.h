@@ -74,6 +74,7 @@ enum { FORM_SAID_CHARS = 512 };
 struct form_difference {
     const char *institution, *column; /* printable; of the form's */
     const char *reported, *computed;  /* printable */
+    bool is_unmatched;                /* Only one side has a row for this hospital. */
 };
 bool form_is_heading(struct view heading);
 MUST_USE enum status form_check(const json_t *rows, struct view table,

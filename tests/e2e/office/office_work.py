@@ -151,16 +151,20 @@ def figures(affairs, month):
 
 def documents(affairs, month, counted, money):
     form = f"form/{month}"
-    assert "name=why_" not in affairs.get(form).html and "name=why_ct " in affairs.get(re.search(r'href="([^"]*)">Correct a figure', affairs.get(form).html)[1]).html
+    assert "name=why_" not in affairs.get(form).html and "name=why_ct " in affairs.get(f"{form}/correct").html
     assert "give a reason" in affairs.post(form, 400, revision=0, ct="7", remark="typed by hand").text
     assert "typed by hand" in affairs.post(form, 400, revision=0, ct="7.5", why_ct="x", remark="typed by hand").text
-    affairs.post(form, revision=0, ct="7777", why_ct=FORMULA, compiled_by=MARKUP, submitted="yes")
+    for impossible in dict(heeded=45, prompts=30), dict(prompts=counted["heeded"] - 1), dict(reports=counted["found"] + 1), dict(ct=7777), dict(lab_yuan=99999999):
+        assert "of which it is a part" in affairs.post(form, 400, revision=0, **impossible, **{"why_" + name: "x" for name in impossible}).text
+    correcting = affairs.post(form, revision=0, checked_by="typed before", then="correct").html
+    assert "name=why_ct " in correcting and 'value="typed before"' in correcting
+    affairs.post(form, revision=1, ct="7777", why_ct=FORMULA, recognized="8888", why_recognized="films", compiled_by=MARKUP, submitted="yes")
     assert "Somebody else" in affairs.post(form, 409, revision=0, ct="1", why_ct="late").text
     first, second, last = affairs.book(f"{form}/xlsx").values()
     unpriced = re.search(r"Not included: ([\d,]+) items", affairs.get("").text)[1]
     assert "incomplete" in first[0][0] and last[2][0].endswith(f"add nothing to the savings: {unpriced}."), (first[0], last)
     row = dict(zip(first[1], first[2]))
-    assert "1 corrections" in first[0][0] and (row["ct"], row["heeded"], row["yuan"]) == (7777, counted["heeded"], money), row
+    assert "2 corrections" in first[0][0] and (row["ct"], row["heeded"], row["yuan"]) == (7777, counted["heeded"], money), row
     assert second[2] == ["CT recognized", counted["ct"], 7777, FORMULA], second
 
     assert f"had {counted['prompts']:,} items" in affairs.get("notice").text
@@ -208,7 +212,15 @@ def region(commission, month, form):
         assert ("clearly below" in row["Hospital"]) == (own["by_prompt"] <= median - 15), (row, own)
         assert (f"Hospital {row['Hospital'].split()[1]} is clearly below the median" in page.text) == ("clearly below" in row["Hospital"])
     assert "is clearly below the median" in page.text and "Newly found" in page.text
+    assert 'see its row "h4"' in commission.upload(f"form/{month}", form, 422, hospital="h2", do="received").text
+    for title in "2019年3月报表", "March 2019", "Form 2019-03":
+        for charset in "utf-8", "gbk":
+            typed = text([[title], ["机构代码", "ct"], ["h2", 1]], charset)
+            assert "form for March 2019" in commission.upload(f"form/{month}", typed, 422, hospital="h2", do="received").text
+    typed = text([["填报日期：2019年3月5日，2019-03-05"], ["机构代码", "ct"], ["h3", counted["h3"]["ct"]]], "gbk")
+    assert "agrees with the log" in commission.upload(f"form/{month}", typed, hospital="h3", do="received").text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
+    commission.post(f"form/{month}", hospital="h4", do="received")
     assert f"CT recognized: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
     commission.language = "zh"  # the row of sums has another name
     commission.upload(f"form/{month}", form, hospital="h4", do="received")

@@ -97,7 +97,10 @@ put_rates(struct office *office, const struct office_row *row)
 {
     const struct office_filter all = office_all(office);
     if (row->prompts == 0) {
-        put_share(office, _("Recognition rate"), (struct portion){0}, 0, NOTHING);
+        put_figure(
+            office, _("Recognition rate"), TEXT("–"), NOTHING,
+            office_html(office, _("no eligible item; recognized voluntarily: %p"),
+                        office_counted(office, all, row, OFFICE_BIT(OFFICE_UNPROMPTED)).html));
         return;
     }
 
