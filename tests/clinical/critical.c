@@ -75,6 +75,8 @@ a_value_with_words_is_critical_if_a_plausible_reading_is(void **state)
         {"the specimen explains that", {RESULT("LAB.K", "溶血，测不出", "")}, false},
         {"that test has no limits", {RESULT("LAB.FERR", "测不出", "")}, false},
         {"above the range", {RESULT("LAB.GLU", "高于检测上限", "")}, true},
+        {"a full field in spinal fluid", {RESULT("LAB.CSF.WBC", "满视野", "")}, true},
+        {"a full field in urine", {RESULT("LAB.USED.WBC", "满视野", "")}, false},
         {"below the range", {RESULT("LAB.GLU", "低于检测下限", "")}, true},
         {"below it where only a high value is dangerous",
          {RESULT("LAB.ALT", "低于检测下限", "")},
