@@ -18,6 +18,15 @@ rows_same_value(const struct order_row *a, const struct order_row *b)
 }
 
 bool
+rows_same_text(const struct order_row *a, const struct order_row *b)
+{
+    const bool have_only_text =
+        a->opened && b->opened && !a->laboratory && a->value[0] == '\0' && b->value[0] == '\0';
+    return have_only_text && rows_same_report(a, b) &&
+           strcmp(a->impression, b->impression) == 0 && strcmp(a->findings, b->findings) == 0;
+}
+
+bool
 rows_same_draw(const struct order_row *a, const struct order_row *b)
 {
     bool same_moment = a->at_ms == b->at_ms && a->opened && b->opened &&

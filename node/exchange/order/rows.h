@@ -142,6 +142,8 @@ rows_same_report(const struct order_row *one, const struct order_row *other)
 }
 
 bool rows_same_value(const struct order_row *a, const struct order_row *b);
+/* An examination of several body parts has a row for each, and all have the report's text. */
+bool rows_same_text(const struct order_row *a, const struct order_row *b);
 /* A draw is one report, or the reports that one hospital collected at the same moment. */
 bool rows_same_draw(const struct order_row *a, const struct order_row *b);
 /* Return whether `other` follows `row`, or is an earlier reading of its study or specimen. */
