@@ -34,6 +34,10 @@ double clinical_change(const struct clinical_item *item, const Hr__Item *earlier
 /* Return whether a network's rows give an item other critical limits than the built-in ones. */
 bool clinical_has_own_limits(const struct clinical_table *table, const char *code);
 
+/* Return the patient's age at the examination.  An unknown age is infinite, so that the rules
+ * for adults apply. */
+double clinical_age_days(const Hr__Report *report);
+
 /* Return whether the patient was under 28 days old at the examination.  If the age is unknown,
  * a test that is named for newborns counts. */
 bool clinical_is_newborn(const Hr__Report *report, const Hr__Item *result);

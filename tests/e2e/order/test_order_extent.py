@@ -3,16 +3,20 @@
 # and reading again what an older release published recalls and duplicates nothing.
 # Method: it publishes with the older release and then with this program, and orders with both.
 """h1 publishes and is upgraded, h2 orders, and h3 orders with the older release.  The pairs are model-labelled."""
+import datetime
 import os
 
 import pytest
 
 from harness import WORK
-from network import Network, ago
+from messages import card
+from network import BEGUN, Network, ago
 
 # A report, the orders that it answers, and those that it does not.
 PAIRS = [
-    ("胸部正位", "胸部正位", "胸部正侧位 DR.CHEST.PA_LAT"),
+    ("胸部正位", "胸部正位 胸片 胸部站立正位 DR.CHEST.PA", "胸部正侧位 DR.CHEST.PA_LAT 胸部侧位"),
+    ("右股骨下段CT平扫,胸部CT平扫,下肢血管成像", "右股骨CT 胸部CT", "右足CT"),
+    ("双下肢三维CT", "右足CT", ""),
     ("颈椎正侧位", "颈椎侧位", "颈椎双斜位"),
     ("骨盆出口位", "骨盆出口位片", "骨盆入口位"),
     ("上段胸椎CT", "胸椎上段CT", "胸椎中段CT"),
@@ -63,6 +67,24 @@ DUTIES = [
     ("肝胆胰脾CT增强", "上腹部CT增强"),
     ("右胫骨平台CT平扫+三维重建", "CT.LIMB_JOINT.PLAIN_3D_MPR"),
 ]
+# A chest film, its further columns, and whether it is the standing one from behind.
+FILMS = [
+    ("胸部正位", {}, True),
+    ("胸部站立正位", {}, True),
+    ("数字化摄影(DR)", dict(检查部位="胸部正位"), True),
+    ("胸部正位+腹部立卧位", {}, True),
+    ("胸部正位", dict(互认项目代码="DR.CHEST"), True),
+    ("胸片", {}, False),
+    ("胸部前后位", {}, False),
+    ("胸部正位(AP)", {}, False),
+    ("胸部卧位正位", {}, False),
+    ("床旁胸部正位", {}, False),
+    ("婴幼儿胸部正位", {}, False),
+    ("胸部正位", dict(方法="患者半卧位投照"), False),
+    ("胸部正位", dict(检查所见="床旁片示两肺纹理清晰。"), False),
+    ("胸部正位", {}, False),  # This patient is an infant.
+]
+TRUNK = "胸部+上腹部+盆腔CT平扫+增强"
 work = WORK
 
 
@@ -115,7 +137,7 @@ def reports_of_the_older_release(net):
     earlier, earlier_rows = reports(net)
     net.publish("h1", earlier_rows, codes=(0, 1))
     for name, line in DUTIES[:4] + [("腹部(包括盆腔)CT平扫", "腹部CT"), ("头颅CT,胸部薄层CT", "胸部CT"), ("胸部CT;左股骨CT;右肱骨CT", "胸部CT"),
-                                    ("左上肢CT;胸部CT", "胸部CT")]:
+                                    ("左上肢CT;胸部CT", "胸部CT"), ("胸部正位", "胸部正位")]:
         for hospital in "h2", "h3":
             assert net.order(hospital, earlier[name], [line]).accept().sign()["lines"][0]["action"] == "drop", name
     assert not net.order("h2", earlier["胎儿双肾彩超"], ["双肾彩超"]).accepts
@@ -162,7 +184,65 @@ def extent_of_new_reports(net):
         assert any(is_listed(r) for r in results(net, "h3", patients[name], [line])), name
 
 
+def two_methods(patient, site):
+    return patient.examination("CT平扫,CT增强", "未见异常", 检查部位=site)
+
+
+def only_a_parts_own_words_give_it_contrast(net, patient):
+    order = net.order("h2", patient, ["胸部CT增强"])
+    assert not order.accepts and "上腹部" in order.text, order.text
+
+
+def a_corrected_film_is_not_withdrawn(net, patient):
+    net.publish("h1", [patient.examination("胸部正位", "右侧气胸", 报告时间=ago(0.1), 报告状态="更正")])
+    for hospital in "h2", "h3":
+        text = net.order(hospital, patient, ["胸部正位"]).text
+        assert "已更正" in text and "右侧气胸" in text and "撤回" not in text, text
+
+
 def test_extent_across_an_upgrade(net, old):
     earlier, earlier_rows = reports_of_the_older_release(net)
+    unassigned = net.patient()
+    net.publish("h1", [two_methods(unassigned, "胸部,上腹部")])
+    only_a_parts_own_words_give_it_contrast(net, unassigned)
     an_upgrade_recalls_nothing(net, old, earlier, earlier_rows)
     extent_of_new_reports(net)
+    a_corrected_film_is_not_withdrawn(net, earlier["胸部正位"])
+
+
+def test_a_frontal_chest_film_is_the_standing_one(net):
+    patients = [net.patient() for _ in FILMS]
+    patients[-1].card = card(900 * (BEGUN.date() - datetime.date(1951, 1, 1)).days)  # Born a year ago.
+    net.publish("h1", [patient.examination(name, "未见异常", **columns) for patient, (name, columns, _) in zip(patients, FILMS)])
+    for patient, (name, columns, is_standing) in zip(patients, FILMS):
+        found = results(net, "h2", patient, ["胸片"])
+        assert len(found) == 1 and (found[0]["item"] == "DR.CHEST.PA") == is_standing, (name, columns, found)
+        assert is_listed(found[0]), (name, columns)
+
+
+def test_contrast_belongs_to_the_part_that_states_it(net):
+    unassigned, assigned = net.patient(), net.patient()
+    net.publish("h1", [two_methods(unassigned, "胸部,上腹部"), two_methods(assigned, "胸部平扫,上腹部增强")], codes=(0, 1))
+    only_a_parts_own_words_give_it_contrast(net, unassigned)
+    only_a_parts_own_words_give_it_contrast(net, assigned)
+    assert net.order("h2", assigned, ["上腹部CT增强"]).accepts and net.order("h2", assigned, ["胸部CT"]).accepts
+
+
+def test_a_line_prints_a_reports_impression_once(net):
+    whole, in_rows, apart, own = (net.patient() for _ in range(4))
+    parts = "胸部CT增强", "上腹部CT增强", "盆腔CT增强"
+    net.publish("h1", [whole.examination(TRUNK, "肝囊肿"), *(in_rows.examination(part, "肝囊肿") for part in parts),
+                       *(apart.examination(part, "肝囊肿", 报告单号=part) for part in parts), own.examination(TRUNK, "肝囊肿", days=3)])
+    net.publish("h2", [own.examination(TRUNK, "肾囊肿")])
+    for patient, count in (whole, 1), (in_rows, 1), (apart, 3), (own, 1):
+        text = net.order("h2", patient, [TRUNK]).text
+        assert text.count("肝囊肿") == count and text.count("肾囊肿") == (patient is own), text
+    assert all(part in net.order("h2", in_rows, [TRUNK]).text for part in parts)
+
+
+def test_an_order_of_another_region_opens_no_window(net):
+    plain, flagged = net.patient(), net.patient()
+    net.publish("h1", [plain.examination("颅脑CT平扫", "未见异常", 危急值=""), flagged.examination("颅脑CT平扫", "脑出血", 危急值="是")])
+    for line, opens in ("脊柱MRI", False), ("胸椎平扫 腰椎平扫", False), ("头颅平扫", True), ("骨科三号套餐", True), ("心脏全套", True):
+        assert net.order("h2", plain, [line]).launched["interrupt"] == opens, line
+    assert net.order("h2", flagged, ["脊柱MRI"]).launched["interrupt"]

@@ -238,6 +238,24 @@ test_columns_fill_in_what_the_name_leaves_open(void **state)
         {"膝关节MR", "下肢", "right", "患者取仰卧位", "", "MR.KNEE.R.PLAIN"},
         {"肋骨CT", "胸部", "", "", "", "CT.RIBS.3D"},
         {"左膝MR", "", "right", "", "", "?"},
+        /* Of a plain and an enhanced scan, a part has only the one that is written with it. */
+        {"CT平扫,CT增强", "胸部,上腹部", "", "", "", "?"},
+        {"CT增强+CT平扫", "胸部、上腹部", "", "", "", "?"},
+        {"平扫,增强", "胸部,上腹部", "", "", "CT", "?"},
+        {"CT平扫,CTA", "颅脑,颈动脉", "", "", "", "?"},
+        {"MR平扫,MR增强", "左膝,右膝", "", "", "", "?"},
+        {"胸部CT平扫,CT增强", "胸部,上腹部", "", "", "", "CT.CHEST.PLAIN ?"},
+        {"CT平扫,CT增强", "胸部,上腹部增强", "", "", "", "CT.ABD_UPPER.PLAIN_CE ?"},
+        {"CT平扫,CT增强", "胸部平扫,上腹部增强", "", "", "",
+         "CT.CHEST.PLAIN CT.ABD_UPPER.PLAIN_CE"},
+        {"CT平扫,CT增强", "胸部增强,上腹部增强", "", "", "",
+         "CT.CHEST.PLAIN_CE CT.ABD_UPPER.PLAIN_CE"},
+        {"CT平扫,CT增强", "胸部", "", "", "", "CT.CHEST.PLAIN_CE"},
+        {"CT平扫+增强", "胸部,上腹部", "", "", "", "CT.CHEST.PLAIN_CE CT.ABD_UPPER.PLAIN_CE"},
+        {"CT平扫+三维重建+增强", "胸部+上腹部", "", "", "",
+         "CT.CHEST.PLAIN_CE CT.ABD_UPPER.PLAIN_CE"},
+        {"胸部CT平扫,上腹部CT增强", "胸部,上腹部", "", "", "",
+         "CT.CHEST.PLAIN CT.ABD_UPPER.PLAIN_CE"},
         {"CT平扫", "某某", "", "", "", "?"}};
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

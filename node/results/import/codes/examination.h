@@ -34,6 +34,8 @@ struct extent {
     uint16_t included[EXTENT_INCLUDED_MAX]; /* the regions after a word such as 包括 */
     size_t included_count;
     bool is_m_mode; /* The name states M-mode, and no colour Doppler. */
+    /* The name lists a plain and an enhanced scan, but not which of the sites had which. */
+    bool is_contrast_open;
 };
 
 /* The examinations that one name describes.  There is always at least one, even if the name
