@@ -19,9 +19,9 @@ def main() -> None:
     headers = {"Authorization": "Bearer " + token}
     orders = [{"resource": {"resourceType": "ServiceRequest", "id": "1", "code": {"text": "钾"}}}]
     patient = {"resourceType": "Patient", "id": "p", "identifier": [{"value": card}]}
-    hook = json.dumps({"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient},
+    hook = json.dumps({"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient}, "extension": {"huren": {"encounter": "outpatient"}},
                        "context": {"userId": "Practitioner/1", "patientId": "p", "draftOrders": {"entry": orders}}})
-    bare = json.dumps({"patient": "RI:" + card, "items": ["钾"]})
+    bare = json.dumps({"patient": "RI:" + card, "items": ["钾"], "encounter": "outpatient"})
 
     def took_ms(path: str, body: str, wants: str) -> float:
         began = time.monotonic()

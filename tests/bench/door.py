@@ -103,7 +103,7 @@ def measure(folder: pathlib.Path, card: str) -> None:
     home = folder / ASKER
     url = json.loads(run(HUREN, "--home", str(home), "--json", "status"))["listen"]["http"].split("//")[1]
     token = run(HUREN, "--home", str(home), "token", "new", "--role", "integration").strip()
-    body = json.dumps({"patient": f"RI:{card}", "items": ["LAB.K"]})
+    body = json.dumps({"patient": f"RI:{card}", "items": ["LAB.K"], "encounter": "outpatient"})
 
     def post(question: str) -> bytes:
         return (f"POST /api/v1/{question} HTTP/1.1\r\nHost: {url}\r\nAuthorization: Bearer {token}\r\n"

@@ -220,7 +220,7 @@ end
 
 def order_body(card: str, encounter: str, form: str = "by_report") -> str:
     return json.dumps({"patient": f"RI:{card}", "items": panels.ORDER, form: True, "person": "D1", "department": "03.01",
-                       "encounter_id": encounter}, ensure_ascii=False)
+                       "encounter": "outpatient", "encounter_id": encounter}, ensure_ascii=False)
 
 
 def order_singly(node: Node, patient: int, count: int) -> None:

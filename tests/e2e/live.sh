@@ -14,7 +14,7 @@ url_of() { "$HUREN" --home "$1" --json status | python3 -c 'import json, sys; pr
 url=$(url_of "$A/h2")
 token() { "$HUREN" --home "$A/h2" token new --role "$1" 2>/dev/null; }
 doctor=$(token doctor) operator=$(token operator) his=$(token integration)
-expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 1)" --item LAB.K
+expect 0 --home "$A/h2" --json lookup --patient "RI:$(card 1)" --item LAB.K --encounter outpatient
 python3 "$lib/live.py" "$url" "$doctor" "$operator" "$his" "$(card 1)" "$work/out" || fail "the pages and calls"
 # What was recognized on paper stands in the tables of an auditor.
 expect 0 --home "$A/h2" audit export "$work/tables" exch

@@ -70,7 +70,7 @@ rm "$auth/policy-2.charter"
 # -- a pack by gossip ---------------------------------------------------------------------
 # The pages of h2 have looked up by the rules of before, and keep them.
 packs_by_http() { # the packs that decide for a program that asks h2
-    curl -s -m 60 -H "Authorization: Bearer $his" -d "{\"patient\":\"RI:$(card 7)\",\"items\":[\"LAB.K\"]}" "$url/api/v1/lookup" |
+    curl -s -m 60 -H "Authorization: Bearer $his" -d "{\"patient\":\"RI:$(card 7)\",\"items\":[\"LAB.K\"],\"encounter\":\"outpatient\"}" "$url/api/v1/lookup" |
         grep -oP '"contract":2,"pack":"\K[^"]*' | sort | tr '\n' ' '
 }
 messages 7 1 --tag H >"$work/h.hl7"

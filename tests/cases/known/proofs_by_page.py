@@ -22,7 +22,7 @@ class Clinic(offices.Office):
 
 def grounds(doctor, patient):
     """Return the address of a new order's page, and the links of its evidence files."""
-    order = doctor.post("/lookup", type="RI", number=RI(patient)[3:], items="LAB.K")
+    order = doctor.post("/lookup", type="RI", number=RI(patient)[3:], items="LAB.K", encounter="outpatient")
     assert "4.1" in order.text, order.text
     base = "/lookup/" + re.search(r"name=view value=(\w+)", order.html)[1]
     return base, re.findall(r'href="([^"]+\.hre)"', doctor.get(base + "/grounds").html)

@@ -152,12 +152,12 @@ def by_command(servers, n, stated):
 
 
 def by_api(servers, n, stated):
-    status, o = call(servers, "lookup", {"patient": patient(n), "items": ["LAB.K"], **stated})
+    status, o = call(servers, "lookup", {"patient": patient(n), "items": ["LAB.K"], "encounter": "outpatient", **stated})
     return "refused" if status == 422 and o["member"] in ("basis", "person") else shows(json.dumps(o["results"]))
 
 
 def launch(servers, n, stated):
-    o = call(servers, "launch", {"patient": patient(n), "items": ["LAB.K"], "encounter_id": f"V{next(visits)}", **stated})[1]
+    o = call(servers, "launch", {"patient": patient(n), "items": ["LAB.K"], "encounter": "outpatient", "encounter_id": f"V{next(visits)}", **stated})[1]
     return o["page"], page(servers, urllib.parse.urlsplit(o["url"]).path)
 
 
@@ -286,7 +286,8 @@ def one_click(servers):
     assert call(servers, "lookup", {"patient": patient(3), **STATED["consent"]}, "doctor")[0] == 200, "a doctor's token names its user"
     for user in "", "0417":
         cookie = page(servers, "/login", {"token": servers.tokens["h2", "doctor"], "user": user})
-        form = page(servers, "/lookup", {**hidden(page(servers, "/", Cookie=cookie)), "type": "RI", "number": messages.card(3), "items": "钾"}, Cookie=cookie)
+        form = page(servers, "/lookup", {**hidden(page(servers, "/", Cookie=cookie)), "type": "RI", "number": messages.card(3), "items": "钾",
+                                         "encounter": "outpatient"}, Cookie=cookie)
         assert "4.10" in page(servers, "/basis", {**hidden(form), "consent": "written"}, Cookie=cookie), "after a sign-in"
     got = {(r.get("person"), r.get("consent_how")) for r in accesses(3) if r["what"] == "looked_up"}
     assert got == {("D9", None), ("DrWang", "written"), ("0417", "written")}, ("who looked", got)

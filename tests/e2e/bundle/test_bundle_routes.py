@@ -399,7 +399,7 @@ def only_a_late_drive_warns_programs(c):
     patient = dict(resourceType="Patient", id="p", identifier=[dict(system="urn:oid:2.16.156.10011.1.3", value=RI(1)[3:])])
     for day, late in (8, False), (10, True):
         c.at(day, 10)
-        peek = post("/api/v1/launch", patient=RI(2), items=["钾"], person="D1", basis="treatment", peek=True)
+        peek = post("/api/v1/launch", patient=RI(2), items=["钾"], person="D1", encounter="outpatient", basis="treatment", peek=True)
         assert (peek["complete"], peek["show"], peek["interrupt"]) == (not late, late, False), f"day {day}: {peek}"
         old, drive = post("/cds-services/huren-order-sign", hook="order-sign", hookInstance="i", context=context, prefetch=dict(patient=patient))["cards"]
         assert late or (old["indicator"] == "info" and str(drive).count("截至") == 1), f"{old} {drive}"

@@ -423,7 +423,7 @@ def api(h, name, **body):
 
 
 def order(h, patient, *items):  # opens the physician's page; returns the HIS's handle, and a function that accepts every line
-    link = api(h, "launch", patient=RI(patient), items=list(items), person="D1", peek=True)
+    link = api(h, "launch", patient=RI(patient), items=list(items), person="D1", encounter="outpatient", peek=True)
     http(h, "GET", link["url"], token=None)
     path = http.to
     page = http(h, "GET", path, token=None)
@@ -491,7 +491,7 @@ def waiting(h):
 
 
 def launch(h, patient, *items):
-    return api(h, "launch", patient=RI(patient), items=list(items), person="D1", peek=True)
+    return api(h, "launch", patient=RI(patient), items=list(items), person="D1", encounter="outpatient", peek=True)
 
 
 def page(h, path):  # the visible text; page.path is where the browser ends up

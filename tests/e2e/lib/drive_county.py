@@ -287,7 +287,7 @@ class County:
         return r.read().decode(errors="replace")
 
     def launch(self, h, patient, *items):
-        body = json.dumps(dict(patient=RI(patient), items=list(items), person="D1", basis="treatment"))
+        body = json.dumps(dict(patient=RI(patient), items=list(items), person="D1", encounter="outpatient", basis="treatment"))
         return json.loads(self.http(h, "/api/v1/launch", body, Authorization="Bearer " + self.token(h, "integration")))["url"]
 
     def order_page(self, h, patient, *items):

@@ -34,7 +34,7 @@ def call(name, body):
 
 class Order:
     def __init__(self, patient, item, link=None, **more):
-        self.link = link or call("launch", {"patient": "RI:" + card(patient), "items": [item], "person": "D1", **more})
+        self.link = link or call("launch", {"patient": "RI:" + card(patient), "items": [item], "person": "D1", "encounter": "outpatient", **more})
         self.path = node.send("GET", self.link["url"].removeprefix(node.url)).headers["Location"]
         self.text = node.send("GET", self.path).text
 
@@ -116,7 +116,8 @@ def offline():
 def order_card(patient, item):
     person = {"resourceType": "Patient", "id": "p", "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": card(patient)}]}
     orders = {"entry": [{"resource": {"resourceType": "ServiceRequest", "id": "1", "code": {"text": item}}}]}
-    hook = {"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": person}, "context": {"patientId": "p", "userId": "Practitioner/D1", "draftOrders": orders}}
+    hook = {"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": person}, "extension": {"huren": {"encounter": "outpatient"}},
+            "context": {"patientId": "p", "userId": "Practitioner/D1", "draftOrders": orders}}
     return json.loads(node.send("POST", "/cds-services/huren-order-sign", hook, token).text)["cards"][0]
 
 
@@ -197,7 +198,7 @@ def corrected_sheets():
     cookie, secret = node.sign_in(node.token("doctor", "--name", "D3")["token"])
     path = ""
     for action in "/lookup", "/take":
-        form = f"proof={secret}&view={path.split('/')[-1]}&type=RI&number={card(6)}&items=LAB.ALT&choice0=accept"
+        form = f"proof={secret}&view={path.split('/')[-1]}&type=RI&number={card(6)}&items=LAB.ALT&encounter=outpatient&choice0=accept"
         path = node.send("POST", action, form, Cookie=cookie).headers["Location"]
 
     def sheets():

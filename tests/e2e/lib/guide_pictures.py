@@ -39,7 +39,7 @@ def click(browser: Browser, selector: str) -> None:
 def launch(origin: str, token: str, demo: dict[str, str], lines: slice) -> str:
     """Return the address that a HIS gets for some lines of the demo's order."""
     order = {"patient": "RI:" + demo["patient"], "name": demo["name"], "items": re.split("、|, ", demo["order"])[lines],
-             "person": "D021", "purpose": "order", "basis": "treatment"}
+             "person": "D021", "encounter": "outpatient", "purpose": "order", "basis": "treatment"}
     headers = {"Authorization": "Bearer " + token, "Content-Type": "application/json", "Accept-Language": language}
     request = urllib.request.Request(origin + "/api/v1/launch", json.dumps(order).encode(), headers)
     return str(json.load(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request))["url"])

@@ -42,7 +42,7 @@ def steady(o):
 
 
 # -- the hospital's system --
-question = {"patient": "RI:" + card, "items": ["LAB.K"]}
+question = {"patient": "RI:" + card, "items": ["LAB.K"], "encounter": "outpatient"}
 status, got = call(doctor, "lookup", question)
 want = json.load(open(answer_file))
 check("the same answer as the command", status == 200 and steady(got) == steady(want), (steady(got), steady(want)))
@@ -84,7 +84,7 @@ def ask_packed(path):
 
 
 for _ in range(20):
-    status, _, r = post("/lookup", type="RI", number=card, items="LAB.K")
+    status, _, r = post("/lookup", type="RI", number=card, items="LAB.K", encounter="outpatient")
     view = r.headers["Location"]
     page = ask("GET", view, Cookie=cookie, Accept_Language="zh-CN")[1]
     if "4.10" in page:
@@ -109,7 +109,7 @@ r = post("/lookup", type="RI", number=card, items="")[2]
 page = ask("GET", r.headers["Location"], Cookie=cookie)[1]
 check("the patient's page has the value", "class=patient" in page and "4.10" in page, page)
 # -- a report on paper: decided beside the logs, recognized like any other --
-paper = post("/lookup", type="RI", number=card, items="LAB.K")[2].headers["Location"]
+paper = post("/lookup", type="RI", number=card, items="LAB.K", encounter="outpatient")[2].headers["Location"]
 post("/paper", view=paper.split("/")[-1], hospital="Hospital 1", day="2026-01-05", report="<b>L1", on_paper0="1")
 paper = "/lookup/" + re.search(r"name=view value=(\w+)", ask("GET", paper, Cookie=cookie)[1])[1]
 page = ask("GET", paper + "/" + max(re.findall('/result" name=row value=([0-9]+)', ask("GET", paper, Cookie=cookie)[1])), Cookie=cookie)[1]

@@ -100,7 +100,7 @@ class Network(Nodes):
         return json.load(self.browser.open(request, timeout=60))
 
     def ask(self, name, path, patient, lines, /, **more):
-        question = dict(patient="RI:" + patient.card, name=patient.name, items=lines, person="D1", purpose="order", basis="treatment")
+        question = dict(patient="RI:" + patient.card, name=patient.name, items=lines, person="D1", encounter="outpatient", purpose="order", basis="treatment")
         return self.call(name, path, **question | more)
 
     def order(self, name, patient, lines, /, **more):

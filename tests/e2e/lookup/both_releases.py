@@ -118,7 +118,8 @@ def facts_of_order(net, story, patient, order):
     facts = facts_of_answer(net.ask("h3", "lookup", patient, order["items"], critical=True, **asker))
     cards = cards_of(net, patient, order["items"][0], order["visit"])
     facts |= {(f"{card['indicator']} card",): True for card in cards} | told_by("card's value", [(card["summary"], card.get("detail")) for card in cards])
-    bundle = post(net, "h3", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode({"patient.identifier": patient.card, "code": order["items"][0]}))
+    search = {"patient.identifier": patient.card, "code": order["items"][0], "visit-kind": order["visit"]}
+    bundle = post(net, "h3", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode(search))
     facts |= {("FHIR's report", number): True for number in re.findall(r'"(R\d+-\d+)"', bundle)}
 
     page = net.order("h3", patient, order["items"], **asker)

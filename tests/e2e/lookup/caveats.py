@@ -47,11 +47,12 @@ def results_of(text):
 url = json.loads(run("--json", "status"))["listen"]["http"]
 token = run("token", "new", "--role", "integration").strip()
 order = ["lookup", "--patient", "RI:" + card, *(word for item in ITEMS for word in ("--item", item))]
-question = {"patient": "RI:" + card, "items": ITEMS}
+question = {"patient": "RI:" + card, "items": ITEMS, "encounter": "outpatient"}
 hook = {"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": {"resourceType": "Patient", "id": "p", "identifier": [{"system": SYSTEM, "value": card}]}},
+        "extension": {"huren": {"encounter": "outpatient"}},
         "context": {"patientId": "p", "userId": "Practitioner/d", "draftOrders": {"entry": [
             {"resource": {"resourceType": "ServiceRequest", "id": item, "code": {"text": item}}} for item in ITEMS]}}}
-search = urllib.parse.urlencode({"patient.identifier": f"{SYSTEM}|{card}", "code": ",".join(ITEMS)})
+search = urllib.parse.urlencode({"patient.identifier": f"{SYSTEM}|{card}", "code": ",".join(ITEMS), "visit-kind": "outpatient"})
 page_url, page = fetch(json.loads(fetch(url + "/api/v1/launch", json.dumps(question))[1])["url"])
 answer = run("--json", *order)
 shown = {"table": run(*order), "text": run(*order, "--full"), "JSON": plain(answer), "compact": plain(run("--json", *order, "--compact")),

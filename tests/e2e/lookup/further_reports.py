@@ -181,7 +181,7 @@ def observe(net, story, patient):
         order = net.order("h3", patient, [item], **asker)
         answer = net.ask("h3", "lookup", patient, [item], critical=True, **asker)
         cards = cards_of(net, patient, item, story["visit"])
-        bundle = post(net, "h3", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode({"patient.identifier": patient.card, "code": item}))
+        bundle = post(net, "h3", "/fhir/DiagnosticReport/_search", urllib.parse.urlencode({"patient.identifier": patient.card, "code": item, "visit-kind": story["visit"]}))
 
         facts = {"page": tells(visible(order.html)), "banner": tells(banners(order)), "window": order.launched["interrupt"], "JSON": tells(answer),
                  "card": tells(cards), "red card": any(card["indicator"] == "critical" for card in cards), "FHIR": tells(bundle) or "unordered_critical" in bundle,

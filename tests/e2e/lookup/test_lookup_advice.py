@@ -132,7 +132,7 @@ def test_order_names(reader):
         return sorted(reader.run("status")[0].get("unknown_orders", []))
 
     lines = ["肾功能3项", "肾功能17项", "一级护理", "CT", card(MAN)]
-    reader.send("POST", "/api/v1/launch", {"patient": "RI:" + card(MAN), "items": lines, "peek": True}, reader.token("integration")["token"])
+    reader.send("POST", "/api/v1/launch", {"patient": "RI:" + card(MAN), "items": lines, "encounter": "outpatient", "peek": True}, reader.token("integration")["token"])
     wait_for("the unknown names are listed", lambda: listed() == ["一级护理", "肾功能17项"])
     assert "肾功能17项" in json.dumps(reader.run("todo"), ensure_ascii=False), "todo names them"
     reader.run("map", "肾功能17项", "肾功能", "--system", "order", codes=(0,))
@@ -150,7 +150,7 @@ def test_banner(issuer, reader, published):
         return sessions[name].post("/corrections", decision=decision, **more).headers["Location"]
 
     def launched(**who):
-        link = reader.send("POST", "/api/v1/launch", {"patient": "RI:" + card(WOMAN), "items": ["钾"], **who}, reader.token("integration")["token"])
+        link = reader.send("POST", "/api/v1/launch", {"patient": "RI:" + card(WOMAN), "items": ["钾"], "encounter": "outpatient", **who}, reader.token("integration")["token"])
         return reader.send("GET", re.sub("^http://[^/]*", "", json.loads(link.text)["url"])).headers["Location"]
 
     decision = results(reader, ACCEPTED, "--person", "D1")[0]["decisions"][0]["decided"]

@@ -58,10 +58,11 @@ def pages(url):
                    "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": card}]}
         return json.loads(fetch(f"{url}/cds-services/huren-{name}", {
             "hook": name, "hookInstance": "d1577c69-dfbe-44ad-ba6d-3e05e953b2ea", "prefetch": {"patient": patient},
+            "extension": {"huren": {"encounter": "outpatient"}},
             "context": {"userId": "Practitioner/1", "patientId": "p", **context}}))["cards"]
 
     def launch(**more):
-        return fetch(json.loads(fetch(url + "/api/v1/launch", {"patient": "RI:" + card, **more}))["url"])
+        return fetch(json.loads(fetch(url + "/api/v1/launch", {"patient": "RI:" + card, "encounter": "outpatient", **more}))["url"])
 
     whole(launch())
     whole(fetch(hook("patient-view")[0]["links"][0]["url"]))

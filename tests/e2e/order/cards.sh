@@ -40,7 +40,7 @@ post("/api/v1/lookup", {"patient": "RI:" + number, "items": ["LAB.K"]})  # it wa
 orders = [{"resource": {"resourceType": "ServiceRequest", "id": f"o{i}", "code": {"text": name}}} for i, name in enumerate(PANELS)]
 patient = {"resourceType": "Patient", "id": "p", "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": number}]}
 cards = post("/cds-services/huren-order-sign", {
-    "hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient},
+    "hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient}, "extension": {"huren": {"encounter": "outpatient"}},
     "context": {"patientId": "p", "userId": "Practitioner/d", "draftOrders": {"entry": orders}}})["cards"]
 for card, count in zip(cards, PANELS.values(), strict=True):
     one_draw = card is not cards[0]  # The liver panel takes its albumin from yesterday.

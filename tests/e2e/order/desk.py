@@ -80,7 +80,7 @@ class Patient:
         settle()
 
     def ask(self, path, items, **more):
-        return call(path, **{**dict(patient="RI:" + self.card, name="林小禾", items=items, person="D1", purpose="order", basis="treatment"), **more})
+        return call(path, **{**dict(patient="RI:" + self.card, name="林小禾", items=items, person="D1", encounter="outpatient", purpose="order", basis="treatment"), **more})
 
     def opens_window(self, line):
         answer = self.ask("launch", [line], peek=True)
@@ -97,6 +97,7 @@ class Patient:
             hook="order-sign",
             hookInstance="1",
             prefetch=dict(patient=patient),
+            extension=dict(huren=dict(encounter="outpatient")),
             context=dict(patientId="p", draftOrders=orders),
         )["cards"]
 

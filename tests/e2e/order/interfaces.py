@@ -19,14 +19,14 @@ def ask_cards(net, hospital, patient, lines):
     orders = [{"resource": {"resourceType": "ServiceRequest", "id": f"o{i}", "code": {"text": line}}}
               for i, line in enumerate(lines)]
     identifier = {"system": "urn:oid:2.16.156.10011.1.3", "value": patient.card}
-    hook = {"hook": "order-sign", "hookInstance": "1",
+    hook = {"hook": "order-sign", "hookInstance": "1", "extension": {"huren": {"encounter": "outpatient"}},
             "prefetch": {"patient": {"resourceType": "Patient", "id": "p", "identifier": [identifier]}},
             "context": {"patientId": "p", "userId": "Practitioner/D1", "draftOrders": {"entry": orders}}}
     return post(net, hospital, "/cds-services/huren-order-sign", json.dumps(hook))["cards"]
 
 
 def ask_fhir(net, hospital, patient, line, **more):
-    form = urllib.parse.urlencode({"patient.identifier": patient.card, "code": line, **more})
+    form = urllib.parse.urlencode({"patient.identifier": patient.card, "code": line, "visit-kind": "outpatient", **more})
     return post(net, hospital, "/fhir/DiagnosticReport/_search", form)
 
 

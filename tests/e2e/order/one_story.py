@@ -43,7 +43,7 @@ def objects(tree):
 
 def fhir_caveats(net, patient, test):
     url, token = net.system("h2")
-    form = urllib.parse.urlencode({"patient.identifier": patient.card, "code": test}).encode()
+    form = urllib.parse.urlencode({"patient.identifier": patient.card, "code": test, "visit-kind": "outpatient"}).encode()
     request = urllib.request.Request(url + "/fhir/DiagnosticReport/_search", form, {"Authorization": "Bearer " + token, "Accept-Language": "zh-CN"})
     for one in objects(json.load(net.browser.open(request, timeout=60))):
         for extension in one.get("extension", []):

@@ -29,7 +29,7 @@ def call(his, name, body):
 
 
 def launch(his, patient, items, **more):
-    return call(his, "launch", {"patient": "RI:" + card(patient), "items": items, "person": "1024", "peek": True, **more})
+    return call(his, "launch", {"patient": "RI:" + card(patient), "items": items, "person": "1024", "encounter": "outpatient", "peek": True, **more})
 
 
 class Page:
@@ -162,7 +162,7 @@ def signing(his):
             if "name=rest" in pages[p].text:
                 pages[p].post("/take", dict(re.findall(r"name=(choice\d) value=(accept) checked", pages[p].text), rest="NEG.EMERGENCY"))
         lines = call(his, "orders", {"page": links[p]["page"]})["lines"]
-        for line, fresh in zip(lines, call(his, "lookup", {"patient": "RI:" + card(p), "items": sent, "critical": True})["lines"], strict=True):
+        for line, fresh in zip(lines, call(his, "lookup", {"patient": "RI:" + card(p), "items": sent, "encounter": "outpatient", "critical": True})["lines"], strict=True):
             is_redone = bool(redone.get(p, set()) & set(data.ORDERS[line["given"]][1]))  # She accepted a value that is offered no more.
             stands = fresh["offer"] == "preselected" and not is_redone
             assert line["action"] == ("drop" if stands else "keep"), ("signing agrees with a fresh look-up", (p, line, fresh))
@@ -184,7 +184,7 @@ def refusals(his):
 
 def suggestion(his, patient, code):
     cards = call(his, "/cds-services/huren-order-sign", {
-        "hook": "order-sign", "hookInstance": "1",
+        "hook": "order-sign", "hookInstance": "1", "extension": {"huren": {"encounter": "outpatient"}},
         "prefetch": {"patient": {"resourceType": "Patient", "id": "p", "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": card(patient)}]}},
         "context": {"patientId": "p", "draftOrders": {"entry": [{"resource": {"resourceType": "ServiceRequest", "id": "1", "code": code}}]}}})["cards"]
     return [(s["isRecommended"], a["type"], a.get("resource", {}).get("code", {}).get("text")) for c in cards for s in c.get("suggestions", []) for a in s["actions"]], cards

@@ -77,7 +77,8 @@ def call(pages, name, body):
 
 
 def launch(pages, patient, items):
-    return call(pages, "launch", {"patient": "RI:" + card(patient), "name": "王测试", "items": items, "person": PHYSICIAN, "encounter_id": "2026000934", "basis": "treatment"})
+    return call(pages, "launch", {"patient": "RI:" + card(patient), "name": "王测试", "items": items, "person": PHYSICIAN,
+                                  "encounter": "outpatient", "encounter_id": "2026000934", "basis": "treatment"})
 
 
 def click(browser, selector):

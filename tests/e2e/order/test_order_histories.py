@@ -88,7 +88,7 @@ def publish(reports: list[tuple[int, Report]], status: str = "F", waits: bool = 
 
 
 def look_up(his, patient: int, items: list[str], **more: object) -> dict:
-    return call(his, "lookup", {"patient": "RI:" + card(patient), "items": items, "critical": True, **more})
+    return call(his, "lookup", {"patient": "RI:" + card(patient), "items": items, "encounter": "outpatient", "critical": True, **more})
 
 
 def show(his, browser, phase, patient: int, items: list[str], **more: object) -> tuple[list[Line], str, int]:
@@ -108,7 +108,7 @@ def check_agreement(his, patient: int, name: str, line: Line) -> None:
     assert any(s[0] for s in suggestion(his, patient, {"text": name})[0]) == preselected, ("page and card agree", (patient, name, line))
     chosen = [r for r in answer["results"] if r["preselected"]]
     assert preselected <= len({r["report_id"] for r in chosen}) <= 1, ("preselected values are of one report", (patient, name))
-    query = urllib.parse.urlencode({"patient.identifier": "urn:oid:2.16.156.10011.1.3|" + card(patient), "code": name})
+    query = urllib.parse.urlencode({"patient.identifier": "urn:oid:2.16.156.10011.1.3|" + card(patient), "code": name, "visit-kind": "outpatient"})
     bundle = json.loads(his.node.send("POST", "/fhir/DiagnosticReport/_search", query, his.token).text)
     rows = [o for e in bundle["entry"] for o in e["resource"].get("contained", [])]
     values = {o["valueQuantity"]["value"] for o in rows if any(x["valueBoolean"] for x in o.get("extension", []))}

@@ -28,6 +28,7 @@ from order_data import COUNT, DIFFERENTIAL, KIDNEY, LIVER, SALTS, Report, messag
 A = pathlib.Path(ALLIANCE)
 PATIENTS = range(100, 100 + int(os.environ.get("HR_ORDERS", 40)) // 2)
 EARLIER = os.environ.get("HR_EARLIER")
+OUTPATIENT = {"encounter": "outpatient"}
 SYSTEM = "urn:oid:2.16.156.10011.1.3"
 PANELS = {"钾+钠+氯": SALTS, "肾功能": KIDNEY, "转氨酶": LIVER[:2], "血常规": COUNT + DIFFERENTIAL}
 STRIKING = {"LAB.K": (6.9, 2.3, 5.6), "LAB.NA": (118, 130), "LAB.CREA": (95, 700), "LAB.HGB": (55, 105), "LAB.PLT": (30, 349), "LAB.ALT": (80,)}
@@ -58,7 +59,7 @@ class Hospital(Node):
         return reply.text
 
     def look_up(self, question: Json, **form: bool) -> Json:
-        return json.loads(self.post("/api/v1/lookup", question | form))
+        return json.loads(self.post("/api/v1/lookup", OUTPATIENT | question | form))
 
     def command(self, *words: str) -> str:
         done = subprocess.run([self.program, "--home", self.home, *words], capture_output=True, text=True, check=False)
@@ -67,7 +68,7 @@ class Hospital(Node):
 
     def page(self, question: Json) -> str:
         """Return the path of the order's page."""
-        url = json.loads(self.post("/api/v1/launch", question))["url"]
+        url = json.loads(self.post("/api/v1/launch", OUTPATIENT | question))["url"]
         return self.send("GET", url.removeprefix(self.url)).headers["Location"]
 
     def cards(self, question: Json) -> str:
@@ -75,7 +76,7 @@ class Hospital(Node):
                    "name": [{"text": question["name"]}] if "name" in question else []}
         orders = [{"resource": {"resourceType": "ServiceRequest", "id": f"o{i}", "code": {"text": item}}} for i, item in enumerate(question["items"])]
         return self.post("/cds-services/huren-order-sign", {"hook": "order-sign", "hookInstance": "1", "prefetch": {"patient": patient}, "context": {
-            "patientId": "p", "userId": "Practitioner/D1", "draftOrders": {"entry": orders}}})
+            "patientId": "p", "userId": "Practitioner/D1", "draftOrders": {"entry": orders}}, "extension": {"huren": OUTPATIENT}})
 
 
 # ---- the laboratories ----
@@ -163,11 +164,11 @@ def visible(page: str) -> str:
 
 
 def every_form(node: Hospital, question: Json) -> dict[str, str]:
-    forms = {name: node.post("/api/v1/lookup", question | dict.fromkeys(name.split(), True))
+    forms = {name: node.post("/api/v1/lookup", OUTPATIENT | question | dict.fromkeys(name.split(), True))
              for name in ("", "compact", "by_report", "by_report history", "by_report compact critical")}
     # Whether a time stands in a report or in its rows depends on the second of each look-up.
     forms |= {name: shown(json.loads(text), history=True) for name, text in forms.items() if "by_report" in name}
-    search = urllib.parse.urlencode({"patient.identifier": f"{SYSTEM}|{question['patient'][3:]}", "code": "LAB.K,LAB.CREA,LAB.HGB,LAB.ALT"})
+    search = urllib.parse.urlencode({"patient.identifier": f"{SYSTEM}|{question['patient'][3:]}", "code": "LAB.K,LAB.CREA,LAB.HGB,LAB.ALT", "visit-kind": "outpatient"})
     path = node.page(question)
     forms |= {"text": node.command("lookup", "--patient", question["patient"], *(word for item in question["items"] for word in ("--item", item))),
               "FHIR": node.post("/fhir/DiagnosticReport/_search", search, Content_Type="application/x-www-form-urlencoded"),

@@ -59,7 +59,7 @@ def examined(rows, patient, name, impression, days=3, kind="CT", **columns):
 
 def cards(net, patient, name):
     url, token = net.system("h2")
-    body = {"hook": "order-sign", "hookInstance": "1",
+    body = {"hook": "order-sign", "hookInstance": "1", "extension": {"huren": {"encounter": "outpatient"}},
             "prefetch": {"patient": {"resourceType": "Patient", "id": "p", "identifier": [{"system": "urn:oid:2.16.156.10011.1.3", "value": patient.card}]}},
             "context": {"patientId": "p", "draftOrders": {"entry": [{"resource": {"resourceType": "ServiceRequest", "id": "1", "code": {"text": name}}}]}}}
     request = urllib.request.Request(url + "/cds-services/huren-order-sign", json.dumps(body).encode(), {"Authorization": "Bearer " + token, "Accept-Language": "zh"})

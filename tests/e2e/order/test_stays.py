@@ -325,7 +325,7 @@ def test_a_stay_keeps_its_own_emergency_visit_until_an_erasure(net, clock):
     move_to(net, clock, clock.now() + datetime.timedelta(hours=73))
     assert stay.order(["钠"], **stay.emergency | {"encounter_id": "later"}).accept().sign()["recognized"]
     assert len(stay.case_file().rows) == 2 and not sent_home.case_file().rows
-    del stay.visit["encounter"]
+    stay.visit["encounter"] = None
     assert all(text in stay.case_file().text.partition(EMERGENCY_HEADING)[2] for text in ("4.2 mmol/L", "Z78"))
 
     # Only without the stored admission does the same number begin a new stay.

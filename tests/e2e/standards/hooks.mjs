@@ -51,7 +51,8 @@ const { services } = await client.getCdsServices();
 check('three services', services.map((s) => s.hook).join() === 'patient-view,order-select,order-sign', services);
 check('both order hooks are one service', services[1].id === services[2].id, services);
 const context = { userId: 'Practitioner/d7', patientId: 'p1', encounterId: 'e1', draftOrders };
-const call = (hook, more, prefetch = { patient }) => client.callCdsService(services.find((s) => s.hook === hook).id,
+const encounter = { resourceType: 'Encounter', id: 'e1', status: 'in-progress', class: { code: 'AMB' } };
+const call = (hook, more, prefetch = { patient, encounter }) => client.callCdsService(services.find((s) => s.hook === hook).id,
     { hook, hookInstance: randomUUID(), context: { ...context, ...more }, prefetch });
 
 const view = checkCards(await call('patient-view', { draftOrders: undefined }));

@@ -133,7 +133,7 @@ def call(site, name, body, token=None):
 
 
 def launch(site, n):
-    return call(site, "launch", {"patient": "RI:" + card(n), "items": ["LAB.K", "LAB.NA"], "person": "D1024", "purpose": "order"})
+    return call(site, "launch", {"patient": "RI:" + card(n), "items": ["LAB.K", "LAB.NA"], "person": "D1024", "encounter": "outpatient", "purpose": "order"})
 
 
 def test_programs(site):

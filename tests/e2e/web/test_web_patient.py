@@ -23,7 +23,7 @@ def test_a_page_and_its_print_name_the_patient(net, patient):
     # The header is the same whether or not the hospital's system states the type of a resident number.
     headers = []
     for number in "RI:" + patient.card, patient.card:
-        order = Order(net, "h2", net.call("h2", "launch", patient=number, items=["钾"], person="D1"))
+        order = Order(net, "h2", net.call("h2", "launch", patient=number, items=["钾"], person="D1", encounter="outpatient"))
         headers.append(re.search("<p class=who>.*?</p>", order.html)[0])
     assert headers[0] == headers[1] and f"{patient.card[:4]}…{patient.card[-4:]}" in headers[1], headers
 

@@ -139,7 +139,7 @@ def every_route(host, staff, member):
     owner = staff_of(host, member)
     for path in "/quarantine", "/codes", "/tokens", "/access/emergencies":
         assert MARKER in owner.get(path).text, f"{member} sees its own data at {path}"
-    view = owner.post("/lookup", type="RI", number=card(1), items="LAB.K").headers["Location"]
+    view = owner.post("/lookup", type="RI", number=card(1), items="LAB.K", encounter="outpatient").headers["Location"]
     assert owner.get(view).status == 200 and staff.get(view).status != 200, "another session's answer stays closed"
     tokens = staff.token, host.token("integration", "--member", "h3")["token"]
     rows = [line.partition("#")[0].split() for line in (pathlib.Path(__file__).parents[1] / "lib/routes.txt").read_text().splitlines()]
