@@ -60,7 +60,8 @@ all_digits(const char *s, size_t n)
     return strspn(s, "0123456789") >= n;
 }
 
-/* Convert to half-width upper case without blanks and hyphens. */
+/* Convert to half-width upper case without blanks, hyphens and invisible marks.  An input
+ * method may type the check digit X as × or as the Roman numeral ten. */
 static bool
 fold(struct view value, char out[IDENTIFIER_CHARS_MAX + 1])
 {
@@ -75,7 +76,8 @@ fold(struct view value, char out[IDENTIFIER_CHARS_MAX + 1])
         at += length;
         p = p >= 0xFF01 && p <= 0xFF5E ? p - 0xFF01 + '!' : p;
         p = p >= 'a' && p <= 'z' ? p - 32 : p;
-        if (p <= ' ' || p == '-' || p == 0xA0 || p == 0x3000 || p == 0xFEFF || p == 0x200B ||
+        p = p == 0xD7 || p == 0x2169 || p == 0x2179 ? 'X' : p;
+        if (!text_is_printable(p) || p == ' ' || p == '-' || p == 0xA0 || p == 0x3000 ||
             (p >= 0x2010 && p <= 0x2015) || p == 0x2212) {
             continue;
         }

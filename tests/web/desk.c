@@ -150,7 +150,8 @@ launch(void)
     struct live_answer a = call("/api/v1/launch", body);
     free(body);
     snprintf(link, sizeof link, "%.38s", strstr(a.body, "/open/"));
-    snprintf(orders, sizeof orders, "{\"page\":\"%.32s\"}", link + strlen("/open/"));
+    snprintf(orders, sizeof orders, "{\"page\":\"%.32s\"}",
+             strstr(a.body, "\"page\":") + strlen("\"page\":\""));
     free(a.body);
     snprintf(view, sizeof view, "%.190s", ask(link, "", "", NULL).location);
 }

@@ -415,6 +415,8 @@ test_a_session_ends_with_its_token_and_its_time(void **state)
     expect(ask("/", cookie, "", NULL), 200, "name=token", "name=number");
 }
 
+static char page_id[LIVE_ID_CHARS]; /* of the last launch */
+
 /* Let the hospital's system ask for a page; returns where the link leads. */
 static struct live_answer
 launch(const char *question, char link[80])
@@ -425,6 +427,8 @@ launch(const char *question, char link[80])
     assert_int_equal(a.status, 200);
     assert_null(strstr(a.body, "1101"));
     snprintf(link, 80, "/open/%.32s", strstr(a.body, "/open/") + 6);
+    snprintf(page_id, sizeof page_id, "%.32s",
+             strstr(a.body, "\"page\":") + strlen("\"page\":\""));
     free(a.body);
     return ask(link, "", "", NULL);
 }
@@ -536,7 +540,7 @@ test_one_click_recognizes_and_the_rest_is_ordered(void **state)
         launch("{\"patient\":\"RI:" CARD "\",\"items\":[\"钾+钠\",\"护理\"]}", link);
     expect(ask(a.location, "", "", NULL), 200, "1 can use another hospital", "Confirmed");
     snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
-    snprintf(page, sizeof page, "{\"page\":\"%.32s\"}", link + strlen("/open/"));
+    snprintf(page, sizeof page, "{\"page\":\"%.32s\"}", page_id);
     expect(ask("/api/v1/orders", "", bearer, page), 200,
            "{\"settled\":false,\"recognized\":[],", NULL);
     post_to(a.location, "/take", "choice0=accept", 303);

@@ -38,8 +38,9 @@ sed -i "s|^http: .*|http: 127.0.0.1:$port\nhttp_certificate: pages.pem\nhttp_key
 wait_until "an earlier certificate is served unchanged" serves trusted.pem
 his="Authorization: Bearer $("$HUREN" --home "$home" token new --role integration 2>/dev/null)"
 pc /login -d "token=$("$HUREN" --home "$home" token new --role doctor --name D1024 --bound 2>/dev/null)" >/dev/null
-page=$(pc /api/v1/launch -H "$his" -d "{\"patient\":\"RI:$(card 1)\",\"items\":[\"LAB.K\"],\"encounter\":\"outpatient\"}" | grep -oP '"page":"\K\w+')
-pc "/open/$page" >/dev/null
+launched=$(pc /api/v1/launch -H "$his" -d "{\"patient\":\"RI:$(card 1)\",\"items\":[\"LAB.K\"],\"encounter\":\"outpatient\"}")
+page=$(grep -oP '"page":"\K\w+' <<<"$launched")
+pc "$(grep -oP '/open/\w+' <<<"$launched")" >/dev/null
 goes_on() {
     pc / | has D1024 || fail "$1 ended the session"
     pc /api/v1/orders -H "$his" -d "{\"page\":\"$page\"}" >/dev/null || fail "$1 ended the order"

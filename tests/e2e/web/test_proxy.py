@@ -226,7 +226,7 @@ def physician(node, site, b):
     b.open(site.his_url)
     wait_for("the page opens in a frame of another site", lambda: re.search(r'GET \S*/at/\w+/lookup/\w+ HTTP/1.1" 200', site.log.read_text()[before:]))
     shot("framed")
-    return one["page"], two["page"]
+    return [link["url"].partition("#")[2] for link in (one, two)]
 
 
 def reader_of_the_log(site, b, tickets):
@@ -234,8 +234,8 @@ def reader_of_the_log(site, b, tickets):
     unused = launch(site, site.first)
     send(site, "HEAD", unused["url"].partition("#")[0].removeprefix(f"https://localhost:{site.port}"))
     wait_for("the proxy has logged it", lambda: "HEAD" in site.log.read_text())
-    text = site.log.read_text()
-    assert not any(ticket in text for ticket in (*tickets, unused["page"])), "no ticket is in the log"
+    text, unused_ticket = site.log.read_text(), unused["url"].partition("#")[2]
+    assert not any(ticket in text for ticket in (*tickets, unused_ticket)), "no ticket is in the log"
     paths = sorted(set(re.findall(r'"(?:GET|HEAD|POST) (\S+)', text)))
     assert sum("/at/" in path for path in paths) >= 4 and sum("/open/" in path for path in paths) >= 4, ("the log has the pages", paths)
     for path in paths:
@@ -245,7 +245,8 @@ def reader_of_the_log(site, b, tickets):
         assert "4.10" not in r.text and not r.headers["Location"] and not r.headers["Set-Cookie"], (f"{path} opens nothing", r)
     for word in set(re.findall(r"/([0-9a-f]{12,})", text)):
         assert send(site, "POST", site.prefix + "/open", "ticket=" + word).status == 404, "no part of a URL is a ticket"
-    assert send(site, "POST", site.prefix + "/open", "ticket=" + unused["page"]).status == 303, "the unused link still works for its owner"
+    assert send(site, "POST", site.prefix + "/open", "ticket=" + unused["page"]).status == 404, "nor is the `page` that the HIS stores"
+    assert send(site, "POST", site.prefix + "/open", "ticket=" + unused_ticket).status == 303, "the unused link still works for its owner"
     b.open(site.public + "/")
     b.click("header form button")
     assert b.value("location.href + document.querySelector('[name=token]').name") == site.public + "/token", "signing out leads to the sign-in"

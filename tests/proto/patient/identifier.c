@@ -169,6 +169,10 @@ test_each_way_to_write_a_number_has_one_normal_form(void **state)
     } rows[] = {
         {"blanks of all kinds", "TW", "1\u00a02\u30003\ufeff4\u200b5\t678", "12345678"},
         {"hyphens of all kinds", "TW", "12\u201034\u201556\u221278", "12345678"},
+        {"marks of direction", "TW", "\u202a1234\u200e5678\u202c", "12345678"},
+        {"a multiplication sign", "RI", "11010519491231002×", "11010519491231002X"},
+        {"a Roman ten", "RI", "11010519491231002Ⅹ", "11010519491231002X"},
+        {"a small Roman ten", "RI", "11010519491231002ⅹ", "11010519491231002X"},
         {"born today", "RI", "110105202611220028", "110105202611220028"},
         {"born in 1850", "RI", "110105185001010021", "110105185001010021"},
         {"the last area code", "RI", "710000199001011237", "710000199001011237"},
