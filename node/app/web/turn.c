@@ -166,8 +166,11 @@ turn_field(const struct turn *t, const char *name, char *out, size_t cap)
 json_t *
 turn_revision(const struct turn *t)
 {
-    char text[16 * 1024];
-    return json_loads(turn_field(t, "revision", text, sizeof text), JSON_DECODE_ANY, NULL);
+    char *text = xmalloc(t->q->body.count + 1);
+    json_t *revision = json_loads(turn_field(t, "revision", text, t->q->body.count + 1),
+                                  JSON_DECODE_ANY, NULL);
+    free(text);
+    return revision;
 }
 
 bool

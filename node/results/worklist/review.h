@@ -17,10 +17,14 @@
  *   gone                 whenever it lists the entry
  *   missing, held,       after a restore, the daemon also sets whether the node lacks the
  *   resend               current report, the draft may be outdated, or it has to be resent
+ *   stands, restricted   the daemon's list of the results that the log holds for a report
+ *                        with several log entries, and whether any of those is restricted
+ *   ceded, revision      the set of tests that it has ceded (parts.h); what a form sends back
  *   stood                the `filled` of its published version
  *   view                 what worklist_review made of it:
  *     report_id, name, type, number, examined_at, service, findings, impression
- *     program, restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
+ *     program, specimen, is_examination
+ *     restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
  *     filled             {findings, impression or a result's name: whether it has a text}
  *     print              a hash of the patient and the results
  *     warnings, remarks  the sets of the importer's warnings about the report, and its table
@@ -68,6 +72,10 @@ typedef enum status report_taker(void *user, const struct imported *imported);
  * entry's reports, as far as they are readable. */
 MUST_USE enum status worklist_review(const struct import_options *options, json_t *entry,
                                      report_taker *take, void *user);
+
+/* Describe an item as one of a view's `results`, without cells. */
+json_t *worklist_result(const struct clinical_table *table, const Hr__Report *report,
+                        const Hr__Item *item);
 
 /* Return a cell's text as a report would have it.  A box that comes back from a browser with
  * other line ends then counts as unchanged. */

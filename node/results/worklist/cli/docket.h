@@ -9,6 +9,7 @@ struct docket {
     struct cli *cli;
     const char *network; /* NULL: that of the pages */
     struct ingest in;
+    int lock; /* lets one request at a time read and change the entries */
     int64_t now_ms;
     json_t *entries; /* the clinic's worklist entries, except the expired and withdrawn ones */
     json_t *withdrawn;
@@ -16,7 +17,7 @@ struct docket {
     size_t erased;   /* the number of reports skipped because their patient was erased */
 };
 
-/* Load the entries of cli->member.  Call docket_close in either case. */
+/* Lock and load the entries of cli->member.  Call docket_close in either case. */
 MUST_USE enum status docket_open(struct docket *docket, struct cli *cli, const char *network);
 
 /* Send the reports that wait in the importer, so that their entries get their outcomes. */
