@@ -144,10 +144,19 @@ def reports_of_the_older_release(net):
     return earlier, earlier_rows
 
 
-def an_upgrade_recalls_nothing(net, old, earlier, earlier_rows):
+def upgrade(net, old):
     net.stop("h1")
     keep_old(old, "h3")
     net.start("h1")
+
+
+@pytest.fixture(scope="module")
+def upgraded(net, old):
+    upgrade(net, old)
+
+
+def an_upgrade_recalls_nothing(net, old, earlier, earlier_rows):
+    upgrade(net, old)
     net.publish("h1", earlier_rows, codes=(0, 1))
     assert not recalls(net), recalls(net)
     for name, patient in earlier.items():
@@ -210,7 +219,7 @@ def test_extent_across_an_upgrade(net, old):
     a_corrected_film_is_not_withdrawn(net, earlier["胸部正位"])
 
 
-def test_a_frontal_chest_film_is_the_standing_one(net):
+def test_a_frontal_chest_film_is_the_standing_one(net, upgraded):
     patients = [net.patient() for _ in FILMS]
     patients[-1].card = card(900 * (BEGUN.date() - datetime.date(1951, 1, 1)).days)  # Born a year ago.
     net.publish("h1", [patient.examination(name, "未见异常", **columns) for patient, (name, columns, _) in zip(patients, FILMS)])
@@ -220,7 +229,7 @@ def test_a_frontal_chest_film_is_the_standing_one(net):
         assert is_listed(found[0]), (name, columns)
 
 
-def test_contrast_belongs_to_the_part_that_states_it(net):
+def test_contrast_belongs_to_the_part_that_states_it(net, upgraded):
     unassigned, assigned = net.patient(), net.patient()
     net.publish("h1", [two_methods(unassigned, "胸部,上腹部"), two_methods(assigned, "胸部平扫,上腹部增强")], codes=(0, 1))
     only_a_parts_own_words_give_it_contrast(net, unassigned)
