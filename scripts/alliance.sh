@@ -45,7 +45,7 @@ usage() { sed -n '2,35p' "$0" | sed 's/^# \{0,1\}//' >&2; exit 2; }
 
 format_settings() {
     local format=5
-    [[ -z ${HR_OLD_HOMES:-} && $("$HUREN" --version 2>&1) =~ entry\ [5-9] ]] || format=4
+    [[ $("$HUREN" --version 2>&1) =~ entry\ [5-9] ]] || format=4
     [[ ${HR_FORMAT:-$format} = 5 && ${HR_SETTINGS:-} != *format=* ]] || return 0
     echo format=5
     [[ -z ${HR_OFFLINE:-} || ${HR_SETTINGS:-} = *open_summaries=* ]] || echo open_summaries=true

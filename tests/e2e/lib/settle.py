@@ -15,14 +15,14 @@ import time
 
 
 def answers(home):
-    """Whether a daemon listens in this data directory, and is not paused.  Without one, `status` would open the store itself."""
+    """The process of the daemon that listens in this data directory, unless it is paused.  Without one, `status` would open the store itself."""
     try:
         with socket.socket(socket.AF_UNIX) as control:
             control.settimeout(1)
             control.connect(f"{home}/control")
             pid = struct.unpack("3i", control.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))[0]
         with open(f"/proc/{pid}/status") as status:
-            return "State:\tT" not in status.read()
+            return "State:\tT" not in status.read() and pid
     except OSError:
         return False
 
@@ -93,13 +93,19 @@ def missing_entries(name, node, nodes):
                 yield f"lacks cosignatures of {other[kind]}"
 
 
+def status_of(home):
+    """A command refuses the daemon of another release, which is then asked by its own program."""
+    done = subprocess.run([os.environ["HUREN"], "--home", home, "--json", "status"], capture_output=True)
+    if not done.stdout and os.path.exists(own := f"/proc/{answers(home)}/exe"):
+        done = subprocess.run([os.path.realpath(own), "--home", home, "--json", "status"], capture_output=True)
+    return done.stdout and json.loads(done.stdout)
+
+
 def pending(homes):
     networks = {}
     for home in homes:
-        done = subprocess.run([os.environ["HUREN"], "--home", home, "--json", "status"], capture_output=True)
-        if not done.stdout:
+        if not (status := status_of(home)):
             return {f"{home} gives no status"}
-        status = json.loads(done.stdout)
         for network in status["networks"]:
             online = network["peers"] or not status["listen"].get("sticks")
             if network["member"] and online and "signing" in network:

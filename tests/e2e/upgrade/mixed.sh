@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Tier: full
-# Goal: hospitals update one by one: with an older release at one hospital and the authority, or at all but one, the
+# Goal: hospitals update one by one: with the previous release at one hospital and the authority, or at all but one, the
 # scenarios come out as if all had one program.
 # Method: a script in place of the program, which chooses the release by the home.
-# usage: mixed.sh BINARY [SCENARIO...]   HR_OLD_HOMES: homes of the older release, default "h2 authority"; HR_OLD: its version
+# usage: mixed.sh BINARY [SCENARIO...]   HR_OLD_HOMES: homes of the older release, default "h2 authority"
 #        HR_OLD_PROGRAM: another program in its place, such as that of another processor
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/released.sh
 shift
-old=${HR_OLD_PROGRAM:-$(released "${HR_OLD:-6e2e3b35}")} || exit
+old=${HR_OLD_PROGRAM:-$(released "$LAST_RELEASE")} || exit
 mkdir "$work/bin"
 ln -s "$(dirname "$HUREN")"/* "$work/bin/" # scenarios look for helpers beside the program
 rm "$work/bin/huren"
