@@ -1,6 +1,7 @@
 /* Goal: whoever runs a home that is not his is told whose it is; what root makes in it belongs
  * to its user, and nothing else does.
  * Method: as root, in the home of user 1234, who then runs it himself. */
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -163,7 +164,7 @@ test_a_file_that_root_writes_belongs_to_the_user_at_once(void **state)
 {
     (void)state;
     const struct view text = {(const uint8_t *)"{}", 2};
-    assert_int_equal(owner_io_enter(home, error), STATUS_OK);
+    owner_io_watch(home);
     assert_int_equal(file_write(in_home("codemap.csv"), text, 0644, true, error), STATUS_OK);
     assert_int_equal(owner_of("codemap.csv"), USER);
 
@@ -210,18 +211,17 @@ test_root_refuses_a_link_of_the_user_that_leads_to_root(void **state)
     static const struct {
         const char *name, *target;
         uid_t owner;
-        enum status expected;
-    } links[] = {
-        {"polling", "..", USER, STATUS_REFUSED},  {"archive", "..", USER, STATUS_REFUSED},
-        {"a/b/cache", "/", USER, STATUS_REFUSED}, {"notes", "../secret", USER, STATUS_REFUSED},
-        {"polling", "..", 0, STATUS_OK},          {"polling", "store", USER, STATUS_OK},
-        {"key", "shared-key", USER, STATUS_OK},   {"store/archive", "/", USER, STATUS_OK}};
+        int error;
+    } links[] = {{"polling", "..", USER, ELOOP},  {"archive", "..", USER, ELOOP},
+                 {"a/b/cache", "/", USER, ELOOP}, {"notes", "../secret", USER, ELOOP},
+                 {"polling", "..", 0, 0},         {"polling", "store", USER, 0},
+                 {"key", "shared-key", USER, 0},  {"store/archive", "/", USER, 0}};
     (void)state;
 
     for (size_t i = 0; i < sizeof links / sizeof *links; i++) {
         assert_int_equal(symlink(links[i].target, in_home(links[i].name)), 0);
         assert_int_equal(lchown(in_home(links[i].name), links[i].owner, 0), 0);
-        assert_int_equal(owner_io_enter(home, error), links[i].expected);
+        assert_int_equal(owner_io_keep(home) ? 0 : errno, links[i].error);
         assert_int_equal(unlink(in_home(links[i].name)), 0);
     }
 }

@@ -4,7 +4,7 @@
 #ifndef NODE_HOME_OWNER_H
 #define NODE_HOME_OWNER_H
 
-#include <sys/types.h>
+#include <sys/stat.h>
 
 #include "node/core/home/file_io.h"
 
@@ -23,10 +23,8 @@ bool owner_io_unit(const char *home, char out[OWNER_UNIT_CHARS]);
  * Returns false with errno set on failure. */
 MUST_USE bool owner_io_give_home(const char *home);
 
-/* Begin a command in `home`.  If root runs it in another user's data directory, call
- * owner_io_watch and owner_io_keep.  STATUS_REFUSED: the directory holds a link that root must
- * not follow. */
-MUST_USE enum status owner_io_enter(const char *home, char error[FILE_ERROR_CHARS]);
+/* Does root run this in another user's data directory?  If so, *out describes the directory. */
+bool owner_io_is_foreign(const char *home, struct stat *out);
 
 /* From now on, a file that root writes below `home` with file_write or a file_draft belongs to
  * the directory's owner before it gets its name, because a running daemon may read it at once.
@@ -35,11 +33,12 @@ void owner_io_watch(const char *home);
 
 /* Hand root's private files in another user's data directory over to that user.  A file that
  * everybody may read, or that root shares with another group, stays root's.  Does nothing
- * unless the process is root.  Returns false with errno set on failure. */
+ * unless the process is root.  Returns false with errno set on failure; ELOOP means that the
+ * directory holds a link that root must not follow. */
 bool owner_io_keep(const char *home);
 
-/* Is `name`, in the open `folder` or AT_FDCWD, a link by which `user` would lead root into
- * somebody else's folder or to a private file of root's? */
-bool owner_io_is_lure(uid_t user, int folder, const char *name);
+/* Make a folder outside `home` for the user of `home`, unless it exists.  Returns false with
+ * errno set on failure; ELOOP means that it is a link that root must not follow. */
+MUST_USE bool owner_io_make_folder(const char *home, const char *path);
 
 #endif

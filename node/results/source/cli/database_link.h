@@ -5,7 +5,7 @@
 
 #include <sys/types.h>
 
-#include "node/core/commands/cli.h"
+#include "node/core/commands/service_trial.h"
 #include "node/results/source/database/sql.h"
 #include "node/results/source/database/wire_io.h"
 #include "node/results/source/rows.h"
@@ -16,6 +16,8 @@ struct database {
     pid_t child;
     FILE *in;
     bool failed, reading, logged_in, login_refused;
+    bool is_open;                     /* Until this is set, an error is only kept. */
+    char error[SERVICE_REASON_CHARS]; /* the first error */
     /* The failure will last until somebody repairs the account, the driver or the query. */
     bool fails_for_good;
     /* The next query is the connection's last, and is limited to WIRE_SAMPLE_ROWS rows. */
@@ -35,7 +37,8 @@ struct database {
 };
 
 /* Connect, and find the columns of the query.  If `settings` is NULL, read the names of the
- * installed drivers into database->row instead.  Call database_close even after a failure. */
+ * installed drivers into database->row instead.  Root uses the service's connection if that
+ * opens, and else warns and uses its own.  Call database_close even after a failure. */
 MUST_USE bool database_open(struct database *database, struct cli *cli, const json_t *settings);
 void database_close(struct database *database);
 
