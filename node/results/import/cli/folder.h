@@ -13,12 +13,13 @@ typedef bool folder_take(void *user, const char *path);
 typedef bool folder_store(void *user);
 
 /* One scan of a watched folder.  A marker file exists while a file is being read, and remains
- * if the process dies.  Later scans skip a marked file, so that it cannot block the others. */
+ * if the process dies; its length counts the deaths.  After one, the file is read again in its
+ * place, so that its corrections keep their order.  After two, scans pass it over, so that it
+ * cannot block the others. */
 struct folder_watch {
     char marks[FILE_PATH_CHARS_MAX]; /* the folder that holds the marker files */
-    bool retries;                    /* Read only the file that has the oldest marker file. */
-    /* Counts of the files that already had a marker, and of those that could not be
-     * imported. */
+    bool retries;                    /* Read only the file that was passed over longest. */
+    /* Counts of the files that were passed over, and of those that could not be imported. */
     size_t passed_over, staying;
     /* The scan succeeded, although individual files may have failed. */
     bool is_read;
@@ -31,6 +32,7 @@ struct folder_reading {
     folder_take *take;
     folder_store *store;
     void *user;
+    bool is_survey; /* `take` only collects codes, and the import follows. */
     size_t growing; /* counts files left for the next run because they are being written */
 };
 

@@ -506,8 +506,13 @@ import_path(struct import *im, const char *path)
         return (taken || !im->atomic) && store_files(im) && taken;
     }
     im->folders = true;
-    struct folder_reading r = {path,        im->done,  im->watch, take_from_folder,
-                               store_files, .user = im};
+    struct folder_reading r = {path,
+                               im->done,
+                               im->watch,
+                               take_from_folder,
+                               store_files,
+                               .user = im,
+                               .is_survey = im->collects != NULL};
     const bool ok = folder_import(&r, why);
     if (r.growing > 0) {
         (void)cli_error(im->cli, CLI_YES,
