@@ -83,7 +83,7 @@ narrative(struct clinical *clinical, const struct tree *tree)
         const char *parts[] = {child->before, text_is(name, "sup") ? "^" : "", inner,
                                separator_after(name)};
         for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-            text = outline_join(&clinical->outline, text, "", parts[i]);
+            outline_append(&clinical->outline, &text, "", parts[i]);
         }
     }
     return outline_join(&clinical->outline, text, "", tree->text);

@@ -19,6 +19,21 @@ outline_join(struct outline *outline, const char *a, const char *between, const 
 }
 
 void
+outline_append(struct outline *outline, const char **text, const char *between,
+               const char *more)
+{
+    const char *before = *text;
+    if (!outline_has(before) || !outline_has(more)) {
+        *text = outline_or(before, more);
+    } else if (!outline->too_large) {
+        report_append(outline->arena, (char **)(uintptr_t)text, between,
+                      (char *)(uintptr_t)more);
+        /* A text moves whenever it has doubled.  The importer checks the exact limit. */
+        outline->too_large = *text != before && strlen(*text) > REPORT_BYTES_MAX;
+    }
+}
+
+void
 outline_list(struct outline *outline, const char **list, const char *line)
 {
     if (!outline_has(line) || outline->too_large) {
@@ -30,7 +45,7 @@ outline_list(struct outline *outline, const char **list, const char *line)
             return;
         }
     }
-    *list = outline_join(outline, *list, "\n", line);
+    outline_append(outline, list, "\n", line);
 }
 
 void

@@ -75,7 +75,11 @@ outline_or(const char *a, const char *b)
 const char *outline_join(struct outline *outline, const char *a, const char *between,
                          const char *b);
 
-/* Add a line to a list that does not have it yet. */
+/* The same for a text of many pieces, which grows in place (report_append). */
+void outline_append(struct outline *outline, const char **text, const char *between,
+                    const char *more);
+
+/* Add a line to a list that does not have it yet.  The list grows in place too. */
 void outline_list(struct outline *outline, const char **list, const char *line);
 
 void outline_add(struct outline *outline, const struct outline_result *result);

@@ -200,7 +200,7 @@ claims_of_note(struct report_arena *a, char *note, char ***list, size_t *count)
             add_claim(a, list, count, mark);
             found = true;
         } else {
-            kept = report_join(a, kept, "\n", report_text(a, line));
+            report_append(a, &kept, "\n", report_text(a, line));
         }
     }
     return found ? kept : note;

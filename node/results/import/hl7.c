@@ -389,7 +389,7 @@ take_message(struct import_run *r, struct view raw)
     }
     struct view decoded = {text, parts_put_back(text, put_back_ends(text, count))};
     m.scratch = xmalloc(HL7_UNESCAPE_ROOM(decoded));
-    st = read_message(&m, decoded);
+    st = import_within_memory(r, r->arena, read_message(&m, decoded));
 cleanup:
     r->issuer.clinic = NULL;
     free(m.segments);

@@ -145,8 +145,13 @@ bool name_is_chinese(struct view v);
 /* ---- import/report.c: orders -> reports ---- */
 enum status message_report(struct message *m);
 
-/* Append the next repetition of a text field. */
-char *join_repetition(struct message *m, char *text, const char *between, char *next);
+/* The repetitions of a text field that have been joined so far.  Begin with an empty text. */
+struct repetitions {
+    char *text;
+    bool ends_with_digit;
+};
+void join_repetition(struct message *m, struct repetitions *joined, const char *between,
+                     char *next);
 
 /* Read OBX-8 into the flags of an item, and note whether one is critical. */
 void add_flags(struct message *m, Hr__Item *item, struct view flags);

@@ -143,8 +143,8 @@ take_lines(struct import_run *r, char *note, char **taken)
     }
     char *kept = report_text(r->arena, text_view(""));
     while (text_next_line(&rest, &line)) {
-        char **to = sensitive_text(list, line) ? taken : &kept;
-        *to = report_join(r->arena, *to, "\n", report_text(r->arena, line));
+        report_append(r->arena, sensitive_text(list, line) ? taken : &kept, "\n",
+                      report_text(r->arena, line));
     }
     if (sensitive_text(list, text_view(kept))) { /* a word that a line break cuts in two */
         *taken = report_join(r->arena, *taken, "\n", kept);

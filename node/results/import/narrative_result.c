@@ -237,7 +237,7 @@ place_document_texts(struct import_run *run, struct draft *draft)
             is_repeat = texts[0] != '\0';
             report->items[kept++] = row;
         } else if (!is_repeat) {
-            texts = report_join(run->arena, texts, "\n", row->value);
+            report_append(run->arena, &texts, "\n", row->value);
             row->local_system = none;
             report->items[kept] = row;
             kept += !are_notes || row->critical;

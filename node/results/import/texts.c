@@ -8,7 +8,7 @@
 void
 add_text(struct message *m, char **to, char *more)
 {
-    *to = report_join(m->run->arena, *to, "\n", more);
+    report_append(m->run->arena, to, "\n", more);
 }
 
 /* The part of the report that a text belongs to: its suffix says so, else its code and name. */
@@ -72,19 +72,21 @@ put_text(struct report_arena *a, struct draft *d, enum text_part part, char *tex
     case PART_OTHER_UID:
         break;
     case PART_IMPRESSION:
-        report->impression = report_join(a, report->impression, "\n", text);
+        report_append(a, &report->impression, "\n", text);
         break;
     case PART_ADDENDUM:
-        d->addendum = d->addendum == NULL
-                          ? report_join(a, report_text(a, text_view(REPORT_ADDENDUM)), "", text)
-                          : report_join(a, d->addendum, "\n", text);
+        if (d->addendum == NULL) {
+            d->addendum = report_join(a, report_text(a, text_view(REPORT_ADDENDUM)), "", text);
+        } else {
+            report_append(a, &d->addendum, "\n", text);
+        }
         break;
     case PART_ADVICE:
-        report->note = report_join(a, report->note, "\n", text);
+        report_append(a, &report->note, "\n", text);
         break;
     case PART_NONE:
     case PART_FINDINGS:
-        report->findings = report_join(a, report->findings, "\n", text);
+        report_append(a, &report->findings, "\n", text);
         break;
     }
 }

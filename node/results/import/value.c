@@ -283,15 +283,17 @@ says_something(const struct message *m, struct view rep)
 }
 
 /* Many senders do not escape the tilde of 4~6mm.  But "2.肝囊肿" begins a numbered line. */
-char *
-join_repetition(struct message *m, char *text, const char *between, char *next)
+void
+join_repetition(struct message *m, struct repetitions *joined, const char *between, char *next)
 {
     const size_t digits = strspn(next, "0123456789");
     const bool is_numbered = next[digits] == '.' && (uint8_t)next[digits + 1] > '9';
     const bool is_range = m->d.repetition == '~' && between[0] == '\n' && digits > 0 &&
-                          !is_numbered &&
-                          text_ends_any(text_view(text), "0|1|2|3|4|5|6|7|8|9") > 0;
-    return report_join(m->run->arena, text, is_range ? "~" : between, next);
+                          !is_numbered && joined->ends_with_digit;
+    report_append(m->run->arena, &joined->text, is_range ? "~" : between, next);
+    if (next[0] != '\0') {
+        joined->ends_with_digit = text_ends_any(text_view(next), "0|1|2|3|4|5|6|7|8|9") > 0;
+    }
 }
 
 char *
@@ -299,8 +301,8 @@ observation_value(struct message *m, const struct observation *o, const char *be
                   bool *doubtful)
 {
     struct view rest = o->value, rep;
-    bool started = false, first = true;
-    char *text = message_text(m, text_view(""));
+    bool started = false;
+    struct repetitions joined = {.text = message_text(m, text_view(""))};
     *doubtful = false;
     if (text_is_any(o->type, "ED")) {
         return attachment(m, rest);
@@ -312,10 +314,9 @@ observation_value(struct message *m, const struct observation *o, const char *be
                 m, rep); /* the value is not where its type has it: keep all as sent */
             *doubtful = true;
         }
-        text = first ? one : join_repetition(m, text, between, one);
-        first = false;
+        join_repetition(m, &joined, between, one);
     }
-    return text;
+    return joined.text;
 }
 
 bool

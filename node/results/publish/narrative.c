@@ -41,7 +41,7 @@ narrative_of(struct report_arena *arena, const Hr__Report *report)
             char **to = text_is_any(text_view(row->name), vocabulary_findings)
                             ? &texts.findings
                             : &texts.impression;
-            *to = report_join(arena, *to, "\n", row->value);
+            report_append(arena, to, "\n", row->value);
         }
     }
     return texts;
