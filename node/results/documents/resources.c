@@ -66,6 +66,14 @@ end_of(struct view text, size_t at, size_t *values)
     return text.count;
 }
 
+bool
+resources_have_too_many(struct view text)
+{
+    size_t values = 0;
+    (void)end_of(text, 0, &values);
+    return values > VALUES_MAX;
+}
+
 enum status
 resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
 {

@@ -11,6 +11,9 @@ enum { RESOURCES_BYTES_MAX = 64 * 1024 * 1024, RESOURCES_PLACE_CHARS = 80 };
  * reference, or NULL at the end.  Errors are STATUS_MALFORMED, with its line in *line, and
  * STATUS_TOO_BIG. */
 MUST_USE enum status resources_parse(struct view text, size_t *at, json_t **out, size_t *line);
+/* Has the first JSON value of `text` more members than resources_parse takes?  Parsing costs
+ * far more memory than the text, so ask this of every large one. */
+bool resources_have_too_many(struct view text);
 /* The translated sentence for STATUS_TOO_BIG. */
 const char *resources_limits(void);
 

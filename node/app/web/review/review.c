@@ -1,5 +1,7 @@
 #include "node/app/web/review/review.h"
 
+#include "node/results/documents/resources.h"
+
 enum { ROWS_SHOWN = 50, FIELD_CHARS = 3000 };
 
 static const struct {
@@ -293,7 +295,9 @@ review_post_agreed(struct turn *turn)
 {
     struct view text = text_view("");
     (void)turn_file(turn, "decisions", &text);
-    json_auto_t *decisions = json_loadb((const char *)text.bytes, text.count, 0, NULL);
+    json_auto_t *decisions = resources_have_too_many(text)
+                                 ? NULL
+                                 : json_loadb((const char *)text.bytes, text.count, 0, NULL);
     decide(turn, decisions, REVIEW_APPLY);
 }
 
