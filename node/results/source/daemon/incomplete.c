@@ -4,6 +4,7 @@
 #include "proto/base.h"
 
 #include "node/core/archive/daemon/missing.h"
+#include "node/core/charter/rights.h"
 #include "node/core/engine/parts.h"
 #include "node/core/logs/linked.h"
 #include "node/results/publish/backlog.h"
@@ -19,7 +20,8 @@ enum {
     SEARCH_SHARE = 100, /* After a search, pause this many times as long as it took. */
     /* Only reports this recent are awaited, so that one that is never resent does not warn the
      * network for ever. */
-    RESEND_DAYS = 3
+    RESEND_DAYS = 3,
+    BLOCKED_S = 600 /* Senders repeat what was refused, so a shorter outage is no gap. */
 };
 
 struct incomplete_log {
@@ -42,6 +44,28 @@ static struct incomplete_log *
 state_of(const struct network *network)
 {
     return network_state(network, &engine_incomplete_part);
+}
+
+/* Since when the daemon has been unable to take results, or 0.  That is kept in memory, because
+ * a full disk has no room for it. */
+static int64_t *
+blocked_s_of(const struct engine *engine)
+{
+    return engine_state(engine, &engine_incomplete_part);
+}
+
+static void
+note_blocked(const struct engine *engine)
+{
+    int64_t *since_s = blocked_s_of(engine);
+    const bool lacks_port = (engine->config->mllp[0] != '\0' && engine->mllp[0] == '\0') ||
+                            (engine->config->http[0] != '\0' && engine->http[0] == '\0');
+    const int64_t now_s = engine_now_ms() / 1000;
+    if (!engine->daemon || (engine->room < ROOM_RESERVE && !lacks_port)) {
+        *since_s = 0;
+    } else if (*since_s == 0 || *since_s > now_s) {
+        *since_s = now_s;
+    }
 }
 
 static bool
@@ -131,12 +155,19 @@ find_stopped_feeds(const struct network *network, struct store_txn *txn, struct 
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
 
-/* Collect this node's gaps from missing log blocks, polled sources, silent feeds and the
- * backlog of waiting reports. */
+/* Collect this node's gaps from a full disk or closed port, missing log blocks, polled sources,
+ * silent feeds and the backlog of waiting reports. */
 static enum status
 find_gaps(struct network *network, struct store_txn *txn, struct gaps *gaps)
 {
     struct store_log log;
+    const int64_t blocked_s = *blocked_s_of(network->engine);
+    const Hr__MemberRow *us = charter_member(network->charter, network->engine->institution);
+    if (engine_now_ms() / 1000 - blocked_s >= BLOCKED_S && us != NULL &&
+        charter_may(us, RIGHT_RESULTS)) {
+        gaps_add(gaps, "", (struct gap){blocked_s, .unreadable = true});
+    }
+
     gaps_add(gaps, "",
              (struct gap){.since_s = missing_block_since_s(network->engine, network->pub.id)});
     TRY(sources_find_gaps(network, txn, gaps));
@@ -196,6 +227,7 @@ tell_peers(struct network *network, bool lacks, const struct gaps *gaps)
 static void
 on_tick(struct engine *engine, int64_t now_ms)
 {
+    note_blocked(engine);
     for (struct network *network = engine->networks;
          engine->daemon && network < engine->networks + engine->network_count; network++) {
         struct store_txn *txn;
@@ -227,7 +259,8 @@ on_changed(struct network *network, unsigned what)
     }
 }
 
-const struct part engine_incomplete_part = {.network_bytes = sizeof(struct incomplete_log),
+const struct part engine_incomplete_part = {.state_bytes = sizeof(int64_t),
+                                            .network_bytes = sizeof(struct incomplete_log),
                                             .tick = on_tick,
                                             .peer = on_peer,
                                             .changed = on_changed};
