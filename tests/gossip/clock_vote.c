@@ -21,7 +21,7 @@ struct example {
 };
 
 static void
-check(struct clock_vote before, const struct example *examples, size_t count)
+check(struct clock_vote before, bool looks_slow, const struct example *examples, size_t count)
 {
     for (const struct example *x = examples; x < examples + count; x++) {
         struct clock_vote vote = before;
@@ -29,7 +29,7 @@ check(struct clock_vote before, const struct example *examples, size_t count)
         for (size_t i = 0; i < x->count; i++) {
             peers[i] = (struct peer_clock){x->peers[i] * day_ms, i == 0};
         }
-        clock_vote_count(&vote, x->own * day_ms, -30 * day_ms, peers, x->count);
+        clock_vote_count(&vote, x->own * day_ms, -30 * day_ms, looks_slow, peers, x->count);
         assert_int_equal(vote.verdict, x->verdict);
         assert_int_equal(clock_vote_offset(&vote, x->own * day_ms), x->used * day_ms);
     }
@@ -44,7 +44,7 @@ peers_keep_a_node_at_the_agreed_time_but_cannot_move_it(void **state)
         {5, 3, {5, 5, 0}, CLOCK_CONFIRMED, 5}, {5, 0, {0}, CLOCK_ALONE, 5}};
     const struct clock_vote agreed = {CLOCK_CONFIRMED, true, 0};
     (void)state;
-    check(agreed, examples, sizeof examples / sizeof *examples);
+    check(agreed, false, examples, sizeof examples / sizeof *examples);
     assert_int_equal(clock_vote_offset(&agreed, day_ms), 0);
     assert_int_equal(clock_vote_offset(&agreed, 5000), 5000);
 }
@@ -57,8 +57,21 @@ at_a_start_only_a_majority_with_a_witness_sets_a_credible_time(void **state)
         {-365, 2, {0, 0}, CLOCK_OUTVOTED, 0},    {0, 3, {9, 9, 9}, CLOCK_DISPUTED, 0},
         {0, 3, {0, -9, -9}, CLOCK_CONFIRMED, 0}, {0, 2, {-31, -31}, CLOCK_DISPUTED, 0}};
     (void)state;
-    check((struct clock_vote){0}, examples, sizeof examples / sizeof *examples);
+    check((struct clock_vote){0}, false, examples, sizeof examples / sizeof *examples);
     assert_true(clocks_differ(INT64_MAX, INT64_MIN));
+}
+
+static void
+a_later_own_entry_lets_only_a_majority_set_the_clock_ahead(void **state)
+{
+    static const struct example slow[] = {{-1, 2, {0, 0}, CLOCK_OUTVOTED, 0},
+                                          {-1, 1, {0}, CLOCK_DISPUTED, -1},
+                                          {0, 2, {0, 0}, CLOCK_CONFIRMED, 0},
+                                          {1, 2, {0, 0}, CLOCK_OUTVOTED, 0}};
+    static const struct example without_entry = {-1, 2, {0, 0}, CLOCK_DISPUTED, -1};
+    (void)state;
+    check((struct clock_vote){0}, true, slow, sizeof slow / sizeof *slow);
+    check((struct clock_vote){0}, false, &without_entry, 1);
 }
 
 int
@@ -66,6 +79,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(peers_keep_a_node_at_the_agreed_time_but_cannot_move_it),
-        cmocka_unit_test(at_a_start_only_a_majority_with_a_witness_sets_a_credible_time)};
+        cmocka_unit_test(at_a_start_only_a_majority_with_a_witness_sets_a_credible_time),
+        cmocka_unit_test(a_later_own_entry_lets_only_a_majority_set_the_clock_ahead)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -67,7 +67,7 @@ engine_clock_wrong(struct network *n)
         n->clock_ahead = cosigned_ahead(n, now_s);
     }
     return n->clock_ahead || engine_clock_differs(n->engine) ||
-           now_s < charter_newest_issued_s(n->charter);
+           engine_clock_looks_slow(n->engine) || now_s < charter_newest_issued_s(n->charter);
 }
 
 /* ---- alarms ----------------------------------------------------------------------------- */
@@ -94,7 +94,8 @@ clock_alarm(const struct network *n, json_t *o)
     } else {
         warning_raise(
             o, a,
-            _("this machine's clock is earlier than a charter document or a cosignature "
+            _("this machine's clock is earlier than a charter document, an entry or a "
+              "cosignature "
               "that this data directory has: set it right; until then every decision says so"));
     }
 }

@@ -7,6 +7,7 @@
 #include "proto/base.h"
 
 #include "node/core/engine/parts.h"
+#include "node/core/upgrade/glance.h"
 #include "proto/timer.h"
 
 enum {
@@ -23,13 +24,15 @@ struct clock_reading {
     uint32_t session;
     char institution[INSTITUTION_CHARS_MAX + 1];
     int64_t offset_ms;
-    bool votes; /* A member has one vote, however many sessions it opens. */
+    bool votes;       /* A member has one vote, however many sessions it opens. */
+    bool is_outdated; /* A new session was asked for, which replaces this one. */
 };
 
 struct clock_watch {
     struct clock_reading readings[SESSIONS_MAX];
     size_t count, voters;
-    int64_t own_ms; /* The offset of the system clock at the last tick. */
+    int64_t own_ms;    /* The offset of the system clock at the last tick. */
+    int64_t logged_ms; /* The time of the newest own exchange entry at the start. */
     /* These times are monotonic, and 0 means never. */
     int64_t began_ms, jumped_ms, counted_ms, asked_ms, had_peers_ms;
 };
@@ -63,6 +66,29 @@ earliest_s(const struct engine *engine)
     return newest_s - CHARTER_SKEW_S_MAX;
 }
 
+static enum status
+on_open(struct network *network, struct store_txn *txn)
+{
+    struct clock_watch *watch = watch_of(network->engine);
+    struct store_log log;
+    struct view entry;
+    struct glance newest;
+    if (network->engine->daemon && store_log_get(txn, network->exch.id, &log) == STATUS_OK &&
+        log.size > 0 && store_entry_get(txn, log.id, log.size - 1, &entry) == STATUS_OK &&
+        glance_read(entry, &newest) == STATUS_OK && (int64_t)newest.at_ms > watch->logged_ms) {
+        watch->logged_ms = (int64_t)newest.at_ms;
+    }
+    return STATUS_OK;
+}
+
+bool
+engine_clock_looks_slow(const struct engine *engine)
+{
+    return !engine_clock_vote()->has_agreed &&
+           engine_system_ms() <
+               watch_of(engine)->logged_ms - CHARTER_SKEW_S_MAX * INT64_C(1000);
+}
+
 static void
 count_votes(struct engine *engine)
 {
@@ -87,8 +113,8 @@ count_votes(struct engine *engine)
         return; /* Keep the verdict, because losing all peers does not correct the clock. */
     }
 
-    clock_vote_count(vote, engine_system_offset_ms(), earliest_s(engine) * 1000 - now_ms, peers,
-                     watch->voters);
+    clock_vote_count(vote, engine_system_offset_ms(), earliest_s(engine) * 1000 - now_ms,
+                     engine_clock_looks_slow(engine), peers, watch->voters);
     if (!was_outvoted && vote->verdict == CLOCK_OUTVOTED) {
         engine_warn(engine,
                     "the clock of this machine is off by %lld s; the node uses the time of the "
@@ -111,6 +137,9 @@ add_reading(struct clock_watch *watch, struct network *network, const struct net
         if (strcmp(reading->institution, fresh.institution) == 0) {
             reading->offset_ms = fresh.offset_ms;
             reading->votes = false;
+            if (reading->is_outdated && reading->network == network && ev->dialled) {
+                net_close_when_idle(network->engine->net, reading->session);
+            }
         }
     }
     watch->readings[watch->count++] = fresh;
@@ -151,10 +180,11 @@ on_peer(struct network *network, const struct net_event *ev)
 static void
 ask_peers_again(struct engine *engine)
 {
-    const struct clock_watch *watch = watch_of(engine);
-    for (const struct clock_reading *reading = watch->readings;
+    struct clock_watch *watch = watch_of(engine);
+    for (struct clock_reading *reading = watch->readings;
          reading < watch->readings + watch->count; reading++) {
         const Hr__MemberRow *member = member_of(reading);
+        reading->is_outdated = true;
         if (member == NULL || member->n_addresses == 0) {
             net_close_session(engine->net,
                               reading->session); /* The member will dial us again. */
@@ -221,6 +251,20 @@ engine_clock_is_trusted(const struct engine *engine)
 }
 
 bool
+engine_clock_awaits_votes(const struct engine *engine)
+{
+    const int64_t began_ms = watch_of(engine)->began_ms;
+    const bool is_starting = began_ms == 0 || net_time_ms() - began_ms < ENGINE_ASKING_MS;
+    if (!engine->daemon || !is_starting || engine_clock_vote()->has_agreed) {
+        return false;
+    }
+
+    struct net_stats stats;
+    net_stats(engine->net, &stats);
+    return stats.opening > 0 || engine_clock_vote()->verdict == CLOCK_DISPUTED;
+}
+
+bool
 engine_clock_is_being_checked(const struct engine *engine)
 {
     const struct clock_watch *watch = watch_of(engine);
@@ -229,5 +273,7 @@ engine_clock_is_being_checked(const struct engine *engine)
            (unnoticed || net_time_ms() - watch->jumped_ms < CHECK_MS);
 }
 
-const struct part engine_clock_part = {
-    .state_bytes = sizeof(struct clock_watch), .peer = on_peer, .tick = on_tick};
+const struct part engine_clock_part = {.state_bytes = sizeof(struct clock_watch),
+                                       .open = on_open,
+                                       .peer = on_peer,
+                                       .tick = on_tick};

@@ -27,6 +27,15 @@ bool engine_clock_differs(const struct engine *engine);
  * expected. */
 bool engine_clock_is_trusted(const struct engine *engine);
 
+/* Is the clock earlier than the newest entry that the daemon found in its own logs at the
+ * start, while the peers have not agreed on a time?  That entry may be the one with the wrong
+ * time, so the node does not follow it. */
+bool engine_clock_looks_slow(const struct engine *engine);
+
+/* Must the daemon date nothing yet?  After a start it waits up to five seconds for the peers to
+ * agree on the time, but only while a session is opening or a peer disputes the clock. */
+bool engine_clock_awaits_votes(const struct engine *engine);
+
 /* Has the clock just jumped away from the peers' time, so that they are being asked again? */
 bool engine_clock_is_being_checked(const struct engine *engine);
 

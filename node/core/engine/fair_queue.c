@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/core/engine/clock.h"
 #include "node/core/engine/engine.h"
 #include "node/core/engine/pacing.h"
 #include "node/core/engine/parts.h"
@@ -87,7 +88,7 @@ engine_queue_frame(struct network *n, uint32_t session, const char *institution,
                    const struct frame *f)
 {
     struct fair_queue *q = queue_of(n, institution);
-    if (q->first == NULL && q->taken < TURN_BYTES) {
+    if (q->first == NULL && q->taken < TURN_BYTES && !engine_clock_awaits_votes(n->engine)) {
         take(n, q, session, f);
         return;
     }

@@ -50,7 +50,8 @@ awaits_answers(const struct engine *engine)
             return true;
         }
     }
-    return engine_clock_is_being_checked(engine);
+    return began_ms == 0 || engine_clock_awaits_votes(engine) ||
+           engine_clock_is_being_checked(engine);
 }
 
 void
@@ -91,6 +92,7 @@ on_tick(struct engine *engine, int64_t now_ms)
     struct gate_queue *queue = queue_of(engine);
     if (queue->began_ms == 0) {
         queue->began_ms = now_ms;
+        return; /* Nobody has been dialled yet. */
     }
     while (queue->first != NULL && !awaits_answers(engine)) {
         const struct waiting_call waiting_call = take_first(queue);

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include "node/core/charter/rights.h"
+#include "node/core/engine/clock.h"
 #include "node/core/engine/engine.h"
 #include "node/core/engine/gate.h"
 #include "node/core/engine/parts.h"
@@ -152,7 +153,10 @@ net_event(void *ctx, const struct net_event *ev)
     const bool answers_gossip = ev->frame.kind == (FRAME_RANGE | FRAME_ANSWER) &&
                                 ev->frame.request >= GOSSIP_REQUEST_ID_FIRST;
     const struct part_frame *taker = answers_gossip ? NULL : parts_frame(e, ev->frame.kind);
-    if (taker != NULL && taker->pace < PACE_QUEUED) {
+    /* Taking a request may date an entry.  The queue has no room for a frame's raw bytes. */
+    const bool must_wait = ev->frame.raw.count == 0 && engine_clock_awaits_votes(e);
+    if (taker != NULL &&
+        (taker->pace == PACE_AT_ONCE || (taker->pace == PACE_COUNTED && !must_wait))) {
         if (taker->pace == PACE_AT_ONCE || !sends_too_much(n, ev)) {
             taker->session(n, ev);
         }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "crypto/tlog/checkpoint.h"
+#include "node/core/engine/clock.h"
 #include "node/core/engine/engine.h"
 #include "node/core/engine/pacing.h"
 #include "node/core/engine/parts.h"
@@ -372,7 +373,7 @@ static int
 wait_ms(struct engine *e, int timeout_ms)
 {
     int64_t now = net_time_ms();
-    if (e->asking_until_ms != 0) {
+    if (e->asking_until_ms != 0 || engine_clock_awaits_votes(e)) {
         return timeout_ms < ASKING_TURN_MS ? timeout_ms : ASKING_TURN_MS;
     }
     int64_t until = now + timeout_ms;
@@ -438,7 +439,7 @@ engine_turn(struct engine *e, int timeout_ms)
     net_run(e->net, wait_ms(e, timeout_ms));
     int64_t now = net_time_ms();
     parts_tick(e, now);
-    if (!engine_recover_decided(e, now)) {
+    if (engine_clock_awaits_votes(e) || !engine_recover_decided(e, now)) {
         return;
     }
     if (e->jobs != NULL) {

@@ -37,7 +37,7 @@ support_for(int64_t offset_ms, const struct peer_clock *peers, size_t count)
 }
 
 void
-clock_vote_count(struct clock_vote *vote, int64_t own_ms, int64_t earliest_ms,
+clock_vote_count(struct clock_vote *vote, int64_t own_ms, int64_t earliest_ms, bool looks_slow,
                  struct peer_clock *peers, size_t count)
 {
     if (count == 0) {
@@ -52,7 +52,7 @@ clock_vote_count(struct clock_vote *vote, int64_t own_ms, int64_t earliest_ms,
     const bool we_jumped = vote->has_agreed && rival.members > ours.members;
     const bool is_majority = 2 * rival.members > count + 1 && rival.witnesses > ours.witnesses;
     const bool is_credible =
-        rival_ms >= earliest_ms && (rival_ms < own_ms || own_ms < earliest_ms);
+        rival_ms >= earliest_ms && (rival_ms < own_ms || own_ms < earliest_ms || looks_slow);
     const bool began_wrong = !vote->has_agreed && is_majority && is_credible;
     if (clocks_differ(own_ms, rival_ms) && (we_jumped || began_wrong)) {
         *vote = (struct clock_vote){CLOCK_OUTVOTED, true, rival_ms};

@@ -35,10 +35,11 @@ bool clocks_differ(int64_t a_ms, int64_t b_ms);
  *
  * Peers can keep a node at the time that it had agreed with them, but cannot move it away from
  * that time.  Before the first agreement, a majority with a witness can set the node back, but
- * not below the offset `earliest_ms`.  It can set the node ahead only from below that offset,
- * because a stored time in the future does lasting harm. */
+ * not below the offset `earliest_ms`.  A stored time in the future does lasting harm, so it can
+ * set the node ahead only from below that offset, or if the clock `looks_slow` for another
+ * reason. */
 void clock_vote_count(struct clock_vote *vote, int64_t own_ms, int64_t earliest_ms,
-                      struct peer_clock *peers, size_t count);
+                      bool looks_slow, struct peer_clock *peers, size_t count);
 
 /* Return the offset to use while our own clock has `own_ms`.  That is the agreed one if the two
  * differ and the verdict is CLOCK_CONFIRMED or CLOCK_OUTVOTED, and otherwise `own_ms`. */

@@ -16,7 +16,7 @@ static int64_t
 issuer_now_s(struct run *r)
 {
     struct peer_clock peers[] = {{0, true}, {0, true}};
-    clock_vote_count(&r->vote, r->clock_error_ms, INT64_MIN, peers, 2);
+    clock_vote_count(&r->vote, r->clock_error_ms, INT64_MIN, false, peers, 2);
     return unix_time(r->clock) + clock_vote_offset(&r->vote, r->clock_error_ms) / 1000;
 }
 
