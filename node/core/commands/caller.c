@@ -35,6 +35,7 @@ struct plain {
 static const struct caller_turns *taking_turns; /* NULL: this process serves one person */
 static bool stuck;
 static _Thread_local unsigned unanswered_calls;
+static _Thread_local const struct caller *owner; /* the last one that opened a home, or NULL */
 
 unsigned
 caller_unanswered_calls(void)
@@ -151,6 +152,14 @@ caller_open(struct cli *cli)
     return c;
 }
 
+struct store *
+caller_held_store(const char *home)
+{
+    const bool holds =
+        owner != NULL && owner->engine != NULL && strcmp(owner->cli->home, home) == 0;
+    return holds ? owner->engine->store : NULL;
+}
+
 /* Open the engine, and adopt the documents whose day has come.  `status` needs less of it, and
  * must leave a restored data directory unchanged. */
 static enum status
@@ -184,6 +193,7 @@ run_here(struct caller *c, const struct call *call, struct plain *p, struct call
             return cli_error(c->cli, CLI_TROUBLE, "%s", error);
         }
     }
+    owner = c;
     const bool renewed = c->engine->renewed;
     engine_call(c->engine, call, sink);
     /* A call that begins a new exchange log may be refused at once.  The log is signed all the
@@ -319,6 +329,7 @@ caller_close(struct caller *c)
         }
         engine_close(c->engine);
     }
+    owner = owner == c ? NULL : owner;
     free(c);
 }
 

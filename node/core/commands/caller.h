@@ -19,6 +19,10 @@ int caller_run(struct caller *c, const struct call *call, struct call_sink *sink
  * are still to get. */
 void caller_close(struct caller *c);
 
+/* Return the store of `home` if a caller of this thread has opened it, or else NULL.  A process
+ * must not open a store twice. */
+struct store *caller_held_store(const char *home);
+
 /* A sink's `data` that keeps the last object of an answer in the `json_t *` at `last`. */
 void call_keep_last(void *last, struct view json);
 

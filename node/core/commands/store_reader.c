@@ -1,6 +1,7 @@
 #include "node/core/commands/store_reader.h"
 
 #include "node/core/charter/store.h"
+#include "node/core/commands/caller.h"
 #include "node/core/home/home_io.h"
 #include "node/core/logs/candidates.h"
 
@@ -10,6 +11,10 @@ beside_open(const struct cli *cli, struct beside *beside)
     struct store_options options = {.read_only = true, .handle_of = candidates_handle_of};
     char path[HOME_IO_PATH_CHARS];
     *beside = (struct beside){.store = NULL};
+    if (caller_held_store(cli->home) != NULL) {
+        return store_begin_read(caller_held_store(cli->home), &beside->txn);
+    }
+
     enum status st = home_io_path(cli->home, "store", path);
     THEN(st, store_open(path, &options, &beside->store));
     THEN(st, store_begin_read(beside->store, &beside->txn));

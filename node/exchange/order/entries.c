@@ -1,7 +1,6 @@
 #include "node/exchange/order/entries.h"
 
 #include "node/exchange/lookup/unjudged.h"
-#include "node/exchange/order/other_networks.h"
 #include "node/exchange/order/other_reports.h"
 #include "node/results/clinical/subject.h"
 #include "node/results/import/codes/examination.h"
@@ -321,8 +320,9 @@ read_part(const struct order_values *values, const json_t *json, struct line_par
                                          &part->absence) == ITEM_NOTHING_FOUND) {
                 part->absence = "";
             }
-            if (values->lookup->items[i]->results == 0) {
-                part->absence = other_networks_absence(values->source, code, part->absence);
+            if (values->lookup->items[i]->results == 0 &&
+                values->lookup->items[i]->elsewhere[0] != '\0') {
+                part->absence = values->lookup->items[i]->elsewhere;
             }
             return;
         }

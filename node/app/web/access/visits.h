@@ -1,5 +1,5 @@
 /* web/access/visits.h: remembers the legal basis that a doctor stated on a page, so that the
- * other look-ups of the visit do not ask again.
+ * other look-ups of the visit do not ask again, in any network.
  *
  * A visit is a patient, a user and a visit number; without a number it is the civil day.  The
  * table lives in the memory of the HTTP process and holds no identifier.  Pure. */

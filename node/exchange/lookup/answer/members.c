@@ -432,7 +432,7 @@ static const struct answer_member lookup[] = {
      ALWAYS},
     {"unseen", "Members that may hold results which the index does not show.", ALWAYS},
     {"drives", "Hospitals whose results come by USB drive.", IF_ANY},
-    {"other_networks", "This hospital's networks that were not searched.", IF_ANY},
+    {"other_networks", "This hospital's networks whose results are not listed.", IF_ANY},
     {"charter", "The documents of the charter that were used; null: there is none.", ALWAYS},
     {"clock_wrong", "The clock of this node is wrong, so nothing is suggested.", ALWAYS},
     {"caveats", "What a doctor has to know about the whole look-up.", ALWAYS,

@@ -1,0 +1,131 @@
+#include "node/exchange/lookup/cli/comparison.h"
+
+#include "node/exchange/lookup/answer/caveat_find.h"
+#include "node/exchange/lookup/cli/typed_answer.h"
+#include "node/exchange/lookup/prompts.h"
+#include "node/exchange/order/attention.h"
+#include "node/exchange/order/danger.h"
+#include "node/exchange/order/other_networks.h"
+#include "proto/json/json_set.h"
+#include "proto/memory.h"
+
+bool
+comparison_is_wanted(const struct cli *cli, const json_t *question)
+{
+    if (json_object_get(question, "all_networks") != NULL) {
+        return json_flag(question, "all_networks");
+    }
+
+    /* An HTTP call may choose one network alone, but a command has to name one anyway.  Neither
+     * would be shown the reports that `all` opens in another network. */
+    const bool has_chosen = cli->token != NULL && json_has_text(question, "network");
+    return !has_chosen && !json_flag(question, "all");
+}
+
+struct reply {
+    struct cli *cli;
+    struct other_answer *other;
+};
+
+static void
+read_blob(void *ctx, const char *name, struct view bytes)
+{
+    const struct reply *reply = ctx;
+    struct order_answer *answer = order_answer_new();
+    if (strcmp(name, "answer") == 0 &&
+        typed_answer_read(reply->cli, bytes, answer) == STATUS_OK) {
+        order_answer_release(reply->other->answer);
+        reply->other->answer = order_answer_hold(answer);
+        reply->other->failed = false;
+    }
+    order_answer_release(answer);
+}
+
+/* A caveat says that the network could not be searched, so its refusal is not printed. */
+static void
+ignore_note(void *ctx, struct view json)
+{
+    (void)ctx, (void)json;
+}
+
+/* Send the same arguments, including the legal basis, but nothing that the patient brought. */
+static struct other_answer
+ask_network(struct cli *cli, struct caller *caller, json_t *sent, const char *network)
+{
+    static const char *const of_first[] = {"default_network", "report",         "paper",
+                                           "sheets",          "evidence",       "evidence_of",
+                                           "attachments",     "unless_entries", "known_at"};
+    json_auto_t *args = json_copy(sent);
+    for (size_t i = 0; i < sizeof of_first / sizeof *of_first; i++) {
+        json_object_del(args, of_first[i]);
+    }
+    json_set_text(args, "network", network);
+    json_set_flag(args, "for_comparison", true);
+
+    struct other_answer other = {
+        .network = network, .answer = order_answer_new(), .failed = true};
+    (void)caller_run(caller, &(struct call){.command = "lookup", .args = args},
+                     &(struct call_sink){.ctx = &(struct reply){cli, &other},
+                                         .note = ignore_note,
+                                         .blob = read_blob});
+    return other;
+}
+
+/* Judge the other answer as its own page would.  A danger counts only if `ours` has neither
+ * the result nor a recheck of it. */
+static void
+weigh(struct cli *cli, const json_t *question, const Hr__Answer__Lookup *ours,
+      struct other_answer *other)
+{
+    const char *given = json_object_get(question, "lines") != NULL ? "lines" : "items";
+    json_auto_t *lines =
+        typed_answer_lines(cli, other->answer, json_object_get(question, given));
+    const struct order_state state = {.lines = lines,
+                                      .whole_lines = json_flag(question, "whole_lines"),
+                                      .subject = json_object_get(question, "order"),
+                                      .noted = json_object_get(question, "noted")};
+    struct order_model order = {0};
+    other->failed =
+        other->failed || order_model_make(other->answer, &state, &order) != STATUS_OK;
+    other->interrupts = other->failed || order_interrupts(&order);
+
+    for (size_t i = 0; !other->failed && i < order.answer.results.count; i++) {
+        const struct order_row *row = &order.answer.results.at[i];
+        const enum danger danger = danger_of_row(&order.answer, row);
+        if (danger != DANGER_NONE && other_networks_is_news(ours, row->result) &&
+            !caveat_is_rechecked(ours, row->result)) {
+            other->has_danger = true;
+            other->critical =
+                row->critical && danger == DANGER_GRAVE ? row->result : other->critical;
+        }
+    }
+    order_model_free(&order);
+}
+
+void
+comparison_add(struct cli *cli, struct caller *caller, const json_t *question, json_t *sent,
+               struct order_answer *answer)
+{
+    const Hr__Answer__Lookup *found = answer->found;
+    if (!found->compares || found->n_other_networks == 0) {
+        return;
+    }
+
+    json_t *prompts = json_object_in(sent, "prompts");
+    prompts_note(prompts, &answer->told);
+    for (size_t i = 0; other_networks_at(found, i) != NULL; i++) {
+        struct other_answer other = ask_network(cli, caller, sent, other_networks_at(found, i));
+
+        /* The hospital knows its own results, so a refusal hides nothing of them. */
+        if (other.failed && i >= found->n_networks_with_entries) {
+            order_answer_release(other.answer);
+            continue;
+        }
+
+        prompts_note(prompts, &other.answer->told);
+        weigh(cli, question, found, &other);
+        other.next = answer->others;
+        answer->others = xmemdup(&other, sizeof other);
+    }
+    other_networks_compare(answer);
+}
