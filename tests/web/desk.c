@@ -29,7 +29,8 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
     (void)ctx;
     (void)text;
     const char *code = json_string_value(json_array_get(json_object_get(q, "codes"), 0));
-    if (json_number(q, "unless_entries") != 0) {
+    const json_int_t known = json_number(q, "unless_entries");
+    if (known != 0 && known == json_number(answer, "entries")) {
         reply->why = strdup(recheck_says);
         return 1;
     }
@@ -650,9 +651,14 @@ test_a_doubt_ends_a_kept_acceptance(void **state)
 {
     (void)state;
     three_results();
+    json_object_set_new(answer, "entries", json_integer(7));
     launch();
     post("/result", "choice0=accept&choice1=accept&row=0", 303);
     post("/doubt", "decision=d/0&reason=value", 303);
+    json_object_set_new(answer, "entries", json_integer(8));
+    json_t *disputed = json_array_get(json_object_get(answer, "results"), 0);
+    json_object_set_new(caveat(disputed, "warning", "DISPUTED"), "kind",
+                        json_string("doubted"));
     shows("", "choice0 value=accept checked", 0);
     shows("", "choice1 value=accept checked", 1);
 }

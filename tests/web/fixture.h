@@ -161,6 +161,7 @@ ask(const char *path, const char *cookie, const char *authorization, const char 
                              .now_s = now_s};
     struct live_answer a = {.status = 200};
     memset(q.chance, ++chance, sizeof q.chance);
+    q.chance[16] ^= 0x80; /* The secrets of one request differ. */
     q.body = text_view(body == NULL ? "" : body);
     said[0] = '\0';
     site_answer(site, &q, &a);

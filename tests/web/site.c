@@ -313,22 +313,23 @@ test_a_result_is_doubted_from_the_page(void **state)
     snprintf(form, sizeof form, "proof=%s&type=RI&number=1&items=K", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
     const char *view = a.location + strlen("/lookup/");
-    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "has disputed");
+    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "DISPUTED");
+    snprintf(form, sizeof form, "proof=%s&view=%.32s&decision=b4db74c3/5&reason=other&note=+",
+             proof, view);
+    struct live_answer back = ask("/doubt", cookie, "", form);
+    assert_string_equal(said, "");
+    expect(ask(back.location, cookie, "", NULL), 200, "<option value=other selected>", NULL);
     snprintf(form, sizeof form, "view=%.32s&decision=b4db74c3/5&reason=value", view);
     expect(ask("/doubt", cookie, "", form), 403, NULL, NULL);
     snprintf(form, sizeof form,
              "proof=%s&view=%.32s&decision=b4db74c3/5&reason=value&note=--open", proof, view);
     exit_code = 1;
     expect(ask("/doubt", cookie, "", form), 422, a.location, NULL);
-    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "has disputed");
+    expect(ask(result_of(a.location), cookie, "", NULL), 200, "/doubt\"", "DISPUTED");
     exit_code = 0;
     expect(ask("/doubt", cookie, "", form), 303, NULL, NULL);
     assert_string_equal(
         said, "doubt|{\"decision\":\"b4db74c3/5\",\"reason\":\"value\",\"note\":\"--open\"}|");
-    expect(ask(result_of(a.location), cookie, "", NULL), 200, "its value is implausible",
-           "/doubt\"");
-    expect(ask(result_of(a.location), cookie, "", NULL), 200, "value=recognized class=second",
-           NULL);
 }
 
 /* Without an examination others' reports are listed.  A row opens for the same patient, whose
@@ -472,7 +473,7 @@ test_a_page_belongs_to_one_patient_for_good(void **state)
         "\"items\":[\"K\"],\"doctor\":\"李\",\"person\":\"77\",\"department\":\"03.01\"}",
         link);
     assert_int_equal(a.status, 303);
-    assert_string_equal(a.cookie, ""); /* which another window would share */
+    assert_non_null(strstr(a.cookie, "; Path=/at/")); /* No other window shares it. */
     assert_int_equal(strncmp(a.location, "/at/", 4), 0);
     struct live_answer b = launch("{\"patient\":\"PP:E12345678\",\"items\":[\"K\"]}", other);
     expect(ask(a.location, "", "", NULL), 200, "&#60;b&#62;张晋", "E12345678");
