@@ -42,7 +42,10 @@ enum cause {
     CAUSE_FREQUENT = 1 << 21,
     CAUSE_INPATIENT = 1 << 22,
     CAUSE_REPEATED = 1 << 23,
-    CAUSE_URGENT = 1 << 24
+    CAUSE_URGENT = 1 << 24,
+    CAUSE_VISIT_UNSTATED = 1 << 25,
+    /* Only the kind of visit keeps a line with one of these from being preselected. */
+    CAUSES_OF_VISIT = CAUSE_INPATIENT | CAUSE_VISIT_UNSTATED
 };
 
 struct proposal {

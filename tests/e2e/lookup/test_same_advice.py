@@ -43,9 +43,29 @@ def test_cards_believe_only_the_encounter_of_the_context(asker):
     assert not recommends(dict(resourceType="Bundle", entry=[dict(resource=encounter("V0", "AMB")), dict(resource=emergency)]), key="visits")
 
     others = None, failure, encounter("V0", "EMER"), encounter("", "EMER"), encounter(number, "13"), encounter(number, ""), emergency | {"class": "EMER"}
-    assert all(map(recommends, others))
+    assert not any(map(recommends, others)) and recommends(encounter(number, "AMB"))
+    assert all(recommends(other, encounter="outpatient") for other in others)
     assert recommends(emergency, encounter="outpatient") and not recommends(encounter(number, "AMB"), encounter="emergency")
     assert not recommends(emergency, encounter=None) and not recommends(emergency, encounter="")
+
+
+def test_an_unstated_visit_gets_no_preselection(net, asker):
+    def tasks():
+        return {task["kind"] for task in net.run("h2", "todo", codes=(0, 1))}
+
+    answer = net.ask("h2", "lookup", asker.patient, ["LAB.K"], encounter=None)
+    assert [(line["offer"], line["cause"]) for line in answer["lines"]] == [("acceptable", "visit_unstated")]
+    assert answer["visit_unstated"] and not any(result["preselected"] for result in answer["results"])
+    assert "visit_unstated" in tasks()
+
+    bundle = json.dumps(get(net, f"/fhir/DiagnosticReport?patient.identifier={asker.patient.card}&code=LAB.K"))
+    assert "visit-kind" in bundle and '"valueBoolean": true' not in bundle
+    typed, = net.run("h2", "lookup", "--patient", "RI:" + asker.patient.card, "--item", "LAB.K")
+    assert typed["lines"][0]["offer"] == "preselected"
+
+    page = net.order("h2", asker.patient, ["LAB.K"], encounter=None)
+    assert not page.preselected() and "未传入就诊类型" in page.text
+    assert page.accept().sign()["lines"][0]["action"] == "drop"
 
 
 def test_the_standards_announce_the_visit(net):

@@ -472,6 +472,10 @@ add_issues(const struct fhir_found *found)
                                         [ITEM_NOT_ASKED] = "incomplete",
                                         [ITEM_NOT_UNDERSTOOD] = "code-invalid"};
     add_caveats(found, &told->caveats, "");
+    if (told->answer->visit_unstated) {
+        (void)add_issue(found, "information", "informational",
+                        json_string(_("Without visit-kind, no result is preselected.")));
+    }
     for (size_t i = 0; i < told->answer->n_items; i++) {
         const Hr__Answer__Asked *item = told->answer->items[i];
         const char *text;
