@@ -4,7 +4,11 @@
 
 #include "node/core/home/config.h"
 
-enum { BACKUP_ERROR_CHARS = 768, SCHEDULE_NAME_CHARS = INSTITUTION_CHARS_MAX + 32 };
+enum {
+    BACKUP_ERROR_CHARS = 768,
+    BACKUP_UNREAD_CHARS = 512,
+    SCHEDULE_NAME_CHARS = INSTITUTION_CHARS_MAX + 32
+};
 
 /* Times are Unix seconds; 0: never. */
 struct backup_history {
@@ -18,6 +22,8 @@ struct backup_history {
     char target[CONFIG_TEXT_CHARS_MAX + 1], name[SCHEDULE_NAME_CHARS];
     int64_t tried_s;                /* when the last scheduled attempt began */
     char error[BACKUP_ERROR_CHARS]; /* the last scheduled attempt's error, or "" */
+    /* the files that the last good scheduled backup could not read, or "" */
+    char unread[BACKUP_UNREAD_CHARS];
     /* the folder of the last manual backup, or of the backup that was restored */
     char folder[CONFIG_TEXT_CHARS_MAX + 1];
     /* A restore lost what arrived between these times.  lost_from_s may be unknown. */

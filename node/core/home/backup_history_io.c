@@ -30,6 +30,7 @@ backup_history_read(const char *home, struct backup_history *out)
     snprintf(out->folder, sizeof out->folder, "%s", json_text(object, "folder"));
     snprintf(out->name, sizeof out->name, "%s", json_text(object, "name"));
     snprintf(out->error, sizeof out->error, "%s", json_text(object, "error"));
+    snprintf(out->unread, sizeof out->unread, "%s", json_text(object, "unread"));
     json_decref(object);
 }
 
@@ -45,6 +46,7 @@ backup_history_write(const char *home, const struct backup_history *history)
         shown, "lost_from", (json_int_t)history->lost_from_s, "restored",
         (json_int_t)history->restored_s);
     json_set_text(object, "folder", history->folder);
+    json_set_text(object, "unread", history->unread);
     json_set_number(object, "entries", history->entries_s);
     char *text = json_dumps(object, JSON_INDENT(1));
     if (text != NULL && home_io_path(home, HISTORY, path) == STATUS_OK) {

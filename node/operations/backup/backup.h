@@ -75,6 +75,8 @@ struct backup {
     size_t left_out; /* changes of the store that a restore left out, since they are damaged */
     size_t lost_files,
         lost_blocks; /* not saved or not restored; the files include the blocks */
+    char unread[BACKUP_UNREAD_CHARS]; /* the paths of files that could not be read, as far as
+                                         they fit */
     size_t log_count, file_count;
     struct backup_log logs[BACKUP_LOGS_MAX];
     struct backup_file files[BACKUP_FILES_MAX];

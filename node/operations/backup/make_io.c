@@ -62,6 +62,26 @@ list_name(const struct making *making, const char *name)
     return STATUS_OK;
 }
 
+/* Count and name a file that this process may not read, so that the backup goes on without it.
+ */
+static void
+note_unread(const struct making *making, const char *path)
+{
+    char *unread = making->backup->unread;
+    const size_t used = strlen(unread);
+    fprintf(stderr, _("%s may not be read, and is not backed up\n"), path);
+    making->backup->lost_files++;
+    if (used + 1 + strlen(path) < BACKUP_UNREAD_CHARS) {
+        snprintf(unread + used, BACKUP_UNREAD_CHARS - used, "%s%s", used > 0 ? " " : "", path);
+    }
+}
+
+static bool
+is_forbidden(const char *path)
+{
+    return access(path, R_OK) != 0 && errno == EACCES;
+}
+
 /* Find the file outside the data directory that is backed up as `name`.  Return false unless it
  * is a readable regular file. */
 static bool
@@ -84,10 +104,13 @@ list_outside(const struct making *making, const struct stat *passphrase)
     struct backup_outside outside;
     struct stat sb;
     for (size_t i = 0; i < BACKUP_OUTSIDE_FILES; i++) {
-        if (backup_outside_at(making->home, making->config, making->backup->sealed, i,
-                              &outside) &&
-            find_outside(making, outside.name, &outside) && stat(outside.path, &sb) == 0 &&
-            (sb.st_dev != passphrase->st_dev || sb.st_ino != passphrase->st_ino)) {
+        const bool is_named = backup_outside_at(making->home, making->config,
+                                                making->backup->sealed, i, &outside);
+        if (is_named && is_forbidden(outside.path)) {
+            note_unread(making, outside.path);
+        } else if (is_named && find_outside(making, outside.name, &outside) &&
+                   stat(outside.path, &sb) == 0 &&
+                   (sb.st_dev != passphrase->st_dev || sb.st_ino != passphrase->st_ino)) {
             TRY(list_name(making, outside.name));
         }
     }
@@ -113,9 +136,8 @@ list_file(const struct making *making, const char *name, const struct stat *pass
         /* An unencrypted backup must not reveal the passphrase of the encrypted ones. */
         return STATUS_OK;
     }
-    if (access(path, R_OK) != 0 && errno == EACCES && !backup_needs(name)) {
-        fprintf(stderr, _("%s may not be read, and is not backed up\n"), path);
-        making->backup->lost_files++;
+    if (is_forbidden(path) && !backup_needs(name)) {
+        note_unread(making, path);
         return STATUS_OK;
     }
     return list_name(making, name);

@@ -13,10 +13,10 @@
 /* Make a scheduled backup as config->backup configures it, read it back, and note any outcome
  * but STATUS_BUSY in the backup history.  `folder` gets the backup's path.  The institution's
  * oldest backups are removed only after a success.  A failure of backup_make is returned
- * unchanged. */
+ * unchanged.  With `keeps_error`, a success leaves the last failure in the history. */
 MUST_USE enum status backup_to_target(const char *home, const struct config *config,
-                                      char folder[HOME_IO_PATH_CHARS], struct backup *backup,
-                                      char error[BACKUP_ERROR_CHARS]);
+                                      bool keeps_error, char folder[HOME_IO_PATH_CHARS],
+                                      struct backup *backup, char error[BACKUP_ERROR_CHARS]);
 
 /* Read the passphrase file `name` of config.yaml.  If `name` is "", change nothing. */
 MUST_USE enum status backup_read_passphrase(const char *home, const char *name, uint8_t **out,

@@ -200,7 +200,7 @@ restore(struct cli *cli, const char *operand, struct view passphrase, bool partl
         apply_later_changes(cli, from, b, &h);
         backup_history_set_folder(&h, from);
         *roles = roles_of(cli->home, b->institution); /* This creates the store's lock file. */
-        backup_history_write(cli->home, &h);          /* also gives root's files to the owner */
+        backup_history_write(cli->home, &h);
     }
     return st;
 }
@@ -251,10 +251,15 @@ print_advice(struct cli *cli, const struct backup *b, struct roles roles)
                        "it again: huren token level 3\n");
     }
     if (has_laboratory) {
-        cli_print(
-            cli,
-            "The sources and the code map are as in the backup too: repeat later changes.\n");
-        fprintf(cli->out, "%s\n", restore_advice());
+        const char *sources =
+            home_io_has(cli->home, "sources.json")
+                ? _("The sources are as in the backup: repeat later changes.")
+                : _("No sources were restored. If the node had any, add them again.");
+        const char *map =
+            home_io_has(cli->home, "codemap.csv")
+                ? _("The code map is as in the backup: repeat later changes.")
+                : _("No code map was restored. If the node had one, map the tests again.");
+        fprintf(cli->out, "%s\n%s\n%s\n", sources, map, restore_advice());
     }
     if (roles.auditor) {
         cli_print(cli, "The next audit reads all logs again, and enters the later findings "
