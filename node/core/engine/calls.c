@@ -27,14 +27,15 @@ network_of_decision(struct engine *e, const char *id)
     return n;
 }
 
-/* The network that a call names, that of its decision, or the only one.  NULL: there is none;
- * the call was ended. */
+/* The network that a call names, that of its decision or dispute, or the only one.  NULL: there
+ * is none; the call was ended. */
 static struct network *
 network_of(struct engine *e, const struct part_call *h, const struct call *call,
            struct call_sink *sink)
 {
     const char *name = json_string_value(json_object_get(call->args, "network"));
-    const char *decision = json_text(call->args, "decision");
+    const char *decision =
+        json_text(call->args, json_has_text(call->args, "doubt") ? "doubt" : "decision");
     if (e->network_count > 1 && !acting_names_network(call->args) &&
         strchr(decision, '/') != NULL) {
         return network_of_decision(e, decision);

@@ -14,6 +14,7 @@
 #include "node/core/home/backup_history_io.h"
 #include "node/core/logs/kept.h"
 #include "node/core/logs/parties.h"
+#include "node/exchange/recall/daemon/all_networks.h"
 #include "node/exchange/recall/daemon/decision.h"
 #include "node/exchange/recall/daemon/dispute.h"
 #include "node/exchange/recall/daemon/recall_json.h"
@@ -460,7 +461,8 @@ static const struct part_call calls[] = {
     {"doubt", .read = read_call, .write = write_doubt, .committed = sign_doubt,
      .purpose = STORE_EXCHANGE, .bytes = 8192, .state_bytes = sizeof(struct doubt_run),
      .failure = CALL_NOT_LOGGED, .for_clinics = true},
-    {"doubts", .read = list_doubts, .only_reads = true, .for_clinics = true},
+    {"doubts", .read = list_doubts, .fan_out = &recall_all_networks, .only_reads = true,
+     .for_clinics = true},
     {"disputed-reports", .read = list_disputed_reports, .without_network = true,
      .only_reads = true, .for_clinics = true},
     {0}};
