@@ -11,9 +11,6 @@ struct tally_item {
     char study[UID_CHARS_MAX + 1], uid[UID_CHARS_MAX + 1];
     /* The index of the item's series, and the item's index within it. */
     size_t series, slice;
-    /* True if an older node sent no file, because this slice is a later frame of an
-     * instance. */
-    bool empty;
     bool confirmed; /* true if the destination PACS or folder has the instance */
 };
 
@@ -21,14 +18,11 @@ struct tally {
     json_t *series;
     struct tally_item *at;
     size_t count;
-    /* True if the items are instances from a manifest.  False if an older node listed only
-     * slices, and may have omitted instances. */
-    bool counted;
     size_t absent; /* the number of instances that the source counts but cannot deliver */
 };
 
-/* Build the tally from `film`, the daemon's answer to opening a study.  `manifest`
- * (study_manifest) is needed if `film` has the member "study".  Returns false if there are no
+/* Build the tally from `film`, the daemon's answer to opening a study, and its `manifest`
+ * (study_manifest).  Returns false if there are no
  * items, or too many. */
 bool tally_make(struct tally *tally, const json_t *film, json_t *manifest);
 void tally_free(struct tally *tally);

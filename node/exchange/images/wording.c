@@ -204,8 +204,8 @@ wording_copy(const json_t *task, bool folder, char out[WORDING_CHARS])
 {
     static const char *const sentences[][2] = {
         {"done", N_("Our PACS has confirmed all of them.")},
-        {"uncounted", N_("That hospital's older node cannot count its files, so the study may "
-                         "be incomplete; SR and PDF files are not included.")},
+        {"old", N_("Nothing was copied: that hospital's node is too old to list its files. Ask "
+                   "there for an update.")},
         {"wrong_number", N_("Nothing was copied. Check the number.")},
         {"unconfirmed_number", N_("Nothing was copied. If it is the same patient, confirm that "
                                   "on the page, or with --yes.")},

@@ -51,7 +51,7 @@ take_blob(void *ctx, const char *name, struct view bytes)
 /* Fetch one file to `path`, and return an exit code.  A file that is missing or broken at the
  * source is skipped without an error.  CLI_NO means that the source is busy. */
 static int
-fetch_once(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
+fetch_once(struct cli *cli, struct caller *caller, json_t *args, const char *path)
 {
     struct part part = {.cli = cli, .empty = true};
     struct call_sink sink = {.ctx = &part, .note = take_note, .blob = take_blob};
@@ -62,7 +62,6 @@ fetch_once(struct cli *cli, struct caller *caller, json_t *args, const char *pat
         part.written = file_draft_keep(&part.file, true, part.error);
     }
     file_draft_drop(&part.file);
-    *empty = part.empty && code == CLI_YES;
     code = part.passes ? CLI_YES : code;
     return code == CLI_YES && part.written != STATUS_OK
                ? cli_error(cli, CLI_TROUBLE, "%s", part.error)
@@ -72,12 +71,12 @@ fetch_once(struct cli *cli, struct caller *caller, json_t *args, const char *pat
 /* Call fetch_once, and retry up to TRIES times while the source is busy.  Takes ownership of
  * `args`. */
 static int
-fetch(struct cli *cli, struct caller *caller, json_t *args, const char *path, bool *empty)
+fetch(struct cli *cli, struct caller *caller, json_t *args, const char *path)
 {
-    int code = fetch_once(cli, caller, args, path, empty);
+    int code = fetch_once(cli, caller, args, path);
     for (int tries = 0; code == CLI_NO && tries < TRIES; tries++) {
         (void)nanosleep(&(struct timespec){0, AGAIN_MS * 1000000L}, NULL);
-        code = fetch_once(cli, caller, args, path, empty);
+        code = fetch_once(cli, caller, args, path);
     }
     json_decref(args);
     return code;
@@ -100,11 +99,14 @@ make_tally(struct cli *cli, struct caller *caller, const json_t *film, const cha
 {
     char path[HOME_IO_PATH_CHARS];
     json_auto_t *manifest = NULL;
-    bool empty;
     int code = CLI_YES;
-    if (json_object_get(film, "study") != NULL &&
-        home_io_path(folder, ".manifest", path) == STATUS_OK) {
-        code = fetch(cli, caller, tally_ask_manifest(film), path, &empty);
+    if (json_object_get(film, "study") == NULL) {
+        return cli_error(cli, CLI_TROUBLE, "%s",
+                         _("Nothing was copied: that hospital's node is too old to list its "
+                           "files. Ask there for an update."));
+    }
+    if (home_io_path(folder, ".manifest", path) == STATUS_OK) {
+        code = fetch(cli, caller, tally_ask_manifest(film), path);
         manifest = state_file_peek(path, IMPORT_FILE_BYTES_MAX);
         (void)unlink(path);
     }
@@ -146,7 +148,7 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
     char name[32], path[HOME_IO_PATH_CHARS];
     int code = CLI_YES;
     if (tally->at[0].uid[0] == '\0' && home_io_path(inside, "../.first", path) == STATUS_OK) {
-        code = fetch(cli, caller, tally_ask(tally, 0, film), path, &(bool){false});
+        code = fetch(cli, caller, tally_ask(tally, 0, film), path);
         int fd = open(path, O_RDONLY | O_CLOEXEC);
         if (fd >= 0) {
             json_auto_t *first = dcmtk_read_one(fd);
@@ -165,15 +167,13 @@ fetch_all(struct cli *cli, struct caller *caller, const json_t *film, const char
     }
 
     for (size_t i = 0; code == CLI_YES && i < tally->count; i++) {
-        bool empty = false;
         snprintf(name, sizeof name, "%08zu", i + 1);
         if (home_io_path(inside, name, path) != STATUS_OK) {
             return cli_error(cli, CLI_TROUBLE, "%.64s...: the path is too long", inside);
         }
         if (!tally->at[i].confirmed) {
-            code = fetch(cli, caller, tally_ask(tally, i, film), path, &empty);
+            code = fetch(cli, caller, tally_ask(tally, i, film), path);
         }
-        tally->at[i].empty = empty && !tally->counted;
         say_progress(cli, i + 1, tally->count);
     }
 
@@ -214,12 +214,11 @@ finish(struct cli *cli, const struct tally *tally, const char *folder)
 {
     char text[WORDING_CHARS];
     const size_t count = tally_confirmed(tally), total = tally_total(tally);
-    json_auto_t *task = json_pack(
-        "{s:s,s:I,s:I,s:o}", "state", count < total ? "incomplete" : "uncounted", "done",
-        (json_int_t)count, "total", (json_int_t)total, "missing", tally_missing(tally));
-    wording_copy(task, true, text);
     if (count < total) {
-        return cli_error(cli, CLI_TROUBLE, "%s: %s", folder, text);
+        json_auto_t *task =
+            json_pack("{s:s,s:I,s:I,s:o}", "state", "incomplete", "done", (json_int_t)count,
+                      "total", (json_int_t)total, "missing", tally_missing(tally));
+        return cli_error(cli, CLI_TROUBLE, "%s: %s", folder, wording_copy(task, true, text));
     }
 
     size_t listed = list_files(folder);
@@ -231,9 +230,6 @@ finish(struct cli *cli, const struct tally *tally, const char *folder)
     }
 
     cli_print(cli, _("%s: %zu images, with a DICOMDIR, as on a CD\n"), folder, count);
-    if (!tally->counted) {
-        fprintf(cli->out, "%s\n", text);
-    }
     return CLI_YES;
 }
 

@@ -67,7 +67,7 @@ answer_task(const struct task *task, struct call_sink *sink)
                   json_pack("{s:I,s:I,s:I,s:s,s:O*,s:O*}", "task", (json_int_t)task->id, "done",
                             (json_int_t)task->done, "total", (json_int_t)task->total, "state",
                             task->state, "owner", task->owner, "missing", task->missing));
-    bool well = text_lists(text_view("copying,checked,done,uncounted"), text_view(task->state));
+    bool well = text_lists(text_view("copying,checked,done"), text_view(task->state));
     sink->done(sink->ctx, well ? 0 : 1);
 }
 
