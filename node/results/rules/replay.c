@@ -41,11 +41,3 @@ again_lacks_item(const struct policy_set *set, const Hr__Decision__Input *input)
 {
     return lacks(set, input->item) || lacks(set, ordered_code(input));
 }
-
-void
-again_set_contract(const struct policy_set *set, Hr__Decided *decided)
-{
-    bool every = again_by_every_release(set, decided->input);
-    decided->contract = every ? HR_CONTRACT : 0;
-    decided->later_contract = every ? 0 : HR_CONTRACT;
-}

@@ -20,8 +20,5 @@ bool again_by_every_release(const struct policy_set *set, const Hr__Decision__In
 /* Whether the input names a network's item that this node lacks, so that a replay would prove
  * nothing. */
 bool again_lacks_item(const struct policy_set *set, const Hr__Decision__Input *input);
-/* Store HR_CONTRACT in decided->contract if again_by_every_release holds for decided->input,
- * and otherwise in decided->later_contract (see log.proto). */
-void again_set_contract(const struct policy_set *set, Hr__Decided *decided);
 
 #endif

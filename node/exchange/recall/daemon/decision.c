@@ -131,7 +131,8 @@ decide_older(const struct network *network, const Hr__Older *older, struct decis
     TRY(again_decide(decision_case.policy, decided->pack_hash, decided->input, &decision));
     decision_digest(&decision, whole);
     lookup_set_verdict(&decision, whole, decided);
-    again_set_contract(decision_case.policy, decided);
+    decided->contract = HR_CONTRACT;
+    decided->later_contract = 0;
     decided->leaf->index = older->leaf;
     decided->cosigned_by = older->cosigned_by;
     decided->offered = decided->grey = decided->monitoring = false;

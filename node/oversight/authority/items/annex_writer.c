@@ -56,24 +56,19 @@ listing_of(const struct item_preview *preview, struct hr_text code)
 }
 
 static void
-put_built_in(struct page *known, struct page *later, const struct hr_catalog *catalog,
-             const struct hr_item *item, const struct item_row *listing)
+put_built_in(struct page *known, const struct hr_item *item, const struct item_row *listing)
 {
     char code[CODE_CHARS_MAX + 1];
     if (listing == NULL || !is_listed(listing)) {
         return;
     }
     snprintf(code, sizeof code, "%.*s", (int)item->code.size, item->code.bytes);
-    if (item_is_of_every_release(catalog, code)) {
-        put_listing(known, code, listing);
-        page_put(known, "\n");
-    } else {
-        put_later(later, code, listing, &listing->item);
-    }
+    put_listing(known, code, listing);
+    page_put(known, "\n");
 }
 
 /* Write the listed rows in their printed order, and then the narrower items that they cover.
- * Items that every release knows go to `known`, and the others to `later`. */
+ * Built-in items go to `known`, and the network's own to `later`. */
 static void
 put_rows(const struct item_preview *preview, struct page *known, struct page *later)
 {
@@ -87,13 +82,13 @@ put_rows(const struct item_preview *preview, struct page *known, struct page *la
             put_later(later, row->code, row, &row->item);
         } else if (is_listed(row)) {
             const ptrdiff_t index = item - hr_catalog_at(catalog, 0);
-            put_built_in(known, later, catalog, item, unwritten[index]);
+            put_built_in(known, item, unwritten[index]);
             unwritten[index] = NULL;
         }
     }
 
     for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
-        put_built_in(known, later, catalog, hr_catalog_at(catalog, i), unwritten[i]);
+        put_built_in(known, hr_catalog_at(catalog, i), unwritten[i]);
     }
 
     free(unwritten);

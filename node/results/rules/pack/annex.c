@@ -20,7 +20,6 @@ struct policy_annex {
     size_t count, listed_count, item_count;
     struct entry *entries; /* sorted by code */
     struct network_item *items;
-    bool later;
 };
 
 static int
@@ -79,7 +78,6 @@ read_entry(const struct pack_csv *csv, const size_t columns[4], size_t row, bool
     memcpy(out->code, code, strlen(code));
     out->line = csv->lines[row];
     annex->listed_count += out->row.listed;
-    annex->later = annex->later || second || !item_is_of_every_release(catalog, code);
     return second && network_item_is_code(code)
                ? read_item(csv, row, &annex->items[annex->item_count++])
                : NULL;
@@ -167,12 +165,6 @@ size_t
 policy_annex_count(const struct policy_annex *annex)
 {
     return annex->listed_count;
-}
-
-bool
-policy_annex_has_later_items(const struct policy_annex *annex)
-{
-    return annex->later;
 }
 
 const struct network_item *

@@ -5,10 +5,10 @@
  * Rules of the pack with `source: annex` or `limit: annex` read it through the member
  * `annex` of the decision input.
  *
- * Releases up to 0.3.0 refuse a table with an item that they do not know, but they ignore the
- * second part of an annex's file.  So all other items stand there, in a table with the same
- * columns, the column `listed` (yes or empty), and those that define a network's own item
- * (rules/items.h).  Rows for built-in items of a later release have no effect.  Pure. */
+ * A node refuses that table if it has an unknown item.  So a network's own items stand in the
+ * second part of the annex's file, in a table with the same columns, the column `listed` (yes
+ * or empty), and those that define such an item (rules/items.h).  A row there for a built-in
+ * item that the node lacks has no effect.  Pure. */
 #ifndef NODE_RULES_ANNEX_H
 #define NODE_RULES_ANNEX_H
 
@@ -42,8 +42,6 @@ MUST_USE enum status policy_annex_load(struct view csv, struct view more, const 
 void policy_annex_free(struct policy_annex *annex);
 
 size_t policy_annex_count(const struct policy_annex *annex); /* of the listed items */
-/* Whether it lists an item that not every release knows. */
-bool policy_annex_has_later_items(const struct policy_annex *annex);
 /* The network's own items that it defines, listed or not. */
 const struct network_item *policy_annex_items(const struct policy_annex *annex, size_t *count);
 /* An item that has no row is not listed. */
