@@ -28,7 +28,7 @@ if [ -d "$samples" ]; then
     for f in lab__cosyte__oru-r01-lab oul28__ms__OUL-R24-01; do
         expect 1 --home "$A/h2" import "$samples/$f.hl7"
         summary_has "0 published, 0 corrected, 0 withdrawn, 0 unchanged, 1 not published"
-        [ -n "${HR_OLD_HOMES:-}" ] || summary_has "1 record in quarantine" # The older release of mixed.sh does not keep these.
+        summary_has "1 record in quarantine"
     done
     expect 1 --home "$A/h2" import "$samples/batch__cosyte__malformed-mid-batch.hl7"
     summary_has "1 record in quarantine"

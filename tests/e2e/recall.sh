@@ -107,13 +107,11 @@ print(*[(o["exch"], o["entry"]) for o in map(json.loads, sys.stdin) if o["state"
 expect 0 --home "$A/regulator" log prove "$exch" "$entry"
 cp "$work/out" "$work/notice.proof"
 expect 0 --home "$A/regulator" verify "$work/notice.proof" --standing
-[[ ${HR_OLD_HOMES:-} = *regulator* ]] || err_has "are ignored" # Earlier releases ignore the option silently.
+err_has "are ignored"
 expect 0 --home "$A/regulator" verify "$work/notice.proof"
 out_has "entry $entry of the log $exch"
-if [[ ${HR_OLD_HOMES:-} != *regulator* ]]; then # Earlier releases lack this command.
-    (. "$lib/clock.sh" && in_days 2 "$HUREN" --home "$A/regulator" audit oversight)
-    json "the page Oversight lists it when it is due" "[(r['state'], r['institution'], r['leaf']) for r in o['recalls'][:-1]] == [('overdue', 'h3', 2)]" <"$A/regulator/audit/oversight"
-fi
+(. "$lib/clock.sh" && in_days 2 "$HUREN" --home "$A/regulator" audit oversight)
+json "the page Oversight lists it when it is due" "[(r['state'], r['institution'], r['leaf']) for r in o['recalls'][:-1]] == [('overdue', 'h3', 2)]" <"$A/regulator/audit/oversight"
 expect 0 --home "$A/regulator" recall overdue
 out_has "0 overdue, 0 not told, 0 unconfirmed, 1 waiting, 2 acknowledged"
 start h3
@@ -121,11 +119,9 @@ wait_recall h1 "[r['acknowledged_at'] is not None for r in o if r['leaf'] == 2] 
 wait_status "$A/h3" 90 "n['recalls']['heard'] == 2 and log['h1/pub']['size'] >= 8"
 expect 0 --home "$A/h3" recall list
 out_has "used: LAB.K decided"
-if [[ ${HR_OLD_HOMES:-} != *h3* ]]; then # Earlier releases lack this form.
-    expect 0 --home "$A/h3" recall list --compact
-    out_has "Tell these physicians"
-    out_has "RI:${two:3:4}…${two: -4}"
-fi
+expect 0 --home "$A/h3" recall list --compact
+out_has "Tell these physicians"
+out_has "RI:${two:3:4}…${two: -4}"
 wait_until "no recall is overdue" exits 0 --home "$A/regulator" recall overdue --hours 0
 out_has "0 overdue, 0 not told, 0 unconfirmed, 0 waiting, 3 acknowledged"
 expect 1 --home "$A/h3" lookup --patient "$two" --item LAB.K

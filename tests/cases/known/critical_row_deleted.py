@@ -17,5 +17,3 @@ def scenario():
         return [(task["report_id"], task["what"]) for task in run("h1", "recall", "list") if task["side"] == "telephone"]
 
     assert soon(tasks, "the deletion raises no task") == [("R1", "withdrawn")], run.out
-    plan, = run("h1", "rollback", "--to", "0.6.0", "--dry-run")
-    assert "telephone" in [loss["kind"] for loss in plan["losses"]] and "event log" in plan["note"], plan

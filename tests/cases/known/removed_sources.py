@@ -1,4 +1,4 @@
-"""The records of a removed source go on waiting.  A removal or a rollback that cannot withdraw the stand-ins fails, and can be repeated."""
+"""The records of a removed source go on waiting.  A removal that cannot withdraw the stand-ins fails, and can be repeated."""
 
 import os
 import shutil
@@ -27,9 +27,7 @@ def named_by_content():
     run("h1", "import", table("2.csv", potassium("W3", 3, "6.93", 来源="tj", 状态="7")))
     must("h1", "source", "remove", "tj")
     assert "source tj was removed" in text("h1", "import", "--retry"), run.said
-    assert "removed source" in text("h1", "rollback", "--to", "0.6.0", "--dry-run") and run.code == 1, run.said
     must("h1", "quarantine", "drop", "--all")
-    assert "removed source" not in text("h1", "rollback", "--to", "0.6.0", "--dry-run"), run.said
 
 
 def stop_signing():
@@ -47,7 +45,6 @@ def stand_ins():
     not_offered("h2", 2, "4.10", "a row waits in the database")
     stop_signing()
     assert "could not be withdrawn" in text("h1", "source", "remove", "lis") and run.code == 2, run.said
-    assert "stand-ins remain" in text("h1", "rollback", "--to", "0.6.0", "--yes") and run.code == 2 and "are withdrawn" not in run.said, run.said
     start("h1")
     soon(lambda: text("h1", "source", "remove", "lis") and run.code == 0, lambda: run.said)
     offered("h2", 2, "4.10")

@@ -8,10 +8,6 @@ def agree(name, file, ready, *answers):
     assert sum(r["outcome"] in ("published", "repeat") for r in run("h1", "import", "--sender", name, file)) == ready, run.out
 
 
-def losses():
-    return {loss["kind"] for loss in run("h1", "rollback", "--to", "0.6.0", "--dry-run")[0]["losses"]}
-
-
 def scenario():
     up(usb=True)
     carry()
@@ -22,9 +18,7 @@ def scenario():
     bare = table("b.csv", potassium("TJ1", 0, "4.20", 病历号="100234"))
     agree("bare", bare, 0)
     assert look("h1", 2, "--all") == ["4.10"] and len(look.answer["results"]) == 1, run.out
-    assert "patient_numbers" in losses() and "huren quarantine list" in run.out, run.out
     agree("bare", bare, 1, "--hospital-numbers")
-    assert "patient_numbers" not in losses(), run.out
     agree("named", table("c.csv", *(potassium(name, 0, "4.30", 病历号="100234", 姓名=name) for name in ("欧阳测试", "司马样例"))), 1, "--column=病历号=patient_id")
     agree("titled", table("d.csv", potassium("R3", 3, "4.10"), title="检验结果（包括作废）\n"), 0)
 

@@ -228,15 +228,12 @@ def matrix(servers, settings):
 
 
 def old_node(settings):
-    """It cannot state anything, and it enforces nothing."""
-    sees("the old issuer answers", patient(9), ["4.10"], stated={**STATED[settings.get("bases", ["consent"])[-1]], "person": "D1"})
-    if permits(settings, None, False):
-        sees("the old asker", patient(1), ["4.10"], "h3", {})
-        r = look(patient(2), {}, "h3")
-        assert "4.10" not in r.stdout and json.loads(r.stdout)["results"], ("the old asker and an opt-out", r.stdout)
-    else:
-        o = json.loads(look(patient(1), {}, "h3").stdout)
-        assert [r["value"] for r in o["results"]] == [None] and any("h1 refuses" in w for w in o["warnings"]), ("the issuer refuses the old asker, who says so", o)
+    """It answers and asks under each policy."""
+    stated = {**STATED[settings.get("bases", ["treatment"])[-1]], "person": "D1"}
+    sees("the old issuer answers", patient(9), ["4.10"], stated=stated)
+    sees("the old asker", patient(1), ["4.10"], "h3", stated)
+    r = look(patient(2), stated, "h3")
+    assert "4.10" not in r.stdout and json.loads(r.stdout)["results"], ("the old asker and an opt-out", r.stdout)
 
 
 # ---- the parts ----

@@ -10,7 +10,7 @@ import pytest
 
 from founded import Founded, words
 from harness import WORK
-from network import OLD_IS_0_8, ago
+from network import ago
 from nodes import until
 
 work = WORK
@@ -57,7 +57,7 @@ def founding(net):
     net.invite("hs", "420200", "--roles", "auditor", "--oversees", "420200")
     net.invite("yc", "420500", "--roles", "auditor", "--oversees", "4205")
     said = net.admit(*HOSPITALS, *CITIES)
-    assert "hs院 audits only the hospitals in 420200" in said and "0.8.0" in said and "lie in no" not in said, said
+    assert "hs院 audits only the hospitals in 420200" in said and "lie in no" not in said, said
     net.assess(HOSPITALS, ["LAB.K", "LAB.LPPLA2"])
     net.official("edit", "clinic", "--new", "--name", "某卫生院", "--host", "hs1", "--territory", "420502")
     net.settle()
@@ -71,8 +71,6 @@ def test_drafts(net):
     assert "hs院 audits every hospital" in net.draft("edit", "hs", "--oversees", "all")
     for member, wrong in ("hs", "黄石"), ("hs", "420"), ("hs", "42020000"), ("hs1", "420200"):
         assert "oversees" in net.official("edit", member, "--oversees", wrong, codes=(2,))
-    net.run("authority", "rollback", "--to", "0.8.0", "--dry-run", codes=(1,))
-    assert "drops the auditors' territories" in net.last.stdout
 
 
 @pytest.fixture(scope="module")
@@ -157,13 +155,12 @@ def test_city_list(net):
         net.run(auditor, "audit", "replay")
 
 
-def test_careless_auditor(net, old, patient_of_yc1):
-    """An auditor on 0.8.0 asks for all logs, so only the senders' checks protect them, by line and by drive."""
+def test_an_auditor_gets_only_its_territory(net, old, patient_of_yc1):
+    """That holds by line and by drive, also for an auditor of the last release."""
     net.programs["old"] = old
     net.invite("old", "420100", "--roles", "auditor", "--oversees", "420200")  # It sits in Wuhan, so neither city audits its own log.
     net.admit("old")
-    reachable = {"hs1", "hs2", "yc2"} if OLD_IS_0_8 else {"hs1", "hs2"}
-    until("it has the logs that it can get", lambda: exchange_logs(net, "old").keys() >= reachable)
+    until("it has the logs that it can get", lambda: exchange_logs(net, "old").keys() >= {"hs1", "hs2"})
     net.settle()
     net.stop("old", "hs", "yc")
     for name in "yc1", "yc2", "hs1":

@@ -147,9 +147,6 @@ class Commission(Nodes):
         decisions = self.run("authority", "policy", "decide", self.file("inputs.jsonl", "".join(json.dumps(i) + "\n" for i in inputs)))
         return sum(d["checks"]["window"] == "true" for d in decisions)
 
-    def losses(self):
-        return str(self.run("authority", "rollback", "--to", "0.8.0", "--dry-run", codes=(0, 1)))
-
     def standing(self, pack):
         return [period["status"] for period in self.facts(pack)["issuer"]["listing"]]
 
@@ -161,9 +158,7 @@ def parents():
         assert ("taiyuan-2024" in str(c.founded["packs"])) == (region == "140000")
         draft = said(c.official("items", table(c, "钾,3天"), *HUANGSHI[2:], "--territory", city, "--announced", "--draft"))
         lines = next(pathlib.Path(c.home("authority")).glob("drafts/*.derived")).read_text().splitlines()
-        assert "local_list" in c.losses()
         c.official("sign")
-        assert "local_list" not in c.losses()
         vectors = [json.loads(line) for line in lines if line.startswith("{")]
         assert {v["expect"]["verdict"] for v in vectors} == {"no_rule", "barred", "may", "should", "must"}, region
         assert {v["expect"]["checks"]["window"] for v in vectors} >= {"true", "false"}
@@ -240,10 +235,9 @@ def history():
         of_rows, of_nothing = (base64.b64encode(hashlib.sha256(part).digest()).decode() for part in (rows, b""))
         pathlib.Path(file).write_bytes(f"huren annex file v1\npack hunan-2025\nversion {version}\nrules {len(rows)} {of_rows}\nvectors 0 {of_nothing}\n\n".encode() + rows)
     for first in range(0, 64, 16):
-        assert "item_lists" not in c.losses()
         c.run("authority", "policy", "adopt", *files[first:first + 16])
     assert "list number 65" in said(c.official("items", table(c, "钾,3天"), "--announced"))
-    assert c.limit("hunan-2025") == 3 and "item_lists" in c.losses()
+    assert c.limit("hunan-2025") == 3
 
 
 def signing_in_turn():

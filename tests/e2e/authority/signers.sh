@@ -66,10 +66,7 @@ expect 1 network signers --remove nobody
 expect 0 network signers --add wang --add chen --threshold 2 --no-passphrase
 out_has "is published"
 expect 0 network signers --add stranger --no-passphrase --key chen.key
-expect 2 rollback --to 0.4.0 --yes
-err_has "a change of officials is open"
 expect 0 network discard
-expect 1 rollback --to 0.4.0 --dry-run # Only the loss of a token with several roles remains.
 opens stranger '[]'
 
 echo "== a document is published between two signatures, and one key is offline"

@@ -1,17 +1,16 @@
 # Tier: full
-# Goal: keys can be revoked while a member list waits for its day, and stay revoked after that day, also at a node of 0.6.0.
+# Goal: keys can be revoked while a member list waits for its day, and stay revoked after that day, also at a node of the last release.
 # Method: it works in a county that exchanges by USB drive.
 import datetime
 import pathlib
 
 from case_steps import A, KEY, carry, env, home, must, program, publish, run, sees, size, text, today, todo, up, work
-from harness import released
 from messages import card
 
 
-def test_a_waiting_document(fresh_steps):
-    program.update(h2=released("7c513edd"))
-    up(3, usb=True, using=released("7c513edd"), HR_REPLICATION="full")
+def test_a_waiting_document(fresh_steps, old):
+    program.update(h2=old)
+    up(3, usb=True, using=old, HR_REPLICATION="full")
     publish("h1", "R1", 1, "4.10")
     carry()
     carry()

@@ -337,10 +337,6 @@ def test_township_needs_only_a_browser(county):
         assert "开通互认" not in c.page("office", "commission", "/commission"), "the first steps outlast the first report"
         corrections_win(c, b, by_qr_code(c, b))
         operator_sees_only_what_was_entered(c, b)
-        c.stop("t1")
-        c.must("t1", "rollback", "--to", "0.6.0", "--yes")
-        tokens = (b.work / "t1/tokens").read_text()
-        assert " clerk" not in tokens and " operator" in tokens, "0.6.0 cannot read the clerk's token"
     finally:
         b.process.terminate()
         b.process.wait()

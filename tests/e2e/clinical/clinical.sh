@@ -38,8 +38,6 @@ expect 0 --home "$A/authority" network items "$work/magnesium.csv" --announced -
 out_has 'critical_high 6.2 → 5.8'
 wait_until "h1 has the table" adopted h1
 wait_until "h2 has the table" adopted h2
-expect 1 --home "$A/h2" rollback --to 0.4.0 --dry-run
-out_has "clinical table is ignored"
 
 number=$(card 7) look h2 | json "a lowered limit applies to an earlier value" "[c['value'] for c in o['critical_values']] == ['5.85']"
 send R2 LAB.K 5.9 mmol/kg 3.5-5.3

@@ -15,8 +15,9 @@ import urllib.parse
 import pytest
 
 from harness import WORK
-from network import OLD_IS_0_8, Network
+from network import Network
 from nodes import until
+from store_format import set_format
 from two_networks import message
 
 BOTH = COUNTY, CITY = "yx-county.hb.cn", "huren-420500"
@@ -159,45 +160,19 @@ def new_requests_reach_both(net):
         send(net, [in_county], days=2)
         arrived(net)
         assert (found := [readable(net, p) for p in everybody]) == [[0, 1], [0, 0], [0, 0], [0, 1]], (is_restored, found)
-    return in_county
 
 
-def a_rollback_names_an_erasure_in_one_network(net, old, patient):
-    net.stop("h1")
-    losses = net.run("h1", "rollback", "--to", "0.8.0", "--yes")[0]["losses"]
-    assert [(loss["kind"], loss["subject"], loss["count"]) for loss in losses] == [("erased_elsewhere", CITY, 1)], losses
-    new, os.environ["HUREN"] = os.environ["HUREN"], old
-    start(net, "h1")
-    send(net, [patient], days=3)
-    arrived(net)
-    assert (found := readable(net, patient)) == [0, 1], found
-    net.stop("h1")
-    os.environ["HUREN"] = new
-    start(net, "h1")
-
-
-def an_upgrade_asks_for_the_requests_again(net, old):
+def an_update_from_format_8_asks_for_the_requests_again(net):
+    """Up to that format, a request held in one network only."""
     def has_task():
         return any(task["kind"] == "opt_out_networks" for task in net.todo("h1"))
-    everybody = seen, unseen = net.patient(), net.patient()
-    send(net, everybody)
     assert not has_task()
     net.stop("h1")
-    assert erase(net, seen, "--dry-run")["results"] == 2
-    net.run("h1", "rollback", "--to", "0.8.0", "--yes")
-    new, os.environ["HUREN"] = os.environ["HUREN"], old
+    set_format(net.home("h1"), 8)
     start(net, "h1")
-    for patient in seen, unseen:
-        request(net, patient, "optout", "out", "--network", COUNTY)
-    net.stop("h1")
-    os.environ["HUREN"] = new
-    start(net, "h1")
-    assert has_task() and request(net, unseen, "optout", "status")[0]["copied"] == 1
-    send(net, [seen], [CITY], 2)
-    request(net, unseen, "optout", "out")
+    assert has_task()
     net.run("h1", "optout", "confirm")
-    arrived(net)
-    assert not has_task() and readable(net, seen) == readable(net, unseen) == [0, 0]
+    assert not has_task()
 
 
 def calls(net):
@@ -254,7 +229,6 @@ def a_waiting_network_stops_no_other(net):
         assert re.findall(f"<p class=alert>[^<]*({CITY}|{COUNTY})[^<]*(?:stay readable|仍可读取)", part) == [CITY], part
     assert "opt_out_waits" in [task["kind"] for task in net.todo("h1")]
     assert request(net, other, "optout", "in")[0]["waits_in"] == [CITY]
-    assert [(loss["kind"], loss["subject"]) for loss in net.run("h1", "rollback", "--to", "0.9.0", "--dry-run", codes=(1,))[0]["losses"]] == [("opt_ins", CITY)]
     request(net, other, "optout", "in", "--network", CITY, codes=(2,))
     assert CITY + ": the request FAILED" in net.last.stderr
     net.stop("h1")
@@ -316,13 +290,10 @@ def a_lost_journal_pauses_both(net):
     assert [readable(net, p) for p in everybody] == [[0, 0], [1, 1]]
 
 
-def test_a_hospital_joins_a_second_network(net, old):
+def test_a_hospital_joins_a_second_network(net):
     earlier_requests_hold_in_a_later_network(net)
-    if OLD_IS_0_8:
-        an_upgrade_asks_for_the_requests_again(net, old)
+    an_update_from_format_8_asks_for_the_requests_again(net)
     a_waiting_network_stops_no_other(net)
-    erased_in_county = new_requests_reach_both(net)
-    if OLD_IS_0_8:
-        a_rollback_names_an_erasure_in_one_network(net, old, erased_in_county)
+    new_requests_reach_both(net)
     lists_stay_apart(net)
     a_lost_journal_pauses_both(net)

@@ -18,7 +18,6 @@ from nodes import until
 chance = random.Random(SEED)
 
 NEW = os.environ["HUREN"]
-OLD_LOGS_NO_TOTALS = os.environ.get("HR_OLD") == "0.11.0"  # The full tier chooses this release in place of the last one.
 NODE = {"h1": "h1", "h2": "h2", "h3": "h3", "h4": "h1"}  # h4 is a clinic.
 HABITS_BY_ROUTE = {"online": {"h2": "same day", "h4": "skips"}, "digests": {"h2": "selects", "h3": "next morning"}, "drive": {"h1": "next morning", "h2": "afterwards"}}
 # The scenario begins three days before a new year, and so before a new month and quarter.
@@ -268,8 +267,6 @@ def check_marks(county, month):
     rows = re.findall(r"<th scope=row>Hospital (\d)(.*?)(?=<th scope=row>)", page.html, re.S)
     marked = {("h" + number, reason) for number, row in rows for reason in reasons if reason in row}
     assert marked == {(member, reasons[habit in ("same day", "next morning")]) for member, habit in county.habits.items()}, marked
-    if county.by_drive and OLD_LOGS_NO_TOTALS:
-        assert [row["Look-up rate"] for row in page.rows("By hospital") if "Hospital 3" in row["Hospital"]] == ["unknown"]
 
 
 def check_old_auditor(county):
@@ -305,6 +302,4 @@ def play(route, old=None):
     december, january = f"{when(EARLY_DAY, 0):%Y-%m}", f"{when(VISIT_DAY, 0):%Y-%m}"
     check_figures(county, december)
     check_figures(county, january)
-    if county.by_drive and OLD_LOGS_NO_TOTALS:
-        assert county.figures("regulator", january)["h3"][:2] == (None, None)
     check_marks(county, january)

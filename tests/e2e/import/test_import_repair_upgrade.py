@@ -1,6 +1,6 @@
 # Tier: full
-# Goal: what release 0.6.0 published is repaired or listed for resending, also after a rollback and a second upgrade.
-# Method: it runs one hospital under both releases in turn.
+# Goal: what release 0.6.0 published is repaired or listed for resending.
+# Method: it runs one hospital under that release, and then under this one.
 from case_steps import ago, hl7, homes, look, must, poll, potassium, program, publish, row, run, signs, size, source, spread, sql, start, stop, table, text, todo, up
 from harness import HUREN, released
 
@@ -14,12 +14,10 @@ def items(*patients):
     return found
 
 
-def switch_to(old, release):
+def update():
     before = size("h1")
     stop("h1")
-    if release == old:
-        must("h1", "rollback", "--yes")
-    program["h1"] = release
+    program["h1"] = HUREN
     start("h1")
     signs("h1")
     assert size("h1") == before, "the change of release has published something"
@@ -55,7 +53,7 @@ def test_repairs_across_an_upgrade(fresh_steps):
     for patient, code in enumerate("BCD", 3):
         publish("h1", code, patient, "4.10", code=code + "^XM^L")
     row("DB9", 9, "4.10", examined=ago(5))
-    for patient in 10, 11, 12:
+    for patient in 10, 11:
         must("h1", "import", hl7(f"DB{patient}", patient, "4.10", more=["NM|2951-2^钠^LN||140|mmol/L|"]))
         row(f"DB{patient}", patient, "4.10", changed=ago(1, 9))
     source("h1")
@@ -64,7 +62,7 @@ def test_repairs_across_an_upgrade(fresh_steps):
     must("h1", "source", "add", "sh", flagged, "--means", "flags:PH=H", "--yes")
     assert not is_doubtful(30)
 
-    switch_to(old, HUREN)
+    update()
     assert is_doubtful(31) and not look("h1", 30), "the rival of a report that cannot be reopened has no mark"
     assert not is_doubtful(31, 状态="corrected")
     assert "import --retry" not in todo("h1") and "flags:PH=H" in todo("h1")
@@ -78,13 +76,5 @@ def test_repairs_across_an_upgrade(fresh_steps):
     assert "CLOSED" not in remap("B", "LAB.K") and items(2, 3) == ["LAB.UREA", "LAB.K"]
     publish("h1", "NEW", 6, "4.10", code="C^XM^L")
     delete_claimed(10)
-
-    switch_to(old, old)
     remap("C", "LAB.K")
     assert items(4, 5, 6) == ["LAB.K", "", "LAB.K"]
-    delete_claimed(11)
-
-    switch_to(old, HUREN)
-    remap("D", "LAB.K")
-    assert items(5) == ["LAB.K"]
-    delete_claimed(12)

@@ -3,7 +3,7 @@
 # Method: it feeds a host of a clinic before and after its upgrade.
 import json
 
-from case_steps import (edit, hidden_from, hl7, homes, hours, look, must, not_offered, potassium, preselected, program, publish, restart, run, sees,
+from case_steps import (edit, hidden_from, hl7, homes, hours, look, must, not_offered, potassium, program, publish, restart, run, sees,
                         size, soon, start, stop, table, text, today, todo, up, write)
 from harness import released
 from network import RI
@@ -96,9 +96,3 @@ def test_known_senders(fresh_steps):
 
     publish("h1", "W2", 21, "6.90", "Z", examined=hours(2))
     not_offered("h2", 21, "4.10", "release 0.6.0 ignores the stand-in")
-
-    stop("h1")
-    assert "stand-ins are withdrawn" in text("h1", "rollback", "--yes", codes=(0,)) and "remain" not in run.said, run.said
-    program["h1"] = old
-    start("h1")
-    soon(lambda: look("h2", 21, "--critical") and preselected() == ["4.10"], "the stand-in outlives the rollback")

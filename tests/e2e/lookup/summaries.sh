@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Tier: full
 # Goal: after the switch to format 5, no member learns a day, an item or a critical mark without a line on the issuer's sheet,
-# answers stay the same, and nodes of 0.4.0 fail safely.
-# Method: h1 issues and h2 asks; h3 and the auditor run fb0068fe.  Patient 1 has open summaries, and shows that each probe works.
+# and answers stay the same, also at nodes of the last release.
+# Method: h1 issues and h2 asks; h3 and the auditor run the last release.  Patient 1 has open summaries, and shows that each probe works.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/released.sh
-old=$(released fb0068fe) || exit
+old=$(released "$LAST_RELEASE") || exit
 new=$HUREN HUREN=$work/huren
 cat >"$HUREN" <<END
 #!/bin/sh
@@ -29,16 +29,12 @@ history_of 1
 # -- the switch -------------------------------------------------------------------------------------
 h 0 authority network format 5 --key "$a/li.key"
 out_has "Summaries become private"
-err_has "\(h3\) runs huren 0.4.0"
-! grep -q '(h[12])' "$work/err" || fail "a current node is called old"
 for node in h1 h2 h3; do wait_status "$A/$node" 30 "n['charter']['policy']['version'] == 2"; done
 history_of 2
 history_of 3
 messages 4 1 >"$work/held.hl7"
 h 0 h1 import --hold "$work/held.hl7"
 settle
-h 2 h1 rollback --to 0.4.0 --dry-run
-err_has "has private summaries"
 
 # -- a curious member reads the log, and then a restored copy with a bundle ---------------------------
 h 0 h2 log tiles "$NET/h1/pub" "$work/tiles"
@@ -64,7 +60,7 @@ says "both are on the sheet" "sum(e.get('institution') == 'h2' for e in o) == 2"
 
 # -- the older release -------------------------------------------------------------------------------
 ask h3 2 --item LAB.K
-says "an old node does not call them absent" "[r['status'] for r in o['results']] == 2 * ['held by the issuer']"
+says "it reads them too" "o['results'][0]['value'] == '7.20'"
 for node in h1 h2; do
     settle
     size=$("$HUREN" --home "$A/$node" log checkpoint exch | sed -n 2p)

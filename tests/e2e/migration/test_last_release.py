@@ -1,5 +1,5 @@
 # Tier: change
-# Goal: a hospital updates from the last release, works, goes back to it by default, and updates again, without losing a result or a recall.
+# Goal: a hospital updates from the last release, works, goes back to it by default, and updates again, without losing a result, a recall, an opt-out or an erasure.
 # Method: it runs both programs in turn on one data directory.
 import os
 import pathlib
@@ -9,7 +9,7 @@ import pytest
 
 from harness import HUREN, WORK
 from network import Network
-from nodes import until
+from nodes import run_command, until
 
 
 @pytest.fixture(scope="module")
@@ -46,6 +46,31 @@ def expect_recalls(net, *changes):
     until(lambda: f"h2 has the recalls {changes}, not {told()}", lambda: told() == {(f"{old} mmol/L", f"{new} mmol/L") for old, new in changes}, 60)
 
 
+def refusal(program, home, *words):
+    return run_command([program, "--home", home, "--lang", "en", *words], (2,)).stderr
+
+
+def values(net, patient):
+    return [result["value"] for result in net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--all", codes=(0, 1, 2))[0]["results"] if result.get("value")]
+
+
+def make_requests(net):
+    """One patient opts out, and another is erased.  That also deletes the copies of the store that earlier releases have left."""
+    opted_out, erased = patients = net.patient(), net.patient()
+    net.publish("h1", [patient.row("钾", "5.1", 单位="mmol/L") for patient in patients])
+    assert values(net, opted_out) == values(net, erased) == ["5.1"]
+    copies = [pathlib.Path(net.home("h1"), name) for name in ("store-before-upgrade", "store-before-rollback")]
+    for copy in copies:
+        copy.mkdir()
+        (copy / "data.mdb").write_text(erased.card)
+
+    net.run("h1", "optout", "out", "--patient", "RI:" + opted_out.card)
+    net.run("h1", "erase", "--patient", "RI:" + erased.card, "--reason", "wish", "--yes")
+    until("the copies are gone", lambda: not any(copy.exists() for copy in copies))
+    net.settle()
+    return patients
+
+
 def there_and_back(net, old, first):
     net.stop("h1", "h2")
 
@@ -54,15 +79,20 @@ def there_and_back(net, old, first):
     correct(net, first, "4.2")
     second = accept(net, "4.3")
     expect_recalls(net, ("4.1", "4.2"))
+    opted_out, erased = make_requests(net)
+    assert "version" in refusal(old, net.home("h1"), "status")
     net.stop("h1", "h2")
+    assert "goes back only to " + version in refusal(HUREN, net.home("h1"), "rollback", "--to", "0.14.0")
     for name in "h1", "h2":
-        assert os.path.exists(net.home(name) + "/store-before-upgrade/data.mdb")
-        refused = subprocess.run([old, "--home", net.home(name), "--lang", "en", "recall", "list"], capture_output=True, text=True)
-        assert refused.returncode == 2 and "newer version" in refused.stderr, refused
+        assert not os.path.exists(net.home(name) + "/store-before-upgrade"), "the update converts no row, and so copies nothing"
+        assert "newer version" in refusal(old, net.home(name), "recall", "list")
         plan, = net.run(name, "rollback")
         assert (plan["release"], plan["losses"], plan["replaces_store"], plan["done"]) == (version, [], False, True), plan
 
     run_hospitals(net, old)
+    assert "restart" in refusal(HUREN, net.home("h1"), "status")
+    net.publish("h1", [opted_out.row("钾", "5.2", 2, 单位="mmol/L"), erased.row("钾", "5.1", 单位="mmol/L")], codes=(0, 1))
+    assert values(net, opted_out) == values(net, erased) == []
     correct(net, second, "4.4")
     third = accept(net, "4.5")
     expect_recalls(net, ("4.1", "4.2"), ("4.3", "4.4"))
@@ -73,20 +103,24 @@ def there_and_back(net, old, first):
     expect_recalls(net, ("4.1", "4.2"), ("4.3", "4.4"), ("4.5", "4.6"))
 
 
-def a_rollback_names_its_losses(net, first):
-    # What 0.9.0 would refuse or ignore is named first.
-    net.run("h1", "optout", "out", "--patient", "RI:" + first.card)
-    network = net.network("h1")["network"]
-    net.stop("h1")
-    assert net.run("h1", "rollback", "--to", "0.9.0", "--dry-run")[0]["losses"] == []
-    config = pathlib.Path(net.home("h1"), "config.yaml")
-    config.write_text(config.read_text().replace(network, "other.example") + "audit_export_when: closing\n")
-    assert net.run("h1", "rollback", "--to", "0.10.0", "--dry-run")[0]["losses"] == []
-    plan, = net.run("h1", "rollback", "--to", "0.9.0", codes=(1,))
-    assert [(loss["kind"], loss["subject"]) for loss in plan["losses"]] == [("setting", "audit_export_when"), ("deleted_network", network)] and not plan["done"], plan
+def test_an_update_and_its_rollback(net, old):
+    there_and_back(net, old, accept(net, "4.1"))
 
 
-def test_an_update_and_its_rollbacks(net, old):
-    first = accept(net, "4.1")
-    there_and_back(net, old, first)
-    a_rollback_names_its_losses(net, first)
+def test_a_peer_before_the_last_release_is_served_and_named(net, old):
+    def named():
+        return [(task["about"], "0.14.0" in task["text"]) for task in net.todo("h1") if task["kind"] == "old_release"]
+
+    assert named() == [], "the authority and the regulator still run the last release"
+    version = run_command([HUREN, "--version"]).stdout.split()[1].encode()
+    older = pathlib.Path(WORK, "older")
+    older.write_bytes(pathlib.Path(HUREN).read_bytes().replace(version + b"\0", b"0.14.0\0"))
+    older.chmod(0o755)
+    net.stop("h2")
+    net.script("start", net.home("h2"), HUREN=str(older))
+    until(named, lambda: named() == [("h2", True)], 60)
+    assert values(net, accept(net, "4.7")) == ["4.7"]
+
+    net.stop("h2")
+    net.start("h2")
+    until(named, lambda: named() == [], 60)

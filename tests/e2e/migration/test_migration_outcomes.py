@@ -1,5 +1,5 @@
 # Tier: full
-# Goal: outcomes, recalls and figures survive an upgrade from 0.7.0 and a rollback, and their rows expire when they should.
+# Goal: outcomes, recalls and figures survive an upgrade from 0.7.0, and their rows expire when they should.
 # Method: it compares the answers of both releases, and counts the rows with LMDB's own library.
 """The rows of outcomes, across releases and years."""
 import contextlib
@@ -81,11 +81,8 @@ def test_frozen(old):
                 before = answers(nodes, name, month)
             assert before[1] and (name == "authority" or "recognized" in outcomes(before[0]).values()), before
             upgraded = answers(nodes, name, month)
-            assert os.path.exists(nodes.home(name) + "/store-before-upgrade") and is_within(list(before), list(upgraded)), (before, upgraded)
-            assert nodes.run(name, "rollback", "--to", "0.7.0")[0]["release"] == "0.7.0"
-            with previous_release(old):
-                assert (after := answers(nodes, name, month)) == before, (before, after)
-                nodes.run(name, "audit", "verify")
+            assert is_within(list(before), list(upgraded)), (before, upgraded)
+            nodes.run(name, "audit", "verify")
 
 
 def publish(net, patient, **values):
@@ -111,36 +108,6 @@ def listed(net):
     return outcomes(net.run("h2", "recall", "list", codes=(0, 1)))
 
 
-def go_back(old, net, expected, unsigned):
-    """The earlier release finds each outcome and its entry, and reads the code map."""
-    net.run("h2", "map", "脑壳", "头颅", "--system", "word")
-    net.run("h2", "map", "联合扫描", "CT.HEAD.PLAIN")
-    net.run("h2", "map", "联合扫描", "CT.CHEST.PLAIN CT.HEAD.PLAIN")
-    net.run("h2", "map", "X7", "LAB.K")
-    net.run("h2", "map", "--orders", net.file("orders.csv", "医嘱代码,医嘱名称\nA1,血常规\nA2,某某套餐\n"), codes=(0, 1))
-    row = net.patient().row("钾", "4.0", 单位="mmol/L", 周岁数="76")
-    net.run("h2", "source", "add", "lis", net.file("sample.csv", f"{','.join(row)}\n{','.join(row.values())}\n"), "--column=项目名称=item_name", "--column=周岁数=age", "--yes")
-    token = net.run("h2", "token", "new", "--role", "clerk", "--name", "D9")[0]["id"]
-    net.stop("h2")
-    losses = {loss["kind"]: loss["count"] for loss in net.run("h2", "rollback", "--to", "0.7.0", codes=(1,))[0]["losses"]}
-    assert losses == {"code_map": 2, "dictionary": 1, "age_columns": 1}, losses
-    net.run("h2", "rollback", "--to", "0.7.0", "--yes")
-    assert (count_rows(net.home("h2"), RECALL, b"Y"), count_rows(net.home("h2"), RECALL, b"O")) == (0, len(expected))
-    with previous_release(old):
-        net.start("h2")
-        assert listed(net) == expected
-        sign(net, unsigned)
-        assert [source["name"] for source in net.run("h2", "source", "list")] == ["lis"]
-        assert token in [row["id"] for row in net.run("h2", "token", "list")]
-        patient = net.patient()
-        net.publish("h2", [patient.examination("联合扫描", "未见异常", 检查类型="CT"), patient.row("X7", "4.0", 2, 单位="mmol/L")])
-        found = net.run("h1", "lookup", "--patient", "RI:" + patient.card, "--all")[0]["results"]
-        assert {result["item"] for result in found} == {"CT.CHEST.PLAIN", "LAB.K"}, found
-        net.stop("h2")
-    net.start("h2")
-    assert listed(net) == expected
-
-
 def move_clock(net, days):
     names = "h1", "authority", "regulator", "h2"
     net.stop(*reversed(names))
@@ -149,6 +116,7 @@ def move_clock(net, days):
 
 
 def test_live(old):
+    present, os.environ["HUREN"] = os.environ["HUREN"], old
     net = Network(WORK, HR_HTTP="no")
     home, read, unread, later = net.home("h2"), net.patient(), net.patient(), net.patient()
     for test, item in zip(PANEL, ITEMS):
@@ -161,13 +129,15 @@ def test_live(old):
     record(net, second[:2], "recognized")
     record(net, second[2:], "repeated", *REASON)
     sign(net, second[2])
-    assert (count_rows(home, RECALL, b"Y"), count_rows(home, RECALL, b"O"), count_rows(home, REPEATED)) == (1, 0, 7)
+    assert (count_rows(home, RECALL, b"Y"), count_rows(home, RECALL, b"O"), count_rows(home, REPEATED)) == (0, 8, 7)
+    os.environ["HUREN"] = present
+    move_clock(net, 0)
     for patient in read, unread:
         publish(net, patient, 钾="4.9")
     expected = dict(zip(first + second, ["recognized", None, "recognized", "recognized", "recognized", "recognized", "repeated", "repeated"]))
     until(lambda: f"h2 lists {expected}, and not {listed(net)}", lambda: listed(net) == expected, 60)
     until("h2 has both new values", lambda: str(net.run("h2", "recall", "list", codes=(0, 1))).count("'state': 'changed'") == 2, 60)
-    go_back(old, net, expected, second[3])
+    sign(net, second[3])
     record(net, first[:1], "read")
     record(net, first[2:3], "repeated", "--anyway")  # It now has a row of each format.
 

@@ -10,7 +10,7 @@ import pytest
 
 from founded import Founded, words
 from harness import WORK
-from network import OLD_IS_0_8, ago
+from network import ago
 from nodes import until
 
 FIRST, SECOND = "hb", "yc"
@@ -199,19 +199,6 @@ def test_a_report_in_both_is_shown_once_and_recalled_once(net):
     assert "name=network" not in net.order("county", patient, ["钾"]).html
 
 
-def a_change_may_arrive_in_one_network_first(net):
-    """Release 0.8.0 changes a report only in the network that it is told, which stands for a late USB drive."""
-    for network, value, status in (SECOND, 4.9, "corrected"), (SECOND, 4.2, "cancelled"), (FIRST, 4.9, "corrected"):
-        patient = net.patient()
-        publish(net, "old", [FIRST, SECOND], patient, 钾=4.2)
-        order = net.order("county", patient, ["钾"], person="D2").confirm()
-        assert actions(order) == ["drop"]
-        publish(net, "old", [network], patient, status=status, 钾=value)
-        assert actions(order) == ["keep"]
-        again = net.order("county", patient, ["钾"], person="D3")
-        assert not again.preselected() and ("name=network" in again.html) == (network == SECOND), again.text
-
-
 def test_recall_and_outcome_need_no_network(net):
     patient = net.patient()
     publish(net, "city", [SECOND], patient, 钾=4.2)
@@ -226,11 +213,6 @@ def test_recall_and_outcome_need_no_network(net):
     net.call("county", "outcome", decision=decided, what="read", person="D1")
     assert not poll(net, "city")[0]
     assert [row["state"] for row in net.run("county", "recall", "overdue")] == ["counts"]
-
-
-def test_a_change_in_one_network_first(net):
-    if OLD_IS_0_8:
-        a_change_may_arrive_in_one_network_first(net)
 
 
 def test_an_issuer_that_is_silent_there_ends_the_preselection(net):

@@ -101,7 +101,6 @@ def test_online(network):
     told(net, used[twice], state="changed", new_value="4.6 mmol/L")
     told(net, used[scanned], state="changed", new_impression="危急值：主动脉夹层", critical=True)
     told(net, sodium, state="unchanged", reissued=False)
-    assert [loss["kind"] for loss in net.run("h2", "rollback", "--to", "0.7.0", "--dry-run", codes=(1,))[0]["losses"]] == ["reissues"]
     net.settle()
     assert all(uses(net)[used[patient]]["state"] == "withdrawn" for patient in (resent, later, reused))
     assert uses(net, "--cursor", "start").keys() - {None} >= {used[patient] for patient in (changed, same, part, twice, scanned)}
@@ -246,6 +245,7 @@ def test_older_reader(network):
     os.environ["HUREN"] = net.file("huren", f'#!/bin/sh\ncase "$*" in */a/h[13]\\ *) exec "{present}" "$@" ;; esac\nexec "{old}" "$@"\n')
     os.chmod(os.environ["HUREN"], 0o700)
     net.start("h1", "h3")
+    until("h1 names the old nodes", lambda: {task["about"] for task in net.todo("h1") if task["kind"] == "old_release"} >= {"h2"})
     at_once, later, corrected = patients = [net.patient() for _ in range(3)]
 
     def acknowledged(count):

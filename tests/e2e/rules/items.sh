@@ -2,8 +2,7 @@
 # Tier: change
 # Goal: a network adds items without a new release, and they work like built-in ones from the import to the audit.
 # Results that were published before catch up, and a sensitive one stays restricted.
-# Method: a published list of 400 items, at least 100 of them new, under the pack of Hunan.  items_mixed.sh runs this
-# scenario with an older release at h3 and at the regulator.
+# Method: a published list of 400 items, at least 100 of them new, under the pack of Hunan.
 . tests/e2e/lib/common.sh
 
 "$HUREN" --home "$work/none" --json policy items | python3 -c '
@@ -150,13 +149,7 @@ size=$("$HUREN" --home "$A/h2" --json status | python3 -c '
 import json, sys
 print(max(l["size"] for l in json.load(sys.stdin)["networks"][0]["logs"] if "/h2/exch" in l["origin"]))')
 wait_status "$A/regulator" 60 "log['h2/exch']['size'] >= $size"
-if [[ " ${HR_OLD_HOMES:-} " == *" regulator "* ]]; then
-    expect 2 --home "$A/regulator" audit replay # "could not tell"; a proof or a doubt gives 1
-    try --home "$A/h3" verify "$work/evidence"
-    [ "$code" = 2 ] || fail "the older release judges the evidence: exit $code: $(cat "$work/err")"
-else
-    expect 0 --home "$A/regulator" audit replay
-fi
+expect 0 --home "$A/regulator" audit replay
 
 # -- the next list drops the item: its code and its decisions stay ---------------------------------
 printf '次年清单\n项目名称,互认时限\n钾,3天\n虚构乙抗体,3天\n' >"$work/next.csv"

@@ -6,7 +6,7 @@ import threading
 import time
 
 from founded import address, reserve, words
-from network import OLD_IS_0_8, ago
+from network import ago
 from nodes import until
 
 REPORT_S = 12  # Every hospital reports within this time.
@@ -45,8 +45,6 @@ def join(net, names, walls):
 
 def small_network(net):
     walls = {name: reserve() for name in ("h1", "h2", "h3", "off")}
-    if OLD_IS_0_8:  # It reports nothing, so it changes no count.
-        walls["old"] = reserve()
     join(net, walls, walls)
     net.official("edit", "h3", "--addresses", "-")
     for name in "h1", "h2", "h3":
@@ -79,8 +77,6 @@ def small_network(net):
     while time.monotonic() < end:
         assert not task(net), "a restart raises no task"
         time.sleep(0.5)
-    if OLD_IS_0_8:
-        until("the older release counts as unknown", lambda: "for 1 with an older release" in net.office("authority", "/members"))
 
 
 def large_network(net):

@@ -5,5 +5,5 @@ from founded import Founded
 from reachability import small_network
 
 
-def test_a_small_network(work, old):
-    small_network(Founded(work, old=old))
+def test_a_small_network(work):
+    small_network(Founded(work))

@@ -161,12 +161,3 @@ def test_a_hospital_that_is_the_auditor_causes_a_warning(net, work):
     hospitals = net.file("list.csv", "机构名称,级别,所有制\n某县人民医院,二级,公立\n某县中医院,二级,公立\n")
     plan = expect(0, "--home", f"{work}/none", "network", "create", "--name", "某县人民医院", "--region", "420581", "--offline", "--hospitals", hospitals, "--dry-run", "--auditor")
     assert "WARNING: a hospital that is the auditor" in plan
-
-
-def test_a_rollback_keeps_the_tokens_of_systems(net):
-    net.script("stop", host.home, HR_BEFORE_STOP="")
-    net.text("h1", "report", "--html", "--patient", PATIENT, "R1", codes=(0,))
-    assert "only 512 access tokens" in net.text("h1", "rollback", "--to", "0.5.0", "--yes", codes=(0,))
-    kept = (A / "h1/tokens").read_text()
-    assert kept.count("\n") == 480
-    assert re.search(" integration .* HIS$", kept, re.M)

@@ -1,6 +1,6 @@
 # Tier: change
 # Goal: invitations, passwords, locks, level 3 and a proxy's header admit the right people and never stop the HIS.
-# A restore revives no password or invitation, and a rollback names the accounts.
+# A restore revives no password or invitation.
 # Method: the stories post the forms of h1, which hosts a clinic, and move the clock.  oathtool makes the codes.
 import concurrent.futures
 import datetime
@@ -263,13 +263,9 @@ def lock():
         attempt("changed", "wrong")
 
 
-def test_after_rollback(net, clock):
+def test_a_lock_outlasts_a_restart(net, clock):
     lock()
     net.script("stop", HOME, HR_BEFORE_STOP="")
-    net.text("h1", "token", "level", "3", codes=(0,))
-    said = net.text("h1", "rollback", "--to", "0.6.0", "--yes", codes=(0,))
-    assert "These accounts stop working" in said and "(kept)" in said and "Level 3 is turned off" in said
-    assert not re.search(" proxy|argon", (HOME / "tokens").read_text()), "the earlier release can read the tokens"
     net.start("h1")
     connect()
 
@@ -286,4 +282,3 @@ def test_after_rollback(net, clock):
     assert len(warned()) == 1 and "changed" in json.dumps(warned()), ("a second one does", warned())
     clock.advance(seconds=DAY + 1)
     assert not warned(), "for a day"
-    assert sign_in("kept") and node.run("token", "level") == [{"level": 2, "pending": False}], "accounts work after the next upgrade"

@@ -14,7 +14,7 @@ import zipfile
 import pytest
 
 import mending
-from harness import ALLIANCE, WORK, expect
+from harness import ALLIANCE, WORK
 from http_node import Node, wait_for
 from messages import BEGUN, card
 from network import Network
@@ -218,10 +218,6 @@ def type_without_interval_and_in_words(other, browser, headings):
     look(browser, "published")
 
 
-def a_rollback_names_the_page():
-    assert "no page for clinics" in expect(1, "--home", A / "h1", "rollback", "--to", "0.5.0", "--dry-run")
-
-
 def test_a_day_of_a_clinic(host, other, browser, token, headings):
     correct_a_sheet(host, other, browser, headings)
     type_and_print(host, other, browser)
@@ -229,7 +225,6 @@ def test_a_day_of_a_clinic(host, other, browser, token, headings):
     restore(host, other, browser, token, headings)
     correct_a_unit(other, browser, headings)
     type_without_interval_and_in_words(other, browser, headings)
-    a_rollback_names_the_page()
 
 
 def test_a_clerk_mends_her_mistakes(net, host, browser):

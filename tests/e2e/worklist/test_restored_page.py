@@ -445,9 +445,3 @@ def test_by_drive_a_restore_fails_no_exchange_and_drops_no_mark(net, county):
 def test_a_long_form_is_refused_by_a_page(clerk):
     reply = clerk.session.node.send("POST", "/today/type", "patient=" + "x" * 140000, Cookie=clerk.session.cookie + "; lang=zh")
     assert reply.status == 413 and reply.headers["Content-Type"].startswith("text/html") and "超过 128 KB" in reply.text
-
-
-def test_a_rollback_names_and_deletes_the_saved_rows(net, clerk):
-    net.stop("h1")
-    (answer,) = net.run("h1", "rollback", "--to", "0.12.0", "--yes")
-    assert "saved_reports" in [loss["kind"] for loss in answer["losses"]] and not SAVED.exists()
