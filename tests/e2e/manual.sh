@@ -30,7 +30,7 @@ cat >"$work/bin/huren" <<END
 [ "\$*" != demo ] || exit 0 # it waits for a signal; tests/e2e/demo/demo.sh runs it
 exec "$HUREN" "\$@"
 END
-printf '#!/bin/bash\n[ $# = 0 ]\n' | tee "$files/scripts/test.sh" >"$files/scripts/demo.sh" # CI runs both
+printf '#!/bin/bash\n[ $# = 0 ] || [ "$*" = "--once --lang zh" ]\n' | tee "$files/scripts/test.sh" >"$files/scripts/demo.sh" # CI runs both
 # This run is a part of building and testing: of those commands the words alone are checked.
 cat >"$files/scripts/build.sh" <<END
 cd "$top" && [ -f "scripts/presets/\${1:-release}.cmake" ] || exit 2

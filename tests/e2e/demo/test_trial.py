@@ -72,12 +72,12 @@ def paste(folder):
 
 
 def test_the_manual_is_pasted(paste) -> None:
-    shown = paste(trial_commands("zh"), 80, "zh_CN.UTF-8")
+    shown = paste(trial_commands("zh"), 80, "C.UTF-8")  # The page is in Chinese, whatever the system speaks.
     assert is_shown_by(blocks(MANUAL / "zh/trial.md", "text")[0], shown), shown
     assert max(width(line) for line in shown.splitlines() if "tour.txt" not in line) <= 80, shown
 
     printed = "\n".join(re.findall(r"(?m)^  .*", shown[shown.index("  day="):shown.index("trial/own.csv：")]))
-    assert ["huren", "demo", "--keep", "trial", *words(printed)] == words(trial_commands("zh"))
+    assert ["huren", "demo", "--keep", "trial", *words(printed)] == words(trial_commands("zh").replace(" --lang zh", ""))
 
 
 def test_what_the_demo_prints_is_pasted(paste) -> None:
