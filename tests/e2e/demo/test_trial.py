@@ -77,7 +77,7 @@ def test_the_manual_is_pasted(paste) -> None:
     assert max(width(line) for line in shown.splitlines() if "tour.txt" not in line) <= 80, shown
 
     printed = "\n".join(re.findall(r"(?m)^  .*", shown[shown.index("  day="):shown.index("trial/own.csv：")]))
-    assert ["huren", "demo", "--keep", "trial", *words(printed)] == words(trial_commands("zh").replace(" --lang zh", ""))
+    assert ["huren", "demo", "--keep", "trial", *words(printed)] == [word for word in words(trial_commands("zh")) if word not in ("--lang", "zh")]
 
 
 def test_what_the_demo_prints_is_pasted(paste) -> None:

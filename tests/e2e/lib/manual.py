@@ -45,7 +45,7 @@ def runnable(path):
     """What the test takes from a page, without line numbers: files, and commands with exit codes."""
     for _, info, text in blocks(path):
         if info == "sh":
-            yield from ((command.replace(" --lang zh", ""), code) for _, command, code in commands(text))
+            yield from ((re.sub(r"[\s\\]+--lang zh", "", command), code) for _, command, code in commands(text))
         elif " " in info:
             yield info, text
 
