@@ -1,5 +1,5 @@
-/* lookup/fit.h: compares side, site, specimen, views and extent of a report and an order. Pure.
- */
+/* lookup/fit.h: compares side, site, specimen, views, extent and fasting of a report and an
+ * order.  Pure. */
 #ifndef NODE_LOOKUP_FIT_H
 #define NODE_LOOKUP_FIT_H
 
@@ -19,6 +19,11 @@ struct comparison {
     enum fit fit;
     const char *words; /* what differs or is not stated, translated; empty if the report fits */
 };
+
+/* Return the name of one test for struct order_subject.  `line` is "" if the line has several
+ * tests.  The `words` that named this test count if the line is empty, a code, or has no body
+ * site. */
+const char *fit_name(const char *line, const char *words);
 
 /* Compare a result with the item `asked` that it answers, and with what the order states beyond
  * that.  A result fits if the catalog lacks either item. */

@@ -73,7 +73,7 @@ enum danger
 danger_of_other(const struct order_values *values, const struct line *line,
                 const struct order_row *row)
 {
-    if (!result_is_other_assay(row->result)) {
+    if (!row_is_other_value(row)) {
         return DANGER_NONE;
     }
     const bool is_over = !order_is_within(values, row->at_ms, NOTABLE_DAYS) &&

@@ -139,13 +139,8 @@ static struct comparison
 compare_judged(const struct order_values *values, const struct line *line,
                const struct line_part *part, const struct order_row *row)
 {
-    /* If the line's name is empty, a code, or without a body site, compare the words that named
-     * this part instead. */
     struct order_subject subject = line->subject;
-    if (part->words[0] != '\0' && (text_is_ascii(text_view(subject.name)) ||
-                                   subject_sites(text_view(subject.name)) == 0)) {
-        subject.name = part->words;
-    }
+    subject.name = fit_name(subject.name, part->words);
     return order_compare(values->source->told.policy, &subject, row);
 }
 

@@ -14,6 +14,15 @@ result_is_other_assay(const Hr__Answer__Result *result)
            strcmp(result->answers, hr_answer_name(HR_ANSWERS_NOT)) == 0;
 }
 
+/* Return whether a row is a value that cannot answer its line, but is shown with it: another
+ * assay's, or one that the order rejects, such as a glucose after a meal. */
+static inline bool
+row_is_other_value(const struct order_row *row)
+{
+    return result_is_other_assay(row->result) ||
+           (row->result->misfits && row->laboratory && !row->in_words && !row->result->older);
+}
+
 /* Return whether a result has no verdict, but may be the ordered examination. */
 bool row_may_be_ordered(const struct order_row *row);
 /* Return whether another hospital has a recent result without a verdict that may be the line's

@@ -293,8 +293,9 @@ void
 desk_short_value(const struct desk *desk, const struct order_row *row,
                  const struct order_row *under)
 {
-    page_html(desk->p, "<span class=v>%s ",
-              (row->abnormal ? phrase_row : phrase_short)(desk, row).text);
+    page_html(
+        desk->p, "<span class=v>%s ",
+        (row->abnormal || row->result->misfits ? phrase_row : phrase_short)(desk, row).text);
     desk_value(desk, row);
     if (row->abnormal) {
         desk_reference(desk, row);

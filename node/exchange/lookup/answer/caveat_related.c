@@ -29,8 +29,8 @@ critical_value_concerns(const Hr__Answer__Critical *critical, const Hr__Answer__
 }
 
 /* Return whether `other` is a valid critical value that was not rechecked and concerns
- * `result`. Unless caution_endangers holds, it must be of a related test, at least as new as
- * `result`, and not covered by another warning about `result`. */
+ * `result`. Unless the order rejects it or caution_endangers holds, it must be of a related
+ * test, at least as new as `result`, and not covered by another warning about `result`. */
 static bool
 is_unmentioned_critical(const Hr__Answer__Lookup *answer, const Hr__Answer__Result *other,
                         const Hr__Answer__Result *result)
@@ -39,7 +39,12 @@ is_unmentioned_critical(const Hr__Answer__Lookup *answer, const Hr__Answer__Resu
         other->row->place == HR__ANSWER__ROW__PLACE__reported_earlier) {
         return false;
     }
-    if (caution_endangers(other->item, result->item)) {
+
+    /* The alarm of a glucose after a meal outlasts a later fasting value. */
+    const bool is_rejected_alarm =
+        other->misfits && other->row->alarm && caveat_is_of_laboratory(other) &&
+        other->examined_ms < result->examined_ms && equals(other->asked, result->asked);
+    if (is_rejected_alarm || caution_endangers(other->item, result->item)) {
         return !caveat_is_rechecked(answer, other);
     }
     if (other->examined_ms < result->examined_ms || strcmp(other->item, result->item) == 0 ||

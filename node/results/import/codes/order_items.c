@@ -1,6 +1,7 @@
 #include "node/results/import/codes/order_items.h"
 
 #include "node/core/table/fold.h"
+#include "node/core/vocabulary/clinical_words.h"
 #include "node/results/import/codes/matcher.h"
 #include "node/results/import/codes/order_book.h"
 #include "node/results/import/codes/order_words.h"
@@ -404,6 +405,23 @@ add_row(const struct reading *order_reading, struct view text, const char *meani
     }
 }
 
+/* Give the items from `first` on the words that ordered them, if those may state more than the
+ * item does.  The meaning of a code map's row has already given its words to an examination. */
+static void
+keep_words(struct view text, bool is_mapped, size_t first, json_t *list)
+{
+    for (size_t i = first; i < json_array_size(list); i++) {
+        json_t *one = json_array_get(list, i);
+        const bool may_state = text_begins(text_view(json_text(one, "item")), "LAB.")
+                                   ? text_has_any(text, vocabulary_fasting)
+                                   : !is_mapped;
+        if (may_state && !text_is(text, json_text(one, "item"))) {
+            json_object_set_new(one, "words",
+                                json_stringn((const char *)text.bytes, text.count));
+        }
+    }
+}
+
 /* Add the items that this code or name orders, and return false if it is unknown.  Try the
  * hospital's order codes first, then the catalog's names, then the hospital's result codes. */
 static bool
@@ -416,8 +434,10 @@ add_named(const struct reading *order_reading, struct view text, json_t *list)
     struct order_meaning order_meaning = {.item = catalog_by_code(codemap_catalog(map), text)};
     const char *meaning =
         order_meaning.item == NULL && code.count > 0 ? row_of(order_reading, code) : NULL;
+    const size_t first = json_array_size(list);
     if (meaning != NULL) {
         add_row(order_reading, text, meaning, list);
+        keep_words(text, true, first, list);
         return true;
     }
 
@@ -439,19 +459,11 @@ add_named(const struct reading *order_reading, struct view text, json_t *list)
         order_meaning.item = codemap_agreed(map, system, code);
     }
 
-    const size_t first = json_array_size(list);
     const bool is_known =
         add_meaning(order_meaning, list) || add_examinations(order_reading, text, list) ||
         (bar == NULL && add_annotated(order_reading, text, order_note_at, list)) ||
         (bar == NULL && add_annotated(order_reading, text, order_list_at, list));
-    for (size_t i = first; i < json_array_size(list); i++) {
-        json_t *one = json_array_get(list, i);
-        if (!text_begins(text_view(json_text(one, "item")), "LAB.") &&
-            !text_is(text, json_text(one, "item"))) {
-            json_object_set_new(one, "words",
-                                json_stringn((const char *)text.bytes, text.count));
-        }
-    }
+    keep_words(text, false, first, list);
     return is_known;
 }
 
