@@ -31,14 +31,9 @@ static void
 read_blob(void *ctx, const char *name, struct view bytes)
 {
     const struct reply *reply = ctx;
-    struct order_answer *answer = order_answer_new();
-    if (strcmp(name, "answer") == 0 &&
-        typed_answer_read(reply->cli, bytes, answer) == STATUS_OK) {
-        order_answer_release(reply->other->answer);
-        reply->other->answer = order_answer_hold(answer);
-        reply->other->failed = false;
-    }
-    order_answer_release(answer);
+    reply->other->failed =
+        strcmp(name, "answer") != 0 ||
+        typed_answer_read(reply->cli, bytes, reply->other->answer) != STATUS_OK;
 }
 
 /* A caveat says that the network could not be searched, so its refusal is not printed. */
@@ -49,8 +44,8 @@ ignore_note(void *ctx, struct view json)
 }
 
 /* Send the same arguments, including the legal basis, but nothing that the patient brought. */
-static struct other_answer
-ask_network(struct cli *cli, struct caller *caller, json_t *sent, const char *network)
+static void
+ask_network(struct cli *cli, struct caller *caller, json_t *sent, struct other_answer *other)
 {
     static const char *const of_first[] = {"default_network", "report",         "paper",
                                            "sheets",          "evidence",       "evidence_of",
@@ -59,16 +54,12 @@ ask_network(struct cli *cli, struct caller *caller, json_t *sent, const char *ne
     for (size_t i = 0; i < sizeof of_first / sizeof *of_first; i++) {
         json_object_del(args, of_first[i]);
     }
-    json_set_text(args, "network", network);
+    json_set_text(args, "network", other->network);
     json_set_flag(args, "for_comparison", true);
-
-    struct other_answer other = {
-        .network = network, .answer = order_answer_new(), .failed = true};
     (void)caller_run(caller, &(struct call){.command = "lookup", .args = args},
-                     &(struct call_sink){.ctx = &(struct reply){cli, &other},
+                     &(struct call_sink){.ctx = &(struct reply){cli, other},
                                          .note = ignore_note,
                                          .blob = read_blob});
-    return other;
 }
 
 /* Judge the other answer as its own page would.  A danger counts only if `ours` has neither
@@ -113,18 +104,12 @@ comparison_add(struct cli *cli, struct caller *caller, const json_t *question, j
 
     json_t *prompts = json_object_in(sent, "prompts");
     prompts_note(prompts, &answer->told);
-    for (size_t i = 0; other_networks_at(found, i) != NULL; i++) {
-        struct other_answer other = ask_network(cli, caller, sent, other_networks_at(found, i));
-
-        /* The hospital knows its own results, so a refusal hides nothing of them. */
-        if (other.failed && i >= found->n_networks_with_entries) {
-            order_answer_release(other.answer);
-            continue;
-        }
-
+    for (size_t i = 0; i < found->n_networks_with_entries; i++) {
+        struct other_answer other = {answer->others, found->networks_with_entries[i],
+                                     order_answer_new(), .failed = true};
+        ask_network(cli, caller, sent, &other);
         prompts_note(prompts, &other.answer->told);
         weigh(cli, question, found, &other);
-        other.next = answer->others;
         answer->others = xmemdup(&other, sizeof other);
     }
     other_networks_compare(answer);

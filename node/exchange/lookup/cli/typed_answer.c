@@ -28,11 +28,15 @@ typed_answer_read(struct cli *cli, struct view bytes, struct order_answer *out)
     Hr__Answer__Lookup *a =
         hr__answer__lookup__unpack(&out->box.arena.allocator, bytes.count, bytes.bytes);
     TRY(a == NULL ? STATUS_NO_MEMORY : sharing_unfold(a, &out->box.arena));
-    out->found = a;
     if (text_has(bytes, NETWORK_ITEM_PREFIX)) {
         (void)packs_tables(cli);
     }
-    return lookup_told_open(a, packs_of(cli, a), &out->box.arena, &out->told);
+
+    struct lookup_told told;
+    TRY(lookup_told_open(a, packs_of(cli, a), &out->box.arena, &told));
+    out->found = a;
+    out->told = told;
+    return STATUS_OK;
 }
 
 json_t *

@@ -5,7 +5,8 @@
 #include "node/core/commands/cli.h"
 #include "node/exchange/order/answer.h"
 
-/* Unpack an answer.  The texts of rules come from the packs of this program and this home. */
+/* Unpack an answer into `out`, which stays empty after a failure.  The texts of rules come from
+ * the packs of this program and this home. */
 MUST_USE enum status typed_answer_read(struct cli *cli, struct view bytes,
                                        struct order_answer *out);
 
