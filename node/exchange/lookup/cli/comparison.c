@@ -75,9 +75,8 @@ weigh(struct cli *cli, const json_t *question, const Hr__Answer__Lookup *ours,
                                       .whole_lines = json_flag(question, "whole_lines"),
                                       .subject = json_object_get(question, "order"),
                                       .noted = json_object_get(question, "noted")};
-    struct order_model order = {0};
-    other->failed =
-        other->failed || order_model_make(other->answer, &state, &order) != STATUS_OK;
+    struct order_model order;
+    other->failed = order_model_make(other->answer, &state, &order) != STATUS_OK;
     other->interrupts = other->failed || order_interrupts(&order);
 
     for (size_t i = 0; !other->failed && i < order.answer.results.count; i++) {
@@ -106,10 +105,12 @@ comparison_add(struct cli *cli, struct caller *caller, const json_t *question, j
     prompts_note(prompts, &answer->told);
     for (size_t i = 0; i < found->n_networks_with_entries; i++) {
         struct other_answer other = {answer->others, found->networks_with_entries[i],
-                                     order_answer_new(), .failed = true};
+                                     order_answer_new(), .failed = true, .interrupts = true};
         ask_network(cli, caller, sent, &other);
-        prompts_note(prompts, &other.answer->told);
-        weigh(cli, question, found, &other);
+        if (!other.failed) {
+            prompts_note(prompts, &other.answer->told);
+            weigh(cli, question, found, &other);
+        }
         answer->others = xmemdup(&other, sizeof other);
     }
     other_networks_compare(answer);
