@@ -11,7 +11,7 @@
 #include "tests/publish/plans.h"
 
 #define NEXT UNDATED " | "
-#define CONTESTED " doubtful note:同一报告先前的数值再次传来，无法判断哪个正确"
+#define CONTESTED " doubtful note:同一报告有两个不同的数值，无法判断哪个正确"
 #define VOIDED "earlier-withdrawal K=4.2 5turn" NEXT
 #define VOIDED_BLANK "earlier-withdrawal K 5turn" NEXT
 #define PANEL_VOIDED "earlier-withdrawal K=6.9 NA=140 5turn" NEXT
@@ -35,15 +35,15 @@ a_version_that_waited_removes_none_that_came_later(void **state)
         {"it came second", "K=4.2 0waited 5turn" NEXT "K=6.8 0waited 6turn" UNDATED,
          "correct 1: 6.8"},
         {"both came at once", "K=6.8 0waited 5turn" NEXT "K=4.2 0waited 5turn" UNDATED,
-         "new: 4.2; contradicts"},
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"it came first and last",
          "K=6.8 0waited 6turn" NEXT "K=4.2 0waited 5turn 7last" UNDATED,
-         "new: 4.2; contradicts"},
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"the other one came first and last",
          "K=4.2 0waited 5turn 7last" NEXT "K=6.8 0waited 6turn" UNDATED,
-         "new: 6.8; contradicts"},
+         "correct 1: 4.2?; new: 6.8?; contradicts"},
         {"the other one never waited", "K=6.8" NEXT "K=4.2 0waited 5turn" UNDATED,
-         "new: 4.2; contradicts"},
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"its status shows that it is newer",
          "K=4.2 0waited 6turn" NEXT "K=6.8 corrected 0waited 5turn" UNDATED, "correct 1: 6.8"},
         {"the arrival of a stored record does not outrank a correction",
@@ -60,12 +60,13 @@ a_version_that_waited_removes_none_that_came_later(void **state)
          "K=4.2 note:溶血" NEXT "K=4.2 0waited" UNDATED, "new: 4.2; contradicts"},
         {"the later value was marked for a third one",
          "K=4.0 replaced | K=6.8 being-corrected" NEXT "K=4.2 1waited" UNDATED,
-         "new: 4.2; contradicts"},
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"the later value and its mark both came meanwhile",
          "K=6.8 replaced | K=6.8 being-corrected" NEXT "K=4.2 0waited" UNDATED,
-         "new: 4.2; contradicts"},
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"the earlier value was sent again meanwhile",
-         "K=6.8 replaced | K=6.8" NEXT "K=4.2 1waited" UNDATED, "new: 4.2; contradicts"},
+         "K=6.8 replaced | K=6.8" NEXT "K=4.2 1waited" UNDATED,
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"its copy was published and replaced meanwhile",
          "K=6.8" NEXT "K=4.2 0waited seen-before" UNDATED, "outdated"},
         {"a copy of it gains a note", "K=4.2" NEXT "K=4.2 note:溶血 0waited copy" UNDATED,
@@ -75,7 +76,8 @@ a_version_that_waited_removes_none_that_came_later(void **state)
         {"the copies of both come in their order",
          "K=4.2 0waited 5turn 7last" NEXT "K=6.8 0waited 6turn copy" UNDATED, "correct 1: 6.8"},
         {"a copy of it comes by another program",
-         "K=6.8" NEXT "K=4.2 0waited copy" UNDATED OTHER_PROGRAM, "new: 4.2; contradicts"},
+         "K=6.8" NEXT "K=4.2 0waited copy" UNDATED OTHER_PROGRAM,
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
     };
     assert_phrases(rows, planned);
 }
@@ -118,7 +120,7 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
         {"it sends a new value", "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=7.0" UNDATED,
          "correct 1: 7.0; retire 2"},
         {"both are moved to another patient", "K=6.8" NEXT "K=4.2 1moved" UNDATED,
-         "new: 4.2; contradicts"},
+         "correct 1: 6.8?; new: 4.2?; contradicts"},
         {"two versions of one value are moved", "K=4.2" NEXT "K=4.2 ref:3.5-5.3 1moved" UNDATED,
          "correct 1: 4.2"},
         {"one is moved to the patient of the other", "K=6.8" NEXT "K=4.2 2moved" UNDATED,
@@ -148,7 +150,7 @@ a_value_that_contests_two_others_gets_the_note_once(void **state)
     assert_int_equal(plan.count, 3);
     for (size_t i = 0; i < plan.count; i++) {
         assert_string_equal(plan.steps[i].report->items[0]->note,
-                            "同一报告先前的数值再次传来，无法判断哪个正确");
+                            "同一报告有两个不同的数值，无法判断哪个正确");
     }
     report_arena_free(phrase_memory);
 }

@@ -317,12 +317,13 @@ two_values_of_one_moment_both_stand(void **state)
                        OBX("K", "6.8", "F"));
     sender_send(s, MSH("110900") PID(A) OBR("9", "SH", "110700", "110900", "F")
                        OBX("K", "4.1", "F"));
-    sender_expect(s, A, "K=4.1 K=6.8");
+    sender_expect(s, A, "K=4.1? K=6.8?");
     assert_int_equal(s->contradictions, 1);
     sender_send(s, MSH("110900") PID(A) OBR("9", "SH", "110700", "110900", "F")
                        OBX("K", "6.8", "F"));
-    sender_expect(s, A, "K=4.1 K=6.8");
-    replaced_nothing(s);
+    sender_expect(s, A, "K=4.1? K=6.8?");
+    assert_int_equal(s->corrected, 1); /* That is the one notice about 6.8. */
+    assert_int_equal(s->withdrawn, 0);
     /* until the sender says which */
     sender_send(s, MSH("111000") PID(A) OBR("9", "SH", "110700", "111000", "C")
                        OBX("K", "4.1", "C"));

@@ -144,8 +144,12 @@ play(const struct story *row)
         }
     }
 
-    assert_row_text(holders(), row->holders);
-    assert_row(last.contradicts, strchr(row->holders, '?') != NULL);
+    /* Behind a blank, a row may say that its doubt does not come from the last message. */
+    char expected[32];
+    snprintf(expected, sizeof expected, "%.*s", (int)strcspn(row->holders, " "), row->holders);
+    assert_row_text(holders(), expected);
+    assert_row(last.contradicts,
+               strchr(expected, '?') != NULL && strchr(row->holders, ' ') == NULL);
     assert_row(replaces_a_leaf_twice(), false);
 }
 
@@ -385,7 +389,7 @@ a_withdrawal_without_a_patient_takes_only_what_it_must_mean(void **state)
           {CARD, EARLY, .k = "5.0", .na = "135"},
           {.withdraws = true, .sent_s = LATE, .na = "140"}}},
         {"a database drops only its own value",
-         "C",
+         "C? since before",
          {{CARD, .sent_s = EARLY},
           {CARD, EARLY, .k = "5.0"},
           {.withdraws = true, .sent_s = LATE, .polled = true}}},

@@ -53,7 +53,7 @@ contests_warn(const struct network *network, struct store_txn *txn, json_t *stat
     if (count > 0) {
         warning_raise(
             status, warning,
-            _("Reports have two values, because a replaced value was imported again "
+            _("Reports have two values, and no time or status tells which is right "
               "(%zu). The import's warnings name them. Ask the laboratory to send the "
               "right value as corrected."),
             count);

@@ -1,4 +1,4 @@
-/* contests.h: the task about reports that have two values, because a replaced one came again
+/* contests.h: the task about reports that have two values that contradict each other
  * (SPACE_CONTESTS).  A row holds only a time and a leaf, so an erasure can leave it alone. */
 #ifndef NODE_PUBLISH_DAEMON_CONTESTS_H
 #define NODE_PUBLISH_DAEMON_CONTESTS_H

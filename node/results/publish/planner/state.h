@@ -29,7 +29,7 @@ struct row {
     enum fate fate;
     uint32_t said_by;
     bool doubted;      /* whether the result is to be marked as doubtful */
-    bool is_contested; /* whether it also gets the note that a replaced value stands again */
+    bool is_contested; /* whether it also gets the note that another value stands beside it */
 };
 
 /* The planner's state for one published entry of this node. */
@@ -162,8 +162,8 @@ const struct withdrawal *planner_find_withdrawal(const struct plan_input *in,
 
 /* ---- versions.c ---- */
 
-/* Return a copy of `report` in which result `index` is doubtful, and has the note that a
- * replaced value stands again.  The note makes the entry differ, so that its users get a
+/* Return a copy of `report` in which result `index` is doubtful, and has the note that its
+ * report has two values.  The note makes the entry differ, so that its users get a
  * notice. */
 const Hr__Report *planner_contested(struct planner *planner, const Hr__Report *report,
                                     size_t index);
