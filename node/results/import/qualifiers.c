@@ -27,8 +27,8 @@ words_of_field(struct message *message, const struct hl7_segment *segment, uint3
     char *text = message_text(message, (struct view){rest.bytes, 0});
     bool started = false;
     while (rest.count > 0 && hl7_next_piece(&rest, message->d.repetition, &started, &rep)) {
-        text = report_join(message->run->arena, text, "; ",
-                           words_of(message, rep, message->d.component));
+        report_append(message->run->arena, &text, "; ",
+                      words_of(message, rep, message->d.component));
     }
     return text;
 }
@@ -61,7 +61,7 @@ specimen_state(struct message *message, const struct hl7_segment *spm)
                 one = report_text(message->run->arena, text_view(name));
             }
             if (strstr(text, one) == NULL) {
-                text = report_join(message->run->arena, text, "; ", one);
+                report_append(message->run->arena, &text, "; ", one);
             }
         }
     }
