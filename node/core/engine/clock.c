@@ -24,8 +24,7 @@ struct clock_reading {
     uint32_t session;
     char institution[INSTITUTION_CHARS_MAX + 1];
     int64_t offset_ms;
-    bool votes;       /* A member has one vote, however many sessions it opens. */
-    bool is_outdated; /* A new session was asked for, which replaces this one. */
+    bool votes; /* A member has one vote, however many sessions it opens. */
 };
 
 struct clock_watch {
@@ -137,7 +136,8 @@ add_reading(struct clock_watch *watch, struct network *network, const struct net
         if (strcmp(reading->institution, fresh.institution) == 0) {
             reading->offset_ms = fresh.offset_ms;
             reading->votes = false;
-            if (reading->is_outdated && reading->network == network && ev->dialled) {
+            /* Otherwise each jump of the clock would leave a further session behind. */
+            if (reading->network == network && ev->dialled) {
                 net_close_when_idle(network->engine->net, reading->session);
             }
         }
@@ -180,11 +180,10 @@ on_peer(struct network *network, const struct net_event *ev)
 static void
 ask_peers_again(struct engine *engine)
 {
-    struct clock_watch *watch = watch_of(engine);
-    for (struct clock_reading *reading = watch->readings;
+    const struct clock_watch *watch = watch_of(engine);
+    for (const struct clock_reading *reading = watch->readings;
          reading < watch->readings + watch->count; reading++) {
         const Hr__MemberRow *member = member_of(reading);
-        reading->is_outdated = true;
         if (member == NULL || member->n_addresses == 0) {
             net_close_session(engine->net,
                               reading->session); /* The member will dial us again. */
