@@ -68,5 +68,19 @@ def test_a_bad_file_stops_no_other(net):
     assert "1.csv" not in pathlib.Path(net.home("h1"), "serve.log").read_text(), "the name of a file may name a patient"
 
 
+def test_an_interrupted_file_keeps_its_place(net):
+    """The files state no report time, so only their order tells which value is the last."""
+    inbox, patient = pathlib.Path(net.work, "inbox"), net.patient()
+    net.stop("h1")
+    for name, value in ("3.csv", "4.1"), ("4.csv", "4.2"), ("5.csv", "4.3"):
+        os.rename(net.table([patient.row("钾", value, 单位="mmol/L")]), inbox / name)
+    (inbox / "4.csv").chmod(0o1644)
+    net.run("h1", "source", "run", "lis", codes=(2,))
+    (inbox / "4.csv").chmod(0o644)
+    net.run("h1", "source", "run", "lis")
+    net.start("h1")
+    assert net.values(patient) == ["4.3"] and not list(inbox.glob("*.csv"))
+
+
 def test_systemd_does_not_stop_the_node_with_its_child():
     assert "OOMPolicy=continue" in pathlib.Path("scripts/package/huren.service").read_text().splitlines()
