@@ -16,7 +16,8 @@ int token_create(struct cli *cli, const char *roles, const char *name, uint32_t 
                  bool bound, const char *person, const char *member);
 int token_extend(struct cli *cli, const char *id, const char *person);
 /* Invite the people named by the keys of `staff` to accounts with the roles of `like`.  If
- * `like` has no role, renew the invitations of existing accounts. */
+ * `like` has no role, renew the invitations of existing accounts.  On a page, a change of roles
+ * is only answered with a question, unless the name's value is that question's `revision`. */
 int token_invite_staff(struct cli *cli, json_t *staff, const struct live_token *like,
                        const char *person);
 int token_list_all(struct cli *cli);

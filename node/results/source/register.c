@@ -702,3 +702,16 @@ register_count(struct source_register *sources, struct sighting next)
     TRY(replace(sources, key, &old, &next));
     return drop_oldest(sources);
 }
+
+enum status
+register_recount(struct source_register *sources, const struct sighting *mapped)
+{
+    uint8_t key[SIGHTING_KEY_BYTES];
+    struct sighting old;
+    key_of(sources, mapped, key);
+    TRY(get(sources, key, &old));
+    struct sighting next = old;
+    next.counted.unmapped = mapped->counted.unmapped;
+    const bool is_counted = old.counted.at_s != 0 && old.counted.fate == FATE_PUBLISHED;
+    return is_counted ? replace(sources, key, &old, &next) : STATUS_OK;
+}

@@ -52,6 +52,10 @@ MUST_USE enum status register_end_waiting(struct source_register *sources);
  * the counts instead. */
 MUST_USE enum status register_count(struct source_register *sources, struct sighting next);
 
+/* Update how many results of a counted report are unmapped.  It stays counted under its day. */
+MUST_USE enum status register_recount(struct source_register *sources,
+                                      const struct sighting *mapped);
+
 /* Forget which tests the erased reports had, in all sources.  Each of `patients` is the first 8
  * bytes of identity_person, or a result of numbers_own.  A nonzero `older_s` also selects the
  * reports before that time.  Start with `key` zeroed, and call again until STATUS_NOT_FOUND is

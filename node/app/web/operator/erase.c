@@ -53,8 +53,8 @@ static void
 put_counts(struct page *page, const json_t *erasure)
 {
     page_html(page, "<ul>");
-    put_count(page, erasure, "results", _("Results of this hospital"));
-    put_count(page, erasure, "copies", _("Other hospitals' results that came by USB drive"));
+    put_count(page, erasure, "results", _("Reports of this hospital"));
+    put_count(page, erasure, "copies", _("Other hospitals' reports that came by USB drive"));
     put_count(page, erasure, "messages", _("Messages in quarantine"));
     put_count(page, erasure, "texts", _("Look-ups, notes and disputes"));
     put_count(page, erasure, "left",
@@ -66,6 +66,13 @@ put_counts(struct page *page, const json_t *erasure)
                   _("This linked document is not included. If it is the patient's, delete its "
                     "data too:"),
                   html_card_name(json_text(one, "type")), json_text(one, "value"));
+    }
+
+    JSON_EACH (one, json_object_get(erasure, "resend")) {
+        page_html(page, "<p class=alert>%s %s</p>",
+                  _("This waiting file may lose other patients' results too. Send it again "
+                    "without this patient:"),
+                  json_string_value(one));
     }
 
     JSON_EACH (one, json_object_get(erasure, "copies_in")) {
@@ -80,7 +87,7 @@ put_counts(struct page *page, const json_t *erasure)
     JSON_EACH (one, json_object_get(erasure, "others")) {
         page_html(page, "<p class=note>%s", json_text(one, "name"));
         page_html(page,
-                  _(" has %lld results of this patient; only that hospital can delete them."),
+                  _(" has %lld reports of this patient; only that hospital can delete them."),
                   (long long)json_number(one, "results"));
         page_html(page, "</p>");
     }
@@ -139,6 +146,8 @@ erase_post(struct turn *turn)
         if (any) {
             message = sure ? _("Deleted.") : _("The following will be deleted permanently:");
         }
+        page_html(&page, "<p><b>%s</b> %s %s</p>", json_text(erasure, "name"),
+                  html_card_name(whom.type), whom.number);
         html_other_hosts(&page, erasure);
         if (any || !json_has_text(erasure, "other_hosts")) {
             page_html(&page, "<p class=%s role=status>%s</p>", sure ? "done" : "note", message);
@@ -146,8 +155,8 @@ erase_post(struct turn *turn)
         if (!any) {
             page_html(
                 &page, "<p class=note>%s</p>",
-                sure ? _("Earlier reports of this patient will be refused. To undo that, run "
-                         "huren erase --take-again.")
+                sure ? _("Earlier reports of this patient will be refused. To undo that, ask "
+                         "the IT department.")
                      : _("Confirm the deletion to refuse earlier reports that arrive later."));
         }
         put_counts(&page, erasure);

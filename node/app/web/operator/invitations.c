@@ -41,10 +41,8 @@ void
 invitations_begin_form(struct page *page, const struct turn *turn, const char *style,
                        size_t seen)
 {
-    page_html(
-        page,
-        "<form class=\"%s\" method=post action=/tokens><input type=hidden name=seen value=%zu>",
-        style, seen);
+    page_html(page, "<form class=\"%s\" method=post action=/tokens>", style);
+    html_revision(page, json_integer((json_int_t)seen));
     html_proof(page, turn->session);
 }
 
@@ -151,7 +149,7 @@ invitations_put_codes(struct page *page, struct turn *turn, const json_t *made)
             page, "<p>%s</p>",
             _("At level 3 you see only half of each code. The other half comes from a second "
               "operator, who invites the same person. The holder types both, joined at the "
-              "dots. Without a second operator, run huren token invite on the server."));
+              "dots. Without a second operator, ask the IT department."));
     }
 
     page_html(

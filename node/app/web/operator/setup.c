@@ -3,10 +3,10 @@
 
 #include "proto/base.h"
 
+#include "node/app/web/advice.h"
 #include "node/app/web/operator/readiness.h"
 #include "node/app/web/review/review.h"
 #include "node/app/web/turn.h"
-#include "proto/layout.h"
 
 static void
 put_upload(struct page *page, const struct turn *turn, const char *path, const char *title,
@@ -145,56 +145,6 @@ advises(const struct site_reply *reply, const char *command)
            (reply->why != NULL && strstr(reply->why, command) != NULL);
 }
 
-/* Return how many bytes of `line` precede the clause that advises a command. */
-static size_t
-bytes_before_advice(const char *line)
-{
-    size_t sentence = 0, phrase = 0, bracket = 0, at = 0;
-    for (; line[at] != '\0' && layout_command_bytes(line, at) == 0; at++) {
-        const struct view rest = text_view(line + at);
-        if (text_begins_any(rest, ". |; |。|；") > 0) {
-            sentence = at + text_begins_any(rest, ".|。");
-        } else if (text_begins_any(rest, ", |，") > 0) {
-            phrase = at;
-        } else if (text_begins_any(rest, " (|（") > 0) {
-            bracket = at;
-        } else if (text_begins_any(rest, ")|）") > 0) {
-            bracket = 0;
-        }
-    }
-
-    const size_t after_colon = text_ends_any((struct view){(const uint8_t *)line, at}, ": |：");
-    const size_t ends[] = {bracket, sentence, phrase};
-    for (size_t i = 0; line[at] != '\0' && i < sizeof ends / sizeof *ends; i++) {
-        if (ends[i] > 0) {
-            return ends[i];
-        }
-    }
-    return line[at] == '\0' ? at : at - after_colon;
-}
-
-/* Cut the advised commands off the lines of `text`, which may be NULL, because the page has
- * buttons instead.  The quarantine keeps each reason whole. */
-static void
-drop_commands(char *text)
-{
-    if (text == NULL) {
-        return;
-    }
-
-    char *end = text;
-    for (const char *line = text; *line != '\0';) {
-        char *copy = xstrndup(line, strcspn(line, "\n"));
-        line += strlen(copy);
-        end = stpncpy(end, copy, bytes_before_advice(copy));
-        free(copy);
-        if (*line == '\n') {
-            *end++ = *line++;
-        }
-    }
-    *end = '\0';
-}
-
 static const char *
 import_words(int exit_code)
 {
@@ -223,8 +173,8 @@ upload_post(struct turn *turn)
     const bool needs_source = advises(&reply, "huren source add");
     const bool needs_codes = reply.code == 1 || advises(&reply, "huren import --unmapped") ||
                              advises(&reply, "huren quarantine");
-    drop_commands(reply.text);
-    drop_commands(reply.why);
+    advice_drop_commands(reply.text);
+    advice_drop_commands(reply.why);
     begin_report(turn, &page, import_words(reply.code), totals_of(reply.text), reply);
     if (needs_source) {
         page_html(&page, "<a class=btn href=/sources>%s</a>", _("Sources"));

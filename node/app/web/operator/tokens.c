@@ -130,38 +130,64 @@ put_member_choice(struct page *page, const struct turn *turn)
     if (turn->token.member[0] != '\0' || json_array_size(turn->site->members) < 2) {
         return;
     }
+    char chosen[sizeof turn->token.member];
+    turn_field(turn, "member", chosen, sizeof chosen);
     page_html(page, "<label>%s<select name=member>", _("Works for"));
     JSON_EACH (one, turn->site->members) {
-        html_option(page, json_text(one, "institution"), json_text(one, "name"), NULL);
+        html_option(page, json_text(one, "institution"), json_text(one, "name"), chosen);
     }
     page_html(page, "</select></label>");
 }
 
-/* The form that invites a person, or else the one that creates a token. */
+static bool
+read_roles(const struct turn *turn, struct live_token *chosen)
+{
+    char role[16];
+    for (size_t i = 0;
+         i < LIVE_ROLES && live_form_value(turn->q->body, "role", i, role, sizeof role) != NULL;
+         i++) {
+        if (!live_token_add_roles(chosen, role)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The form that invites a person, or else the one that creates a token.  If it was refused, it
+ * keeps what was typed. */
 static void
 put_new_form(struct page *page, const struct turn *turn, size_t seen, bool invites)
 {
     const unsigned hidden = (turn->token.member[0] != '\0' ? LIVE_HOST_ROLES : 0U) |
                             (invites ? LIVE_SYSTEM_ROLES : 0U);
+    char name[4 * LIVE_TOKEN_NAME_CHARS], days[8];
+    struct live_token typed = {0};
+    const bool keeps = turn->a->failed &&
+                       turn_field(turn, "name", name, sizeof name)[0] != '\0' &&
+                       turn_is_ticked(turn, "invite") == invites && read_roles(turn, &typed);
     invitations_begin_form(page, turn, invites ? "card fields" : "fields", seen);
     put_member_choice(page, turn);
     page_html(page, "<fieldset><legend>%s</legend>", _("Roles (a person may hold several)"));
     for (unsigned role = LIVE_DOCTOR; role < LIVE_ROLES; role++) {
         if ((ROUTE_FOR(role) & hidden) == 0) {
             page_html(page,
-                      "<label class=\"tick role\"><input type=checkbox name=role value=%s> "
+                      "<label class=\"tick role\"><input type=checkbox name=role value=%s%s> "
                       "%s<small>%s</small></label>",
-                      live_role_name((enum live_role)role), _(role_words[role].title),
-                      _(role_words[role].use));
+                      live_role_name((enum live_role)role),
+                      keeps && (live_token_roles(&typed) & ROUTE_FOR(role)) != 0 ? " checked"
+                                                                                 : "",
+                      _(role_words[role].title), _(role_words[role].use));
         }
     }
 
-    page_html(
-        page,
-        "</fieldset><label>%s<input name=name required maxlength=%d autocomplete=off></label>"
-        "<label>%s<input name=days type=number min=1 max=3650 value=365></label>",
-        invites ? _("Staff number") : _("Holder: a staff number or a system"),
-        LIVE_TOKEN_NAME_CHARS - 1, _("Valid for days (empty: no limit)"));
+    page_html(page,
+              "</fieldset><label>%s<input name=name value=\"%s\" required maxlength=%d "
+              "autocomplete=off></label>"
+              "<label>%s<input name=days type=number min=1 max=3650 value=\"%s\"></label>",
+              invites ? _("Staff number") : _("Holder: a staff number or a system"),
+              keeps ? name : "", LIVE_TOKEN_NAME_CHARS - 1,
+              _("Valid for days (empty: no limit)"),
+              keeps ? turn_field(turn, "days", days, sizeof days) : "365");
     if (invites) {
         page_html(page, "<button class=main name=invite value=1>%s</button></form>",
                   _("Invite a person"));
@@ -240,6 +266,40 @@ put_tokens(struct page *page, const struct turn *turn, const json_t *list, size_
     }
 }
 
+/* Show the old and the new roles and expiry, and a form that sends the request again. */
+static void
+put_question(struct page *page, const struct turn *turn, const json_t *question)
+{
+    static const char *const fields[] = {"name", "days", "member", "role"};
+    char value[4 * LIVE_TOKEN_NAME_CHARS];
+    page_html(page,
+              "<form class=card method=post action=/tokens><div class=hd><h2>%s "
+              "%s</h2></div><table><tr><td><th scope=col>%s<th scope=col>%s",
+              _("Change the roles of this person?"), json_text(question, "name"), _("Role"),
+              _("Expires"));
+    JSON_EACH (version, json_object_get(question, "versions")) {
+        page_html(page, "<tr><th scope=row>%s<td>",
+                  version_at == 0 ? _("Until now") : _("From now on"));
+        put_roles(page, json_text(version, "roles"));
+        put_time(page, _("Expires"), json_number(version, "expires"), _("never"));
+    }
+
+    page_html(page, "</table>");
+    html_proof(page, turn->session);
+    html_revision(page, json_deep_copy(json_object_get(question, "revision")));
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        for (size_t n = 0; n < LIVE_ROLES && live_form_value(turn->q->body, fields[i], n, value,
+                                                             sizeof value) != NULL;
+             n++) {
+            page_html(page, "<input type=hidden name=%s value=\"%s\">", fields[i], value);
+        }
+    }
+    page_html(page,
+              "<p class=acts><a class=btn href=/tokens>%s</a><button class=main name=invite "
+              "value=1>%s</button></p></form>",
+              _("Cancel"), _("Change the roles"));
+}
+
 /* Show the new token, invitations or change of roles in the service's answers `made`, which may
  * be NULL. */
 static void
@@ -261,7 +321,9 @@ put_made(struct page *page, struct turn *turn, const json_t *made)
         }
     }
 
-    if (json_has_text(first, "invitation")) {
+    if (json_says(first, "outcome", "asks") && turn->session != NULL) {
+        put_question(page, turn, first);
+    } else if (json_has_text(first, "invitation")) {
         invitations_put_codes(page, turn, made);
     } else if (json_has_text(first, "token")) {
         page_html(page, "<p class=done role=status>%s</p><p class=chart><code>%s</code></p>",
@@ -321,7 +383,7 @@ refusal_of(const char *why)
 static struct site_reply
 invite(struct turn *turn, struct view name, const struct live_token *like, const char *user)
 {
-    json_auto_t *staff = json_pack("{s%:b}", name.bytes, name.count, true);
+    json_auto_t *staff = json_pack("{s%:o?}", name.bytes, name.count, turn_revision(turn));
     return TURN_SERVICE(turn, SITE_OBJECTS, token_invite_staff(turn->cli, staff, like, user));
 }
 
@@ -337,20 +399,6 @@ invite_again(struct turn *turn, const char *id, const char *user)
     struct live_token like = {0};
     memcpy(like.member, found->member, sizeof like.member);
     return invite(turn, text_view(found->name), &like, user);
-}
-
-static bool
-read_roles(const struct turn *turn, struct live_token *chosen)
-{
-    char role[16];
-    for (size_t i = 0;
-         i < LIVE_ROLES && live_form_value(turn->q->body, "role", i, role, sizeof role) != NULL;
-         i++) {
-        if (!live_token_add_roles(chosen, role)) {
-            return false;
-        }
-    }
-    return true;
 }
 
 static bool
@@ -403,15 +451,16 @@ create(struct turn *turn, bool invites, const char *user)
                                      chosen.member));
 }
 
-/* Whether this form is a resubmission, after a reload or the Back button.  That is assumed if
- * the same operator has changed this person's access since the form was shown. */
+/* Whether this person's access has changed since the page was made, whose revision is the
+ * length of the log of tokens.  A colleague's invitation does not count, because level 3 needs
+ * two. */
 static bool
-is_repeated(struct turn *turn, const char *action, const char *id)
+is_outdated(struct turn *turn, const char *action, const char *id)
 {
     const struct site_options *options = &turn->site->options;
     char name[LIVE_TOKEN_NAME_CHARS], *why;
-    uint32_t seen;
-    if (!text_to_u32(text_view(turn_field(turn, "seen", name, sizeof name)), &seen)) {
+    json_auto_t *seen = turn_revision(turn);
+    if (!json_is_integer(seen)) {
         return false;
     }
 
@@ -422,7 +471,9 @@ is_repeated(struct turn *turn, const char *action, const char *id)
     turn_field(turn, strcmp(action, "physicians") == 0 ? "staff" : "name", name, sizeof name);
     const struct view holder = text_trim(text_view(token != NULL ? token->name : name));
     JSON_EACH (change, changes) {
-        if (change_at >= seen && json_says(change, "by_token", turn->token.id) &&
+        const bool counts = json_says(change, "by_token", turn->token.id) ||
+                            !json_says(change, "what", "invited");
+        if ((json_int_t)change_at >= json_integer_value(seen) && counts &&
             view_equal(holder, text_trim(text_view(json_text(change, "name"))))) {
             return true;
         }
@@ -440,10 +491,10 @@ tokens_post(struct turn *turn)
     memcpy(user, turn->session->user, sizeof user);
     const char *action = tokens_action(turn);
     turn_field(turn, action, id, sizeof id);
-    if (strcmp(action, "search") != 0 && is_repeated(turn, action, id)) {
-        reply =
-            refusal_of(_("This form was already sent, so nothing was changed. The list below "
-                         "is up to date."));
+    if (strcmp(action, "search") != 0 && is_outdated(turn, action, id)) {
+        reply = refusal_of(
+            _("This form was already sent, or somebody else has changed this person's access, "
+              "so nothing was changed. The list below is up to date."));
     } else if (strcmp(action, "revoke") == 0) {
         reply = TURN_SERVICE(turn, SITE_OBJECTS, token_revoke_id(turn->cli, id, user));
     } else if (strcmp(action, "extend") == 0) {

@@ -49,7 +49,23 @@ put_code(const struct turn *turn, struct page *page, const char *label)
     page_html(page, "</p>");
 }
 
-/* Let the user choose her institution, because staff numbers are unique only within one. */
+static const char *
+choice_of(const char *member)
+{
+    return member[0] == '\0' ? FORMS_HOST : member;
+}
+
+void
+forms_remember_member(struct turn *turn)
+{
+    turn_set_cookie(turn, "works_for", choice_of(turn->token.member), "",
+                    "Max-Age=31536000; HttpOnly; SameSite=Lax");
+    memcpy(turn->a->second_cookie, turn->a->cookie, sizeof turn->a->second_cookie);
+    turn->a->cookie[0] = '\0';
+}
+
+/* Let the user choose her institution, because staff numbers are unique only within one.  There
+ * is no default, since her failures would lock whoever has her number there. */
 static void
 put_institutions(struct turn *turn, struct page *page)
 {
@@ -58,10 +74,16 @@ put_institutions(struct turn *turn, struct page *page)
     if (json_array_size(members) < 2) {
         return;
     }
-    turn_field(turn, "member", chosen, sizeof chosen);
-    page_html(page, "<label>%s<select name=member>", _("Works for"));
+    if (turn->token.role != LIVE_NOBODY) {
+        snprintf(chosen, sizeof chosen, "%s", choice_of(turn->token.member));
+    } else if (turn_field(turn, "member", chosen, sizeof chosen)[0] == '\0') {
+        live_cookie_value(turn->q->cookie, "works_for", chosen, sizeof chosen);
+    }
+
+    page_html(page, "<label>%s<select name=member required><option value=\"\">%s",
+              _("Works for"), _("Choose your institution."));
     JSON_EACH (one, members) {
-        const char *code = one_at == 0 ? "" : json_text(one, "institution");
+        const char *code = one_at == 0 ? FORMS_HOST : json_text(one, "institution");
         html_option(page, code, json_text(one, "name"), chosen);
     }
     page_html(page, "</select></label>");
@@ -217,7 +239,7 @@ forms_renewal(struct turn *turn, const struct live_token *account, const char *a
     page_html(&page,
               "<input type=hidden name=user value=\"%s\"><input type=hidden name=member "
               "value=\"%s\">",
-              account->name, account->member);
+              account->name, choice_of(account->member));
     put_password(&page, _("Current password"), "password", true);
     end_with_new_password(turn, &page, !enrols, enrols ? account : NULL);
 }

@@ -12,4 +12,9 @@ void forms_invitation(struct turn *turn, const struct live_token *account, const
 /* This form changes the password of an account, and adds an authenticator if it needs one. */
 void forms_renewal(struct turn *turn, const struct live_token *account, const char *alert);
 
+/* The value of the field `member` for the node's own institution. */
+#define FORMS_HOST "-"
+/* Let the browser preselect the institution of turn.token from now on. */
+void forms_remember_member(struct turn *turn);
+
 #endif

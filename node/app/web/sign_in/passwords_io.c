@@ -306,6 +306,7 @@ sign_in(struct turn *turn, struct attempt *attempt)
         record_level(turn, attempt);
     }
 
+    forms_remember_member(turn);
     sign_in_begin(turn, attempt->step != 0 ? SIGNED_IN_BY_CODE : SIGNED_IN_BY_PASSWORD);
     memcpy(turn->session->credential, attempt->credential, sizeof attempt->credential);
     turn->session->password_ends_s =
@@ -320,7 +321,16 @@ post_password(struct turn *turn)
     char staff[2 * LIVE_TOKEN_NAME_CHARS], member[sizeof turn->token.member];
     struct attempt attempt;
     sign_in_field(turn, "user", staff, sizeof staff);
-    turn_field(turn, "member", member, sizeof member);
+    if (live_form_value(turn->q->body, "member", 0, member, sizeof member) != NULL &&
+        member[0] == '\0') {
+        turn->a->status = 422;
+        forms_sign_in(turn, _("Choose your institution."), NULL);
+        return;
+    }
+    if (strcmp(turn_field(turn, "member", member, sizeof member), FORMS_HOST) == 0) {
+        member[0] = '\0';
+    }
+
     const struct accounts *all = gate_accounts(turn);
     read_attempt(turn, all,
                  account_by_name(all->rows, options->tokens(options->ctx), member, staff),
@@ -375,6 +385,7 @@ post_invitation(struct turn *turn)
             attempt.enrols ? _("Your password is set. Sign in as %s with the next code.")
                            : _("Your password is set. Sign in as %s."),
             attempt.token.name);
+        forms_remember_member(turn);
         forms_sign_in(turn, NULL, json_string_value(done));
     }
     sodium_memzero(&attempt, sizeof attempt);

@@ -135,7 +135,12 @@ sign_in_by_proxy(struct turn *turn)
 
         /* The first page gets status 200, because browsers would report a 401 as an error. */
         turn->a->status = strcmp(turn->q->path, "/") == 0 ? 200 : 401;
-        forms_sign_in(turn, NULL, NULL);
+        const bool is_lost = turn->q->post && strcmp(turn->q->path, "/logout") != 0;
+        forms_sign_in(turn,
+                      is_lost ? _("Your session had ended, so nothing was saved. Sign in, and "
+                                  "enter it again.")
+                              : NULL,
+                      NULL);
         return false;
     }
 

@@ -3,6 +3,7 @@
  * Until the operator confirms it, the setup is a draft in the memory of the session:
  *
  *   revision           changes with each form, so that an outdated form is refused
+ *   stored             the revision of the stored source, as the operator has seen it
  *   name, exists       the source, and whether it is stored already
  *   database, drivers  whether it is a database, and the installed drivers
  *   login, password    {driver, address, user}; no page shows the password
@@ -15,6 +16,7 @@
  *   report             the number of the report in the preview */
 #include "node/app/web/source/pages.h"
 #include "node/results/source/meaning_table.h"
+#include "proto/bigend.h"
 #include "proto/json/json_set.h"
 
 enum { FIELD_CHARS = 16 * 1024, CHOICE_CHARS = 80 };
@@ -44,9 +46,7 @@ succeeded(json_t *draft, struct site_reply reply)
 static void
 keep(struct turn *turn, json_t *draft)
 {
-    char revision[17];
-    sodium_bin2hex(revision, sizeof revision, turn->q->chance, 8);
-    json_set_text(draft, "revision", revision);
+    json_set_number(draft, "revision", get_be64(turn->q->chance) >> 1);
     turn->a->failed |= json_has_text(draft, "error");
     if (turn->session != NULL) {
         json_decref(turn->session->source_draft);
@@ -60,12 +60,10 @@ keep(struct turn *turn, json_t *draft)
 static json_t *
 draft_of_form(struct turn *turn)
 {
-    char revision[CHOICE_CHARS];
+    json_auto_t *revision = turn_revision(turn);
     const json_t *draft = turn->session->source_draft;
     json_t *copy =
-        json_says(draft, "revision", turn_field(turn, "revision", revision, sizeof revision))
-            ? json_deep_copy(draft)
-            : NULL;
+        json_equal(revision, json_object_get(draft, "revision")) ? json_deep_copy(draft) : NULL;
     if (copy == NULL) {
         snprintf(turn->back, sizeof turn->back, "/sources/draft");
         turn_say(turn, 409, _("This form is out of date. Open the setup again."));

@@ -158,8 +158,7 @@ static void
 put_hidden_fields(struct page *page, const struct live_session *session)
 {
     html_proof(page, session);
-    page_html(page, "<input type=hidden name=revision value=\"%s\">",
-              json_text(session->source_draft, "revision"));
+    html_revision(page, json_integer(json_number(session->source_draft, "revision")));
 }
 
 /* ---- the steps ---- */

@@ -77,6 +77,12 @@ print_erasure(struct cli *cli, const json_t *answer)
             json_text(one, "type"), json_text(one, "value"));
     }
 
+    JSON_EACH (one, json_object_get(answer, "resend")) {
+        cli_print(cli,
+                  "send %s again without this patient: it may lose other patients' results\n",
+                  json_string_value(one));
+    }
+
     JSON_EACH (one, json_object_get(answer, "others")) {
         cli_print(cli, "not here: %lld results of %s, which only that hospital can erase\n",
                   (long long)json_number(one, "results"), json_text(one, "name"));

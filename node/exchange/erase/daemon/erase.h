@@ -56,7 +56,8 @@ struct erase_state {
     uint64_t entry;
     size_t decisions; /* how many elements of erase_who.decisions are in use */
     bool later;       /* the patient has results of later examinations */
-    bool outdated;    /* erase_older.c found a replaced or withdrawn version */
+    bool
+        outdated; /* there is a replaced or withdrawn version, or a published entry of a page */
     struct erase_counts counts;
 };
 
@@ -94,6 +95,8 @@ struct erase_who {
     /* `map` and `profiles` are loaded when the first quarantined message is examined. */
     struct codemap *map;
     struct profiles profiles;
+    json_t *resend;                /* the waiting files that may lose other patients' results */
+    char name[100];                /* the patient's name on one of her reports, or "" */
     struct patients_search search; /* the patient-index search for `persons` and `decisions` */
 };
 /* Fill in the patients' pseudonyms and this node's exchange logs.  Fails with STATUS_NO_MEMORY

@@ -9,7 +9,8 @@
 #include "node/exchange/erase/daemon/erase.h"
 #include "node/exchange/lookup/headcount.h"
 #include "node/exchange/lookup/waiting.h"
-#include "node/results/publish/daemon/publishing.h"
+#include "node/results/publish/daemon/snapshot.h"
+#include "node/results/publish/persons.h"
 
 #include "node/core/upgrade/entry.h"
 #include "node/core/upgrade/glance.h"
@@ -70,6 +71,7 @@ erase_who_fill(const struct network *network, struct store_txn *txn, struct eras
     size_t room = 0, log_room = 0;
     enum status st = STATUS_OK;
 
+    who->resend = who->resend != NULL ? who->resend : json_array();
     for (size_t i = 0; st == STATUS_OK && i < who->named_count; i++) {
         st = add_tokens(network, who->named[i].type, who->named[i].value, who, &room);
     }
@@ -98,6 +100,7 @@ erase_who_free(struct erase_who *who)
     free(who->tokens);
     free(who->logs);
     free(who->kept);
+    json_decref(who->resend);
     codemap_free(who->map);
     profiles_free(&who->profiles);
     free(who->decisions);
@@ -125,6 +128,21 @@ struct under {
     enum status status;
 };
 
+/* Note the name on a report, so that the preview can say whom it is about. */
+static void
+note_name(const struct under *under, uint64_t leaf)
+{
+    struct erase_who *who = under->search->who;
+    struct publisher publisher = {0};
+    struct reopened reopened;
+    if (snapshot_publisher(under->search->network, who->member, under->txn, &publisher) ==
+            STATUS_OK &&
+        persons_reopen(&publisher, leaf, &reopened) == STATUS_OK) {
+        text_show(text_view(reopened.report->patient->name), who->name, sizeof who->name);
+    }
+    publisher_end(&publisher);
+}
+
 static enum status
 take_own(struct under *under, uint64_t leaf)
 {
@@ -148,6 +166,10 @@ take_own(struct under *under, uint64_t leaf)
     if (st != STATUS_OK || !takes) {
         *under->later = true;
         return st;
+    }
+
+    if (stands && under->search->look && under->counts->results == 0) {
+        note_name(under, leaf);
     }
 
     st = retained_is_needed(under->search->network, under->txn, leaf, NULL, &needed);

@@ -308,8 +308,10 @@ print_outcome(struct importer *im, const struct waiting_report *w, enum record_o
         return;
     }
     text_show(text_view(reason), why, sizeof why);
-    fprintf(im->cli->out, !w->open_case ? _("%s: report %s: %s%s%s\n") : "%s:%s %s%s%s\n",
-            source, id, outcome_words(outcome), why[0] == '\0' ? "" : ": ", why);
+    /* A page folds the report of an import away, but shows its warnings. */
+    fprintf(im->cli->bare && why[0] != '\0' ? im->cli->err : im->cli->out,
+            !w->open_case ? _("%s: report %s: %s%s%s\n") : "%s:%s %s%s%s\n", source, id,
+            outcome_words(outcome), why[0] == '\0' ? "" : ": ", why);
 }
 
 /* Read the answer, which has one object for each report that was sent.  Return the number of

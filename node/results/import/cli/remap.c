@@ -22,6 +22,7 @@ struct walk {
     struct repair_counts counts;
     size_t left;       /* counts unrepaired reports that may have to be sent again */
     size_t refusing;   /* counts reports that contradict a changed code map row */
+    size_t losing;     /* counts the reports among `counts.withdraws` that only lose an item */
     size_t unmapped;   /* reports that have an unmapped code */
     bool aside_gained; /* A code mapped to "-" (no item) now counts as unmapped. */
     struct published was;
@@ -95,6 +96,7 @@ visit_report(struct walk *walk, const json_t *facts, struct view packed)
         walk->unmapped += counts.unmapped > 0;
         walk->refusing += walk->was.contradicts;
         walk->counts.withdraws += is_withdrawal(walk);
+        walk->losing += walk->was.loses_item && !json_flag(walk->facts, "no_patient");
         walk->counts.corrects += is_changed(walk) && !is_withdrawal(walk);
         walk->aside_gained |=
             counts.unmapped > 0 && !walk->was.is_unexplained && !walk->was.is_changed;
@@ -134,7 +136,7 @@ walk_reports(struct walk *walk, const char *which, enum purpose purpose)
     struct importer *im = walk->remap->importer;
     walk->purpose = purpose;
     walk->counts = (struct repair_counts){0};
-    walk->left = walk->refusing = 0;
+    walk->left = walk->refusing = walk->losing = 0;
     progress_step(purpose == TO_REPLACE ? _("correcting published reports")
                                         : _("comparing published reports"),
                   (uint64_t)walk->size);
@@ -206,7 +208,7 @@ preview(struct walk *walk, bool *is_needed)
     TRY(st);
     if (counts->corrects + counts->withdraws > 0 && !cli->json) {
         cli_print(cli, "This corrects %zu published reports and withdraws %zu.\n",
-                  counts->corrects, counts->withdraws);
+                  counts->corrects + walk->losing, counts->withdraws - walk->losing);
     }
     if (walk->refusing > 0 && !cli->json) {
         cli_print(cli,
@@ -227,7 +229,8 @@ preview(struct walk *walk, bool *is_needed)
     if (walk->withholds) {
         walk->remap->is_withheld = true;
         (void)cli_error(cli, CLI_NO,
-                        "withdrawing %zu reports needs a confirmation; undo the change, or run "
+                        "%zu reports would lose an item or be withdrawn, which needs a "
+                        "confirmation; undo the change, or run "
                         "huren import --retry --withdraw",
                         counts->withdraws);
     }

@@ -13,6 +13,8 @@ struct tally_line {
     char source[PROFILE_NAME_BYTES_MAX + 1];
     uint8_t *sighting; /* an encoded struct sighting, whose first byte is its report_fate */
     size_t bytes;
+    uint32_t record;  /* the number of an unrestricted report in its file, or 0 */
+    bool recounts;    /* The report was counted before, and has been mapped again. */
     json_t *remarked; /* see `remarked` in struct imported */
 };
 
@@ -82,23 +84,47 @@ add_line(struct tally *tally, const struct profile *source, struct sighting sigh
 {
     list_grow(&tally->lines, &tally->room, tally->count + 1, sizeof *tally->lines);
     struct tally_line *line = &tally->lines[tally->count];
+    *line = (struct tally_line){0};
     snprintf(line->source, sizeof line->source, "%s", source->name);
-    line->remarked = NULL;
     line->sighting = sighting_encode(&sighting, true, &line->bytes);
     return ++tally->count;
+}
+
+/* Restricted results follow the rest of their report, and their line replaces its line. */
+static void
+add_open_part(const struct tally *tally, const struct imported *imported,
+              struct sighting *sighting)
+{
+    const struct tally_line *last = tally->count > 0 ? &tally->lines[tally->count - 1] : NULL;
+    struct sighting open;
+    if (imported->report->held && last != NULL && last->record != 0 &&
+        last->record == imported->record &&
+        sighting_decode((struct view){last->sighting, last->bytes}, true, &open) &&
+        strcmp(open.number, sighting->number) == 0) {
+        sighting->counted.results += open.counted.results;
+        sighting->counted.unmapped += open.counted.unmapped;
+    }
 }
 
 size_t
 tally_report(struct tally *tally, const char *sender, const struct imported *imported)
 {
+    json_auto_t *reading = imported->again != 0 && imported->reading != NULL
+                               ? json_loads(imported->reading, 0, NULL)
+                               : NULL;
+    sender = json_has_text(reading, "sender") ? json_text(reading, "sender") : sender;
     const struct profile *source = source_of(
         tally, sender != NULL ? sender : imported->report->sending_application, imported->raw);
-    if (source == NULL || imported->again != 0 || imported->action == IMPORT_MERGE ||
+    if (source == NULL || imported->action == IMPORT_MERGE ||
         imported->action == IMPORT_PATIENT) {
         return 0;
     }
+
     struct sighting sighting = sighting_of(imported);
+    add_open_part(tally, imported, &sighting);
     const size_t number = add_line(tally, source, sighting);
+    tally->lines[number - 1].record = imported->report->held ? 0 : imported->record;
+    tally->lines[number - 1].recounts = imported->again != 0;
     tally->lines[number - 1].remarked = json_incref(imported->remarked);
     return sighting.counted.fate == FATE_IN_TRANSIT ? number : 0;
 }
@@ -146,9 +172,9 @@ tally_send(struct tally *tally, struct caller *caller, const char *network)
             profiles_ask_columns(tally->home, line->source, line->remarked);
         }
         if (used == CALL_LINES || i + 1 == tally->count ||
-            strcmp(line->source, line[1].source) != 0) {
-            json_auto_t *args =
-                json_pack("{s:s,s:s*}", "source", line->source, "network", network);
+            strcmp(line->source, line[1].source) != 0 || line->recounts != line[1].recounts) {
+            json_auto_t *args = json_pack("{s:s,s:s*,s:b}", "source", line->source, "network",
+                                          network, "recounts", line->recounts);
             (void)caller_run(caller,
                              &(struct call){.command = "source-count",
                                             .args = args,

@@ -359,7 +359,8 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
             table->error, sizeof table->error,
             _("has the columns of a saved source; read it with: huren source add %.200s FILE"),
             shell_word(part->fitting_source->name).text);
-    } else if (table->part == NULL && (table->known == 0 || known > table->known)) {
+    } else if (table->part == NULL &&
+               ((table->missing == NULL && table->known == 0) || known > table->known)) {
         table->known = known;
         table->missing = report_text(table->texts, text_view(missing));
         snprintf(table->error, sizeof table->error,

@@ -96,9 +96,9 @@ MUST_USE enum status engine_feed_note(struct network *network, struct store_txn 
 struct quarantine_erasure {
     const char *member; /* the member whose messages are erased; NULL for all members */
     int64_t before_s;   /* only messages that came before this Unix time */
-    /* Cuts the patient out of a message in place, and returns the new length.  If NULL, whole
-     * messages are erased. */
-    size_t (*spare)(void *ctx, const char *sender, uint8_t *message, size_t bytes);
+    /* Cuts the patient out of a message in place, and returns the new length.  `origin` has
+     * its "sender", "file" and time "at".  If NULL, whole messages are erased. */
+    size_t (*spare)(void *ctx, const json_t *origin, uint8_t *message, size_t bytes);
     void *ctx;
     bool look; /* true: count the messages, but erase nothing */
 };

@@ -104,6 +104,9 @@ write_blob(struct source_job *job, struct source_register *sources, size_t index
         return register_compare(sources, sighting, json_flag(call->args, "retry"),
                                 &job->compared[index]);
     }
+    if (json_flag(call->args, "recounts")) {
+        return register_recount(sources, &sighting);
+    }
 
     return is_call(call, "source-settle") ? register_settle(sources, &sighting)
                                           : register_count(sources, sighting);
