@@ -157,7 +157,9 @@ def test_paper(net):
     page = order()
     assert page.html.count("name=hospital") == 1 and "on_paper4" in page.html and "on_paper5" not in page.html
     assert "请勾选" in press(page, "paper", **report, choice2="repeat", code2="NEG.EMERGENCY").text
-    press(page, "paper", **typed | dict(day=ago(-2)[:10]))
+    for field, words in ("hospital", "出具机构"), ("day", "检查日期"), ("report", "报告单号"):
+        assert "请填写纸质报告的" + words in press(page, "paper", **typed | {field: ""}).text
+    assert "不能晚于今天" in press(page, "paper", **typed | dict(day=ago(-2)[:10])).text
     assert "role=alert" in page.html and 'value="5.55"' in page.html and "choice0" not in page.accepts, page.text
 
     page.confirm(**typed)  # This is what Enter does.
@@ -173,7 +175,7 @@ def test_paper(net):
 
     page = press(order(), "paper", **typed)
     assert "choice0" in press(page, "again").accepts and "choice3" not in page.accepts
-    assert "choice0" not in press(page, "paper", **typed | dict(on_paper0="", on_paper4="")).accepts and "L7" not in page.text
+    assert "choice0" not in press(page, "unpaper", item="LAB.UREA").accepts and "L7" not in page.text
     shared = press(net.order("h2", patient, ["尿酸", "尿酸"]), "paper", **report, on_paper0="1")
     assert len(shared.accept().sign()["recognized"]) == 1
     page = press(order(), "paper", **typed, critical="1")

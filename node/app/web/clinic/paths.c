@@ -8,7 +8,7 @@ static const char *const paths[] = {
      * host. */
     "/", "/again", "/all", "/attachment", "/basis", "/corrections", "/doubt", "/grounds",
     "/images", "/lookup", "/noted", "/outcome", "/read", "/result", "/take", "/undo",
-    "/unwarned", "/scan", "/photo", "/paper",
+    "/unwarned", "/scan", "/photo", "/paper", "/unpaper", "/en", "/zh",
 
     /* The pages of the operator and of medical affairs. */
     "/access/emergencies", "/access/patient", "/affairs", "/codes", "/doubts", "/erase",

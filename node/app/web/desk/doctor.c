@@ -33,11 +33,12 @@ post_result(struct turn *turn, struct live_view *view)
     turn_go(turn, path);
 }
 
+/* Likewise redirect to the rules, or to the page in another language. */
 static void
-post_grounds(struct turn *turn, struct live_view *view)
+post_part(struct turn *turn, struct live_view *view)
 {
     char path[80];
-    snprintf(path, sizeof path, "/lookup/%s/grounds", view->id);
+    snprintf(path, sizeof path, "/lookup/%s%s", view->id, turn->path);
     turn_go(turn, path);
 }
 
@@ -59,10 +60,13 @@ doctor_post(struct turn *turn, const char *path)
                  {"/keep", film_keep},
                  {"/read", doctor_post_read},
                  {"/result", post_result},
-                 {"/grounds", post_grounds},
+                 {"/grounds", post_part},
                  {"/unwarned", NULL},
                  {"/scan", doctor_post_scan},
                  {"/paper", paper_form_post},
+                 {"/unpaper", paper_form_remove},
+                 {"/en", post_part},
+                 {"/zh", post_part},
                  {"/noted", NULL}};
     const size_t count = sizeof forms / sizeof *forms;
     size_t i = 0;
