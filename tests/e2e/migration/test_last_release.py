@@ -90,7 +90,7 @@ def there_and_back(net, old, first):
         assert (plan["release"], plan["losses"], plan["replaces_store"], plan["done"]) == (version, [], False, True), plan
 
     run_hospitals(net, old)
-    assert "restart" in refusal(HUREN, net.home("h1"), "status")
+    assert "start it again" in refusal(HUREN, net.home("h1"), "status")
     net.publish("h1", [opted_out.row("钾", "5.2", 2, 单位="mmol/L"), erased.row("钾", "5.1", 单位="mmol/L")], codes=(0, 1))
     assert values(net, opted_out) == values(net, erased) == []
     correct(net, second, "4.4")
