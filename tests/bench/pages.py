@@ -4,7 +4,7 @@
 usage: pages.py FOLDER ROUNDS PERCENT ROW
 
   launch      the CPU time of the asker's daemon, its web server and the issuers for a physician's order of ten lines and for its
-              confirmation, and the latter's commits; each turn has new patients, and one who has accepted twenty earlier orders
+              confirmation, by TLS, and the latter's commits; each turn has new patients, and one who has accepted twenty earlier orders
   dictionary  the CPU time of the web server for saving ten answers about an order dictionary of 20,000 rows
   review      the same for showing the page Codes with 20,000 rows, and for confirming ten of them; this program runs alone
 
@@ -16,6 +16,8 @@ import os
 import pathlib
 import random
 import re
+import ssl
+import subprocess
 import sys
 import time
 import urllib.parse
@@ -68,6 +70,18 @@ def publish_share(net: Network, issuer: Node, share: int, sizes: list[int]) -> N
         net.publish(issuer.home.name, rows, codes=(0, 1), settle=False)
 
 
+def serve_by_tls(net: Network, name: str) -> None:
+    """Every request then opens a new TLS connection, as that of a browser does."""
+    certificate, key = (f"{net.home(name)}/{file}" for file in ("served.pem", "served.key"))
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=127.0.0.1",
+                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True, capture_output=True)
+    net.stop(name)
+    net.configure(name, f"http_certificate: {certificate}\nhttp_key: {key}")
+    net.start(name)
+    trust = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=certificate))
+    net.browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(), trust)
+
+
 def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], object]) -> None:
     def all_cpu_s() -> float:
         return sum(tree_cpu_s(node.pid()) for node in (asker, *issuers))
@@ -97,6 +111,7 @@ def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], ob
     returning = len(sizes) - 1
     net = Network(str(work), ISSUERS + 1, HR_WITNESSES="2", HR_PACK="shanxi-2021", HR_TERRITORY="140105", HUREN_LOOKUP_TIMEOUT_MS="8000")
     net.stop("authority")
+    serve_by_tls(net, "h1")
     asker, *issuers = (Node(work / f"a/h{i + 1}") for i in range(ISSUERS + 1))
     for share, issuer in enumerate(issuers):
         publish_share(net, issuer, share, sizes)
