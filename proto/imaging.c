@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/encoding/percent.h"
 #include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -254,16 +255,10 @@ imaging_line(const Hr__Report *r, bool refuted, char out[IMAGING_LINE_CHARS])
 static bool
 add_number(const char *number, char *out, size_t *used)
 {
-    for (const char *c = number; *c != '\0'; c++) {
-        bool plain = (*c >= '0' && *c <= '9') || (*c >= 'A' && *c <= 'Z') ||
-                     (*c >= 'a' && *c <= 'z') || *c == '.' || *c == '-' || *c == '_';
-        if (*used + 4 > IMAGING_VIEWER_CHARS) {
-            return false;
-        }
-        *used += (size_t)snprintf(out + *used, IMAGING_VIEWER_CHARS - *used,
-                                  plain ? "%c" : "%%%02X", (unsigned)(uint8_t)*c);
-    }
-    return number[0] != '\0';
+    out[*used] = '\0';
+    const bool fits = percent_append(out, IMAGING_VIEWER_CHARS, text_view(number), "");
+    *used = strlen(out);
+    return fits && number[0] != '\0';
 }
 
 void

@@ -1,6 +1,7 @@
 #include "node/app/web/message.h"
 
 #include "proto/base.h"
+#include "proto/encoding/percent.h"
 
 #include <strings.h>
 
@@ -231,12 +232,11 @@ live_attachment(const char *name, char out[LIVE_DISPOSITION_CHARS])
     enum { NAME_BYTES_MAX = 180 };
     char ascii[NAME_BYTES_MAX + 1] = "", encoded[3 * NAME_BYTES_MAX + 1] = "";
     name = strlen(name) > NAME_BYTES_MAX ? "download" : name;
-    for (size_t i = 0, n = 0; name[i] != '\0'; i++) {
-        uint8_t c = (uint8_t)name[i];
-        bool plain = (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') ||
-                     strchr(".-_", c) != NULL;
-        ascii[i] = (char)(plain ? c : '_');
-        n += (size_t)snprintf(encoded + n, sizeof encoded - n, plain ? "%c" : "%%%02X", c);
+    (void)percent_append(encoded, sizeof encoded, text_view(name), "");
+    for (size_t i = 0; name[i] != '\0'; i++) {
+        const bool is_plain =
+            text_is_letter((uint8_t)name[i]) || strchr("0123456789.-", name[i]) != NULL;
+        ascii[i] = (char)(is_plain ? name[i] : '_');
     }
     snprintf(out, LIVE_DISPOSITION_CHARS, "attachment; filename=\"%s\"; filename*=UTF-8''%s",
              ascii, encoded);

@@ -9,6 +9,7 @@
 #include "node/core/upgrade/entry.h"
 #include "node/core/upgrade/glance.h"
 #include "proto/bigend.h"
+#include "proto/fnv.h"
 #include "proto/list.h"
 #include "store/archive.h"
 
@@ -42,11 +43,7 @@ patients_tag_of_decision(const struct hash *decided)
 uint32_t
 patients_tag_of_result(const char *origin, uint64_t leaf)
 {
-    uint32_t hash = 2166136261u; /* FNV-1a */
-    for (const char *at = origin; *at != '\0'; at++) {
-        hash = (hash ^ (uint8_t)*at) * 16777619u;
-    }
-    return hash + (uint32_t)leaf;
+    return fnv_add(FNV_START, text_view(origin)) + (uint32_t)leaf;
 }
 
 static struct view

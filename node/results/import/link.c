@@ -7,6 +7,7 @@
 #include "proto/base.h"
 
 #include "node/results/import/sheets/csv.h"
+#include "proto/encoding/percent.h"
 
 enum { CODE_BYTES_MAX = 120 };
 
@@ -138,9 +139,13 @@ copy_address(struct view text, char out[LINK_CHARS_MAX + 1])
         if (used + (plain ? length : 3 * length) > LINK_CHARS_MAX) {
             return 0;
         }
-        for (size_t i = 0; i < length; i++) {
-            used +=
-                (size_t)snprintf(out + used, 4, plain ? "%c" : "%%%02X", text.bytes[at + i]);
+        if (plain) {
+            out[used++] = (char)point;
+        } else {
+            out[used] = '\0';
+            (void)percent_append(out + used, 3 * length + 1,
+                                 (struct view){text.bytes + at, length}, "");
+            used += 3 * length;
         }
         query = query || point == '?';
 

@@ -6,6 +6,7 @@
 #include "node/app/web/root_offer.h"
 #include "node/core/tokens/password.h"
 #include "node/exchange/paper/qr.h"
+#include "proto/encoding/percent.h"
 
 static void
 begin_page(struct turn *turn, struct page *page, const char *title, const char *alert)
@@ -148,13 +149,7 @@ static void
 put_encoded(struct page *uri, const char *before, const char *text)
 {
     page_markup(uri, before);
-    for (const uint8_t *at = (const uint8_t *)text; *at != '\0'; at++) {
-        if (isalnum(*at)) {
-            page_html(uri, "%s", (char[]){(char)*at, 0});
-        } else {
-            page_put(uri, "%%%02X", *at);
-        }
-    }
+    percent_put(uri, text_view(text), "");
 }
 
 /* Write the QR code that sets up an authenticator app.  Its label names both the institution

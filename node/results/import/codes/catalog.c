@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "node/results/import/specimen.h"
+#include "proto/fnv.h"
 #include "proto/list.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -362,9 +363,5 @@ catalog_covers(const struct catalog *c, const struct catalog_item *wide,
 uint32_t
 catalog_hash(struct view text)
 {
-    uint32_t hash = 2166136261U; /* FNV-1a */
-    for (size_t i = 0; i < text.count; i++) {
-        hash = (hash ^ text.bytes[i]) * 16777619U;
-    }
-    return hash;
+    return fnv_add(FNV_START, text);
 }
