@@ -14,7 +14,6 @@
 #include "node/core/home/config.h"
 #include "node/core/home/file_io.h"
 #include "node/core/home/home_io.h"
-#include "node/core/home/owner_io.h"
 #include "node/core/home/seeds_io.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -369,7 +368,6 @@ cmd_init(struct cli *cli, int argc, char **argv)
             cli->home);
     }
     int code = home_io_is_home(cli->home) ? extend_home(cli, &in) : make_home(cli, &in);
-    (void)owner_io_keep(cli->home);
     passphrase_free(in.passphrase);
     return code;
 }

@@ -19,7 +19,8 @@ echo "{\"reportNo\":\"R2\",\"idCard\":\"$(card 2)\",\"collectedAt\":\"$at\",
     \"tests\":[{\"testName\":\"Potassium\",\"result\":4.2,\"unit\":\"mmol/L\"}]}" >2.json
 echo "<report><reportNo>R3</reportNo><idCard>$(card 3)</idCard><collectedAt>$at</collectedAt>
     <test><testName>Potassium</testName><result>4.3</result><unit>mmol/L</unit></test></report>" >3.xml
-for file in 1.csv 2.json 3.xml; do
+table ID_NO 6 >6.csv
+for file in 1.csv 2.json 3.xml 6.csv; do
     eval "$(advice $file)"
     out_has "0 records in quarantine"
     try lookup --member c1 --patient "$(card "${file%.*}")" --item potassium --evidence $file.hre
