@@ -145,6 +145,7 @@ load(struct cli *cli, const struct office_query *q, struct office_view *v)
     for (size_t i = 0; i < v->member_count; i++) {
         v->members[i] =
             (struct office_member){.name = EVIL,
+                                   .is_of_month = true,
                                    .telephone = EVIL,
                                    .has_log = !no_logs,
                                    .unreachable = i % 10 == 1,

@@ -51,8 +51,9 @@ read_network(json_t *network, struct overview *out)
 {
     json_t *hospitals, *documents;
     json_int_t updated_s, version, expires_s;
-    if (json_unpack(network, "[sIoooiso]", &out->network, &updated_s, &hospitals, &documents,
-                    &out->elsewhere, &out->first_month, &out->authority, &out->auditors) != 0) {
+    if (json_unpack(network, "[sIoooisoo]", &out->network, &updated_s, &hospitals, &documents,
+                    &out->elsewhere, &out->first_month, &out->authority, &out->auditors,
+                    &out->former) != 0) {
         return STATUS_CORRUPT;
     }
 
@@ -176,6 +177,21 @@ overview_choose(const char *home, const char *member, const char *given,
     config_free(config);
     snprintf(error, FILE_ERROR_CHARS, "%s", _("This institution is not in that network."));
     return is_known ? STATUS_OK : STATUS_NOT_FOUND;
+}
+
+struct overview_listing
+overview_listing(const struct overview *overview, const struct overview_hospital *hospital,
+                 int32_t month)
+{
+    char name[8];
+    trail_month_name(month, name);
+    json_t *former =
+        json_object_get(json_object_get(overview->former, name), hospital->institution);
+
+    struct overview_listing listing = {hospital->name, hospital->level, !hospital->left};
+    (void)json_unpack(former, "[ssb]", &listing.name, &listing.level, &listing.is_member);
+    listing.is_member &= hospital->first_month <= month;
+    return listing;
 }
 
 uint64_t

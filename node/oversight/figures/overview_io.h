@@ -80,6 +80,9 @@ struct overview {
     /* Maps the codes of members outside this auditor's territory to their names, unless entries
      * were read for them. */
     const json_t *elsewhere;
+    /* Maps "2026-11" to the members that were listed otherwise than today.  Read it with
+     * overview_listing. */
+    const json_t *former;
     struct overview_document documents[CHARTER_KIND_COUNT];
     void *memory;
 };
@@ -94,6 +97,15 @@ void overview_free(struct overview *overview);
 /* The hospital with this code, or NULL. */
 const struct overview_hospital *overview_hospital(const struct overview *overview,
                                                   const char *code);
+
+/* A hospital as the last member list of a month has it. */
+struct overview_listing {
+    const char *name, *level;
+    int is_member; /* on any day of the month; a flag, as json_unpack writes it */
+};
+struct overview_listing overview_listing(const struct overview *overview,
+                                         const struct overview_hospital *hospital,
+                                         int32_t month);
 
 /* The one network whose figures, form, ledger and log an office sees. */
 struct overview_choice {

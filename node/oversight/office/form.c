@@ -1,7 +1,6 @@
 #include "node/oversight/office/form.h"
 
 #include "proto/base.h"
-#include <time.h>
 
 #include "node/exchange/paper/form.h"
 #include "node/oversight/office/sheets.h"
@@ -69,24 +68,6 @@ office_form_corrected(const json_t *row, const json_t *record)
         form_finish(rows);
     }
     return rows;
-}
-
-int32_t
-office_form_month(const char *text)
-{
-    enum { TITLE_BYTES_MAX = 2000 };
-    static const char *const formats[] = {"%Y年%m月", "%Y-%m", "%Y/%m", "%B %Y"};
-    for (size_t at = 0; at < TITLE_BYTES_MAX && text[at] != '\0'; at++) {
-        for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
-            struct tm named = {0};
-            const char *end = strptime(text + at, formats[i], &named);
-            if (end != NULL && named.tm_year >= 100 &&
-                strspn(end + strspn(end, "-/"), "0123456789") == 0) {
-                return (named.tm_year - 70) * 12 + named.tm_mon;
-            }
-        }
-    }
-    return -1;
 }
 
 bool

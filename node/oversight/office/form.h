@@ -28,10 +28,6 @@ MUST_USE bool office_column_read(const struct office_column *column, const char 
  * (may be NULL) and recomputed rates, and the total.  Returns a new reference, or NULL. */
 json_t *office_form_corrected(const json_t *row, const json_t *record);
 
-/* Return the first month that the beginning of a received form names, or -1.  A date with a
- * day, such as that of filling in, names no month. */
-int32_t office_form_month(const char *text);
-
 /* Write a form's corrections, each with the counted value and the reason, and its text fields
  * as CSV. */
 void office_csv_corrections(struct page *page, const json_t *row, const json_t *record);

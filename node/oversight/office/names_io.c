@@ -51,12 +51,12 @@ office_level(const char *level)
 }
 
 static void
-name_hospital(const struct overview *overview, struct office_row *row)
+name_hospital(const struct overview *overview, int32_t month, struct office_row *row)
 {
     const struct overview_hospital *hospital = overview_hospital(overview, row->key);
     if (hospital != NULL && hospital->name[0] != '\0') {
-        set(row->name, hospital->name);
-        set(row->aside, office_level(hospital->level));
+        set(row->name, overview_listing(overview, hospital, month).name);
+        set(row->aside, office_level(overview_listing(overview, hospital, month).level));
     } else if (json_has_text(overview->elsewhere, row->key)) {
         set(row->name, json_text(overview->elsewhere, row->key));
     }
@@ -116,7 +116,7 @@ office_name(const struct office_names *names, enum office_key key, const char *v
         set(row->name, key == OFFICE_REASON ? _("Not repeated") : _("Not stated"));
         row->exempt = true;
     } else if (key == OFFICE_HOSPITAL) {
-        name_hospital(names->overview, row);
+        name_hospital(names->overview, names->view->month, row);
     } else if (key == OFFICE_CITY) {
         snprintf(row->name, sizeof row->name, _("City %s"), value);
         set(row->aside, json_text(names->overview->auditors, value));

@@ -61,10 +61,11 @@ office_doubts(struct office *office, bool as_html, const char *out[OFFICE_DOUBTS
     for (size_t i = 0; i < view->member_count; i++) {
         const struct office_member *member = &view->members[i];
         if (only == NULL || !office->query.commission || strcmp(only, member->code) == 0) {
-            const bool is_absent = !member->has_log && !member->left;
+            const bool is_absent = !member->has_log && member->is_of_month;
             const bool travels =
                 member->by_drive && office->query.now_s > office_due_s(view->month);
-            const bool is_behind = member->has_log && (member->unreachable || travels) &&
+            const bool is_behind = member->has_log && member->first_month <= view->month &&
+                                   (member->unreachable || travels) &&
                                    member->heard_s <= office_due_s(view->month);
             absent += is_absent;
             behind += is_behind;

@@ -26,7 +26,8 @@ stale_sentence(const struct overview *overview, int32_t month)
     struct page sentence = {0};
     for (size_t i = 0; i < overview->count; i++) {
         const struct overview_hospital *hospital = &overview->hospitals[i];
-        const bool is_absent = !hospital->has_log && !hospital->left && expects_others;
+        const bool is_absent = !hospital->has_log && expects_others &&
+                               overview_listing(overview, hospital, month).is_member;
         const bool is_silent = hospital->has_log &&
                                (hospital->unreachable || (hospital->by_drive && is_due)) &&
                                hospital->heard_s < trail_due_ms(month) / 1000;
