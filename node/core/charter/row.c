@@ -444,7 +444,7 @@ vet_member(struct vet *v, const Hr__MemberRow *m)
     }
     size_t digits = strspn(m->territory, "0123456789");
     if (m->territory[0] != 0 && (digits != 6 || m->territory[6] != 0)) {
-        return bad(v, "territory", m->territory, _("is not six digits (GB/T 2260)"));
+        return bad(v, _("territory"), m->territory, _("is not six digits (GB/T 2260)"));
     }
     digits = strspn(m->oversees, "0123456789");
     if (m->oversees[digits] != 0 || digits > 6 || digits % 2 != 0) {

@@ -39,6 +39,7 @@ struct screen {
     struct govern_notice notice;
     struct govern_view *view;
     bool by_drive; /* USB drives are in use, so enrolment requests may arrive as files. */
+    char entered[GOVERN_CELL_BYTES]; /* for screen_entered */
     struct page out;
 };
 
@@ -59,6 +60,9 @@ void screen_form(struct screen *screen, const char *path);
 void screen_hidden(struct screen *screen, const char *name, const char *value);
 void screen_field(struct screen *screen, const char *label, const char *type, const char *name,
                   const char *value);
+/* Return this field of a form that was just refused, or else `saved`.  The text is valid until
+ * the next call. */
+const char *screen_entered(struct screen *screen, const char *name, const char *saved);
 /* The fields for an official's key file and passphrase. */
 void screen_key_fields(struct screen *screen);
 /* Begin the row of buttons of a form that changes the draft.  The caller closes its div. */
