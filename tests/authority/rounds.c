@@ -34,7 +34,9 @@ make_names(void **state)
     assert_int_equal(names_add_member(names, "h1", "江城市第一人民医院"), STATUS_OK);
     assert_int_equal(names_add_member(names, "h2", "江城市中医医院"), STATUS_OK);
     assert_int_equal(names_add_member(names, "h3", "江城县医院"), STATUS_OK);
-    assert_int_equal(names_answer(names, NAME_INSTITUTION, "省人民医院", "-"), STATUS_OK);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "省人民医院", "-", NAME_JUST_ANSWERED),
+        STATUS_OK);
     return 0;
 }
 
@@ -267,7 +269,8 @@ test_a_heading_of_failures_lists_no_passed_items(void **state)
           "h3 LAB.K national 2026-05-20 yes; h3 LAB.NA national 2026-05-20 no");
     /* 是 means failed here: it is asked. */
     reads("医院,项目,不合格情况\n江城县医院,钾,是\n", MAY, "? item 不合格情况");
-    refuses("医院,第一次不合格项目,第二次不合格项目\n江城县医院,钾,钠\n", MAY, "say the same");
+    refuses("医院,第一次不合格项目,第二次不合格项目\n江城县医院,钾,钠\n", MAY,
+            "for the same field");
     refuses("医院,项目,结果,不合格项目\n江城县医院,钾,不合格,\n", MAY, "say the same");
 }
 
@@ -332,12 +335,18 @@ test_unknown_names_are_asked_once_each(void **state)
     /* What concerns a hospital that is not known yet is asked later. */
     reads(table, MAY, "? institution 市一院,\"东\"区; ? result 基本合格; ? item =肝酶甲");
     make_names(NULL);
-    assert_int_equal(names_answer(names, NAME_INSTITUTION, "市一院,\"东\"区", "h9"),
-                     STATUS_MALFORMED);
-    assert_int_equal(names_answer(names, NAME_INSTITUTION, "市一院,\"东\"区", "h1"), STATUS_OK);
-    assert_int_equal(names_answer(names, NAME_RESULT, "基本合格", "yes"), STATUS_OK);
-    assert_int_equal(names_answer(names, NAME_ITEM, "=肝酶甲", "LAB.ALT"), STATUS_OK);
-    assert_int_equal(names_answer(names, NAME_ITEM, "谷丙", "LAB.ALT"), STATUS_OK);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "市一院,\"东\"区", "h9", NAME_JUST_ANSWERED),
+        STATUS_MALFORMED);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "市一院,\"东\"区", "h1", NAME_JUST_ANSWERED),
+        STATUS_OK);
+    assert_int_equal(names_answer(names, NAME_RESULT, "基本合格", "yes", NAME_JUST_ANSWERED),
+                     STATUS_OK);
+    assert_int_equal(names_answer(names, NAME_ITEM, "=肝酶甲", "LAB.ALT", NAME_JUST_ANSWERED),
+                     STATUS_OK);
+    assert_int_equal(names_answer(names, NAME_ITEM, "谷丙", "LAB.ALT", NAME_JUST_ANSWERED),
+                     STATUS_OK);
     static const char all[] =
         "h1 LAB.ALT national 2026-05-20 yes; h3 LAB.ALT national 2026-05-20 yes; "
         "h1 LAB.K national 2026-05-20 yes; h3 LAB.ALT national 2026-05-20 yes";
@@ -355,7 +364,9 @@ test_unknown_names_are_asked_once_each(void **state)
     free(map);
     names = mine;
     /* Who was no member when somebody answered may be one by now. */
-    assert_int_equal(names_answer(names, NAME_INSTITUTION, "江城县医院", "-"), STATUS_OK);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "江城县医院", "-", NAME_JUST_ANSWERED),
+        STATUS_OK);
     reads("医院,项目,结果\n江城县医院,钾,合格\n", MAY, "h3 LAB.K national 2026-05-20 yes");
     static const char bad[] = "kind,name,code\nitem,谷丙,LAB.ALTT\n";
     text = (struct view){(const uint8_t *)bad, sizeof bad - 1};
@@ -374,14 +385,18 @@ test_hospitals_of_one_name_are_told_apart_by_code(void **state)
     static const char table[] = "医院,项目,结果\n江城县医院,钾,合格\n";
     refuses(table, MAY, "t.csv:2: two members are called '江城县医院'");
     /* An answer of the time when one member had this name. */
-    assert_int_equal(names_answer(names, NAME_INSTITUTION, "江城县医院", "h3"), STATUS_OK);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "江城县医院", "h3", NAME_JUST_ANSWERED),
+        STATUS_OK);
     refuses(table, MAY, "t.csv:2: two members are called '江城县医院'");
     reads("institution_code,医院,项目,结果\nh3,江城县医院,钾,合格\nh4,江城县医院,钾,不合格\n",
           MAY, "h3 LAB.K national 2026-05-20 yes; h4 LAB.K national 2026-05-20 no");
     reads("实验室编号,医院,项目,结果\n4201,江城县医院,钾,合格\n", MAY, "? institution 4201");
     refuses("机构代码,项目,结果\n江城县医院,钾,合格\n", MAY, "two members are called");
     /* An answer gives no results of a member to another one. */
-    assert_int_equal(names_answer(names, NAME_INSTITUTION, "江城市中医医院", "h1"), STATUS_OK);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "江城市中医医院", "h1", NAME_JUST_ANSWERED),
+        STATUS_OK);
     reads("医院,项目,结果\n江城市中医医院,钾,合格\n", MAY, "h2 LAB.K national 2026-05-20 yes");
     names_free(names);
     names = mine;
@@ -412,7 +427,8 @@ test_what_is_not_certain_is_refused(void **state)
             FIXED(.organiser = "national"), "has no day");
     refuses("医院,项目,日期,结果\n江城县医院,钾,2062-05-20,合格\n",
             FIXED(.organiser = "national"), "t.csv:2: the date '2062-05-20' is in the future");
-    refuses("医院,项目,第一次得分,第二次得分\n江城县医院,钾,80,100\n", MAY, "say the same");
+    refuses("医院,项目,第一次得分,第二次得分\n江城县医院,钾,80,100\n", MAY,
+            "'第一次得分' (column 3) and '第二次得分' (column 4)");
     refuses("医院,项目,结果\n江城县医院,钾,不合格\n江城县医院,钠,\n", MAY,
             "below one that was failed");
     refuses("医院,项目,结果\n江城县医院,东院,钾,合格\n", MAY, "column 4, which has no heading");
@@ -560,7 +576,9 @@ test_local_rounds_get_rows_of_their_own(void **state)
                      STATUS_OK);
     assert_string_equal(out, "h1 LAB.K:1 failed;h1 MR.BRAIN.PLAIN:1;h1 local.IMG.CLASS.MR:1 "
                              "failed;h1 local.LAB.K:2;h1 local.MR:1 failed;");
-    assert_int_equal(names_answer(names, NAME_ORGANISER, "某县医疗集团", "医共体"), STATUS_OK);
+    assert_int_equal(
+        names_answer(names, NAME_ORGANISER, "某县医疗集团", "医共体", NAME_JUST_ANSWERED),
+        STATUS_OK);
     reads("医院,项目,组织者,结果\nh1,钾,某县医疗集团,合格\n", FIXED(.date = "2026-05-20"),
           "h1 LAB.K consortium 2026-05-20 yes");
     reads("江城市临检中心\n湖北省临床检验中心质评成绩\n医院,项目,结果\nh1,钾,合格\n",
@@ -602,6 +620,45 @@ test_what_speaks_against_a_pass_stops_it(void **state)
             "t.csv[一]:2: the row has text that is struck");
 }
 
+/* Check what the reader says about the columns that it has left out. */
+static void
+leaves(const char *table, const char *expected)
+{
+    struct sheet sheet;
+    struct rounds r;
+    const struct rounds_fixed fixed = {
+        .organiser = "national", .date = "2026-05-20", .limit = "80"};
+    assert_int_equal(sheet_read(text_view(table), "t.csv", &sheet, error, sizeof error),
+                     STATUS_OK);
+    assert_int_equal(rounds_read(&sheet, "t.csv", names, &fixed, NOW, &r, error, sizeof error),
+                     STATUS_OK);
+    assert_string_equal(r.said, expected);
+    rounds_free(&r);
+    sheet_free(&sheet);
+}
+
+static void
+test_a_filled_column_is_read_or_named(void **state)
+{
+    (void)state;
+    leaves("序号,单位名称,钾,联系人\n1,h1,90,\n", "");
+    leaves("单位名称,钾,白蛋白成绩,总分,评价等级\nh1,90,60,75,良\n",
+           "columns not read: 白蛋白成绩, 总分, 评价等级");
+    leaves("单位名称,合格项目,结论\nh1,钾,合格\n", "columns not read: 结论");
+    leaves("单位名称,项目,合格率,专业,计划\nh1,钾,100,化学,常规\n", "columns not read: 计划");
+    refuses("单位名称,项目,检验项目,结果\nh1,钾,,合格\nh1,,钠,不合格\n", MAY,
+            "'项目' (column 2) and '检验项目' (column 3)");
+    refuses("医院,参评单位,钾\nh1,h2,不合格\n", MAY, "for the same field");
+
+    /* The advice of this refusal leads to a table that is read. */
+    refuses("单位名称,钾,,钠,\n,得分,结论,得分,结论\nh1,100,合格,60,不合格\n", MAY,
+            "only the item's name above it");
+    refuses("单位名称,钾,钠\n单位名称,结论,结论\nh1,合格,不合格\n", MAY,
+            "only the item's name above it");
+    reads("单位名称,钾,钠\nh1,合格,不合格\n", MAY,
+          "h1 LAB.K national 2026-05-20 yes; h1 LAB.NA national 2026-05-20 no");
+}
+
 int
 main(void)
 {
@@ -614,6 +671,7 @@ main(void)
         cmocka_unit_test(test_what_speaks_against_a_pass_stops_it),
         cmocka_unit_test(test_a_column_for_each_item_or_hospital),
         cmocka_unit_test(test_lists_of_items),
+        cmocka_unit_test(test_a_filled_column_is_read_or_named),
         cmocka_unit_test(test_a_heading_of_failures_lists_no_passed_items),
         cmocka_unit_test(test_a_second_table_in_a_sheet_is_refused),
         cmocka_unit_test(test_character_sets_of_excel_and_wps),

@@ -40,6 +40,9 @@ struct columns_wanted {
     /* An optional hook that maps a heading to a column before `names` is tried.  It returns
      * SIZE_MAX to leave the heading to `names`. */
     size_t (*decides)(const struct folded *heading);
+    /* The bit set of the columns that a table may have only once.  Unless it is empty, no
+     * filled column is lost in silence: columns_beside refuses it, or columns_say names it. */
+    uint64_t single;
 };
 
 struct columns {
@@ -58,8 +61,9 @@ struct columns {
     struct view headings[CSV_COLUMNS_MAX]; /* each sheet column's heading; may be empty */
     /* the first wanted column of columns_wanted.needed[0] that the table has */
     size_t key;
-    bool open;   /* copied from columns_wanted.open */
-    size_t rows; /* the number of data rows so far */
+    bool open;       /* copied from columns_wanted */
+    uint64_t single; /* likewise */
+    size_t rows;     /* the number of data rows so far */
     size_t left_count;
     uint32_t left[COLUMNS_LEFT_MAX]; /* the line numbers of the first skipped rows */
 };
@@ -121,8 +125,9 @@ bool columns_are_again(const struct columns *columns, const struct view *cells, 
 MUST_USE bool columns_find(const struct sheet *sheet, const struct columns_wanted *wanted,
                            struct columns *out, char missing[COLUMNS_SAID_CHARS]);
 
-/* Whether two tables seem to be side by side, because wanted headings appear twice.  `error`
- * then says what to do. columns_twice returns the first sheet column that repeats such a
+/* Whether two tables seem to be side by side, because wanted headings appear twice, or a second
+ * column for one of `single` says something else than the first.  `error` then says what to do.
+ * columns_twice returns the first sheet column that repeats such a
  * heading, or SIZE_MAX if there is only one table. */
 bool columns_beside(const struct sheet *sheet, const struct columns *columns, char *error,
                     size_t error_bytes);

@@ -59,6 +59,7 @@ govern_view_free(struct govern_view *view)
     free(view->members);
     free(view->applicants);
     json_decref(view->lists);
+    json_decref(view->waiting_lists);
     json_decref(view->assessments);
     free(view);
 }

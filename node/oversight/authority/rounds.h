@@ -48,12 +48,13 @@ struct rounds {
 };
 
 /* Read a table.  `name` is its file for messages; `now_s` refuses rounds of the future.  Free
- * *out with rounds_free, whatever the status is.
+ * *out with rounds_free, whatever the status is.  The answers that it uses are noted in
+ * `names`.
  *
  * STATUS_MALFORMED  `error` is one line "name:line: reason, with what to do".
  * STATUS_TOO_BIG    with a reason, too. */
 MUST_USE enum status rounds_read(const struct sheet *sheet, const char *name,
-                                 const struct names *names, const struct rounds_fixed *fixed,
+                                 struct names *names, const struct rounds_fixed *fixed,
                                  int64_t now_s, struct rounds *out, char *error,
                                  size_t error_bytes);
 void rounds_free(struct rounds *r);

@@ -5,6 +5,7 @@
 
 A story maps the number of a day to what its auditor does then: "online" runs the daemon until it has all logs, "h2" applies that day's drive
 of h2, "old h2" the drive of two working days before, and the others are CHORES.  In the end, every auditor gets all logs."""
+import collections
 import datetime
 import itertools
 import os
@@ -43,7 +44,11 @@ class County(Network):
         self.clock = clock
         self.set_time(BEGUN)
         super().__init__(work, 3)
+        self.run("authority", "network", "items", self.file("list.csv", "项目名称,互认时限\n钾,3天\n"), "--territory", "420581", "--mark", "县HR", "--citation", "第1号",
+                 "--announced", "--key", self.home("authority") + "/li.key")
+        until("all hold the county's list", lambda: all(self.network(name)["packs"] == self.network("authority")["packs"] for name in (*HOSPITALS, "regulator")))
         self.stop("regulator", "authority")
+        self.shown = collections.Counter()  # the month and verdict of each result, as its physician saw it
         self.dice, self.later, self.turns = random.Random(SEED), [], itertools.count()
         self.habits = {name: [self.dice.randint(1, 6) for _ in OUTCOMES] for name in HOSPITALS}
 
@@ -72,17 +77,19 @@ class County(Network):
     def work_on(self, day):
         """Publish and order.  Some orders get a later outcome, a repeated test or a correction, on this day or the next."""
         self.set_time(when(*DAYS[day]))
-        dice, examined = self.dice, self.now - datetime.timedelta(hours=5)
-        orders = [(asker, dice.choice([one for one in HOSPITALS if one != asker]), self.patient()) for asker in HOSPITALS for _ in range(ORDERS_A_DAY)]
+        dice = self.dice
+        orders = [(asker, dice.choice([one for one in HOSPITALS if one != asker]), self.patient(), self.now - datetime.timedelta(hours=dice.choice([5, 5, 5, 100])))
+                  for asker in HOSPITALS for _ in range(ORDERS_A_DAY)]  # The older potassium is past the county's limit, and within the province's.
         for name in HOSPITALS:
-            self.publish(name, [row for _, issuer, patient in orders if issuer == name for row in self.rows(patient, examined, "R")], settle=False)
+            self.publish(name, [row for _, issuer, patient, examined in orders if issuer == name for row in self.rows(patient, examined, "R")], settle=False)
         self.settle()
 
         due, self.later = self.later, []
-        for asker, issuer, patient in orders:
+        for asker, issuer, patient, examined in orders:
             answer = self.ask(asker, "lookup", patient, ["LAB.K", "LAB.NA"], encounter_id=f"V{patient.serial}", department=dice.choice(["03", "04"]),
                               encounter=dice.choice(["outpatient"] * 4 + ["inpatient"]))
-            decisions = [result["decisions"][0]["decided"] for result in answer["results"]]
+            self.shown.update((f"{self.now:%Y-%m}", result["decisions"][0].get("shown", result["decisions"][0]["verdict"])) for result in answer["results"])
+            decisions = [dice.choice(result["decisions"])["decided"] for result in answer["results"]]
             for decision in decisions:
                 self.answer(asker, decision, day)
             if sequel := dice.choice([None, None, "outcome", "outcome", "again", "again", "correction"]):
@@ -131,6 +138,8 @@ class County(Network):
         seen = {}
         for month in (f"{when(month, 1, 0):%Y-%m}" for month in range(3)):
             seen[f"figures of {month}"] = self.run(auditor, "figures", "--month", month, "--by", "hospital", "--by", "department", "--by", "item", codes=(0, 1))
+            eligible = self.run(auditor, "audit", "report", "--month", month, codes=(0, 1))[-1]["prompts"]
+            assert eligible == self.shown[month, "should"] + self.shown[month, "must"] and self.shown[month, "may"] > 0, (month, eligible, self.shown)
             seen[f"form of {month}"] = self.text(auditor, "audit", "report", "--month", month, "--csv")
         for finding in self.run(auditor, "audit", "ledger"):
             seen[f"finding {finding['finding']} {finding['id']}"] = without(finding, "seen", "changed")

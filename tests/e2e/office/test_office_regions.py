@@ -150,5 +150,6 @@ def test_lists_and_rounds(net):
     assert "territory 4205 gets" in said and "4202" not in said and "waiting version" in said, said
     page = offices.Office("authority", "official").get("/govern/items").text
     assert page.count("In force: ") == 1 and "Potassium" in page, page
+    assert page.count("not yet in force: ") == 2, page
     table = net.file("round.csv", f"医院名称,组织者,日期,钾\ntown院,市级,{ago(5)[:10]},合格\n")
     assert "the city's centre held 1." in net.official("quality", table)

@@ -148,3 +148,10 @@ def test_unknown_headings():
     table = ["清单", "序号,内容,可用多久（天）", "1,钾,3"]
     same(doubts(preview(table)), [(2, "column"), (2, "column"), (1, "sheet")])
     same(listed(preview(table, "--means", "内容=项目名称", "--means", "可用多久（天）=时限")), {"LAB.K": 3})
+
+
+def test_a_second_column_for_one_field():
+    same(doubts(preview(["清单", "序号,项目,时限,时限", "1,钾,3天,7天"])), [(2, "same")])
+    same(listed(preview(["清单", "序号,项目,时限,时限", "1,钾,3天,3天"])), {"LAB.K": 3})
+    second, = (row for row in preview(["清单", "项目,时限,有效期", "钾,3天,7天"]) if row["questions"])
+    same((second["text"], second["questions"][0]["text"]), ("时限", "有效期"))

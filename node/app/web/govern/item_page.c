@@ -5,11 +5,10 @@
 enum { TITLE_CHARS = 256, ITEMS_SHOWN = 10 };
 
 static const char *
-pack_title(const struct screen *screen, size_t pack, char out[TITLE_CHARS])
+pack_title(const struct screen *screen, const char *id, char out[TITLE_CHARS])
 {
     const struct policy_set *all =
         screen->turn->site->options.all_packs(screen->turn->site->options.ctx);
-    const char *id = screen->view->packs[pack];
     const size_t at = all == NULL ? SIZE_MAX : policy_set_find(all, id, strlen(id));
     if (at == SIZE_MAX) {
         return id;
@@ -21,18 +20,12 @@ pack_title(const struct screen *screen, size_t pack, char out[TITLE_CHARS])
 
 /* ---- the lists in force ---- */
 
-static const json_t *
-items_of(const struct screen *screen, size_t pack)
-{
-    return json_object_get(screen->view->lists, screen->view->packs[pack]);
-}
-
 size_t
 item_page_count(const struct screen *screen)
 {
     json_auto_t *codes = json_object();
     for (size_t i = 0; i < screen->view->pack_count; i++) {
-        JSON_EACH (item, items_of(screen, i)) {
+        JSON_EACH (item, json_object_get(screen->view->lists, screen->view->packs[i])) {
             json_set_flag(codes, json_text(item, "code"), true);
         }
     }
@@ -63,10 +56,9 @@ put_items(struct page *page, const json_t *items, size_t first, size_t end)
 }
 
 static void
-put_list(struct screen *screen, size_t pack)
+put_list(struct screen *screen, const char *pack, const json_t *items, bool is_waiting)
 {
     struct page *page = &screen->out;
-    const json_t *items = items_of(screen, pack);
     const size_t count = json_array_size(items);
     char title[TITLE_CHARS];
     if (count == 0) {
@@ -74,7 +66,10 @@ put_list(struct screen *screen, size_t pack)
     }
 
     page_html(page, "<section class=card><h2>");
-    page_html(page, _("In force: %s (%zu items)"), pack_title(screen, pack, title), count);
+    page_html(page,
+              is_waiting ? _("Published, not yet in force: %s (%zu items)")
+                         : _("In force: %s (%zu items)"),
+              pack_title(screen, pack, title), count);
     page_html(page, "</h2>");
     put_items(page, items, 0, ITEMS_SHOWN);
 
@@ -104,7 +99,7 @@ put_fixed_note(struct screen *screen, const struct govern_table *sent)
                         "in your city or county, enter its division code below, and the mark "
                         "that its reports carry. Without these, your list only adds tests to "
                         "the catalog, and does not make them recognized."),
-                      pack_title(screen, i, title));
+                      pack_title(screen, screen->view->packs[i], title));
             page_html(&screen->out, "</p>");
         }
     }
@@ -124,7 +119,8 @@ put_owner(struct screen *screen, const struct govern_table *sent)
                     NULL);
         for (size_t i = 0; i < screen->view->pack_count; i++) {
             char title[TITLE_CHARS];
-            html_option(page, screen->view->packs[i], pack_title(screen, i, title), sent->pack);
+            html_option(page, screen->view->packs[i],
+                        pack_title(screen, screen->view->packs[i], title), sent->pack);
         }
         page_html(page, "</select></label>");
     }
@@ -265,8 +261,17 @@ item_page_put(struct screen *screen, const struct govern_table *sent)
     const bool may_change = policy->signed_count == 0 && !policy->outdated;
 
     page_html(&screen->out, "<div class=\"row item-lists\"><div>");
-    for (size_t i = 0; i < screen->view->pack_count; i++) {
-        put_list(screen, i);
+    const char *pack;
+    json_t *items;
+    json_object_foreach(screen->view->waiting_lists, pack, items)
+    {
+        if (!json_equal(items, json_object_get(screen->view->lists, pack))) {
+            put_list(screen, pack, items, true);
+        }
+    }
+    json_object_foreach(screen->view->lists, pack, items)
+    {
+        put_list(screen, pack, items, false);
     }
 
     if (item_page_count(screen) == 0) {

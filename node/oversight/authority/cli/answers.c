@@ -122,7 +122,7 @@ ask(struct cli *cli, struct names *names, const struct unknown_name *u, bool *no
         }
         const char *given = *no_others ? NAME_NONE : line[0] == '\0' ? proposal : line;
         if (given[0] != '\0' && names_find(names, u->kind, given, 0, code) &&
-            names_answer(names, u->kind, u->text, code) == STATUS_OK) {
+            names_answer(names, u->kind, u->text, code, NAME_JUST_ANSWERED) == STATUS_OK) {
             return true;
         }
         cli_print(cli, "\"%s\" is not known here.\n", line);
@@ -140,7 +140,8 @@ ask_all(struct cli *cli, struct names *names, const char *map, const struct roun
             continue;
         }
         bool good = no_others && u->kind == NAME_INSTITUTION
-                        ? names_answer(names, u->kind, u->text, NAME_NONE) == STATUS_OK
+                        ? names_answer(names, u->kind, u->text, NAME_NONE,
+                                       NAME_JUST_ANSWERED) == STATUS_OK
                         : ask(cli, names, u, &no_others);
         if (!good || !keep(cli, names, map)) {
             return false;
@@ -184,36 +185,105 @@ answers_ask(struct cli *cli, struct names *names, const char *map, const struct 
     return false;
 }
 
-/* ---- on a page -------------------------------------------------------------- */
+/* ---- remembered answers ---- */
+
+/* Return what people call the member or item of a code, or else the code. */
+static const char *
+label_of(const struct names *names, enum name_kind kind, const char *code)
+{
+    const char *name = names_text(names, kind, code, words_english());
+    if (strcmp(code, NAME_NONE) == 0) {
+        return _("It does not count here");
+    }
+    return name[0] != '\0' ? name : code;
+}
 
 void
-answers_review(const struct names *names, const struct rounds *rounds, struct review *review)
+answers_tell(struct cli *cli, const struct names *names, const char *map, bool of_failures)
+{
+    const struct name *one;
+    for (size_t i = 0; (one = names_at(names, i)) != NULL; i++) {
+        if (one->used_at != 0 && one->source == NAME_REMEMBERED &&
+            one->decides_failure == of_failures) {
+            cli_error(
+                cli, CLI_YES,
+                of_failures
+                    ? N_("line %u: whether a failure counts depends on the answer \"%s\": %s "
+                         "(change it in %s)")
+                    : N_("line %u uses the answer \"%s\": %s (change it in %s)"),
+                (unsigned)one->used_at, one->text, label_of(names, one->kind, one->code), map);
+        }
+    }
+}
+
+/* ---- on a page -------------------------------------------------------------- */
+
+/* Ask what a name means.  `proposal` is a code to offer, or "". */
+static struct review_question *
+review_name(const struct names *names, enum name_kind kind, uint32_t line, const char *text,
+            const char *proposal, struct review *review)
 {
     static const char *const questions[NAME_KINDS] = {
         [NAME_INSTITUTION] = N_("Which hospital is this?"),
-        [NAME_ITEM] = N_("Which item is this?"),
+        [NAME_ITEM] =
+            N_("Which item is this? If it is a whole programme, give each of its items "
+               "a result in the table."),
         [NAME_ORGANISER] = N_("Who organised this round?"),
         [NAME_RESULT] = N_("Does this mean passed?")};
+    struct review_question *q =
+        review_ask(review, line, names_kind(kind), text, _(questions[kind]));
+    if (kind == NAME_ORGANISER) {
+        review_offer(q, "national", _("The national centre"));
+        review_offer(q, "provincial", _("The provincial centre"));
+        review_offer(q, "city", _("The city's centre"));
+        review_offer(q, "county", _("The county's centre"));
+        review_offer(q, "consortium", _("The consortium's leading hospital"));
+    } else if (kind == NAME_RESULT) {
+        review_offer(q, "yes", _("passed"));
+        review_offer(q, "no", _("FAILED"));
+    }
+    if (proposal[0] != '\0') {
+        review_offer(q, proposal, label_of(names, kind, proposal));
+    }
+    review_offer(q, NAME_NONE, _("It does not count here"));
+    return q;
+}
+
+/* Add the used answers that decide a failure, or the others.  Return whether the official has
+ * yet to see one of them. */
+static bool
+review_used(const struct names *names, bool of_failures, struct review *review)
+{
+    const struct name *one;
+    bool is_unseen = false;
+    for (size_t i = 0; (one = names_at(names, i)) != NULL; i++) {
+        if (one->used_at != 0 && one->decides_failure == of_failures) {
+            struct review_question *q =
+                review_name(names, one->kind, one->used_at, one->text, one->code, review);
+            q->question =
+                of_failures
+                    ? _("Whether a failure counts depends on this earlier answer. Is it right?")
+                    : _("Is this earlier answer still right?");
+            strcpy(q->chosen, one->code);
+            is_unseen |= one->source == NAME_REMEMBERED;
+        }
+    }
+    return is_unseen;
+}
+
+bool
+answers_review(const struct names *names, const struct rounds *rounds, struct review *review)
+{
+    const bool hides_failure = review_used(names, true, review);
     for (size_t i = 0; i < rounds->unknown_count; i++) {
         const struct unknown_name *u = &rounds->unknown[i];
-        const char *proposal = names_suggest(names, u->kind, u->text);
-        struct review_question *q =
-            review_ask(review, u->line, names_kind(u->kind), u->text, _(questions[u->kind]));
-        if (u->kind == NAME_ORGANISER) {
-            review_offer(q, "national", _("The national centre"));
-            review_offer(q, "provincial", _("The provincial centre"));
-            review_offer(q, "city", _("The city's centre"));
-            review_offer(q, "county", _("The county's centre"));
-            review_offer(q, "consortium", _("The consortium's leading hospital"));
-        } else if (u->kind == NAME_RESULT) {
-            review_offer(q, "yes", _("passed"));
-            review_offer(q, "no", _("FAILED"));
-        } else if (proposal[0] != '\0') {
-            const char *name = names_text(names, u->kind, proposal, words_english());
-            review_offer(q, proposal, name[0] != '\0' ? name : proposal);
-        }
-        review_offer(q, NAME_NONE, _("It does not count here"));
+        (void)review_name(names, u->kind, u->line, u->text,
+                          names_suggest(names, u->kind, u->text), review);
     }
+    if (!review_used(names, false, review) && !hides_failure && rounds->unknown_count == 0) {
+        review->question_count = 0;
+    }
+    return review->question_count > 0;
 }
 
 bool
@@ -227,7 +297,7 @@ answers_take(struct cli *cli, struct names *names, const char *map,
             kind++;
         }
         if (kind == NAME_KINDS || !names_find(names, kind, answers[i].means, 0, code) ||
-            names_answer(names, kind, answers[i].text, code) != STATUS_OK) {
+            names_answer(names, kind, answers[i].text, code, NAME_JUST_ANSWERED) != STATUS_OK) {
             cli_error(cli, CLI_YES,
                       "the answer \"%s\" is not a name or code that is known here",
                       answers[i].means); /* its question comes again */

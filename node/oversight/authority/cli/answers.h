@@ -1,5 +1,6 @@
 /* authority/cli/answers.h: people are asked what the names in a table from outside mean.
- * Each is asked once; the answers stay in the map file (authority/names.h). */
+ * The answers stay in the map file (authority/names.h), and each table that uses one shows it,
+ * because a wrong or outdated answer can hide a failure. */
 #ifndef NODE_COMMANDS_CHARTER_ANSWERS_H
 #define NODE_COMMANDS_CHARTER_ANSWERS_H
 
@@ -19,8 +20,14 @@ MUST_USE bool answers_load(struct cli *cli, const struct charter *c, const char 
 MUST_USE bool answers_ask(struct cli *cli, struct names *names, const char *map,
                           const struct rounds *rounds);
 
-/* The same for a page: put the questions into `review`. */
-void answers_review(const struct names *names, const struct rounds *rounds,
+/* Name the remembered answers that the table used: those that decide a failure, or the others.
+ */
+void answers_tell(struct cli *cli, const struct names *names, const char *map,
+                  bool of_failures);
+
+/* Put a page's questions into `review`, with each used answer preselected.  Returns false and
+ * adds none if the official has just confirmed them all. */
+bool answers_review(const struct names *names, const struct rounds *rounds,
                     struct review *review);
 /* Keep the answers that came from that page.  False: an error was written. */
 MUST_USE bool answers_take(struct cli *cli, struct names *names, const char *map,

@@ -1,0 +1,163 @@
+# Tier: change
+# Goal: an official's upload loses no failure and no column, a refused form keeps its text, and a hospital is counted by the verdict that it saw.
+# Method: two hospitals of one county.  Forms are sent with the fields that their page preselects.
+import html.parser
+import re
+
+import pytest
+
+import offices
+from founded import Founded
+from harness import HUREN
+from network import BEGUN, ago
+from nodes import until
+from session import multipart
+
+MONTH = f"{BEGUN:%Y-%m}"
+
+
+@pytest.fixture(scope="module")
+def net(work):
+    net = Founded(work)
+    offices.HUREN, offices.ALLIANCE = HUREN, net.folder
+    for name in "h1", "h2":
+        net.invite(name, "420581")
+    net.admit("h1", "h2")
+    net.assess(["h1", "h2"], ["LAB.K", "LAB.NA"])
+    return net
+
+
+class Fields(html.parser.HTMLParser):
+    """What a browser would send for the form that has the field `name`."""
+
+    def __init__(self, page, name):
+        super().__init__()
+        self.values, self.select = {}, None
+        self.feed(next(form for form in re.findall(r"(?s)<form.*?</form>", page.html) if re.search(f'name="?{name}\\b', form)))
+
+    def handle_starttag(self, tag, pairs):
+        given = dict(pairs)
+        if tag == "select":
+            self.select = given["name"]
+        elif tag == "option" and ("selected" in given or self.select not in self.values):
+            self.values[self.select] = given["value"]
+        elif tag == "input" and (given.get("type") not in ("radio", "checkbox", "file") or "checked" in given):
+            self.values[given["name"]] = given.get("value") or ""
+
+
+def send(office, path, fields, status=200):
+    body, header = multipart(fields)
+    return offices.Page(office.ask(path, body, status, **header).decode())
+
+
+def asked(page):
+    """Map the text of each question to its preselected answer, in the page's order."""
+    fields = Fields(page, "upload").values
+    return {text: fields.get("choice" + name[4:]) for name, text in fields.items() if re.fullmatch(r"text\d+", name)}
+
+
+def answer(official, page, answers):
+    fields = Fields(page, "upload").values
+    typed = {"typed" + name[4:]: answers[text] for name, text in fields.items() if name.startswith("text") and text in answers}
+    return send(official, "/govern/table", fields | typed)
+
+
+def test_a_remembered_answer_is_shown_and_can_be_changed(net):
+    strangers = [f"外地第{n}医院" for n in range(450)]
+    with open(net.home("authority") + "/names.csv", "w") as names:
+        names.write("kind,name,code\nresult,需改进,yes\nitem,氯化物甲,LAB.CL\ninstitution,别处,-\n" + "".join(f"institution,{name},-\n" for name in [*strangers, "中医院"]))
+    table = "单位名称,氯化物甲\n" + "".join(f"{name},合格\n" for name in strangers) + "人民医院,需改进\n中医院,不合格\n"
+
+    net.run("authority", "network", "quality", net.file("round.csv", table.replace("人民医院", "h1")), "--organiser", "provincial", "--date", ago(3)[:10], "--draft")
+    said = re.findall(r'(failure counts depends on|uses) the answer "(.*?)"', net.last.stderr)
+    assert [name for _, name in said] == ["需改进", "中医院", "氯化物甲", *strangers] and said[1][0] != said[2][0], net.last.stderr
+    net.run("authority", "network", "discard", "quality")
+
+    official = offices.Office("authority", "official")
+    page = official.upload("/govern/table", table.encode(), page="quality", organiser="provincial", date=ago(3)[:10])
+    assert list(asked(page).items()) == [("需改进", "yes"), ("中医院", "-"), ("人民医院", None), *((name, "-") for name in strangers)]
+    assert '<option value="h2">h2院' in page.html
+
+    page = answer(official, page, {"人民医院": "h1", "中医院": "h2"})
+    assert asked(page)["氯化物甲"] == "LAB.CL" and asked(page)["中医院"] == "h2", "an answer that the others have brought into use is shown too"
+    assert "h2院 failed Chloride" in answer(official, page, {}).text
+    net.run("authority", "network", "discard", "quality")
+
+
+@pytest.mark.parametrize("kind, table, status, named", [
+    ("prices", "项目名称,价格（元）,,\n,三级,二级,一级\n钾,5,4.5,4", 422, ["价格（元）", "二级"]),
+    ("prices", "项目名称,价格（三级）,价格（二级）\n钾,5,4.5", 422, ["价格（三级）", "价格（二级）"]),
+    ("prices", "项目名称,一类价,二类价\n钾,5,4.5", 422, ["一类价", "二类价"]),
+    ("prices", "项目名称,政府指导价,,说明\n钾,5.25,干化学法加收5元,不含材料", 200, ["5.25", "not read: 干化学法加收5元, 说明"]),
+    ("prices", "项目名称,价格（二级）,单价\n钾,4.75,4.75", 200, ["4.75"]),
+    ("departments", "科室代码,国家代码,科室名称\n12,03.07,内分泌科", 422, ["科室代码", "国家代码"]),
+    ("physicians", "工号,工号2,职工号,姓名\n1,2,,甲\n3,4,5,乙", 422, ["'工号'", "职工号"])])
+def test_a_filled_column_is_read_or_named(net, kind, table, status, named):
+    page = offices.Office("h1", "affairs").upload("tables/x." + kind, table.encode(), status)
+    assert all(text in page.text for text in named), page.text
+
+
+def test_a_member_has_one_level(net):
+    net.run("authority", "network", "edit", "--table", net.file("members.csv", "机构代码,医院等级,等级\nh2,二级甲等,三级乙等\n"), "--draft", codes=(1, 2))
+    assert "'医院等级' (column 2)" in net.last.stderr and "'等级' (column 3)" in net.last.stderr
+
+
+def test_a_refused_member_form_keeps_its_text(net):
+    official = offices.Office("authority", "official")
+    official.language = "zh"
+    typed = dict(name="新名称", level="primary", telephone="", territory="4205", alliances="420000:county_group")
+    for path, action, more in ("/govern/member/h2", "edit", {}), ("/govern/clinic", "add", dict(subject="c1", host="h2")):
+        page = send(official, "/govern/do", Fields(official.get(path), "level").values | typed | more | {"do": action}, 422)
+        assert (typed | more).items() <= Fields(page, "level").values.items()
+        assert "行政区划代码 '4205'" in page.text
+
+
+def test_an_untitled_list_is_asked_for_its_citation_once(net):
+    official = offices.Office("authority", "official")
+    page = official.upload("/govern/table", "项目名称,时限\n钾,3天\n钠,3天\n氯,3天\n".encode(), page="items")
+    assert asked(page) == {"": None}
+    assert "The rows are right" in answer(official, page, {"": "某卫发1号"}).text
+
+
+def counted(net):
+    """The row of h2, once the auditor has all of its log."""
+    sizes = lambda name: {log["origin"]: log["size"] for log in net.network(name)["logs"] if "/h2/exch/" in log["origin"]}  # noqa: E731
+    until("the auditor has the log", lambda: sizes("authority") == sizes("h2"))
+    net.run("authority", "figures", "--update")
+    return next(row for row in net.run("authority", "figures", "--month", MONTH, codes=(0, 1)) if row.get("hospital") == "h2")
+
+
+def test_only_the_verdict_that_is_shown_counts(net):
+    net.official("items", net.file("list.csv", "项目名称,互认时限\n钾,3天\n"), "--territory", "420581", "--mark", "县HR", "--citation", "第1号", "--announced")
+    until("all hold the list", lambda: all(net.network(name)["packs"] == net.network("authority")["packs"] for name in ("h1", "h2")))
+    patients = {days: net.patient() for days in (1, 2, 5, 6)}
+    net.publish("h1", [patient.row("钾", "4.2", days, 互认项目代码="LAB.K", 单位="mmol/L", 标本类型="血清") for days, patient in patients.items()])
+    decisions = {days: net.ask("h2", "lookup", patient, ["钾"], encounter_id=f"V{days}")["results"][0]["decisions"] for days, patient in patients.items()}
+
+    assert [one["repeat"] for one in decisions[5]] == ["free", "free"]
+    net.call("h2", "outcome", decision=decisions[5][-1]["decided"], person="D1", what="repeated")
+    net.call("h2", "outcome", decision=decisions[6][-1]["decided"], person="D1", what="recognized")
+    net.call("h2", "outcome", decision=decisions[1][0]["decided"], person="D1", what="recognized")
+    row = counted(net)
+    assert (row["prompts"], row["recognized"], row["violations"], row["unprompted"]) == (2, 1, 0, 1), row
+
+    commission = offices.Office("authority", "commission")
+    issued = dict(text="本月没有违规重复", issued="yes")
+    commission.post(f"notice/{MONTH}", revision=0, **issued)
+    assert "have changed" not in commission.get(f"notice/{MONTH}/html").text
+    net.call("h2", "outcome", decision=decisions[2][0]["decided"], person="D1", what="repeated", anyway=True)
+    assert counted(net)["violations"] == 1
+    commission.post(f"notice/{MONTH}", revision=1, **issued)
+    assert "have changed" in commission.get(f"notice/{MONTH}/html").text
+    commission.post(f"notice/{MONTH}", revision=2, text="本月有一项违规重复", issued="yes")
+    assert "have changed" not in commission.get(f"notice/{MONTH}/html").text
+
+    commission.upload("tables/x.prices", "项目名称,价格\n钾,5\n".encode())
+    form = "机构代码,recognized,yuan,lab_yuan\nh2,2,9.00,9.00\n".encode()
+    assert "agrees with the log" in commission.upload(f"form/{MONTH}", form, hospital="h2", do="received").text
+
+
+def test_a_second_member_of_one_name_draws_a_warning(net):
+    net.run("authority", "network", "invite", "h3", "--name", "h1院", "--level", "二级甲等", "--ownership", "public", "--out", net.work)
+    net.invite("h4", "420581")
+    assert re.findall(r"\w+ and \w+ are both called \w+", net.admit("h3", "h4")) == ["h3 and h1 are both called h1院"]
