@@ -15,7 +15,7 @@ import unicodedata
 from typing import Any, Iterator
 
 FOLDER = pathlib.Path("node/manual")
-MANUAL_WORDS, DOCS_WORDS = 56_200, 33_300
+MANUAL_WORDS, DOCS_WORDS = 56_200, 33_000
 COLUMNS = 80
 TERM_COLUMNS = 24  # a longer term of a list stands on a line of its own
 MAN_FOLDERS = {"en": "", "zh": "zh_CN"}

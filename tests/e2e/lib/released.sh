@@ -36,11 +36,11 @@ released() {
     echo "$to/$program"
 }
 
-# build_releases builds every earlier release, so that no build counts towards the cost or the timeout of a test.
+# build_releases builds the releases that tests run, so that no build counts towards the cost or the timeout of a test.
 # A build that fails here fails again in the tests that need it.
 build_releases() {
     local version
-    for version in $(awk 'NF == 3 && $1 ~ /^[0-9.]+$/ && $2 ~ /^[0-9a-f]+$/ { print $1 }' "$RELEASE_TABLE"); do
+    for version in $(awk 'NF == 3 && $1 ~ /^[0-9.]+$/ && $2 ~ /^[0-9a-f]+$/ && $3 >= 5 { print $1 }' "$RELEASE_TABLE"); do
         echo "building release $version"
         released "$version" >/dev/null || true
     done
