@@ -2,6 +2,13 @@
 
 #include "node/core/commands/cli.h"
 
+/* A text may be one of our own words, such as "tertiary". */
+static const char *
+words_of(const char *text)
+{
+    return text[0] == '\0' ? "" : _(text);
+}
+
 int
 form_revision_refuse(struct cli *cli, const json_t *seen, const json_t *now)
 {
@@ -18,7 +25,7 @@ form_revision_refuse(struct cli *cli, const json_t *seen, const json_t *now)
         }
         if (json_is_string(json_object_iter_value(at))) {
             (void)cli_error(cli, CLI_NO, "%s was \"%s\", and is now \"%s\".", _(label),
-                            json_text(seen, label), json_text(now, label));
+                            words_of(json_text(seen, label)), words_of(json_text(now, label)));
         } else {
             (void)cli_error(cli, CLI_NO, "Changed meanwhile: %s.", _(label));
         }

@@ -67,3 +67,78 @@ govern_view_free(struct govern_view *view)
 const char *const member_cell_names[MEMBER_CELLS] = {
     "name", "level",     "grade",   "ownership", "telephone", "alliances", "addresses",
     "host", "host_from", "revoked", "keys_lost", "territory", "oversees"};
+
+const char *
+govern_field_label(const char *field)
+{
+    static const char *const labels[][2] = {{"name", N_("Name of the member")},
+                                            {"level", N_("Hospital level")},
+                                            {"grade", N_("Hospital grade")},
+                                            {"ownership", N_("Ownership")},
+                                            {"telephone", N_("Telephone")},
+                                            {"territory", N_("Division code")},
+                                            {"oversees", N_("Territory that it audits")},
+                                            {"alliances", N_("Medical alliance")},
+                                            {"host", N_("Hosting hospital")},
+                                            {"addresses", N_("Address of its node")},
+                                            {"witness", N_("Witness")},
+                                            {"standing", N_("Suspension or rectification")},
+                                            {"left", N_("Date of leaving")},
+                                            {"basis_required", N_("A legal basis is required")},
+                                            {"user_required", N_("A named user is required")},
+                                            {"consent", N_("Consent is accepted")},
+                                            {"treatment", N_("Treatment is accepted")},
+                                            {"emergency", N_("An emergency is accepted")}};
+    return list_label(labels, sizeof labels / sizeof *labels, field, "");
+}
+
+static const char *
+yes_or_no(bool is_true)
+{
+    return is_true ? "yes" : "no";
+}
+
+static json_t *
+revision_of(const char *const (*fields)[2])
+{
+    json_t *revision = json_object();
+    for (; (*fields)[0] != NULL; fields++) {
+        json_set_text(revision, govern_field_label((*fields)[0]), (*fields)[1]);
+    }
+    return revision;
+}
+
+json_t *
+govern_revision(const struct govern_view *view, const char *subject)
+{
+    for (const struct govern_hospital *member = view->members;
+         member < view->members + view->member_count; member++) {
+        if (strcmp(member->institution, subject) == 0) {
+            return revision_of(
+                (const char *const[][2]){{"name", member->name},
+                                         {"level", member->level},
+                                         {"grade", member->grade},
+                                         {"ownership", member->ownership},
+                                         {"telephone", member->telephone},
+                                         {"territory", member->territory},
+                                         {"oversees", member->oversees},
+                                         {"alliances", member->alliances},
+                                         {"host", member->host},
+                                         {"addresses", member->addresses},
+                                         {"witness", yes_or_no(member->is_witness)},
+                                         {"standing", member->standing.status},
+                                         {"left", member->left},
+                                         {NULL}});
+        }
+    }
+
+    const struct govern_access *access = &view->access;
+    return subject[0] != '\0' ? NULL
+                              : revision_of((const char *const[][2]){
+                                    {"basis_required", yes_or_no(access->basis_required)},
+                                    {"user_required", yes_or_no(access->user_required)},
+                                    {"consent", yes_or_no(access->accepted[BASIS_CONSENT])},
+                                    {"treatment", yes_or_no(access->accepted[BASIS_TREATMENT])},
+                                    {"emergency", yes_or_no(access->accepted[BASIS_EMERGENCY])},
+                                    {NULL}});
+}

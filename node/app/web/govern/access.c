@@ -3,10 +3,16 @@
 
 #include "proto/base.h"
 
+/* A refused form keeps the boxes that she has changed. */
 static void
-put_box(struct page *page, const char *name, bool checked, const char *label)
+put_box(struct screen *screen, const char *name, bool is_saved, const char *label)
 {
-    page_html(page, "<p><label><input type=checkbox name=%s value=yes%s> %s</label></p>", name,
+    json_auto_t *seen = turn_revision(screen->turn);
+    const bool is_ticked = turn_is_ticked(screen->turn, name);
+    const bool is_changed = json_says(seen, govern_field_label(name), is_ticked ? "no" : "yes");
+    const bool checked = is_changed ? is_ticked : is_saved;
+    page_html(&screen->out,
+              "<p><label><input type=checkbox name=%s value=yes%s> %s</label></p>", name,
               checked ? " checked" : "", label);
 }
 
@@ -16,14 +22,15 @@ put_rules(struct screen *screen)
     const struct govern_access *now = &screen->view->access;
     struct page *page = &screen->out;
     page_html(page, "<section class=card><div class=hd><h2>%s</h2></div>", _("Who may look"));
-    screen_form(screen, "/govern/do");
+    screen_object_form(screen, "");
     page_html(page, "<div class=in>");
-    put_box(page, "basis_required", now->basis_required,
+    put_box(screen, "basis_required", now->basis_required,
             _("Every look-up must state a legal basis."));
-    put_box(page, "user_required", now->user_required, _("Every look-up must name its user."));
+    put_box(screen, "user_required", now->user_required,
+            _("Every look-up must name its user."));
     page_html(page, "<h3>%s</h3>", _("Accepted legal bases"));
     for (uint32_t kind = BASIS_CONSENT; kind <= BASIS_EMERGENCY; kind++) {
-        put_box(page, basis_kind_name(kind), now->accepted[kind], basis_kind_words(kind));
+        put_box(screen, basis_kind_name(kind), now->accepted[kind], basis_kind_words(kind));
     }
     screen_change_buttons(screen, "access", _("Add to the draft"));
     page_html(page, "</div></div></form></section>");
@@ -51,9 +58,8 @@ access_rules_show(struct screen *screen)
         return;
     }
 
-    const struct govern_access *now = &screen->view->access;
     page_html(&screen->out, "<div class=sum><h1>%s</h1></div>",
-              now->basis_required && now->user_required
+              screen->view->requires_both
                   ? _("Every look-up states its legal basis and its user")
                   : _("The network does not yet require both a legal basis and a named user "
                       "for look-ups"));

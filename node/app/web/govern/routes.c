@@ -195,7 +195,9 @@ post_action(struct turn *turn)
     bool published = false;
     enum govern_page page = find_page(turn_field(turn, "page", name, sizeof name));
     size_t i = find_action(turn_field(turn, "do", name, sizeof name));
-    struct govern_request request = {.hash = turn_field(turn, "hash", hash, sizeof hash),
+    json_auto_t *revision = turn_revision(turn);
+    struct govern_request request = {.revision = revision,
+                                     .hash = turn_field(turn, "hash", hash, sizeof hash),
                                      .subject =
                                          turn_field(turn, "subject", subject, sizeof subject),
                                      .heard = turn_field(turn, "heard", heard, sizeof heard),

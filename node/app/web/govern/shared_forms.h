@@ -57,11 +57,13 @@ void screen_message(struct page *page, struct view message);
 
 /* Begin a form that posts to `path`.  Its buttons name the action in the field `do`. */
 void screen_form(struct screen *screen, const char *path);
+/* Begin a form that changes the member `subject`, or the access rules if that is "". */
+void screen_object_form(struct screen *screen, const char *subject);
 void screen_hidden(struct screen *screen, const char *name, const char *value);
 void screen_field(struct screen *screen, const char *label, const char *type, const char *name,
                   const char *value);
-/* Return this field of a form that was just refused, or else `saved`.  The text is valid until
- * the next call. */
+/* Return this field of a form that was just refused, if she had changed it, or else `saved`.
+ * The text is valid until the next call. */
 const char *screen_entered(struct screen *screen, const char *name, const char *saved);
 /* The fields for an official's key file and passphrase. */
 void screen_key_fields(struct screen *screen);

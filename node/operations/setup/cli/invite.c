@@ -520,7 +520,7 @@ check_not_drafted(struct cli *cli, const char *network, const struct enrol_recor
     struct charter *drafted = NULL;
     int code = drafts_open(cli, network, &drafts);
     if (code == CLI_YES) {
-        code = draft_charter(&drafts, &drafted);
+        code = draft_charter(&drafts, CHARTER_MEMBERS, &drafted);
     }
 
     const Hr__MemberRow *member = charter_member(drafted, record->hospital.institution);

@@ -26,11 +26,11 @@ draft_read(struct drafts *drafts, enum charter_kind kind, struct charter_opened 
 }
 
 int
-draft_charter(struct drafts *drafts, struct charter **out)
+draft_charter(struct drafts *drafts, enum charter_kind kind, struct charter **out)
 {
     struct draft draft;
     char reason[CHARTER_REASON_CHARS];
-    int code = draft_load(drafts, CHARTER_MEMBERS, &draft);
+    int code = draft_load(drafts, kind, &draft);
     *out = NULL;
     if (code == CLI_YES && draft_exists(drafts, &draft) && !draft_is_outdated(drafts, &draft) &&
         charter_with_draft(drafts->charter, &draft.opened.doc, out, reason) != STATUS_OK) {

@@ -66,9 +66,9 @@ MUST_USE int draft_state(struct drafts *drafts, enum charter_kind kind, bool des
 MUST_USE int draft_read(struct drafts *drafts, enum charter_kind kind,
                         struct charter_opened *out);
 
-/* Build the charter as it would be with the drafted member list. *out is NULL if there is no
+/* Build the charter as it would be with the draft of this kind. *out is NULL if there is no
  * such draft, or if it is outdated. */
-MUST_USE int draft_charter(struct drafts *drafts, struct charter **out);
+MUST_USE int draft_charter(struct drafts *drafts, enum charter_kind kind, struct charter **out);
 
 /* Collect the documents that are signed together with `draft`, as succession_open does, and add
  * the member list that a new local pack needs. */
