@@ -98,10 +98,10 @@ class ClinicPage(Order):
 
 
 class Asker:
-    """One physician at one visit.  `launched` is the answer to her latest launch."""
+    """One physician at one visit.  `launched` is the answer to her latest launch, and `links` are those of her latest cards."""
 
     def __init__(self, net, hospital, patient, visit):
-        self.net, self.hospital, self.patient, self.launched = net, hospital, patient, None
+        self.net, self.hospital, self.patient, self.launched, self.links = net, hospital, patient, None, []
         self.visit = dict(person=f"D{patient.serial}", encounter=visit, encounter_id=f"V{patient.serial}")
 
     def page(self, order):
@@ -118,17 +118,19 @@ class Asker:
                   for number, line in enumerate(order)]
         context = dict(userId="Practitioner/" + self.visit["person"], patientId="p", encounterId=self.visit["encounter_id"], draftOrders=dict(entry=drafts))
         call = dict(hook="order-sign", hookInstance="1", context=context, prefetch=dict(patient=who, **prefetch), extension=dict(huren=extension))
-        return read_cards(json.loads(post(self.net, self.hospital, "/cds-services/huren-order-sign", json.dumps(call)))["cards"], order)
+        cards = json.loads(post(self.net, self.hospital, "/cds-services/huren-order-sign", json.dumps(call)))["cards"]
+        self.links = [link["url"] for card in cards for link in card.get("links", ())]
+        return read_cards(cards, order)
 
     def fhir(self, order):
         form = {"patient.identifier": self.patient.card, "patient-name": self.patient.name, "code": ",".join(order),
                 "user": self.visit["person"], "visit": self.visit["encounter_id"], "visit-kind": self.visit["encounter"]}
         return read_fhir(json.loads(post(self.net, self.hospital, "/fhir/DiagnosticReport/_search", urllib.parse.urlencode(form))))
 
-    def everywhere(self, order, names):
-        """`names` maps each code to the name that the command prints."""
+    def everywhere(self, order, names, *options):
+        """`names` maps each code to the name that the command prints, and `options` are the command's."""
         net, kind = self.net, self.visit["encounter"]
-        command = ["lookup", "--patient", self.patient.card, "--name", self.patient.name, "--encounter", kind, *(f"--item={line}" for line in order)]
+        command = ["lookup", "--patient", self.patient.card, "--name", self.patient.name, "--encounter", kind, *options, *(f"--item={line}" for line in order)]
         form = "--full" if self.patient.serial % 2 else "--compact"
         return {"page": self.page(order),
                 "cards": self.cards(order, {}, encounter=kind),

@@ -2,7 +2,8 @@
 
 A story has `reports`, an `order` and the kind of `visit`, and h2 asks for it through every interface of advice_readers.py.
 A report has its age in `hours`, and `values`, which map a test to NORMAL, ABNORMAL, CRITICAL or a text.  It may have a twist.
-h1 issues it, unless `at` names the asker h2, or h3, which falls silent.  A fixed story also says what it `expects`."""
+h1 issues it, unless `at` names the asker h2, or h3, which falls silent.  Where there are several, it names its `networks`.
+A fixed story also says what it `expects`."""
 import collections
 import re
 
@@ -66,10 +67,6 @@ def code_of(line):
 
 def tests_of(line):
     return PANELS.get(line, [line])
-
-
-def is_bedside(test):
-    return test.startswith("BG.") or test.endswith(".BLD")
 
 
 def value_of(test, grade, number):
@@ -286,8 +283,8 @@ class SameAdvice:
         orders = [[line] for line in story["order"] if len(story["order"]) > 1]
         return [story | {"order": order} for order in orders] + [story | {"reports": reports} for reports in lists]
 
-    def send(self, net, hospital, rows):
-        net.publish(hospital, rows, codes=(0, 1), settle=False)
+    def send(self, net, hospital, rows, network):
+        net.publish(hospital, rows, *["--network", network] * bool(network), codes=(0, 1), settle=False)
 
     def deliver(self, net, cast):
         """Return when h2 can read the reports of these stories and patients."""
@@ -314,9 +311,10 @@ class SameAdvice:
             for story, patient in cast:
                 for number, report in sorted(enumerate(story["reports"]), key=lambda one: -one[1]["hours"]):
                     for row in rows_of(patient, number, report, is_first_version) if "corrects" in report or not is_first_version else ():
-                        files[report.get("at", "h1"), "kind" in row].append(row)
-            for (hospital, _), rows in files.items():
-                self.send(net, hospital, rows)
+                        for network in report.get("networks", [""]):
+                            files[report.get("at", "h1"), network, "kind" in row].append(row)
+            for (hospital, network, _), rows in files.items():
+                self.send(net, hospital, rows, network)
         self.deliver(net, cast)
 
         silenced = [(story, patient) for story, patient in cast if any(report.get("at") == "h3" for report in story["reports"])]

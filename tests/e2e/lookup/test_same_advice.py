@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: pages, cards, FHIR, the API and the command give the same advice, and none preselects a value behind another assay's abnormal one.
-# Method: same_advice.py asks each of them about seeded and fixed stories.  The other stories state a visit in every way.
+#       A second network never makes that advice less safe.
+# Method: same_advice.py and split_advice.py ask each of them about seeded and fixed stories.  The other stories state a visit in every way.
 import json
 import os
 import urllib.error
@@ -11,6 +12,8 @@ import pytest
 from advice_readers import Asker, encounter
 from network import Network
 from same_advice import FIXED, SameAdvice
+from second_network import in_two_networks
+from split_advice import ASSESSED, SPLIT, SplitAdvice
 from twins import assert_holds, seeded
 
 
@@ -113,3 +116,9 @@ def test_the_law(net):
     token = net.run("h1", "token", "new", "--member", "h4", "--role", "doctor", "--name", "T1", "--patients", "20000")[0]["token"]
     law = SameAdvice(clinic=token)
     assert_holds(net, law, FIXED | seeded(law, 24))
+
+
+def test_the_law_of_a_second_network(folder):
+    os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
+    law = SplitAdvice()
+    assert_holds(in_two_networks(folder, ASSESSED), law, SPLIT | seeded(law, 20, "split"))

@@ -9,9 +9,9 @@ import pytest
 from harness import expect
 from network import BEGUN, ago
 from nodes import until
-from same_advice import (EXAMINATIONS, FIXED, LABORATORY, TWISTS, TESTS, SameAdvice, code_of, ignores_another_assay, is_bedside,
-                         misses_its_expectation, preselects_in_hospital, preselects_without_window)
+from same_advice import EXAMINATIONS, FIXED, LABORATORY, TWISTS, TESTS, SameAdvice, code_of
 from second_network import in_two_networks
+from split_advice import ASSESSED, SplitAdvice
 from twins import assert_holds, seeded
 
 STORIES = 30
@@ -44,22 +44,6 @@ class ByDrive(SameAdvice):
             for story, patient in cast:
                 self.observe(net, story, patient)
             self.carry(net)
-
-
-class BesideSecondNetwork(SameAdvice):
-    """The bedside values of h1 go to the second network, which only a page searches."""
-
-    clauses = preselects_in_hospital, preselects_without_window, ignores_another_assay, misses_its_expectation
-
-    def send(self, net, hospital, rows):
-        for network in "hb", "second":
-            if chosen := [row for row in rows if (hospital == "h1" and is_bedside(row["item"].removeprefix("LAB."))) == (network == "second")]:
-                net.publish(hospital, chosen, "--network", network, codes=(0, 1), settle=False)
-
-    def advice(self, asker, story, order):
-        other = asker.net.ask("h2", "lookup", asker.patient, order, **asker.visit)
-        assert "other_network" in [caveat["kind"] for caveat in other["caveats"]]
-        return {"page": asker.page(order)}
 
 
 def network_under(network, folder, pack):
@@ -109,9 +93,5 @@ def test_by_drive(network, replication, letters):
 
 
 def test_beside_a_second_network(folder):
-    net = in_two_networks(folder)
-    law = BesideSecondNetwork(KINDS, NO_SILENCE)
-
-    # A recheck in another network ends no alarm.
-    fixed = {name: story for name, story in HEARD.items() if story["expects"] != "no alarm"}
-    assert_holds(net, law, fixed | seeded(law, STORIES, "second network"))
+    law = SplitAdvice(KINDS)
+    assert_holds(in_two_networks(folder, [*ASSESSED, "CT"]), law, seeded(law, 4 * STORIES, "second network"))
