@@ -23,6 +23,14 @@ enum visit_sum {
     VISIT_SUMS
 };
 
+/* The base of the adjusted rate: the eligible items, without the repeats that the network's
+ * limits advised, and without the unrecorded items that were too old by those limits. */
+static inline uint64_t
+adjusted_base_of(uint64_t prompts, uint64_t advised_by_network, uint64_t grey)
+{
+    return prompts - advised_by_network - grey;
+}
+
 /* `part` of `whole` cases; `part` is never the larger one. */
 struct portion {
     uint64_t part, whole;

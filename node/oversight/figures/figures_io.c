@@ -188,6 +188,7 @@ add_record(struct figures_row *row, const struct cache_record *record,
     row->not_explained += (record->duties & TRAIL_UNEXPLAINED) != 0 ? record->count : 0;
     row->not_signed += (record->duties & TRAIL_UNSIGNED) != 0 ? record->count : 0;
     row->prompts += unprompted ? 0 : record->count;
+    row->adjusted_base = adjusted_base_of(row->prompts, row->advised_by_network, row->grey);
 
     const bool is_accepted = unprompted || record->state == FIGURES_RECOGNIZED;
     if (is_accepted && !record->inpatient) {
@@ -227,6 +228,7 @@ add_row(struct figures_row *to, const struct figures_row *row)
     to->advised += row->advised;
     to->advised_by_network += row->advised_by_network;
     to->grey += row->grey;
+    to->adjusted_base += row->adjusted_base;
     to->not_explained += row->not_explained;
     to->not_signed += row->not_signed;
     to->fen += row->fen;

@@ -86,6 +86,7 @@ struct figures_row {
     /* The cases that the adjusted rate leaves out: repeats that the network's clinical limits
      * advised, and unrecorded cases whose result was too old by those limits. */
     uint64_t advised_by_network, grey;
+    uint64_t adjusted_base; /* `prompts` without those two */
     /* The repeats that lack a required explanation to the patient, or a required signature. */
     uint64_t not_explained, not_signed;
     /* The savings in fen from FIGURES_RECOGNIZED and FIGURES_UNPROMPTED cases, and the numbers

@@ -174,6 +174,8 @@ def test_only_the_networks_limit_excuses(network, folder):
         assert (row["prompts"], row[state], row["adjusted_prompts"]) == (1, 1, state not in ("grey", "advised_by_network")), situation
     for ages, patient in panels.items():
         assert counts[f"P{patient.serial}"]["adjusted_prompts"] == ages.count(3), ages
+        visits, is_eligible = counts[f"P{patient.serial}"]["visits"], 3 in ages
+        assert (visits["eligible"], visits["not_recognized"], visits["accepted"]) == (is_eligible, 0, is_eligible), (ages, visits)
 
     form = words(Founded.page(net, "h2", "affairs", f"/affairs/form/{BEGUN:%Y-%m}"))
     assert "Of the 5 unrecorded items, 4 were too old" in form and "Adjusted rate 0.0%" in form, form

@@ -30,16 +30,10 @@ rate_among(const struct figures_row *row, uint64_t eligible)
         office_share((struct portion){row->count[FIGURES_RECOGNIZED], eligible}));
 }
 
-static uint64_t
-excused(const struct figures_row *row)
-{
-    return row->advised_by_network + row->grey;
-}
-
 static struct office_text
 adjusted_rate(const struct figures_row *row)
 {
-    return rate_among(row, row->prompts - excused(row));
+    return rate_among(row, row->adjusted_base);
 }
 
 static struct office_text
@@ -111,7 +105,7 @@ put_table(struct page *page, const struct office_names *names,
 {
     const bool has_lookups =
         lookup_rate_applies(by) && lookup_rate_of(query, &table->total, 0).is_known;
-    const bool has_adjusted = excused(&table->total) > 0;
+    const bool has_adjusted = table->total.adjusted_base < table->total.prompts;
 
     /* A terminal has no room for all columns, so those go that the others imply. */
     struct counts totals = counts_of(&table->total);
