@@ -288,8 +288,13 @@ put_user(struct page *p, const struct html_frame *f)
     /* The manual opens beside the page, so that a half-filled form is not lost. */
     page_html(p, "<a href=\"/help/%s\" target=_blank rel=noopener>%s</a>",
               help_page_of(f->path, f->s), _("Help"));
-    page_html(p, "<a href=\"%s%s/%s\" lang=%s>%s</a>", f->s == NULL ? "" : f->s->base, path,
-              english ? "zh" : "en", english ? "zh-CN" : "en", english ? "中文" : "English");
+    page_html(
+        p,
+        f->saves_form
+            ? "<button class=link formnovalidate formaction=\"%s%s/%s\" lang=%s>%s</button>"
+            : "<a href=\"%s%s/%s\" lang=%s>%s</a>",
+        f->s == NULL ? "" : f->s->base, f->saves_form ? "" : path, english ? "zh" : "en",
+        english ? "zh-CN" : "en", english ? "中文" : "English");
     const bool signs_out = f->s != NULL && !f->s->launched;
     if (signs_out && f->form_menu != NULL) {
         page_html(p, "<button class=link formnovalidate formaction=/logout>%s</button>",

@@ -25,6 +25,7 @@ struct html_frame {
     const struct route *const *routes; /* for the navigation */
     const char *form_menu; /* HTML that replaces the menu in a header inside a form */
     const char *path;      /* of this page */
+    bool saves_form;       /* The page is one form, which a change of language must send. */
     bool transient;        /* no link can open this page again */
     const json_t *who;     /* the patient of the page (live_view.asked), or NULL */
     int64_t now_s;

@@ -18,7 +18,10 @@
     if (!back) {
         return;
     }
-    tell("huren:done");
+    /* A CDS Hooks client closes the page on any message, before she has read what to change. */
+    if (!document.getElementById("stays-open")) {
+        tell("huren:done");
+    }
     back.onclick = function () {
         tell("huren:close");
         if (!back.href && window.parent === window) {

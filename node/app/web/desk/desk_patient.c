@@ -92,6 +92,8 @@ put_unread(const struct desk *desk, const struct order_row *row)
     page_html(desk->p, "<div class=tell><div>");
     if (row->examined_at[0] != '\0') {
         put_source(desk, row);
+    } else {
+        page_html(desk->p, _("%s has a report that was not opened"), row->issuer_name);
     }
     for (size_t i = 0; i < row->result->n_items; i++) {
         page_html(desk->p, "%s%s", i == 0 ? _(": ") : _(", "),
