@@ -14,8 +14,8 @@ int office_physicians(struct cli *cli, json_t **table);
 /* Gather what a page of medical affairs or the commission shows (office/view.h). */
 int office_load(struct cli *cli, const struct office_query *query, struct office_view *view);
 /* Replace an uploaded table by `changes` or, for an enum office_file, store the records that
- * `changes` has by name.  Returns CLI_NO and saves nothing if a record's "revision" differs
- * from the stored one. */
+ * `changes` has by name.  Returns CLI_NO and saves nothing if a table's or record's "revision"
+ * differs from the stored one. */
 int office_keep(struct cli *cli, const struct office_query *query, unsigned file,
                 json_t *changes);
 /* These three write to cli->bytes. office_decode writes an uploaded table as text, and

@@ -162,7 +162,7 @@ put_list(struct office *office, enum office_list list)
               table == NULL ? " open" : "",
               table == NULL ? _("Upload a table") : _("Replace the table"),
               _(lists[list].columns));
-    office_form_begin(office, url, true, NULL);
+    office_form_begin(office, url, true, table);
     page_html(&office->out,
               "<div class=fields><label class=field>%s<input type=file name=file "
               "required></label><p class=acts><button>%s</button></p></div></form></details>"
@@ -253,6 +253,7 @@ uploads_post(struct office *office)
         refuse_all(office, table);
     } else {
         json_set_number(table, "uploaded", office->query.now_s);
+        json_object_set_new(table, "revision", turn_revision(office->turn));
         json_set_text(table, "sheets", sheets);
         if (office_save(office, list, json_incref(table))) {
             turn_go(office->turn,

@@ -14,4 +14,10 @@ void tokens_post(struct turn *turn);
 /* Return the action that a form posted to /tokens requests, as a static string. */
 const char *tokens_action(const struct turn *turn);
 
+/* Return the length of the log of tokens, which is the revision of a form that changes them. */
+size_t tokens_revision(struct turn *turn);
+/* Return why the form with this `action` on the token `id`, or on the holder in its field
+ * `name`, is outdated; or NULL if it is not. */
+const char *tokens_outdated(struct turn *turn, const char *action, const char *id);
+
 #endif

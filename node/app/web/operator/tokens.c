@@ -451,22 +451,35 @@ create(struct turn *turn, bool invites, const char *user)
                                      chosen.member));
 }
 
-/* Whether this person's access has changed since the page was made, whose revision is the
- * length of the log of tokens.  A colleague's invitation does not count, because level 3 needs
- * two. */
-static bool
-is_outdated(struct turn *turn, const char *action, const char *id)
+static json_t *
+list_changes(struct turn *turn)
 {
-    const struct site_options *options = &turn->site->options;
-    char name[LIVE_TOKEN_NAME_CHARS], *why;
-    json_auto_t *seen = turn_revision(turn);
-    if (!json_is_integer(seen)) {
-        return false;
-    }
-
-    json_auto_t *changes =
+    char *why;
+    json_t *changes =
         turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, token_list_changes(turn->cli)), &why);
     free(why);
+    return changes;
+}
+
+size_t
+tokens_revision(struct turn *turn)
+{
+    json_auto_t *changes = list_changes(turn);
+    return json_array_size(changes);
+}
+
+/* A colleague's invitation outdates no form, because level 3 needs two. */
+const char *
+tokens_outdated(struct turn *turn, const char *action, const char *id)
+{
+    const struct site_options *options = &turn->site->options;
+    char name[LIVE_TOKEN_NAME_CHARS];
+    json_auto_t *seen = turn_revision(turn);
+    if (!json_is_integer(seen)) {
+        return NULL;
+    }
+
+    json_auto_t *changes = list_changes(turn);
     const struct live_token *token = live_token_by_id(options->tokens(options->ctx), id);
     turn_field(turn, strcmp(action, "physicians") == 0 ? "staff" : "name", name, sizeof name);
     const struct view holder = text_trim(text_view(token != NULL ? token->name : name));
@@ -475,10 +488,11 @@ is_outdated(struct turn *turn, const char *action, const char *id)
                             !json_says(change, "what", "invited");
         if ((json_int_t)change_at >= json_integer_value(seen) && counts &&
             view_equal(holder, text_trim(text_view(json_text(change, "name"))))) {
-            return true;
+            return _("This form was already sent, or somebody else has changed this person's "
+                     "access, so nothing was changed. The list below is up to date.");
         }
     }
-    return false;
+    return NULL;
 }
 
 void
@@ -491,10 +505,10 @@ tokens_post(struct turn *turn)
     memcpy(user, turn->session->user, sizeof user);
     const char *action = tokens_action(turn);
     turn_field(turn, action, id, sizeof id);
-    if (strcmp(action, "search") != 0 && is_outdated(turn, action, id)) {
-        reply = refusal_of(
-            _("This form was already sent, or somebody else has changed this person's access, "
-              "so nothing was changed. The list below is up to date."));
+    const char *outdated =
+        strcmp(action, "search") != 0 ? tokens_outdated(turn, action, id) : NULL;
+    if (outdated != NULL) {
+        reply = refusal_of(outdated);
     } else if (strcmp(action, "revoke") == 0) {
         reply = TURN_SERVICE(turn, SITE_OBJECTS, token_revoke_id(turn->cli, id, user));
     } else if (strcmp(action, "extend") == 0) {
