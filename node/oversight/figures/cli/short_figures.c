@@ -157,7 +157,7 @@ short_figures_print(struct cli *cli, const struct figures_query *query, unsigned
         page_put(&page,
                  _("physicians recognized %s of %s eligible results from other hospitals\n"),
                  rate_among(total, total->prompts).text, office_number(total->prompts).text);
-        if (excused(total) > 0) {
+        if (total->adjusted_base < total->prompts) {
             page_put(&page,
                      _("The adjusted rate, without advised repeats and old results, is %s.\n"),
                      adjusted_rate(total).text);
