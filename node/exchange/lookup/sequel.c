@@ -212,11 +212,12 @@ covers(const struct policy_set *policy, struct result later, struct result earli
     }
 
     /* A narrower or wider code will do only if it differs in a side or site that is compared
-     * below. */
+     * below.  A chest film that states no view is the standing one too. */
     const enum hr_answer answer = hr_catalog_answer(policy_set_catalog(policy), was, is);
     if (answer != HR_ANSWERS_SAME && answer != HR_ANSWERS_CONTAINS &&
         !(answer == HR_ANSWERS_KIND && leaves_place_open(was)) &&
-        !(answer == HR_ANSWERS_PERHAPS && leaves_place_open(is))) {
+        !(answer == HR_ANSWERS_PERHAPS &&
+          (leaves_place_open(is) || strcmp(earlier.item->code, "DR.CHEST.PA") == 0))) {
         return false;
     }
 

@@ -228,6 +228,11 @@ def test_a_frontal_chest_film_is_the_standing_one(net, upgraded):
         assert len(found) == 1 and (found[0]["item"] == "DR.CHEST.PA") == is_standing, (name, columns, found)
         assert is_listed(found[0]), (name, columns)
 
+    # The asker's later film ends the offer, although it states no view.
+    assert net.order("h2", patients[0], ["胸片"]).accepts
+    net.publish("h2", [patients[0].examination("胸片", "未见异常", days=0.5)])
+    assert not net.order("h2", patients[0], ["胸片"]).accepts
+
 
 def test_contrast_belongs_to_the_part_that_states_it(net, upgraded):
     unassigned, assigned = net.patient(), net.patient()
