@@ -6,8 +6,7 @@ static bool
 is_fetal(const struct study *study)
 {
     bool is = study->item.at->is_fetal;
-    for (const struct examination *examination = study->named.at;
-         examination < study->named.at + study->named.count; examination++) {
+    EXAMINATIONS_EACH (examination, &study->named) {
         is |= examination->is_fetal &&
               (examination->modalities & study->item.at->modalities) != 0;
     }
@@ -33,8 +32,7 @@ shows_region(const struct examinations *done, uint16_t region)
     for (size_t i = 0; i < done->extent.included_count; i++) {
         is_shown |= done->extent.included[i] == region;
     }
-    for (const struct examination *examination = done->at; examination < done->at + done->count;
-         examination++) {
+    EXAMINATIONS_EACH (examination, done) {
         const enum word_role role = region_role(examination->region);
         const bool is_whole =
             role == ROLE_BLOCK || (role == ROLE_AREA && region_role(region) != ROLE_BLOCK);
@@ -54,9 +52,7 @@ lacks_included_region(const struct study *order, const struct study *report)
         lacks |= region_is_within(region, order->item.at->region) &&
                  !shows_region(&report->named, region) && !shows_region(&report->item, region);
     }
-    const struct examinations *wanted = &order->named;
-    for (const struct examination *examination = wanted->at;
-         examination < wanted->at + wanted->count; examination++) {
+    EXAMINATIONS_EACH (examination, &order->named) {
         lacks |= examination_comes_along(examination, order->item.at) &&
                  !shows_region(&report->named, examination->region) &&
                  !shows_region(&report->item, examination->region);
@@ -69,8 +65,7 @@ has_limb(const struct examinations *done, const struct examination *wanted)
 {
     const uint64_t views = words_traits(ROLE_VIEW);
     bool has = false;
-    for (const struct examination *examination = done->at; examination < done->at + done->count;
-         examination++) {
+    EXAMINATIONS_EACH (examination, done) {
         const bool has_side =
             examination->sides == 0 || (wanted->sides & ~examination->sides) == 0;
         const bool has_views = (examination->traits & views) == 0 ||
@@ -89,8 +84,7 @@ lacks_limb(const struct study *order, const struct study *report)
 {
     const struct examinations *wanted = best_reading(order);
     bool lacks = false;
-    for (const struct examination *examination = wanted->at;
-         examination < wanted->at + wanted->count; examination++) {
+    EXAMINATIONS_EACH (examination, wanted) {
         lacks |= !region_is_open(examination->region) &&
                  examination_belongs(examination, &order->item) &&
                  !has_limb(best_reading(report), examination);
@@ -123,8 +117,7 @@ static bool
 names_only_limb(const struct study *study)
 {
     bool names = false;
-    for (const struct examination *examination = study->named.at;
-         examination < study->named.at + study->named.count; examination++) {
+    EXAMINATIONS_EACH (examination, &study->named) {
         names |= examination->region == REGION_ARM || examination->region == REGION_LEG;
     }
     return names && region_is_open(study->item.at->region);
@@ -136,8 +129,7 @@ static uint64_t
 sequences_of(const struct study *study)
 {
     uint64_t traits = 0;
-    for (const struct examination *examination = study->named.at;
-         examination < study->named.at + study->named.count; examination++) {
+    EXAMINATIONS_EACH (examination, &study->named) {
         if (examination->region != REGION_HEAD &&
             examination_belongs(examination, &study->item)) {
             traits |= examination->traits;

@@ -49,6 +49,9 @@ struct examinations {
     bool lacks_modality; /* The words do not settle the modality of each examination. */
 };
 
+#define EXAMINATIONS_EACH(one, all)                                                            \
+    for (const struct examination *one = (all)->at; one < (all)->at + (all)->count; one++)
+
 /* The texts that describe an examination.  Any member may be NULL.  Site, side, method and
  * modality only fill in what `name` leaves open. */
 struct examination_source {
