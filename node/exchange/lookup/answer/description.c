@@ -62,7 +62,8 @@ culture_of(const struct lookup *lookup, const struct value *value)
         culture = value->leaf->report->service;
     }
 
-    const struct value named = {.leaf = value->leaf, .item = &judged};
+    const struct value named = {
+        .leaf = value->leaf, .item = &judged, .assessed = value->assessed};
     return value_may_show(lookup, &named) ? culture : "";
 }
 
