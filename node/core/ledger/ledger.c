@@ -261,7 +261,7 @@ ledger_ends_private(struct store_txn *txn, uint32_t log, bool *is_private)
         }
     }
     *is_private = entry.private_summary;
-    return STATUS_OK;
+    return entry.what == PUBLISH_WITHDRAW ? STATUS_NOT_FOUND : STATUS_OK;
 }
 
 bool

@@ -103,7 +103,7 @@ MUST_USE enum status ledger_entry(struct store_txn *txn, uint32_t log, uint64_t 
 MUST_USE enum status ledger_is_of(struct store_txn *txn, uint32_t log, uint64_t leaf,
                                   const char *member, bool *is);
 
-/* Does the newest report of a log have a private summary? */
+/* Does the newest report of a log have a private summary?  STATUS_NOT_FOUND: it has none. */
 MUST_USE enum status ledger_ends_private(struct store_txn *txn, uint32_t log, bool *is_private);
 
 /* Was its report examined before `oldest_s`?  The label tells that without a row; an entry

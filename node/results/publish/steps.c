@@ -187,8 +187,8 @@ resolve_summaries(struct publisher *p)
         p->summaries = p->context->summaries;
     }
     if (p->summaries == SUMMARIES_AS_BEFORE) {
-        bool is_private;
-        TRY(ledger_ends_private(p->txn, p->log, &is_private));
+        bool is_private = false;
+        TRY(none_is_fine(ledger_ends_private(p->txn, p->log, &is_private)));
         p->summaries = is_private ? SUMMARIES_PRIVATE : SUMMARIES_OPEN;
     }
     return STATUS_OK;

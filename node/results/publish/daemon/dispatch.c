@@ -99,7 +99,7 @@ write_reports(struct store_txn *txn, void *ctx)
 
     for (struct publish_run *run = dispatch->runs; run < dispatch->runs + dispatch->count;
          run++) {
-        run->to_outbox = dispatch->count > 1 && outbox_is_needed(run->network, txn);
+        run->to_outbox = outbox_is_needed(run->network, txn, dispatch->count > 1);
         if (!run->to_outbox && outbox_has_opt_out(run->network, txn)) {
             return STATUS_NOT_YET;
         }

@@ -60,9 +60,11 @@ outbox_has_opt_out(const struct network *network, struct store_txn *txn)
 }
 
 bool
-outbox_is_needed(struct network *network, struct store_txn *txn)
+outbox_is_needed(struct network *network, struct store_txn *txn, bool has_others)
 {
-    return !targets_is_open(network, txn) || outbox_has_reports(network, txn);
+    const bool is_closed =
+        has_others ? !targets_is_open(network, txn) : targets_awaits_policy(network, txn);
+    return is_closed || outbox_has_reports(network, txn);
 }
 
 static enum status

@@ -1,5 +1,5 @@
 /* publish/daemon/outbox.h: keeps the reports for a network that cannot publish while another
- * can, and publishes them in their order as soon as it can.
+ * can, or that awaits its policy, and publishes them in their order as soon as it can.
  *
  * A report is a call "publish" of its own: the JSON of the arguments, a zero byte, and the blob
  * with its files.  It is encrypted, and cut into rows of SPACE_OUTBOX, which are named by its
@@ -34,8 +34,9 @@ bool outbox_has_request(const struct network *network, struct store_txn *txn);
 bool outbox_has_opt_out(const struct network *network, struct store_txn *txn);
 
 /* Whether a new report must go to the outbox, because the network cannot publish or earlier
- * reports still wait there. */
-bool outbox_is_needed(struct network *network, struct store_txn *txn);
+ * reports still wait there.  Unless the report goes to other networks too, only a missing policy
+ * counts, because the sender keeps what is refused. */
+bool outbox_is_needed(struct network *network, struct store_txn *txn, bool has_others);
 
 enum { OUTBOX_SERIAL_BYTES = 8 };
 struct queued_report {

@@ -175,9 +175,14 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
                       (struct warning){WARNING_NOW, "outbox",
                                        .since_s = json_number(first.call.args, "queued"),
                                        .command = "huren help networks"},
-                      _("Reports and corrections wait here, because this node cannot publish "
-                        "in %s. That network may still offer replaced values. The node "
-                        "publishes them once that network's other tasks are done."),
+                      targets_awaits_policy(network, txn)
+                          ? _("Reports wait here, because the policy document of %s has not "
+                              "arrived, which says who may read their summaries. Connect to "
+                              "the network, or get that document from the authority.")
+                          : _("Reports and corrections wait here, because this node cannot "
+                              "publish in %s. That network may still offer replaced values. "
+                              "The node publishes them once that network's other tasks are "
+                              "done."),
                       network->name);
     }
 

@@ -1,6 +1,7 @@
 #include "node/results/publish/daemon/targets.h"
 
 #include "node/core/engine/warnings.h"
+#include "node/core/ledger/ledger.h"
 #include "node/results/publish/journal/rebuild.h"
 
 /* The networks that were added to config.yaml since the daemon started.  They follow the stored
@@ -117,12 +118,20 @@ targets_includes(const struct network *network)
 }
 
 bool
+targets_awaits_policy(const struct network *network, struct store_txn *txn)
+{
+    bool is_private;
+    return network->charter != NULL && charter_document(network->charter, CHARTER_POLICY) == NULL &&
+           ledger_ends_private(txn, network->pub.id, &is_private) != STATUS_OK;
+}
+
+bool
 targets_is_open(struct network *network, struct store_txn *txn)
 {
     bool journal_lost;
     return network->current_key != NULL && engine_is_rebuilt(network, txn) &&
            rebuild_is_incomplete(txn, network->name, &journal_lost) == STATUS_OK &&
-           !journal_lost;
+           !journal_lost && !targets_awaits_policy(network, txn);
 }
 
 enum status
