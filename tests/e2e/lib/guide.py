@@ -93,7 +93,7 @@ def type_at_terminal(*command: str) -> int:
         secret = re.search(r"(?i)(passphrase (for|of) .*|again): $|(密码|一次)：$", asked)
         if secret or re.search(r"[?？)）] \[[^ ]+\] $", asked):
             setting = "BACKUP" if re.search("backups|备份", asked) else "ALARM"
-            answer = os.environ.get(setting, "") if asked.endswith("[-] ") else ""
+            answer = os.environ.get(setting, "") if asked.endswith("[-] ") else "y" * asked.endswith("[y/n] ")
             os.write(terminal, (PASSPHRASE if secret else answer).encode() + b"\n")
             line = b""
             with open(os.environ.get("TYPED", os.devnull), "a", encoding="utf-8") as typed:
