@@ -3,7 +3,7 @@
 #ifndef NODE_IMPORT_SHEETS_LAYOUT_H
 #define NODE_IMPORT_SHEETS_LAYOUT_H
 
-#include "node/results/import/profile.h"
+#include "node/results/import/sheets/flag_columns.h"
 
 struct codemap;
 struct layout; /* opaque: maps a table's columns to the fields of a profile */
@@ -62,6 +62,11 @@ struct view layout_label(const struct layout *layout, size_t column);
 struct view layout_patient(const struct view *fields);
 /* Whether a cell of this field is a code that only the operator can explain. */
 bool layout_is_private_code(size_t field, struct view text);
+
+/* What a column flags by its heading alone (flag_columns.h), and whether a row has raised that
+ * flag so far. */
+enum column_flag layout_flag(const struct layout *layout, size_t column);
+bool layout_has_obeyed(const struct layout *layout, size_t column);
 
 /* The headings of the columns that have given a remark so far, as the keys of an object. */
 json_t *layout_remarked(const struct layout *layout);

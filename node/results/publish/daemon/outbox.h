@@ -34,8 +34,8 @@ bool outbox_has_request(const struct network *network, struct store_txn *txn);
 bool outbox_has_opt_out(const struct network *network, struct store_txn *txn);
 
 /* Whether a new report must go to the outbox, because the network cannot publish or earlier
- * reports still wait there.  Unless the report goes to other networks too, only a missing policy
- * counts, because the sender keeps what is refused. */
+ * reports still wait there.  Unless the report goes to other networks too, only a missing
+ * policy counts, because the sender keeps what is refused. */
 bool outbox_is_needed(struct network *network, struct store_txn *txn, bool has_others);
 
 enum { OUTBOX_SERIAL_BYTES = 8 };

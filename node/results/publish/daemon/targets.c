@@ -121,7 +121,8 @@ bool
 targets_awaits_policy(const struct network *network, struct store_txn *txn)
 {
     bool is_private;
-    return network->charter != NULL && charter_document(network->charter, CHARTER_POLICY) == NULL &&
+    return network->charter != NULL &&
+           charter_document(network->charter, CHARTER_POLICY) == NULL &&
            ledger_ends_private(txn, network->pub.id, &is_private) != STATUS_OK;
 }
 

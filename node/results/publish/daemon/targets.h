@@ -28,8 +28,9 @@ bool targets_is_fed(const struct network *network);
 /* May this hospital have results in the network, now or after its admission? */
 bool targets_includes(const struct network *network);
 
-/* Must the first report wait for the network's policy, which says whether summaries are private?
- * A node that has published without a policy goes on, so that its corrections still arrive. */
+/* Must the first report wait for the network's policy, which says whether summaries are
+ * private? A node that has published without a policy goes on, so that its corrections still
+ * arrive. */
 bool targets_awaits_policy(const struct network *network, struct store_txn *txn);
 
 /* Can the network take a report now, apart from those in its outbox? */

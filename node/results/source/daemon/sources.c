@@ -20,6 +20,7 @@
 #include "node/core/vocabulary/vocabulary.h"
 #include "node/results/import/advice.h"
 #include "node/results/import/sheets/annotations.h"
+#include "node/results/import/sheets/flag_columns.h"
 #include "node/results/import/sheets/heading_words.h"
 #include "node/results/publish/claims.h"
 #include "node/results/publish/daemon/outbox.h"
@@ -535,27 +536,38 @@ ask_open_questions(json_t *status, const struct profile *profile, const json_t *
     }
 }
 
-/* If no column is read as the critical flag, warn about an unread one that may be it.  The
- * heading is checked too, because profiles of earlier releases lack DOUBT_CRITICAL. */
+/* Ask about the unread columns that may flag secrecy or a critical value.  The heading is
+ * checked too, because profiles of earlier releases lack DOUBT_CRITICAL. */
 static void
-ask_about_critical(const struct profile *profile, json_t *status)
+ask_about_flag_columns(const struct profile *profile, json_t *status)
 {
-    if (profile_has_field(profile, COLUMN_CRITICAL)) {
-        return;
-    }
-
     for (const struct profile_column *column = profile->columns;
          column < profile->columns + profile->column_count; column++) {
-        if (column->field >= FIELD_UNREAD && !column->declined &&
-            (column->doubt == DOUBT_CRITICAL ||
-             heading_may_flag_critical(text_view(column->heading)))) {
-            warning_raise(status, question_about(profile->name, "source_critical"),
-                          _("The column '%s' of the source %s may flag critical results, but "
-                            "it is not read, so it alerts no physician. Answer critical, or - "
-                            "if it is no such flag: huren source add %s --column %s=critical"),
+        if (column->field < FIELD_UNREAD || column->declined) {
+            continue;
+        }
+
+        const enum column_flag flag = flag_of_heading(profile, text_view(column->heading));
+        const bool may_be_critical = !profile_has_field(profile, COLUMN_CRITICAL) &&
+                                     (column->doubt == DOUBT_CRITICAL ||
+                                      heading_may_flag_critical(text_view(column->heading)));
+        if (may_be_critical) {
+            warning_raise(
+                status, question_about(profile->name, "source_critical"),
+                _("The column '%s' of the source %s may flag critical results. Answer "
+                  "critical, or - if it is no such flag: huren source add %s "
+                  "--column %s=critical"),
+                column->heading, profile->name, shell_word(profile->name).text,
+                shell_word(column->heading).text);
+        } else if (flag != FLAGS_NOTHING && flag != FLAGS_CRITICAL) {
+            warning_raise(status, question_about(profile->name, "source_secrecy"),
+                          _("The column '%s' of the source %s restricts reports, but releases "
+                            "before 0.16.0 ignored it. To restrict what they published, answer "
+                            "held, and import those files again or run huren source run %s "
+                            "--all. If it means something else, answer -: huren source add %s "
+                            "--column %s=held"),
                           column->heading, profile->name, shell_word(profile->name).text,
-                          shell_word(column->heading).text);
-            return;
+                          shell_word(profile->name).text, shell_word(column->heading).text);
         }
     }
 }
@@ -716,7 +728,7 @@ on_network_status(struct network *network, json_t *json)
         ask_about_wordings(source_register.source, json_object_get(one, "wordings"), json);
         ask_about_unread_columns(source_register.source, one, json);
         ask_about_flags(all->at[i], json);
-        ask_about_critical(all->at[i], json);
+        ask_about_flag_columns(all->at[i], json);
         ask_about_values(all->at[i], json);
         ask_open_questions(json, all->at[i], source_register.state);
         json_set_text(one, "name", source_register.source);

@@ -1,0 +1,84 @@
+# Tier: change
+# Goal: a column that speaks of secrecy, refused sharing or critical values counts until the operator declines it, and no other does.
+# Method: dry runs of tables with one more column, and a source that the last release saved and fed.
+import os
+
+import pytest
+
+from harness import mixed_program
+from network import Network, Patient
+
+HEADINGS = "报告单号,身份证号,姓名,项目名称,结果,单位,参考区间,采样时间"
+RESTRICTING = [("保密标志", "1", "0"), ("BMBZ", "1.0", ""), ("SECRET_FLAG", "Y", "N"), ("IsConfidential", "true", "false"), ("是否敏感", "是", "否"),
+               ("保密级别", "机密", "普通"), ("隐私标识", "2", "0"), ("SFBM", "1", "250302001"), ("拒绝共享", "是", "否"), ("是否不同意共享", "1", "0"),
+               ("是否共享", "否", "是"), ("同意共享(是/否)", "拒绝", ""), ("ALLOW_SHARE", "N", "Y"), ("DO_NOT_SHARE", "Y", "N")]
+CRITICAL = [("WJZBZ", "1", "0"), ("SFWJZ", "是", "否"), ("CRITICAL_FLAG", "Y", "N"), ("危急标识", "HH", "")]
+HARMLESS = [("隐私声明", "已阅读"), ("secretion", "+"), ("是否已共享", "否"), ("保密时间", "2026-01-01"), ("BMMC", "检验科"), ("WJLX", "1"), ("WJZT", "1"),
+            ("危急值下限", "1"), ("是否危急值项目", "是"), ("药物敏感性", "S")]
+
+
+@pytest.fixture(scope="module")
+def net(work):
+    return Network(work)
+
+
+def table(net, heading, *cells, test="肌酐,66,umol/L,41-81"):
+    reports = [net.patient().report() for _ in cells]
+    rows = "".join(f"{one['报告单号']},{one['身份证号']},{one['姓名']},{test},{one['采样时间']},{cell}\n" for one, cell in zip(reports, cells))
+    return net.file("export.csv", f"{HEADINGS},{heading}\n{rows}")
+
+
+def tried(net, file, *options):
+    """For each report: whether it is restricted, and whether it is critical."""
+    reports = [one for one in net.run("h1", "import", "--dry-run", *options, file, codes=(0, 1)) if "items" in one]
+    return [(one.get("held", False), any(item.get("critical") for item in one["items"])) for one in reports]
+
+
+def tasks(net, kind):
+    return [task["text"] for task in net.run("h1", "todo", codes=(0, 1)) if task["kind"] == kind]
+
+
+def test_a_heading_is_obeyed_and_named(net):
+    for cases, raised, said in (RESTRICTING, (True, False), "restricted"), (CRITICAL, (False, True), "marked as critical"):
+        for heading, *cells in cases:
+            assert tried(net, table(net, heading, *cells)) == [raised, (False, False)], heading
+            assert heading == "CRITICAL_FLAG" or f"{said} because of the column '{heading}'" in net.last.stdout + net.last.stderr
+
+
+def test_a_similar_heading_changes_nothing(net):
+    for heading, cell in HARMLESS:
+        assert tried(net, table(net, heading, cell)) == [(False, False)], heading
+    assert tried(net, table(net, "是否敏感", "是", test="头孢曲松,S,,")) == [(False, False)]
+
+
+@pytest.mark.parametrize("name, answer, restricted", [("open", [], [True, False]), ("read", ["--column", "是否共享=held"], [True, False]),
+                                                      ("declined", ["--column", "是否共享=-"], [False, False])])
+def test_only_declining_ends_the_rule(net, name, answer, restricted):
+    file = table(net, "是否共享", "否", "是")
+    net.run("h1", "source", "add", name, file, *answer, "--yes")
+    assert [held for held, _ in tried(net, file, "--sender", name)] == restricted
+    assert any(f"source {name} " in text for text in tasks(net, "source_secrecy")) == (not answer)
+
+
+def test_the_task_restricts_what_the_last_release_published(network, folder, old, monkeypatch):
+    new = os.environ["HUREN"]
+    monkeypatch.setenv("HUREN", mixed_program(folder, old, "h1"))
+    net = network()
+    file = table(net, "保密标志", 1, 0)
+    net.run("h1", "source", "add", "lis", file, "--yes")
+    net.run("h1", "import", "--sender", "lis", file)
+
+    def readable():
+        net.settle()
+        return ["66" in [result.get("value") for result in net.ask("h2", "lookup", Patient(serial), ["肌酐"])["results"]] for serial in (1, 2)]
+
+    assert readable() == [True, True]
+    net.stop("h1")
+    monkeypatch.setenv("HUREN", new)
+    net.start("h1")
+    task, = tasks(net, "source_secrecy")
+    assert "huren source add lis --column 保密标志=held" in task
+
+    net.run("h1", "source", "add", "lis", "--column", "保密标志=held", "--yes")
+    net.run("h1", "import", "--sender", "lis", file)
+    assert readable() == [False, True] and not tasks(net, "source_secrecy")
