@@ -105,6 +105,68 @@ def test_a_danger_of_the_second_network_interrupts_until_she_confirms_it_there(n
     assert not page.launched["interrupt"] and "危急值" in page.text
 
 
+def test_a_confirmation_leads_to_an_unread_danger(net):
+    patient = net.patient()
+    publish(net, "town", [FIRST], patient, 钠=141)
+    publish(net, "city", [SECOND], patient, 0.5, 钾=6.9)
+    page = net.order("county", patient, ["钠"], encounter_id="V2").accept()
+    assert not page.sign()["settled"]
+    assert f"网络 {SECOND} 中" not in page.confirm().text and "6.9" in page.text
+    signed = page.confirm().sign()
+    assert signed["settled"] and "6.9" in signed["record"] and actions(page) == ["drop"]
+
+    # She has now read it.
+    assert net.order("county", patient, ["氯"], encounter_id="V2").confirm().sign()["settled"]
+
+
+def test_a_confirmation_leads_to_an_emergencys_line(net):
+    patient = net.patient()
+    publish(net, "city", [SECOND], patient, 钾=4.2)
+    page = net.order("county", patient, ["钾"], encounter="emergency").confirm()
+    assert not page.sign()["settled"]
+    signed = page.confirm().confirm().sign()
+    assert signed["settled"] and [one["item"] for one in signed["repeated"]] == ["LAB.K"]
+
+
+def test_only_a_skipped_network_with_entries_is_called_unsearched(net):
+    patient, stranger = net.patient(), net.patient()
+    publish(net, "town", [FIRST], patient, 钾=4.2)
+    publish(net, "city", [SECOND], patient, 0.5, 钾=4.4)
+    for who, more, is_unsearched, offer in (patient, {}, False, "shown"), (patient, {"network": FIRST}, True, "preselected"), (stranger, {"network": FIRST}, False, "nothing"):
+        answer = net.ask("county", "lookup", who, ["钾"], **more)
+        note, = (caveat["text"] for caveat in answer["caveats"] if caveat["kind"] == "other_network")
+        assert ("not searched" in note, answer["lines"][0]["offer"]) == (is_unsearched, offer)
+
+
+def case_file(net, patient, **visit):
+    """Return the archive's name, the words of its list, and its number of reports."""
+    answer = net.browser.open(net.order("county", patient, [], **visit).url + "/chart.zip")
+    with zipfile.ZipFile(io.BytesIO(answer.read())) as archive:
+        return answer.headers.get_filename(), words(archive.read("accepted.html").decode()), sum(name.startswith("report-") for name in archive.namelist())
+
+
+def test_a_case_file_has_both_networks_and_each_report_once(net):
+    patient, ward = net.patient(), {"encounter": "inpatient", "encounter_id": "ZY1"}
+    publish(net, "town", [FIRST, SECOND], patient, 钠=141.5)
+    publish(net, "city", [SECOND], patient, 0.5, 钾=4.27)
+    for network, test in (FIRST, "钠"), (SECOND, "钠"), (SECOND, "钾"):
+        result, = net.ask("county", "lookup", patient, [test], network=network, **ward)["results"]
+        net.call("county", "outcome", decision=result["decisions"][0]["decided"], what="recognized", person="D1")
+    name, listed, reports = case_file(net, patient, **ward)
+    assert (name, listed.count("141.5"), listed.count("4.27"), reports) == ("chart.zip", 1, 1, 2), listed
+
+
+def test_the_page_of_disputes_lists_and_answers_both_networks(net):
+    patient = net.patient()
+    publish(net, "county", [SECOND], patient, reader="city", 钾=4.2)
+    result, = net.ask("city", "lookup", patient, ["钾"])["results"]
+    net.run("city", "doubt", result["decisions"][0]["decided"], "value", "--note", "We measured 5.9")
+    until("the page lists it", lambda: "We measured 5.9" in net.page("county", "operator", "/doubts"))
+    dispute, = net.run("county", "doubt", "list", "--open", codes=(1,))
+    net.run("county", "doubt", "answer", dispute["doubt"], "confirmed")
+    assert "checked and confirmed" in net.page("county", "operator", "/doubts")
+
+
 def test_the_record_quotes_a_later_reading_from_the_other_network_once(net):
     for networks_of_reading, issuer in ([SECOND], "city"), ([FIRST, SECOND], "town"):
         patient = net.patient()
@@ -232,7 +294,17 @@ def test_only_an_ignored_report_raises_a_finding(net):
         publish(net, "county", into, patient, reader="town", 钾=4.2)
     orders = [net.order("town", patient, ["钾"]) for patient in patients]
     orders[0].accept()
+
+    # A program cannot answer in the second network, so a result there is not eligible.
+    publish(net, "county", [SECOND], there := net.patient(), reader="town", 钾=4.2)
+    assert net.ask("town", "lookup", there, ["钾"])["items"][0]["state"] != "nothing_found"
+
+    # Yesterday's page has expired, so the node's first launch of the day is monitoring.
+    ward = {"encounter": "inpatient", "encounter_id": "ZY2"}
+    publish(net, "town", [FIRST], inpatient := net.patient(), 钾=4.2)
+    net.order("county", inpatient, ["钾"], **ward).accept()
     net.advance(25 * 3600)
+    assert not net.order("county", inpatient, ["钾"], **ward).accepts
     for network, expected in (FIRST, [("open", 2)]), (SECOND, []):
         net.ask("town", "lookup", net.patient(), ["钾"], network=network)
         log, = [row["origin"] for row in net.networks("town")[network]["logs"] if "/town/exch/" in row["origin"]]
@@ -241,7 +313,26 @@ def test_only_an_ignored_report_raises_a_finding(net):
         assert [(row["finding"], row["count"]) for row in said if "finding" in row] == expected, said
 
 
-def test_a_stopped_node_lists_both_networks(net):
+def test_a_refused_basis_ends_the_preselection_unless_the_entries_are_ours(net):
+    patient, ours, consent = net.patient(), net.patient(), {"basis": "consent", "consent_how": "oral", "consent_at": ago(0)[:10] + "T08:00:00+08:00"}
+    for who, issuer in (patient, "town"), (ours, "county"):
+        publish(net, "town", [FIRST], who, 0.5, 钾=4.2)
+        publish(net, issuer, [SECOND], who, 钾=4.4)
+    bureau(net, "access", "--basis", "consent", "--require-basis")
+    until("the policy arrives", lambda: not net.run("county", "lookup", "--patient", ours.card, "--item", "LAB.K", "--network", SECOND, codes=(0, 1, 2)))
+
+    offers = [net.ask("county", "lookup", who, ["钾"], **more)["lines"][0]["offer"] for who, more in ((patient, {}), (patient, consent), (ours, {}))]
+    assert offers == ["shown", "preselected", "preselected"]
+    assert [case_file(net, who, encounter_id="V3")[0] for who in (patient, ours)] == ["chart-incomplete.zip", "chart.zip"]
+
+
+def test_a_stopped_node_lists_both_networks_and_reads_their_own_lists(net):
+    net.official("items", net.file("list.csv", "code,limit_days\nLAB.K,7\n"), "--territory", "420500", "--mark", "宜昌HR", "--citation", "虚构〔2026〕1号", "--announced")
+    until("the list arrives", lambda: all(net.networks(name)[FIRST]["packs"] == net.network("authority")["packs"] for name in ("county", "town")))
+    publish(net, "town", [FIRST], patient := net.patient(), -0.9, 钾=4.2)
     net.stop("county")
+    answer, = net.run("county", "lookup", "--patient", patient.card, "--item", "LAB.K", "--network", FIRST, "--attachments", net.work + "/files")
+    assert "list-4205" in [decision["pack"] for decision in answer["results"][0]["decisions"]]
+
     assert {row["network"] for row in net.run("county", "recall", "list")} == {FIRST, SECOND}
     assert [row["side"] for row in net.run("county", "recall", "list", "--cursor", "start")].count("cursor") == 1
