@@ -157,7 +157,10 @@ def test_only_the_verdict_that_is_shown_counts(net):
     assert "agrees with the log" in commission.upload(f"form/{MONTH}", form, hospital="h2", do="received").text
 
 
-def test_a_second_member_of_one_name_draws_a_warning(net):
-    net.run("authority", "network", "invite", "h3", "--name", "h1院", "--level", "二级甲等", "--ownership", "public", "--out", net.work)
-    net.invite("h4", "420581")
-    assert re.findall(r"\w+ and \w+ are both called \w+", net.admit("h3", "h4")) == ["h3 and h1 are both called h1院"]
+def test_a_second_member_of_one_name_is_noticed(net):
+    facts = "--level", "二级甲等", "--ownership", "public", "--out", net.work
+    net.run("authority", "network", "invite", "h3", "--name", "h1院", *facts, codes=(1, 2))
+    assert "has h1院 already, with the code h1" in net.last.stderr
+    for code in "h3", "h4":
+        net.run("authority", "network", "invite", code, "--name", "同名医院", *facts)
+    assert "h3 and h4 are both called 同名医院" in net.admit("h3", "h4")
