@@ -54,7 +54,7 @@ office_form_corrected(const json_t *row, const json_t *record)
 {
     json_t *copy = json_deep_copy(row), *rows = json_pack("[o]", copy);
     struct office_column column;
-    for (size_t i = 0; rows != NULL && office_column(i, &column); i++) {
+    for (size_t i = 0; office_column(i, &column); i++) {
         const json_t *correction =
             json_object_get(json_object_get(record, "corrections"), column.name);
         if (column.rate) {
@@ -64,9 +64,7 @@ office_form_corrected(const json_t *row, const json_t *record)
         }
     }
 
-    if (rows != NULL) {
-        form_finish(rows);
-    }
+    form_finish(rows);
     return rows;
 }
 

@@ -34,7 +34,7 @@ bool office_list_is_heading(struct view heading);
 
 /* Read an uploaded sheet.  `orders` resolves the names in a price list.  On success *out is a
  * new reference, even if every row was refused.  After STATUS_MALFORMED or STATUS_TOO_BIG,
- * `error` says what is wrong.  It can also fail with STATUS_NO_MEMORY. */
+ * `error` says what is wrong. */
 MUST_USE enum status office_list_read(enum office_list list, const struct sheet *sheet,
                                       const struct ordered_book *orders, json_t **out,
                                       char error[OFFICE_ERROR_CHARS]);

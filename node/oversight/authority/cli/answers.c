@@ -159,13 +159,15 @@ list(struct cli *cli, const struct names *names, const struct rounds *rounds)
     for (size_t i = 0; i < rounds->unknown_count; i++) {
         const struct unknown_name *u = &rounds->unknown[i];
         const char *proposal = names_suggest(names, u->kind, u->text);
-        char row[NAMES_ROW_BYTES];
         if (cli->json) {
             json_t *o = json_pack("{s:s,s:s,s:s,s:i}", "unknown", names_kind(u->kind), "name",
                                   u->text, "proposal", proposal, "line", (int)u->line);
             cli_answer_new(cli, o);
         } else {
-            fwrite(row, 1, names_write_row(u->kind, u->text, proposal, row), cli->out);
+            struct page row = {0};
+            names_put_row(&row, u->kind, u->text, proposal);
+            fputs(row.bytes, cli->out);
+            free(row.bytes);
         }
     }
 }
