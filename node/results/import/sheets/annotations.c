@@ -7,6 +7,9 @@
 #include "node/results/import/specimen.h"
 #include "proto/remark.h"
 
+/* These words of vocabulary/headings.csv make a row with a new value wait. */
+extern const char vocabulary_withholding[];
+
 enum { CELL_WORD_BYTES = 30 }; /* A cell longer than this is treated as a sentence. */
 
 static bool
@@ -259,27 +262,13 @@ cell_is_warning(struct view cell)
             (status_of_remark(cell) != '\0' || status_if_certain(cell) != '\0'));
 }
 
-/* Does the text contain a documented heading of the field `held`? */
-static bool
-mentions_secrecy(struct view text)
-{
-    char word[CELL_WORD_BYTES];
-    bool found = false;
-    for (const char *at = vocabulary_column[COLUMN_HELD]; !found && *at != '\0';) {
-        const size_t length = strcspn(at, " ");
-        snprintf(word, sizeof word, "%.*s", (int)length, at);
-        found = text_has_nocase(text, word);
-        at += length + (at[length] == ' ');
-    }
-    return found;
-}
-
 enum concern
 heading_concern(struct view heading)
 {
     const uint64_t ideas = heading_ideas(heading);
     const enum beside kind = beside_of_heading(heading);
-    if ((ideas & IDEA(VOID)) != 0 || kind == BESIDE_VOID || mentions_secrecy(heading)) {
+    if ((ideas & IDEA(VOID)) != 0 || kind == BESIDE_VOID ||
+        text_has_any(heading, vocabulary_withholding)) {
         return kind == BESIDE_VALID ? CONCERN_ALWAYS : CONCERN_IF_SET;
     }
     if ((ideas & IDEA(CRITICAL)) != 0) {
@@ -301,5 +290,5 @@ cell_may_object(enum concern heading, struct view cell)
     }
     return heading != CONCERN_CRITICAL &&
            (remark_is_warning(cell) || specimen_of_name(cell) > SPECIMEN_BLOOD ||
-            mentions_secrecy(cell));
+            text_has_any(cell, vocabulary_withholding));
 }
