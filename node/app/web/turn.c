@@ -232,9 +232,8 @@ turn_ask(struct turn *t, const char *name, const json_t *question, json_t *inter
 }
 
 struct order_answer *
-turn_look_up(struct turn *t, const json_t *question, char **why)
+turn_answer(struct site_reply r, char **why)
 {
-    struct site_reply r = turn_ask(t, "lookup", question, NULL);
     struct order_answer *answer = order_answer_hold(r.typed);
     *why = xstrdup(turn_reason(r.why));
     site_reply_free(&r);

@@ -101,8 +101,8 @@ bool turn_file(const struct turn *t, const char *name, struct view *out);
  * members, which no caller of the API may send. */
 struct site_reply turn_ask(struct turn *t, const char *name, const json_t *question,
                            json_t *internal);
-/* Look up, and return the answer or NULL.  *why says why there is none. */
-struct order_answer *turn_look_up(struct turn *t, const json_t *question, char **why);
+/* Free a look-up's reply, and return its answer or NULL.  *why says why there is none. */
+struct order_answer *turn_answer(struct site_reply r, char **why);
 /* The same for a page that shows a list.  Takes the question.  *why is NULL if it could be
  * answered (exit codes 0 and 1). */
 json_t *turn_list(struct turn *t, const char *name, json_t *question, char **why);
