@@ -303,8 +303,9 @@ a_held_report_opens_only_with_the_key_that_its_issuer_gives(void **state)
     lookup_without(s->a.l, "h0", s->w.houses[0].origin, 3, LOOKUP_MISSING);
     assert_true(lookup_complete(s->a.l));
     world_decide(s->w.asker, &s->a);
+    /* The closed reports follow the open one, and nothing says that they came on its day. */
     assert_string_equal(shown(s->a.l),
-                        "+4.1, unreadable, held by the issuer, held by the issuer");
+                        "4.1, unreadable, held by the issuer, held by the issuer");
     /* the issuer itself opens its own */
     lookup_free(s->a.l);
     s->a.place.institution = "h0";

@@ -526,7 +526,7 @@ equal_findings_share_the_banner_of_the_surest(void **state)
         {"a row yields only to a row", "AFB | AFB=阳性 id:1 preliminary; AFB=阳性 id:2 rowless",
          "1"},
         {"the final one is too old", "AFB | AFB=阳性 id:1 preliminary; AFB=阳性 id:2 8d", "1"},
-        {"the newest is restricted", "page | AFB=阳性 id:1 restricted; AFB=阳性 id:2 2d", "2"},
+        {"the newest is granted", "page | AFB=阳性 id:1 restricted; AFB=阳性 id:2 2d", "1"},
         {"it is the asker's own", "page | AFB=阳性 id:1 own; AFB=阳性 id:2 2d", "1 2"},
         {"it is only unclear", "page | AFB=见备注 id:1; AFB=见备注 flagged id:2 2d", "2 1"},
         {"both are unclear", "page | AFB=见备注 id:1; AFB=见备注 id:2 2d", "1"},
