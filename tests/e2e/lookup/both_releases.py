@@ -1,12 +1,14 @@
 """Generated patients and orders, and what a physician is shown of them, as facts that two releases can be compared by.
 
 A story has `reports` in the form of further_reports.py, each with its later `versions`, and up to two `orders` of h3.
-A report may be measured by a second `assay`, be `restricted` by a label in its first version alone, and arrive as HL7 (`is_hl7`)."""
+A report may be measured by a second `assay`, be `restricted` by a label in its first version alone, and arrive as HL7 (`is_hl7`).
+In the stories of InTwoNetworks, it also names its `networks`."""
 import collections
 import re
 import urllib.parse
 
 from further_reports import AFTER, BEFORE, DANGERS, TESTS, TWISTS, UNRELATED, WITH_DANGER, banners, cards_of, is_examination, row_of, visible
+from second_network import FIRST, SECOND
 from twins import moment, post, without
 
 VALUES = {test: kind.values + [danger.value for danger in DANGERS.values() if danger.test == test] for test, kind in TESTS.items()}
@@ -57,9 +59,18 @@ def draw(dice):
     return dict(reports=reports, orders=[draw_order(dice, tests) for _ in range(dice.choice([1, 1, 2]))])
 
 
+class InTwoNetworks:
+    """Every hospital is in both networks, and h3 orders in the first."""
+
+    @staticmethod
+    def draw(dice):
+        story = draw(dice)
+        return story | {"reports": [report | {"networks": dice.choice([[FIRST], [FIRST], [SECOND], [FIRST, SECOND]])} for report in story["reports"]]}
+
+
 def rows_of(patient, number, report):
     """Return one row for each version."""
-    columns = without(report, "versions", "assay", "restricted", "is_hl7")
+    columns = without(report, "versions", "assay", "restricted", "is_hl7", "networks")
     if "assay" in report:
         columns = dict(item=report["assay"], item_name=ASSAYS[report["test"]][report["assay"]], specimen="全血") | columns
 
@@ -138,13 +149,15 @@ def play(net, stories):
     for story, patient in cast:
         for number, report in enumerate(story["reports"]):
             for step, row in enumerate(rows_of(patient, number, report)):
-                files[step, report["wave"], report["at"], is_examination(report["test"]), "is_hl7" in report].append(row)
+                for network in report.get("networks", [""]):
+                    files[step, report["wave"], report["at"], is_examination(report["test"]), "is_hl7" in report, network].append(row)
 
-    for (_, _, hospital, _, is_hl7), rows in sorted(files.items()):
+    for (_, _, hospital, _, is_hl7, network), rows in sorted(files.items()):
+        options = ["--network", network] * bool(network)
         if is_hl7:
-            net.run(hospital, "import", net.file("messages.hl7", "".join(map(message_of, rows))), codes=(0, 1))
+            net.run(hospital, "import", net.file("messages.hl7", "".join(map(message_of, rows))), *options, codes=(0, 1))
         else:
-            net.publish(hospital, rows, codes=(0, 1), settle=False)
+            net.publish(hospital, rows, *options, codes=(0, 1), settle=False)
     net.settle()
     return [[facts_of_order(net, story, patient, order) for order in story["orders"]] for story, patient in cast]
 
