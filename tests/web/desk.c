@@ -677,11 +677,11 @@ test_a_page_records_only_its_own_decisions(void **state)
     post("/outcome", "decision=other/1&what=undone", 403);
     post("/outcome", "decision=other/1&what=read", 403);
     post("/outcome", "decision=old/7&what=recognized", 403);
-    post("/outcome", "decision=&what=read", 403);
+    post("/read", "decision=", 403);
     post("/doubt", "decision=other/1&reason=value", 403);
     assert_string_equal(logged, "");
     shows("", "name=decision value=\"old/7\"", 1);
-    post("/outcome", "decision=old/7&what=read", 303);
+    post("/read", "decision=old/7", 303);
     assert_string_equal(logged, "old/7 read ;");
     shows("", "name=decision", 0);
 }

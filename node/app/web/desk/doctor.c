@@ -9,36 +9,32 @@
 #include "node/app/web/desk/paper_form.h"
 #include "node/app/web/scan/scan.h"
 
+/* Return the posted view, whose newest successor still exists, or else respond and return NULL.
+ */
 static struct live_view *
 find_view(struct turn *turn)
 {
     char id[LIVE_ID_CHARS];
-    struct live_view *view =
-        live_view_find(turn->session, turn_field(turn, "view", id, sizeof id));
-    if (view == NULL) {
+    if (live_view_newest(turn->session, turn_field(turn, "view", id, sizeof id)) == NULL) {
         turn_say(turn, 404, _("This look-up has expired. Look up the patient again."));
-    } else {
-        snprintf(turn->back, sizeof turn->back, "/lookup/%s", view->id);
+        return NULL;
     }
-    return view;
+    snprintf(turn->back, sizeof turn->back, "/lookup/%s", id);
+    return live_view_find(turn->session, id);
 }
 
-/* Redirect to a result's page.  This is a POST so that the order's choices are saved first. */
+/* Redirect to a result's page, to the rules, or to the page in another language.  This is a
+ * POST so that the order's choices are saved first. */
 static void
-post_result(struct turn *turn, struct live_view *view)
+post_link(struct turn *turn, struct live_view *view)
 {
     char row[16], path[80];
-    snprintf(path, sizeof path, "/lookup/%s/%lu", view->id,
-             strtoul(turn_field(turn, "row", row, sizeof row), NULL, 10));
-    turn_go(turn, path);
-}
-
-/* Likewise redirect to the rules, or to the page in another language. */
-static void
-post_part(struct turn *turn, struct live_view *view)
-{
-    char path[80];
-    snprintf(path, sizeof path, "/lookup/%s%s", view->id, turn->path);
+    if (strcmp(turn->path, "/result") == 0) {
+        snprintf(path, sizeof path, "/lookup/%s/%lu", view->id,
+                 strtoul(turn_field(turn, "row", row, sizeof row), NULL, 10));
+    } else {
+        snprintf(path, sizeof path, "/lookup/%s%s", view->id, turn->path);
+    }
     turn_go(turn, path);
 }
 
@@ -59,14 +55,14 @@ doctor_post(struct turn *turn, const char *path)
                  {"/attachment", film_post_attachment},
                  {"/keep", film_keep},
                  {"/read", doctor_post_read},
-                 {"/result", post_result},
-                 {"/grounds", post_part},
+                 {"/result", post_link},
+                 {"/grounds", post_link},
                  {"/unwarned", NULL},
                  {"/scan", doctor_post_scan},
                  {"/paper", paper_form_post},
                  {"/unpaper", paper_form_remove},
-                 {"/en", post_part},
-                 {"/zh", post_part},
+                 {"/en", post_link},
+                 {"/zh", post_link},
                  {"/noted", NULL}};
     const size_t count = sizeof forms / sizeof *forms;
     size_t i = 0;

@@ -38,10 +38,9 @@ static void
 choose_in_bulk(struct live_view *view, bool accepts, bool confirms, const char *reason)
 {
     struct order_model all;
-    const size_t count = desk_model(view, &all) == STATUS_OK ? all.count : 0;
-    for (size_t i = 0; i < count; i++) {
-        const struct line *line = &all.at[i];
-        json_t *fields = json_array_get(json_object_get(view->form, "lines"), i);
+    desk_model(view, &all);
+    LINES_EACH (line, &all) {
+        json_t *fields = json_array_get(json_object_get(view->form, "lines"), line->index);
         const bool lacks_reason = line->choice == LINE_REPEAT && !json_has_text(fields, "code");
         const bool is_open =
             line_has_choice(line) && (line->choice == LINE_UNDECIDED || lacks_reason);
@@ -75,8 +74,7 @@ doctor_keep_form(const struct turn *turn, struct live_view *view)
         json_array_append_new(lines, doctor_typed_fields(turn, view, number));
         chosen |= json_has_text(json_array_get(lines, i), "choice");
     }
-    if (newest == NULL || doctor_is_recording(newest) ||
-        !(confirms || (chosen && !newest->settled))) {
+    if (doctor_is_recording(newest) || !(confirms || (chosen && !newest->settled))) {
         return;
     }
 
@@ -96,12 +94,13 @@ void
 doctor_forget_choice(struct live_view *view, size_t result)
 {
     struct order_model all;
-    size_t count = desk_model(view, &all) == STATUS_OK ? all.count : 0;
-    for (size_t i = 0; i < count; i++) {
-        LINE_ENTRIES (entry, &all.at[i]) {
+    desk_model(view, &all);
+    LINES_EACH (line, &all) {
+        LINE_ENTRIES (entry, line) {
             if (entry->row->index == result && entry->role == ROLE_OFFERED) {
-                json_object_del(json_array_get(json_object_get(view->form, "lines"), i),
-                                "choice");
+                json_object_del(
+                    json_array_get(json_object_get(view->form, "lines"), line->index),
+                    "choice");
             }
         }
     }
