@@ -195,7 +195,7 @@ test_a_case_file_is_incomplete_after_a_loss(void **state)
         const bool hides = text_is_any(
             text_view(caveat_class(kind)->name),
             "relative|own_behind|silent|no_key|left_out|contradictions|removed|journal_lost");
-        assert_int_equal(acceptance_list_is_whole(&values), !hides);
+        assert_int_equal(acceptance_list_is_whole(&values, 1, NULL), !hides);
         typed_close(&typed);
     }
 }
