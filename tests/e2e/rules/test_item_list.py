@@ -150,8 +150,9 @@ def test_unknown_headings():
     same(listed(preview(table, "--means", "内容=项目名称", "--means", "可用多久（天）=时限")), {"LAB.K": 3})
 
 
-def test_a_second_column_for_one_field():
+def test_a_filled_column_is_read_or_named():
     same(doubts(preview(["清单", "序号,项目,时限,时限", "1,钾,3天,7天"])), [(2, "same")])
     same(listed(preview(["清单", "序号,项目,时限,时限", "1,钾,3天,3天"])), {"LAB.K": 3})
     second, = (row for row in preview(["清单", "项目,时限,有效期", "钾,3天,7天"]) if row["questions"])
     same((second["text"], second["questions"][0]["text"]), ("时限", "有效期"))
+    assert any("项目释义" in row["text"] for row in preview(["清单", "项目,时限,项目释义", "钾,3天,离子选择电极法"]))
