@@ -16,6 +16,10 @@
 #include "tests/web/fixture.h"
 #include "tests/web/written_answer.h"
 
+/* How every look-up of a page begins. */
+#define OF_A_PAGE                                                                              \
+    "lookup|{\"history_later\":true,\"all_networks\":true,\"can_switch\":true,\"prompts\":{},"
+
 static const char answer_json[] =
     "{\"at\":\"2026-12-23T20:34:19+08:00\",\"items\":[{\"given\":\"<b>K</b>\",\"item\":null,"
     "\"found\":\"unknown_code\",\"results\":0}],\"results\":[{\"issuer\":\"h1\",\"issuer_"
@@ -170,9 +174,9 @@ test_an_answer_cannot_become_markup(void **state)
              "proof=%s&type=RI&number=11010519491231002X&items=%%3Cb%%3E%%EF%%BC%%8CGLU",
              proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(said, "lookup|{\"all_networks\":true,\"history_later\":true,"
-                              "\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
-                              "，GLU\"],\"compact\":true,\"critical\":true}|");
+    assert_string_equal(said, OF_A_PAGE "\"lines\":[\"<b>，GLU\"],"
+                                        "\"patient\":\"RI:11010519491231002X\",\"items\":[\"<b>"
+                                        "，GLU\"],\"compact\":true,\"critical\":true}|");
     assert_int_equal(a.status, 303);
     assert_null(strstr(a.location, "11010519491231002X"));
     a = ask(a.location, cookie, "", NULL);
@@ -189,9 +193,9 @@ test_an_answer_cannot_become_markup(void **state)
     /* A value that is too long is none, not its beginning. */
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
     expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
-    assert_string_equal(said, "lookup|{\"all_networks\":true,\"history_later\":true,"
-                              "\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true,"
-                              "\"critical\":true}|");
+    assert_string_equal(said, OF_A_PAGE "\"lines\":[\"K\"],"
+                                        "\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true,"
+                                        "\"critical\":true}|");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
@@ -347,26 +351,25 @@ test_a_row_of_a_list_opens_and_the_number_stays_here(void **state)
     sign_in(LIVE_DOCTOR, cookie, proof);
     snprintf(form, sizeof form, "proof=%s&type=RI&number=11010519491231002X&items=", proof);
     struct live_answer a = ask("/lookup", cookie, "", form);
-    assert_string_equal(said, "lookup|{\"all_networks\":true,\"history_later\":true,"
-                              "\"patient\":\"RI:11010519491231002X\",\"items\":[],"
-                              "\"compact\":true,\"all\":true}|");
+    assert_string_equal(said, OF_A_PAGE "\"lines\":[],"
+                                        "\"patient\":\"RI:11010519491231002X\",\"items\":[],"
+                                        "\"compact\":true,\"all\":true}|");
     expect(ask(a.location, cookie, "", NULL), 200, "2026-12-21", "11010519491231002X");
     expect(ask(a.location, cookie, "", NULL), 200, "could be read so far", "<b>h1");
     answer = answer_json;
     snprintf(form, sizeof form, "proof=%s&view=%.32s&items=LAB.K", proof,
              a.location + strlen("/lookup/"));
     struct live_answer order = ask("/again", cookie, "", form);
-    assert_string_equal(said,
-                        "lookup|{\"all_networks\":true,\"history_later\":true,\"patient\":\"RI:"
-                        "11010519491231002X\",\"items\":[\"LAB.K\"],"
-                        "\"compact\":true,\"critical\":true}|");
+    assert_string_equal(said, OF_A_PAGE "\"lines\":[\"LAB.K\"],\"patient\":\"RI:"
+                                        "11010519491231002X\",\"items\":[\"LAB.K\"],"
+                                        "\"compact\":true,\"critical\":true}|");
     expect(ask(order.location, cookie, "", NULL), 200, "/all\"", "11010519491231002X");
     snprintf(form, sizeof form, "proof=%s&view=%.32s", proof,
              order.location + strlen("/lookup/"));
     expect(ask("/all", cookie, "", form), 303, NULL, NULL);
-    assert_string_equal(said, "lookup|{\"all_networks\":true,\"history_later\":true,"
-                              "\"patient\":\"RI:11010519491231002X\",\"compact\":true,"
-                              "\"all\":true}|");
+    assert_string_equal(said,
+                        OF_A_PAGE "\"patient\":\"RI:11010519491231002X\",\"compact\":true,"
+                                  "\"all\":true}|");
 }
 
 static void
