@@ -5,7 +5,6 @@
 #include "node/exchange/lookup/entries.h"
 #include "node/exchange/lookup/stay.h"
 #include "node/exchange/recall/recovery.h"
-#include "node/results/publish/side.h"
 #include "store/archive.h"
 
 /* Return whether `candidate` is the report that `outcome` accepted, or a later version of it.
@@ -114,21 +113,36 @@ set_fate(const struct lookup_run *run, struct store_txn *txn,
         (char *)(uintptr_t)correction_misfiled_words(run->network, &correction, outcome->item);
 }
 
-/* Whoever fetches the case file has not ordered the test, so a sensitive one is not named. */
-static void
-hide_if_sensitive(const struct lookup *lookup, Hr__Answer__Acceptance *to)
+static bool
+names_sensitive_test(const struct lookup *lookup, const Hr__Answer__Acceptance *accepted)
 {
-    static char none[] = "";
     Hr__Report report = HR__REPORT__INIT;
     Hr__Item item = HR__ITEM__INIT;
-    item.code = to->item;
-    report.findings = item.value = to->value;
-    report.impression = to->new_value;
-    if (lookup->place.is_sensitive(lookup->place.ctx, &report, &item) ||
-        lookup->place.is_sensitive(lookup->place.ctx, &report, NULL)) {
-        to->item = to->value = to->new_value = none;
-        to->side = SIDE_UNKNOWN;
-    }
+    item.code = accepted->item;
+    report.findings = item.value = accepted->value;
+    report.impression = accepted->new_value;
+    return lookup->place.is_sensitive(lookup->place.ctx, &report, &item) ||
+           lookup->place.is_sensitive(lookup->place.ctx, &report, NULL);
+}
+
+/* Whoever fetches the case file has not ordered the test, so a sensitive one is not named.
+ * Return what may still be shown of it.  A field that is not listed here stays empty. */
+static Hr__Answer__Acceptance
+without_test(const Hr__Answer__Acceptance *whole)
+{
+    Hr__Answer__Acceptance shown = HR__ANSWER__ACCEPTANCE__INIT;
+    shown.issuer_name = whole->issuer_name;
+    shown.report_id = whole->report_id;
+    shown.examined_at = whole->examined_at;
+    shown.accepted_at = whole->accepted_at;
+    shown.repeated_at = whole->repeated_at;
+    shown.precedes_admission = whole->precedes_admission;
+    shown.person = whole->person;
+    shown.fate = whole->fate;
+    shown.lack = whole->lack;
+    shown.misfiled = whole->misfiled;
+    shown.identity_in_doubt = whole->identity_in_doubt;
+    return shown;
 }
 
 static void
@@ -158,7 +172,9 @@ describe(const struct lookup_run *run, struct store_txn *txn,
         set_fate(run, txn, outcome, to);
         set_lack(lookup, outcome, to);
     }
-    hide_if_sensitive(lookup, to);
+    if (names_sensitive_test(lookup, to)) {
+        *to = without_test(to);
+    }
 }
 
 /* ---- the list ---- */
