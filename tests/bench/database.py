@@ -19,6 +19,7 @@ from real_work import Node, say, sql
 COLUMNS = ("patient=patient_id card=resident_card name=name hospital=- report=report_id panel=service specimen=specimen collected=examined_at "
            "issued=reported_at code=loinc item=item_name value=value unit=unit reference=reference flag=flags changed=-")
 ROWS_PER_REPORT, POLLS = 23, 20
+LARGE = 14  # times the small table.  A tenfold one ends just where the first batch of the index is written, so its memory would vary.
 
 
 def fill(table: str, first_patient: int, reports: int) -> None:
@@ -100,12 +101,12 @@ def main(folder: pathlib.Path, rounds: int, percent: int) -> None:
                 say("database", "ours", node.cpu_s(lambda: node.huren("source", "run", name)) / reports)
                 small = idle_s(node, name)
                 check(node, name, reports)
-        fill("large", 2 * rounds * reports, 10 * reports)
+        fill("large", 2 * rounds * reports, LARGE * reports)
         with unpolled(node, "large"):
-            say("first_load", "both", measure(node, "source", "run", "large")[1], 10 * reports * ROWS_PER_REPORT)
+            say("first_load", "both", measure(node, "source", "run", "large")[1], LARGE * reports * ROWS_PER_REPORT)
             say("idle", "ours", idle_s(node, "large"))
             say("idle", "small", small)
-            check(node, "large", 10 * reports)
+            check(node, "large", LARGE * reports)
 
 
 main(pathlib.Path(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3]))

@@ -81,6 +81,9 @@ def one_round(auditor: Any, folder: pathlib.Path) -> None:
     grown = both(lambda who: auditor.copy(PROGRAMS[who], folder / f"{who}.grown", exported[who], *settings[who]))
     night = both(lambda who: cost(who, grown[who], "audit", "nightly"))
     updated = auditor.copy(HUREN, folder / "updated", grown["released"])
+    # A running node recounts its figures when it starts, so that is no work of the night.
+    say("recount_update", "ours", cost("ours", updated, "figures", "--update")[0])
+    say("recount_update", "first", first["ours"][0])
     say("audit_update", "ours", cost("ours", updated, "audit", "nightly")[0])
     say("audit_update", "first", first["ours"][0])
     for who in PROGRAMS:
