@@ -280,13 +280,10 @@ static enum status
 plan(struct adopt_run *run, char *reason)
 {
     int64_t now_s = engine_now_ms() / 1000;
-    enum status st = turn_to_root(run, now_s, reason);
-    if (st != STATUS_OK) {
-        return st;
-    }
-    st = charter_adopt_plan(run->base != NULL ? run->base : run->network->charter,
-                            run->network->name, run->list, run->document_count, now_s,
-                            run->steps, &run->after);
+    TRY(turn_to_root(run, now_s, reason));
+    enum status st = charter_adopt_plan(run->base != NULL ? run->base : run->network->charter,
+                                        run->network->name, run->list, run->document_count,
+                                        now_s, run->steps, &run->after);
     for (size_t i = 0; st == STATUS_OK && run->base != NULL && i < run->document_count; i++) {
         const struct charter_header *h = &run->documents[run->steps[i].document].header;
         const struct charter_document *before =

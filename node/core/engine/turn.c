@@ -229,11 +229,8 @@ sign_log(struct network *n, struct own_log *log)
     struct view entries[TILE_HASHES];
     size_t got = 0;
     struct hash root;
-    enum status st = store_begin_read(n->engine->store, &txn);
-    if (st != STATUS_OK) {
-        return st;
-    }
-    st = store_log_get(txn, log->id, &row);
+    TRY(store_begin_read(n->engine->store, &txn));
+    enum status st = store_log_get(txn, log->id, &row);
     st = st == STATUS_OK && row.size == 0 && log != &n->pub ? STATUS_NOT_YET : st;
     for (uint64_t i = log->signed_size; st == STATUS_OK && i < row.size; i += got) {
         /* store_entries_get hashes each entry and compares it with its leaf in the tree. */

@@ -264,11 +264,8 @@ apply_cosign(struct store_txn *t, const struct gossip_action *a,
         return st;
     }
     /* The times that one witness signs never go back, even if its clock does (F8). */
-    st = cosignature_line(witness, o.note.text, now_s > last_s ? now_s : last_s, line,
-                          sizeof line, &line_count);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(cosignature_line(witness, o.note.text, now_s > last_s ? now_s : last_s, line,
+                         sizeof line, &line_count));
     uint8_t *out = xmalloc(NOTE_BYTES_MAX);
     st = note_add_line(o.bytes, (struct view){line, line_count}, out, NOTE_BYTES_MAX, &count);
     if (st == STATUS_OK) {
@@ -315,15 +312,12 @@ apply_fork(struct store_txn *t, const struct gossip_action *a, const char *netwo
            int64_t now_s)
 {
     struct store_log log;
-    enum status st = log_of(t, a, now_s, &log);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(log_of(t, a, now_s, &log));
     if ((log.flags & STORE_LOG_FROZEN) != 0) {
         return STATUS_OK; /* the log is frozen: the first proof of a fork is kept */
     }
     uint64_t serve_to = a->first < log.size ? a->first : log.size;
-    st = store_kv_put(t, SPACE_FORKED, text_view(network), a->origin, a->raw);
+    enum status st = store_kv_put(t, SPACE_FORKED, text_view(network), a->origin, a->raw);
     if (st == STATUS_OK) {
         st = store_log_set(t, log.id, log.flags | STORE_LOG_FROZEN, serve_to);
     }

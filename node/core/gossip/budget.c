@@ -122,10 +122,7 @@ budget_take(struct store_txn *txn, const char *network, struct view origin, int6
     if (entries + bytes == 0 || origin_parse(origin, &o) != STATUS_OK) {
         return STATUS_OK;
     }
-    enum status st = read_taken(txn, network, &o, now_s, &taken);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(read_taken(txn, network, &o, now_s, &taken));
     put_be64(value, taken.day);
     put_be64(value + 8, taken.entries + entries);
     put_be64(value + 16, taken.bytes + bytes);

@@ -164,10 +164,7 @@ enum status
 gossip_own_log(struct gossip *g, struct view origin, bool fresh)
 {
     struct origin parts;
-    enum status st = origin_parse(origin, &parts);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(origin_parse(origin, &parts));
     if (strcmp(parts.network, g->network) != 0 ||
         strcmp(parts.institution, g->institution) != 0) {
         return STATUS_REFUSED;

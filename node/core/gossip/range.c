@@ -299,10 +299,7 @@ answer_range(struct store_txn *t, const struct range_asker *asker, const Hr__Ran
 {
     struct store_log log;
     struct origin origin;
-    enum status st = find_log(t, asker, ask->origin, &log, &origin);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(find_log(t, asker, ask->origin, &log, &origin));
     if (!may_read_range(asker, &origin, ask->what)) {
         return STATUS_REFUSED;
     }
@@ -475,10 +472,7 @@ answer_blob(struct store_txn *t, const Hr__BlobAsk *ask, struct gossip_update *u
         return STATUS_MALFORMED;
     }
     memcpy(hash.bytes, ask->hash.data, HASH_BYTES);
-    enum status st = store_blob_get(t, &hash, &blob);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(store_blob_get(t, &hash, &blob));
     if (ask->from > blob.count) {
         return STATUS_NOT_FOUND;
     }

@@ -57,10 +57,7 @@ take_blob(struct control_input *in, const struct frame *f)
     if (f->raw.count > IMPORT_FILE_BYTES_MAX - in->blob_bytes) {
         return STATUS_TOO_BIG;
     }
-    enum status st = control_bytes_add(&in->part, f->raw, IMPORT_FILE_BYTES_MAX);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(control_bytes_add(&in->part, f->raw, IMPORT_FILE_BYTES_MAX));
     in->blob_bytes += f->raw.count;
     in->in_part = !f->last;
     return f->last ? blob_end(in) : STATUS_OK;

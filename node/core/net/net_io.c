@@ -168,10 +168,7 @@ listen_one(struct net *n, const char *url, uint16_t *port)
         return STATUS_TOO_BIG;
     }
     struct loop_listener *k;
-    enum status st = loop_listen(n->loop, url, &listener_events, n, &k);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(loop_listen(n->loop, url, &listener_events, n, &k));
     n->listeners[n->listener_count++] = k;
     if (port != NULL) {
         *port = loop_listener_port(k);

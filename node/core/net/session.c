@@ -600,10 +600,7 @@ session_send(struct session *s, const struct frame *f)
             return STATUS_BUSY;
         }
     }
-    enum status st = frame_queue_add(&s->queue, f);
-    if (st != STATUS_OK) {
-        return st;
-    }
+    TRY(frame_queue_add(&s->queue, f));
     if (answer && f->last) {
         flight_remove(&s->owed, owed);
     } else if (!answer && f->request != 0) {
