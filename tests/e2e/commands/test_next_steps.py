@@ -73,6 +73,16 @@ def test_roles_are_separated_by_commas(net, folder):
     assert "'king'" in net.last.stderr
 
 
+@pytest.mark.parametrize("options", [[], ["--auditor"]])
+def test_a_hospital_that_audits_gets_a_task_after_the_upgrade(folder, options):
+    home = f"{folder}/node"
+    run_at(home, *founding(folder, "--no-passphrase", "--offline", *options), codes=(0,))
+    assert "hospital_audits" not in run_at(home, "--json", "todo").stdout
+
+    pathlib.Path(home, "store-before-upgrade").mkdir()
+    assert ("hospital_audits" in run_at(home, "--json", "todo").stdout) == bool(options)
+
+
 @pytest.mark.parametrize("language, warnings, routine", [
     ("en", ["The network has no auditor", "Until there are four", "without a telephone number: 2", "Keep a copy in a safe"], "Officials: 1"),
     ("zh", ["没有审计机构", "电话", "保险柜"], "hubei-2023")])

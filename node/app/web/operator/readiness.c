@@ -20,7 +20,7 @@ static const struct {
     {N_("The first results are published"), "/today", N_("Today's reports")},
     {N_("Everybody signs in with a personal account"), "/tokens", N_("People and tokens")},
     {N_("Other PCs reach the pages by HTTPS"), "/help/console", N_("How to do it")},
-    {N_("Encrypted backups go to another disk"), "/help/backup", N_("How to do it")},
+    {N_("Backups go to another disk"), "/help/backup", N_("How to do it")},
     {N_("Alarms have a recipient"), "/help/alarm", N_("How to do it")}};
 
 static void
