@@ -1,19 +1,19 @@
 /* home/config_io.c: reading HOME/config.yaml. */
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "node/core/home/config_impl.h"
-#include "node/core/home/file_io.h"
+#include "node/core/home/home_io.h"
 #include "proto/words.h"
 #include "store/secrets.h"
 
 /* A passphrase is a file of one line that only its owner may read. */
 static enum status
-read_passphrase(const char *base, struct config_block *c, char *error, size_t error_bytes)
+read_passphrase(const char *home, struct config_block *c, char *error, size_t error_bytes)
 {
-    char path[FILE_PATH_CHARS_MAX], why[FILE_ERROR_CHARS];
-    if (!file_beside(base, c->config.passphrase_file, path)) {
+    char base[FILE_PATH_CHARS_MAX], path[FILE_PATH_CHARS_MAX], why[FILE_ERROR_CHARS];
+    if (home_io_path(home, "config.yaml", base) != STATUS_OK ||
+        !file_beside(base, c->config.passphrase_file, path)) {
         snprintf(error, error_bytes, _("%.200s: passphrase_file has too long a name"), base);
         return STATUS_MALFORMED;
     }
@@ -26,17 +26,6 @@ read_passphrase(const char *base, struct config_block *c, char *error, size_t er
     return STATUS_OK;
 }
 
-static enum status
-find_file(const char *home, char path[FILE_PATH_CHARS_MAX], char *error, size_t error_bytes)
-{
-    int n = snprintf(path, FILE_PATH_CHARS_MAX, "%s/config.yaml", home);
-    if (n < 0 || n >= FILE_PATH_CHARS_MAX) {
-        snprintf(error, error_bytes, _("the name of the data directory is too long"));
-        return STATUS_TOO_BIG;
-    }
-    return STATUS_OK;
-}
-
 enum status
 config_read(const char *home, struct config **out, char *error, size_t error_bytes)
 {
@@ -44,7 +33,8 @@ config_read(const char *home, struct config **out, char *error, size_t error_byt
     uint8_t *bytes;
     size_t count;
     *out = NULL;
-    if (find_file(home, path, error, error_bytes) != STATUS_OK) {
+    if (home_io_path(home, "config.yaml", path) != STATUS_OK) {
+        snprintf(error, error_bytes, _("the name of the data directory is too long"));
         return STATUS_TOO_BIG;
     }
     enum status st = file_read(path, CONFIG_BYTES_MAX, &bytes, &count, why);
@@ -67,12 +57,9 @@ config_read(const char *home, struct config **out, char *error, size_t error_byt
 enum status
 config_load(const char *home, struct config **out, char *error, size_t error_bytes)
 {
-    char path[FILE_PATH_CHARS_MAX];
     enum status st = config_read(home, out, error, error_bytes);
     if (st == STATUS_OK && (*out)->passphrase_file[0] != 0) {
-        st = find_file(home, path, error, error_bytes);
-        assert(st == STATUS_OK); /* it was just read */
-        st = read_passphrase(path, (struct config_block *)*out, error, error_bytes);
+        st = read_passphrase(home, (struct config_block *)*out, error, error_bytes);
         if (st != STATUS_OK) {
             config_free(*out);
             *out = NULL;
@@ -84,6 +71,6 @@ config_load(const char *home, struct config **out, char *error, size_t error_byt
 bool
 config_changed(const char *home, struct file_seen *seen)
 {
-    char path[FILE_PATH_CHARS_MAX], error[CONFIG_ERROR_CHARS];
-    return find_file(home, path, error, sizeof error) == STATUS_OK && file_changed(path, seen);
+    char path[FILE_PATH_CHARS_MAX];
+    return home_io_path(home, "config.yaml", path) == STATUS_OK && file_changed(path, seen);
 }

@@ -14,16 +14,14 @@ keyfile_io_write(const char *path, const struct keyfile *key, const struct keyfi
 {
     char text[KEYFILE_BYTES_MAX];
     size_t count;
-    enum status st;
+    enum status st = keyfile_encode(key, lock, text, sizeof text, &count);
 
     error[0] = '\0';
-    if ((st = keyfile_encode(key, lock, text, sizeof text, &count)) != STATUS_OK) {
+    if (st != STATUS_OK) {
         snprintf(error, FILE_ERROR_CHARS, _("cannot write key file %.300s: %s"), path,
                  status_text(st));
-        goto cleanup;
     }
-    st = file_write(path, (struct view){(const uint8_t *)text, count}, 0600, false, error);
-cleanup:
+    THEN(st, file_write(path, (struct view){(const uint8_t *)text, count}, 0600, false, error));
     sodium_memzero(text, sizeof text);
     return st;
 }

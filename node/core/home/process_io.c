@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "node/core/home/file_io.h"
+#include "node/core/home/owner_io.h"
 
 /* Return the path by which to run this program again.  A package names its launcher in
  * HUREN_PROGRAM.  Otherwise prefer /proc, which has the running file even after an upgrade has
@@ -219,7 +219,7 @@ bool
 process_become_owner(const char *home)
 {
     struct stat sb;
-    if (geteuid() != 0 || stat(home, &sb) != 0 || sb.st_uid == 0) {
+    if (!owner_io_is_foreign(home, &sb)) {
         return true;
     }
     const struct passwd *user = getpwuid(sb.st_uid);

@@ -4,7 +4,8 @@
 # 8 commands and without YAML, in both languages, and every node comes back after a power cut.  The runbook
 # brings back the first hospital with its twenty clinics.
 # Method: three systems under systemd, each in its own network namespace, on a bridge that exists in a fourth one.  The
-# commands are typed at a terminal.  Only the second hospital's code and the fingerprints that were heard are filled in.
+# commands are typed at a terminal, with the umask 027 of a hardened system.
+# Only the second hospital's code and the fingerprints that were heard are filled in.
 . tests/e2e/lib/system.sh
 guide() { python3 -S "$lib/guide.py" "$@"; }
 unshare -n sleep infinity >/dev/null 2>&1 &
@@ -36,7 +37,7 @@ all_off() { # keeps $? for `finish`
 }
 trap 'all_off && :; finish' EXIT
 types() { # COMMAND
-    BACKUP=/mnt/backup ALARM=/bin/cat TYPED=$work/answers guide type nsenter -t "$first" -a env -i PATH=/usr/sbin:/usr/bin "LANG=$locale" bash -ec "cd /made; $1" >"$work/out" ||
+    BACKUP=/mnt/backup ALARM=/bin/cat TYPED=$work/answers guide type nsenter -t "$first" -a env -i PATH=/usr/sbin:/usr/bin "LANG=$locale" bash -ec "umask 027; cd /made; $1" >"$work/out" ||
         { fail "at $machine: $1"; cat "$work/out"; }
 }
 fingerprint() { sed -n 's/ //g; /^[0-9]\{20\}$/p' "$work/out"; }
@@ -128,7 +129,7 @@ for language in zh en; do
     for one in authority one two; do at $one && power_off; done
     for one in authority one two; do at $one && power_on; done
     printf '报告单号,身份证号,项目名称,结果,单位,采样时间\nR2,%s,钾,4.4,mmol/L,%s\n' "$(card 1)" "$(TZ=Asia/Shanghai date -d '-1 hour' '+%F %R')" >"$system/made/next.csv"
-    must huren import /made/next.csv
+    types "huren import next.csv"
     at one
     wait_until "both witnesses cosign after the power cut" signs
     will_recognize "$(card 1)" 某县中医医院

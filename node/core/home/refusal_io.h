@@ -1,6 +1,6 @@
-/* home/refusal.h: how this module's files fail with a text. */
-#ifndef NODE_HOME_REFUSAL_H
-#define NODE_HOME_REFUSAL_H
+/* home/refusal_io.h: how this module's files fail with a text. */
+#ifndef NODE_HOME_REFUSAL_IO_H
+#define NODE_HOME_REFUSAL_IO_H
 
 #include <stdarg.h>
 #include <stdio.h>
