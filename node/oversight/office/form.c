@@ -4,6 +4,7 @@
 
 #include "node/exchange/paper/form.h"
 #include "node/oversight/office/sheets.h"
+#include "node/results/rules/prices.h"
 
 bool
 office_column(size_t index, struct office_column *out)
@@ -37,16 +38,11 @@ office_column_text(const struct office_column *column, const json_t *value)
 bool
 office_column_read(const struct office_column *column, const char *text, int64_t *out)
 {
-    const struct view all = text_view(text), whole = {all.bytes, strcspn(text, ".")};
-    const size_t decimals = whole.count == all.count ? 0 : all.count - whole.count - 1;
-    uint32_t units = 0, cents = 0;
-    if (!text_to_u32(whole, &units) ||
-        (whole.count < all.count && (!column->money || decimals > 2 ||
-                                     !text_to_u32(view_from(all, whole.count + 1), &cents)))) {
+    if (!price_read_fen(text_view(text), out)) {
         return false;
     }
-    *out = column->money ? (int64_t)units * 100 + (decimals == 1 ? cents * 10 : cents) : units;
-    return true;
+    *out /= column->money ? 1 : 100;
+    return column->money || strchr(text, '.') == NULL;
 }
 
 json_t *

@@ -60,12 +60,11 @@ static const struct columns_wanted wanted = {.names = names,
                                              .ignored =
                                                  "name 名称 项目名称 序号 备注 说明 单位"};
 
-/* "25", "25.5" and "25.50" as fen. */
-static bool
-read_fen(struct view cell, int64_t *fen)
+bool
+price_read_fen(struct view cell, int64_t *fen)
 {
     size_t point = 0, digits;
-    uint32_t yuan, rest = 0;
+    uint32_t yuan = 0, rest = 0;
     while (point < cell.count && cell.bytes[point] != '.') {
         point++;
     }
@@ -91,7 +90,7 @@ read_row(struct price_list *p, const struct columns *c, size_t row)
         return complain(p, row, _("the catalog has no such item"));
     }
     struct price price;
-    if (!read_fen(cells[YUAN], &price.fen)) {
+    if (!price_read_fen(cells[YUAN], &price.fen)) {
         return complain(p, row, _("yuan is a number like 25 or 25.50"));
     }
     if (spreadsheet_time(cells[FROM], text_view(""), &from) != NULL ||

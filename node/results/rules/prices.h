@@ -14,6 +14,9 @@ enum { PRICE_LIST_BYTES_MAX = 4 * 1024 * 1024 };
 
 struct price_list; /* opaque */
 
+/* Read "25", "25.5" or "25.50" as fen.  Returns false if the text is no such amount. */
+MUST_USE bool price_read_fen(struct view cell, int64_t *fen);
+
 /* Read a list.  STATUS_OK; STATUS_MALFORMED: `error` is one line that says where and why;
  * STATUS_NO_MEMORY. */
 MUST_USE enum status price_list_read(struct view table, const struct hr_catalog *catalog,
