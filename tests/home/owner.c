@@ -198,7 +198,9 @@ test_root_gives_what_only_root_could_read(void **state)
         put(files[i].name, files[i].mode, 0);
         assert_int_equal(chown(path, 0, files[i].group), 0);
     }
+    put("of-another-user", 0600, USER + 1);
     assert_true(owner_io_keep(home));
+    assert_int_equal(owner_of("of-another-user"), USER + 1);
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         assert_int_equal(owner_of(files[i].name), files[i].owner);
     }
