@@ -1,4 +1,4 @@
-/* arrivals.h: when this node received the entries of other nodes' result logs.
+/* arrivals.h: when this node received or published the entries of the result logs.
  *
  * Entries carry no time, so each node notes when its copy of a log reached which size.  A
  * specimen was collected before its entry arrived, so the arrival bounds the age of a report

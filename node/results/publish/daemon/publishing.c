@@ -1,6 +1,7 @@
 /* publishing.c: one publisher serves all jobs of a transaction. */
 #include "node/results/publish/daemon/publishing.h"
 
+#include "node/core/logs/arrivals.h"
 #include "node/results/publish/returned.h"
 #include "node/results/rules/marks.h"
 #include "node/results/rules/rules.h"
@@ -254,12 +255,27 @@ publish_packed_report(const struct call *call, size_t index)
     return (struct view){blob.bytes, attached < blob.count ? blob.count - attached : 0};
 }
 
+/* Note when the new entries were published, as other nodes note their arrival.  A hosted
+ * clinic's look-up needs that to judge its host's restricted reports. */
+static enum status
+note_published(const struct network *network, const struct publisher *publisher)
+{
+    return publisher->appended == 0
+               ? STATUS_OK
+               : arrivals_note(publisher->txn, network->name, publisher->log,
+                               publisher->next - publisher->appended, publisher->next,
+                               engine_now_ms() / 1000);
+}
+
 static enum status
 on_flush(struct network *network, bool keep)
 {
     struct publishing *publishing = publishing_in(network);
-    enum status st =
-        publishing->begun && keep ? publisher_flush(&publishing->publisher) : STATUS_OK;
+    enum status st = STATUS_OK;
+    if (publishing->begun && keep) {
+        st = publisher_flush(&publishing->publisher);
+        THEN(st, note_published(network, &publishing->publisher));
+    }
     if (publishing->begun) {
         network->pub.dirty = network->pub.dirty || (keep && publishing->publisher.appended > 0);
         publisher_end(&publishing->publisher);
