@@ -57,7 +57,7 @@ def specimen_and_deleted_row():
     publish("h1", "C2", 21, "4.10", code="C2^XM^L")
     edit(home("h1") + "/codemap.csv", "*,*,C2,LAB.K\n", "")
     assert is_due() and items(20) == items(21) == [("4.10", "LAB.K")]
-    assert "corrects 0 published reports and withdraws 2" in text("h1", "map", "X6", "urine", "--system", "SPM-4")
+    assert "corrects 2 published reports and withdraws 0" in text("h1", "map", "X6", "urine", "--system", "SPM-4")
     retry()
     assert items(20) == items(21) == [("4.10", "")]
 

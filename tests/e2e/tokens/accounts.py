@@ -1,5 +1,6 @@
 """The steps by which the people of h1 sign in."""
 import contextlib
+import html
 import json
 import pathlib
 import re
@@ -84,10 +85,17 @@ def manage(cookie, **fields):
     return post("/tokens", cookie, proof=proof_of(cookie), **fields).text
 
 
+def change_roles(cookie, **fields):
+    """Enter other roles, and agree to the question."""
+    asked = manage(cookie, invite=1, **fields)
+    question = asked[asked.index("Change the roles of this person?"):]
+    return manage(cookie, invite=1, revision=html.unescape(re.search('name=revision value="(.*?)"', question)[1]), **fields)
+
+
 def form_of(cookie):
     """Return a function that sends the page's form as it is now, however often it is called."""
-    seen = re.search(r"name=seen value=(\d+)", page(cookie, "/tokens"))[1]
-    return lambda **fields: manage(cookie, seen=seen, **fields)
+    seen = re.search(r'name=revision value="(\d+)"', page(cookie, "/tokens"))[1]
+    return lambda **fields: manage(cookie, revision=seen, **fields)
 
 
 def events():

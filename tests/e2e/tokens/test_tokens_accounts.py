@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from accounts import (DAY, FIRST, HOME, SECOND, WORK, accept, account, ahead, attempt, bound, code, connect, cookie_of, events, form_of, invite,
+from accounts import (DAY, FIRST, HOME, SECOND, WORK, accept, account, ahead, attempt, bound, change_roles, code, connect, cookie_of, events, form_of, invite,
                       is_open, launches, manage, node, page, post, proof_of, reason_of, row, secret_of, sign_in, works)
 from harness import needs
 from http_node import wait_for
@@ -76,7 +76,7 @@ def test_management():
     assert "already invited" in resent and sign_in("P1") and row("P2")["revoked"], "sending the form again changes nothing"
     session = sign_in("P1")
     assert "<code>" in manage(operator, again=row("P1")["id"]) and not is_open(session) and not sign_in("P1"), "a new invitation ends her password"
-    assert "tick Operator" in manage(operator, invite=1, name="IT1", role="doctor") and is_open(operator), "an operator cannot lock herself out"
+    assert "tick Operator" in change_roles(operator, name="IT1", role="doctor") and is_open(operator), "an operator cannot lock herself out"
     session = account("P3", "doctor,operator")
     assert "another role" in page(account("P3"), "/tokens") and not is_open(session), "other roles replace the account"
     accept(invite("IT1", "--role", "operator", "--member", "h3"), SECOND)
@@ -94,6 +94,19 @@ def test_an_account_that_is_invited_on_the_page_ends_after_its_days():
     assert accept(re.search("<code>(.*?)<", invited)[1]).status == 200
     account = row("P9")
     assert round((account["expires"] - account["made"]) / 86400) == 30
+    for roles, days in (["doctor", "clerk"], 365), (["doctor"], ""):
+        assert "roles are changed" in change_roles(sign_in("IT1"), name="P9", role=roles, days=days) and row("P9")["expires"] == account["expires"]
+
+
+def test_a_clinics_user_is_not_offered_the_host():
+    def offered(reply):
+        return re.findall(r'<option value="([^"]*)" selected', reply)
+
+    accepted = accept(invite("kept", "--role", "doctor", "--member", "h3"), SECOND)
+    assert offered(accepted.text) == ["h3"] and offered(page(cookie_of(accepted), "/")) == ["h3"] and offered(page("", "/")) == []
+    assert {attempt("kept", SECOND, member="").status for _ in range(6)} == {422}
+    assert sign_in("kept", member="-") and sign_in("kept", SECOND, member="h3"), "her failures have locked nobody"
+    assert "nothing was saved" in post("/today/type", patient="林小禾").text and "nothing was saved" not in page("", "/today")
 
 
 def test_persons():
@@ -106,9 +119,10 @@ def test_persons():
     assert session, "inviting her once more keeps her password"
     old, kept, lost = row("P4")["id"], bound("P4"), bound("P4", "clerk")
     others = bound("P40"), bound("P4", "doctor", "--member", "h3"), node.token("doctor", "--name", "P4")["token"]
-    expiry = row("P4")["expires"]
-    assert "roles are changed" in manage(operator, invite=1, name="P4", role=["doctor", "auditor"], days=3000), "other roles keep her password"
-    assert row("P4")["expires"] == expiry, "and her expiry"
+    asked = manage(operator, invite=1, name="P4", role=["doctor", "auditor"], days=3000)
+    assert re.search("Until now.*Drive clerk.*never.*From now on.*Auditor", asked) and row("P4")["id"] == old, "a change of roles asks first"
+    assert "roles are changed" in change_roles(operator, name="P4", role=["doctor", "auditor"], days=3000), "other roles keep her password"
+    assert round((row("P4")["expires"] - row("P4")["made"]) / DAY) == 3000, "and end with their days"
     assert not is_open(session), "and end her sessions"
     session = sign_in("P4")
     assert "Event log" in page(session, "/events"), "and apply to the next one"
@@ -236,7 +250,7 @@ def test_level_3(clock):
     hers = secret_of(post("/login/invitation", invitation=invitation, next=1).text)
     assert accept(invitation, secret=hers, code=code(hers)).status == 200 and sign_in("D5", code=code(hers, 30)), "an invitation adds an authenticator"
     for cookie, role, roles in (operator, "clerk", "doctor"), (operator, "clerk", "doctor"), (colleague, "auditor", "doctor"), (operator, "auditor", "auditor"):
-        manage(cookie, invite=1, name="D5", role=role)
+        change_roles(cookie, name="D5", role=role)
         assert row("D5")["roles"] == roles, ("two operators must choose the same roles", row("D5"))
     clock.advance(seconds=60)
     assert sign_in("D5", code=code(hers, 30)), "she keeps her password and her authenticator"

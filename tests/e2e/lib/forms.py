@@ -1,0 +1,93 @@
+"""Fills in and sends the forms of a page as a browser would, with every hidden field."""
+import html
+import html.parser
+import re
+import urllib.parse
+
+from session import multipart
+
+
+class Form:
+    """`fields` are the pairs that a browser would send, `boxes` those of its check boxes, and `buttons` those that a click adds."""
+
+    def __init__(self, session, attributes):
+        self.session, self.action, self.is_multipart = session, attributes.get("action"), "multipart" in attributes.get("enctype", "")
+        self.fields, self.boxes, self.buttons = [], [], []
+
+    def __getitem__(self, name):
+        return next(value for key, value in self.fields if key == name)
+
+    def fill(self, **typed):
+        """Set fields, or press a button.  A list gives several values, and bytes are a file."""
+        self.fields = [pair for pair in self.fields if pair[0] not in typed]
+        self.fields += [[name, one] for name, value in typed.items() for one in (value if isinstance(value, list) else [value])]
+        return self
+
+    def retype(self, old, new):
+        """Replace the text in a box of a clinic's report."""
+        next(pair for pair in self.fields if pair == ["text", old])[1] = new
+        return self
+
+    def press(self, name):
+        return self.fill(**{name: dict(self.buttons)[name]})
+
+    def send(self):
+        body, header = urllib.parse.urlencode([tuple(pair) for pair in self.fields]), {}
+        if self.is_multipart:
+            body, header = multipart([(name, ("table", value) if isinstance(value, bytes) else value) for name, value in self.fields])
+        return Page(self.session, self.session.send("POST", self.action, body, **header))
+
+
+class Page(html.parser.HTMLParser):
+    """The page at a path, or the one to which a reply leads."""
+
+    def __init__(self, session, reply):
+        super().__init__()
+        reply = session.get(reply) if isinstance(reply, str) else reply
+        while reply.status == 303:
+            reply = session.get(reply.headers["Location"])
+        self.session, self.status, self.html = session, reply.status, reply.text
+        self.text = " ".join(html.unescape(re.sub(r"<(select|nav|datalist)\b.*?</\1>|<[^>]*>", " ", self.html, flags=re.S)).split())
+        self.forms, self.current, self.open = {}, None, None
+        for tag in re.findall(r"<form\b[^>]*\bid=(\w+)", self.html):  # A button may stand before its form.
+            self.forms[tag] = Form(session, {})
+        self.feed(self.html)
+
+    def handle_starttag(self, tag, pairs):
+        given = {name: value or "" for name, value in pairs}
+        form, pair = self.forms.get(given.get("form"), self.current), [given.get("name"), given.get("value", "")]
+        if tag == "form":
+            self.current, key = Form(self.session, given), given.get("id", len(self.forms))
+            self.current.buttons = self.forms[key].buttons if key in self.forms else []
+            self.forms[key] = self.current
+        elif tag == "option" and self.open is not None and ("selected" in given or self.open[1] is None):
+            self.open[1] = pair[1]
+        elif form is None or pair[0] is None or given.get("type") == "file":
+            pass
+        elif tag == "button":
+            form.buttons.append(pair)
+        elif given.get("type") in ("checkbox", "radio"):
+            form.boxes.append(pair)
+            form.fields += [pair] * ("checked" in given)
+        elif tag in ("input", "select", "textarea"):
+            form.fields.append(pair)
+            self.open = None if tag == "input" else pair
+            pair[1] = None if tag == "select" else pair[1]
+
+    def handle_data(self, data):
+        if self.open is not None and self.lasttag == "textarea":
+            self.open[1] += data
+
+    def handle_endtag(self, tag):
+        self.current = None if tag == "form" else self.current
+        self.open = None if tag in ("select", "textarea") else self.open
+
+    def form(self, action, having=""):
+        """The first form whose action begins so, and which has a control with this name or value."""
+        found = [form for form in self.forms.values() if (form.action or "").startswith(action)
+                 and (not having or any(having in pair for pair in form.fields + form.boxes + form.buttons))]
+        assert found, (action, having, self.text)
+        return found[0]
+
+    def links(self, pattern):
+        return list(dict.fromkeys(re.findall(rf'href="?({pattern})[" >]', self.html)))
