@@ -98,6 +98,7 @@ struct publish_result {
     bool returns;     /* as in struct plan */
     bool is_partial;  /* it made entries, but some of its results were outdated or withdrawn */
     bool loses_value; /* it is new, and an earlier withdrawal kept out one of its values */
+    bool leaves_rest; /* it withdraws some results, and others of their report remain */
     bool unheard;     /* it takes back or corrects what was erased: nobody can be told */
     /* With PUBLISH_NO_IDENTIFIER, this says why a known patient number was not enough. */
     enum obstacle unlinked;

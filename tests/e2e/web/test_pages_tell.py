@@ -1,0 +1,143 @@
+# Tier: change
+# Goal: a page shows what the log holds, changes only that, and says what it did.
+# Method: a clinic's clerk and the host's operator use their pages, some with workbooks that LibreOffice saved, and h2 looks up.
+import pathlib
+import re
+
+import pytest
+
+from forms import Page
+from harness import WORK, needs
+from http_node import Node
+from network import Network, ago
+from nodes import run_command
+from session import Session
+
+HEADINGS = "报告单号,身份证号,姓名,采样时间,项目名称,结果,单位"
+
+
+@pytest.fixture(scope="module")
+def net():
+    net = Network(WORK, HR_WITNESSES="2", HR_HOSTED="h1")
+    net.map_exact_names("h1")
+    return net
+
+
+@pytest.fixture(scope="module")
+def clerk(net):
+    return Session.of_new_token(Node(net.home("h1")), "doctor,operator", "--member", "h3", "--name", "C1")
+
+
+@pytest.fixture(scope="module")
+def operator(net):
+    return Session.of_new_token(Node(net.home("h1")), "operator", "--name", "IT")
+
+
+def rows(patient, more="", **values):
+    return [f"R{patient.serial},{patient.card},{patient.name},{ago(1)},{name},{value},mmol/L{more}" for name, value in values.items()]
+
+
+def table(*lines, headings=HEADINGS):
+    return "\n".join([headings, *lines, ""]).encode()
+
+
+def workbooks(*tables):
+    """The tables as LibreOffice saves them, with all columns as text."""
+    paths = [pathlib.Path(WORK, f"book{n}.csv") for n in range(len(tables))]
+    for path, content in zip(paths, tables):
+        path.write_bytes(content)
+    run_command(["soffice", "--headless", f"-env:UserInstallation=file://{WORK}/office", "--infilter=CSV:44,34,76,1," + "/".join(f"{n}/2" for n in range(1, 8)),
+                 "--convert-to", "xlsx", "--outdir", WORK, *paths], (0,))
+    return [path.with_suffix(".xlsx").read_bytes() for path in paths]
+
+
+def seen(net, patient):
+    net.settle()
+    results = net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1", codes=(0, 1))[0]["results"]
+    return sorted(result["value"] + "?" * bool(result.get("doubtful")) for result in results if result.get("value"))
+
+
+def publish(page):
+    return page.form("/today/act", "publish").press("publish").send()
+
+
+def only_report(clerk):
+    path, = Page(clerk, "/today").links(r"/today/report/\w+")
+    return Page(clerk, path).form("/today/act")
+
+
+def at_setup(operator, file):
+    return Page(operator, "/setup").form("/setup/results").fill(file=file).send()
+
+
+@needs("soffice")
+def test_a_report_of_several_tables_has_one_row(net, clerk):
+    patient = net.patient()
+    for book in workbooks(table(*rows(patient, 钾="4.0", 钠="140", 氯="100")), table(*rows(patient, 钾="5.0")), table(*rows(patient, 钙="2.3"))):
+        day = publish(Page(clerk, "/today").form("/today/upload").fill(file=book, title="day.xlsx").send())
+    assert seen(net, patient) == ["100", "140", "2.3", "5.0"]
+    printed = day.form("/today/print", "id").press("id").send().text
+    assert all(value in printed for value in ("100", "140", "2.3", "5.0")), printed
+
+    publish(only_report(clerk).retype("140", "128").press("save").send())
+    assert seen(net, patient) == ["100", "128", "2.3", "5.0"], "a test of the first table is corrected, and its old potassium stays away"
+
+    early = only_report(clerk)
+    publish(only_report(clerk).retype("5.0", "5.1").press("save").send())
+    refusal = early.retype("5.0", "5.2").press("save").send().text
+    assert 'was "5.0", and is now "5.1"' in refusal and '"5.2"' in refusal, refusal
+
+    only_report(clerk).press("misfiled").send()
+    assert seen(net, patient) == [] and not Page(clerk, "/today").links(r"/today/report/\w+")
+
+
+def test_a_void_row_says_that_others_remain(net, operator):
+    patient, headings = net.patient(), HEADINGS + ",报告时间,状态"
+    at_setup(operator, table(*rows(patient, f",{ago(0.9)},final", 钾="4.0", 钠="140"), headings=headings))
+    assert "remain published" in at_setup(operator, table(*rows(patient, f",{ago(0.8)},withdrawn", 钾="4.0"), headings=headings)).text
+    assert "remain published" not in at_setup(operator, table(*rows(patient, f",{ago(0.7)},withdrawn", 钠="140"), headings=headings)).text
+
+
+@needs("soffice")
+def test_an_erasure_takes_only_her_rows(net, operator):
+    before, patient, after = (net.patient() for _ in range(3))
+    lines = [*rows(before, 钾="4.11"), *rows(patient, 钾="4.22"), ",,,,钠,151.7,mmol/L", *rows(after, 钾="4.33")]
+    refusal = at_setup(operator, *workbooks(table(*lines, headings="F1,F2,F3,F4,F5,F6,F7"))).text
+    assert "line 1 " in refusal, refusal
+    at_setup(operator, table(*rows(patient, 氯="101")))
+
+    preview = Page(operator, "/erase").form("/erase").fill(number=patient.card).send()
+    assert all(words in preview.text for words in (patient.name, patient.card, "Reports of this hospital: 1", "Send it again")), preview.text
+    preview.form("/erase", "erase").press("do").send()
+    waiting = "".join(net.text("h1", "quarantine", "show", record["id"]) for record in net.run("h1", "quarantine", "list", codes=(0, 1)))
+    assert [text in waiting for text in ("4.11", "4.22", "151.7", patient.card, "4.33")] == [True, False, False, False, True]
+
+
+def test_a_source_counts_and_names_what_it_took(net, operator):
+    patient, headings = net.patient(), HEADINGS + ",项目代码"
+    file = table(*rows(patient, ",X1", 钙="1.21"), *rows(patient, ",X2", 自建="5.2"), *rows(patient, ",X3", HIV抗体="阴性"), headings=headings)
+    net.run("h1", "source", "add", "lis", net.file("sample.csv", file.decode()), "--yes", codes=(0, 1))
+
+    def upload(content):
+        return Page(operator, "/sources/of/" + b"lis".hex()).form("/sources/act", "results").fill(do="results", file=content).send()
+
+    def remap(code, item):
+        return Page(operator, "/codes").form("/codes/list", "search").fill(search=code).send().form("/codes/list", "key0").fill(new0=item).send()
+
+    upload(file)
+    assert net.network("h1")["sources"][0]["results"] == 3
+    question = remap("X1", "离子钙")
+    assert "usually means another test" in question.text
+    question.form("/codes/agreed").send()
+    net.settle()
+    assert net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--item", "LAB.CA.ION", "--person", "D1", codes=(0, 1))[0]["results"]
+
+    other, unmapped = net.patient(), net.network("h1")["sources"][0]["unmapped"]
+    upload(table(*rows(other, ",X4", 生化乙="5.2"), headings=headings))
+    assert net.network("h1")["sources"][0]["unmapped"] == unmapped + 1
+    remap("X4", "葡萄糖").form("/codes/agreed").send()
+    assert net.network("h1")["sources"][0]["unmapped"] == unmapped
+
+    other = net.patient()
+    answers = [upload(table(*rows(other, ",K", 钾=value), headings=headings)).text for value in ("4.2", "5.0", "4.2")]
+    assert re.search(f"R{other.serial}: WARNING", answers[2]), answers
