@@ -20,9 +20,11 @@ bool json_flag(const json_t *object, const char *name);
     json_object_set_new(object, name, json_integer((json_int_t)(number)))
 #define json_set_flag(object, name, flag) json_object_set_new(object, name, json_boolean(flag))
 
-/* Loop over an array, which may be NULL.  `break` and `continue` work as usual. */
+/* Loop over an array, which may be NULL.  `break` and `continue` work as usual.  The element is
+ * const if the array is. */
 #define JSON_EACH(one, array)                                                                  \
     for (size_t one##_at = 0, one##_once = 1; one##_once; one##_once = 0)                      \
-        for (const json_t *one; (one = json_array_get(array, one##_at)) != NULL; one##_at++)
+        for (__typeof__(*(array)) *one; (one = json_array_get(array, one##_at)) != NULL;       \
+             one##_at++)
 
 #endif

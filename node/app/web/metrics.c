@@ -178,8 +178,8 @@ put_expiry(struct page *page, const json_t *status, int64_t now_s)
     }
 
     put_head(page, "document_remaining_seconds", "Time until a charter document expires.");
-    for (size_t i = 0; i < json_array_size(networks); i++) {
-        json_t *network = json_array_get(networks, i), *document;
+    JSON_EACH (network, networks) {
+        json_t *document;
         const char *kind;
         json_object_foreach(json_object_get(network, "charter"), kind, document)
         {

@@ -29,8 +29,7 @@ json_t *
 own_members_acting(struct cli *cli)
 {
     json_auto_t *members = own_members_ask(cli);
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        json_t *row = json_array_get(members, i);
+    JSON_EACH (row, members) {
         if (cli->member[0] == '\0' || json_says(row, "institution", cli->member)) {
             return json_incref(row);
         }

@@ -16,9 +16,9 @@ void
 backup_history_read(const char *home, struct backup_history *out)
 {
     char path[HOME_IO_PATH_CHARS];
-    json_t *object = home_io_path(home, HISTORY, path) == STATUS_OK
-                         ? state_file_peek(path, HISTORY_BYTES_MAX)
-                         : NULL;
+    json_auto_t *object = home_io_path(home, HISTORY, path) == STATUS_OK
+                              ? state_file_peek(path, HISTORY_BYTES_MAX)
+                              : NULL;
     *out = (struct backup_history){.made_s = json_number(object, "made"),
                                    .own_disk = json_flag(object, "own_disk"),
                                    .scheduled_s = json_number(object, "scheduled"),
@@ -31,7 +31,6 @@ backup_history_read(const char *home, struct backup_history *out)
     snprintf(out->name, sizeof out->name, "%s", json_text(object, "name"));
     snprintf(out->error, sizeof out->error, "%s", json_text(object, "error"));
     snprintf(out->unread, sizeof out->unread, "%s", json_text(object, "unread"));
-    json_decref(object);
 }
 
 void
@@ -39,7 +38,7 @@ backup_history_write(const char *home, const struct backup_history *history)
 {
     char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS], shown[BACKUP_ERROR_CHARS];
     text_show(text_view(history->error), shown, sizeof shown);
-    json_t *object = json_pack(
+    json_auto_t *object = json_pack(
         "{s:I,s:b,s:I,s:s,s:s,s:I,s:s,s:I,s:I}", "made", (json_int_t)history->made_s,
         "own_disk", history->own_disk, "scheduled", (json_int_t)history->scheduled_s, "target",
         history->target, "name", history->name, "tried", (json_int_t)history->tried_s, "error",
@@ -54,7 +53,6 @@ backup_history_write(const char *home, const struct backup_history *history)
     }
 
     free(text);
-    json_decref(object);
 }
 
 void

@@ -101,7 +101,7 @@ input_open(struct view bytes, struct pb_arena *memory, Hr__Decision__Input **out
 
     struct pb_arena reading;
     uint8_t room[PB_ARENA_BYTES];
-    json_t *json =
+    json_auto_t *json =
         json_loadb((const char *)bytes.bytes, bytes.count, JSON_REJECT_DUPLICATES, NULL);
     pb_arena_init(&reading, room, sizeof room, POLICY_INPUT_HEAP_BYTES_MAX);
     enum status st = policy_message_from_json(json, descriptor, &reading, NULL, &message);
@@ -113,6 +113,5 @@ input_open(struct view bytes, struct pb_arena *memory, Hr__Decision__Input **out
 
     *out = st == STATUS_OK ? (Hr__Decision__Input *)message : NULL;
     pb_free(&reading);
-    json_decref(json);
     return st;
 }

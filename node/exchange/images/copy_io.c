@@ -131,9 +131,9 @@ add_changes(struct dcmtk_command *command, const json_t *data_set,
     set(command, before, "(0010,0020)", number);
     set(command, before, "(0010,0021)", issuer);
     set(command, before, "(0008,0050)", dicom_bytes(data_set, TAG_ACCESSION));
-    for (size_t i = 0; i < json_array_size(requests); i++) {
-        const char *accession = dicom_bytes(json_array_get(requests, i), TAG_ACCESSION);
-        snprintf(request, sizeof request, "(0040,0275)[%zu].", i);
+    JSON_EACH (requested, requests) {
+        const char *accession = dicom_bytes(requested, TAG_ACCESSION);
+        snprintf(request, sizeof request, "(0040,0275)[%zu].", requested_at);
         snprintf(old_request, sizeof old_request, "%s%s", before, request);
         if (accession[0] != '\0') {
             set(command, old_request, "(0008,0050)", accession);

@@ -180,8 +180,7 @@ take_files(const char *folder, json_t *wanted, int cache)
     static pthread_mutex_t appending = PTHREAD_MUTEX_INITIALIZER;
     json_auto_t *all = dcmtk_read(folder, NULL, 0);
     size_t taken = 0;
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        json_t *data_set = json_array_get(all, i);
+    JSON_EACH (data_set, all) {
         struct stat file;
         const char *uid = dicom_text(data_set, TAG_INSTANCE);
 

@@ -56,16 +56,16 @@ files_stated(const json_t *series)
 enum images_reason
 holding_list(struct holding *holding, struct http *http)
 {
-    for (size_t i = 0; i < json_array_size(holding->listed); i++) {
-        json_t *study = json_array_get(holding->listed, i), *all;
+    JSON_EACH (study, holding->listed) {
+        json_t *all;
         struct pacs_query query = {.study = dicom_text(study, TAG_STUDY)};
         TRY_PACS(pacs_find(holding->pacs, http, query, &all));
         if (json_object_set_new(study, "series", all) != 0 ||
             json_array_size(all) > SERIES_MAX) {
             return IMAGES_BROKEN;
         }
-        for (size_t k = 0; k < json_array_size(all); k++) {
-            json_t *series = json_array_get(all, k), *instances;
+        JSON_EACH (series, all) {
+            json_t *instances;
             query.series = dicom_text(series, TAG_SERIES);
             if (files_stated(series) == 0 && dicom_uid_is_good(query.series)) {
                 /* The PACS stated no number of instances, so list them to count them. */

@@ -124,8 +124,7 @@ metadata_from_dump(struct view dump)
 {
     const struct dump_reader reader = {DUMP_DEPTH_MAX, SIZE_MAX, add_public_attribute};
     json_t *all = dump_read(dump, &reader);
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        json_t *data_set = json_array_get(all, i);
+    JSON_EACH (data_set, all) {
         json_object_del(data_set, "file");
         /* The file's character set no longer applies, because the texts are now UTF-8. */
         json_object_del(data_set, dicom_tag(TAG_CHARSET));

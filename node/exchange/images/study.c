@@ -27,8 +27,7 @@ study_choose(const json_t *found, const json_t *report, json_t *chosen,
     bool by_uid = json_has_text(report, "study_uid");
     size_t count[AGREEMENT_COUNT] = {0};
     *evidence = AGREEMENT_NUMBER;
-    for (size_t i = 0; i < json_array_size(found); i++) {
-        json_t *data_set = json_array_get(found, i);
+    JSON_EACH (data_set, found) {
         if (!study_is_meant(data_set, report)) {
             continue;
         }

@@ -100,12 +100,11 @@ static void
 take_in(json_t *known, const json_t *todo, int64_t now_s)
 {
     char key[KEY_CHARS];
-    for (size_t i = 0; i < json_array_size(todo); i++) {
-        const json_t *one = json_array_get(todo, i);
+    JSON_EACH (one, todo) {
         if (!is_urgent(one)) {
             continue;
         }
-        key_of(todo, i, key);
+        key_of(todo, one_at, key);
         json_t *matter = json_object_get(known, key);
         if (matter == NULL) {
             matter = json_pack("{s:I,s:s}", "first", (json_int_t)now_s, "told", "");

@@ -115,12 +115,12 @@ fhir_range_choose(const json_t *ranges, const json_t *patient, const char *time)
 {
     const json_t *possible = NULL, *specific = NULL;
     size_t possible_count = 0, specific_count = 0, unknown_count = 0;
-    for (size_t i = 0; i < json_array_size(ranges); i++) {
-        const json_t *range = json_array_get(ranges, i), *age = json_object_get(range, "age");
+    JSON_EACH (range, ranges) {
+        const json_t *age = json_object_get(range, "age");
         const json_t *populations = json_object_get(range, "appliesTo");
         enum fit fit = age_fits(age, patient, time);
-        for (size_t k = 0; k < json_array_size(populations); k++) {
-            fit = both(fit, population_fits(json_array_get(populations, k), patient));
+        JSON_EACH (population, populations) {
+            fit = both(fit, population_fits(population, patient));
         }
 
         /* Beside the normal range, a laboratory may print a therapeutic or a critical one. */

@@ -176,8 +176,7 @@ fhir_take_code(struct outline *outline, json_t *concept, struct outline_code *fi
 {
     json_t *codings = json_object_get(concept, "coding");
     *first = *other = (struct outline_code){.code = NULL};
-    for (size_t i = 0; i < json_array_size(codings); i++) {
-        json_t *one = json_array_get(codings, i);
+    JSON_EACH (one, codings) {
         bool loinc = strcmp(resource_text(one, "system"), "http://loinc.org") == 0;
         struct outline_code outline_code = {unread_take(outline, one, "code"),
                                             unread_take(outline, one, "display"),
@@ -202,8 +201,8 @@ void
 fhir_take_notes(struct outline *outline, json_t *rest, const char **notes)
 {
     json_t *list = json_object_get(rest, "note");
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        outline_list(outline, notes, unread_take(outline, json_array_get(list, i), "text"));
+    JSON_EACH (listed, list) {
+        outline_list(outline, notes, unread_take(outline, listed, "text"));
     }
 }
 
@@ -483,8 +482,7 @@ take_ranges(struct fhir_report *report, json_t *rest, const struct outline_code 
     struct outline *outline = &report->outline;
     json_t *ranges = json_object_get(rest, "referenceRange");
     const json_t *chosen = fhir_range_choose(ranges, report->patient, to->specimen.collected);
-    for (size_t i = 0; i < json_array_size(ranges); i++) {
-        json_t *one = json_array_get(ranges, i);
+    JSON_EACH (one, ranges) {
         const char *text = take_range(outline, one, unit), *whose = "";
         if (one == chosen) {
             to->reference = text;
@@ -509,12 +507,10 @@ take_ranges(struct fhir_report *report, json_t *rest, const struct outline_code 
 static void
 take_flags(struct outline *outline, json_t *list, struct outline_result *to)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *concept = json_array_get(list, i),
-               *codings = json_object_get(concept, "coding");
+    JSON_EACH (concept, list) {
+        json_t *codings = json_object_get(concept, "coding");
         const char *code = "";
-        for (size_t k = 0; k < json_array_size(codings); k++) {
-            json_t *one = json_array_get(codings, k);
+        JSON_EACH (one, codings) {
             bool standard =
                 text_has_any(text_view(resource_text(one, "system")), "Interpretation|0078");
             code = standard ? outline_or(unread_take(outline, one, "code"), code)
@@ -629,9 +625,8 @@ take_parts(struct fhir_report *report, const json_t *observation, json_t *compon
            const struct fhir_context *context)
 {
     const json_t *members = json_object_get(observation, "hasMember");
-    for (size_t i = 0; i < json_array_size(components); i++) {
+    JSON_EACH (component, components) {
         struct outline_result one = context->common;
-        json_t *component = json_array_get(components, i);
         take_result(report, component, &one);
         unread_remarks(&report->outline, component, "Observation.component", &one.notes);
         add(report, context, &one);
@@ -671,7 +666,7 @@ fhir_take_observation(struct fhir_report *report, const json_t *observation,
 
     json_object_set_new(report->seen, key, json_true());
     struct fhir_context context = *above;
-    json_t *rest = unread_copy(observation);
+    json_auto_t *rest = unread_copy(observation);
     json_t *components = take_list(rest, "component"), *members = take_list(rest, "hasMember");
     bool panel = json_array_size(components) + json_array_size(members) > 0;
     context.depth++;
@@ -704,5 +699,4 @@ fhir_take_observation(struct fhir_report *report, const json_t *observation,
     take_parts(report, observation, components, &context);
     json_decref(components);
     json_decref(members);
-    json_decref(rest);
 }

@@ -40,8 +40,8 @@ copy_containers(json_t *value, const char *left_out)
 
     const char *name;
     json_t *member, *copy = json_is_object(value) ? json_object() : json_array();
-    for (size_t i = 0; i < json_array_size(value); i++) {
-        json_array_append_new(copy, copy_containers(json_array_get(value, i), NULL));
+    JSON_EACH (element, value) {
+        json_array_append_new(copy, copy_containers(element, NULL));
     }
 
     json_object_foreach(value, name, member)
@@ -91,10 +91,10 @@ unread_concept(struct outline *outline, json_t *concept)
 {
     const char *words = unread_take(outline, concept, "text"), *code = "";
     json_t *codings = json_object_get(concept, "coding");
-    for (size_t i = 0; i < json_array_size(codings); i++) {
-        const char *display = unread_take(outline, json_array_get(codings, i), "display");
-        code = outline_or(code, unread_take(outline, json_array_get(codings, i), "code"));
-        json_object_del(json_array_get(codings, i), "code");
+    JSON_EACH (coding, codings) {
+        const char *display = unread_take(outline, coding, "display");
+        code = outline_or(code, unread_take(outline, coding, "code"));
+        json_object_del(coding, "code");
         words = outline_contradict(words, display)
                     ? outline_join(outline, words, " / ", display)
                     : outline_or(words, display);
@@ -105,8 +105,8 @@ unread_concept(struct outline *outline, json_t *concept)
 void
 unread_concepts(struct outline *outline, json_t *list, const char **lines)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        outline_list(outline, lines, unread_concept(outline, json_array_get(list, i)));
+    JSON_EACH (listed, list) {
+        outline_list(outline, lines, unread_concept(outline, listed));
     }
 }
 
@@ -160,9 +160,8 @@ words_of(struct outline *outline, const char *path, const char *name, json_t *va
         return words_of_extensions(outline, value);
     }
 
-    for (size_t i = 0; i < json_array_size(value); i++) {
-        words = outline_join(outline, words, " ",
-                             words_of(outline, path, name, json_array_get(value, i)));
+    JSON_EACH (element, value) {
+        words = outline_join(outline, words, " ", words_of(outline, path, name, element));
     }
 
     if (json_object_size(value) > 0) {

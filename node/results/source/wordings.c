@@ -119,8 +119,7 @@ wordings_notice(const char *source, const json_t *unanswered)
 void
 wordings_offer(json_t *list, const struct profile *profile, const char *text, json_int_t count)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *listed = json_array_get(list, i);
+    JSON_EACH (listed, list) {
         if (json_says(listed, "text", text)) {
             if (count > json_number(listed, "count")) {
                 json_set_number(listed, "count", count);

@@ -167,7 +167,7 @@ count_patient(struct channel *channel, struct turn *turn)
 static void
 keep_draft(struct channel *channel, struct turn *turn)
 {
-    json_t *draft = NULL;
+    json_auto_t *draft = NULL;
     pass_draft(channel, &draft);
     caller_take_turn();
     struct live_session *session =
@@ -176,7 +176,6 @@ keep_draft(struct channel *channel, struct turn *turn)
         json_decref(session->source_draft);
         session->source_draft = json_incref(draft);
     }
-    json_decref(draft);
     caller_leave_turn();
 }
 

@@ -100,8 +100,8 @@ basis_form_put(struct page *page, const struct live_session *session,
         page_html(page, "</div>");
     }
 
-    for (size_t i = 0; i < json_array_size(bases); i++) {
-        put_choice(page, basis_kind_named(json_string_value(json_array_get(bases, i))));
+    JSON_EACH (one, bases) {
+        put_choice(page, basis_kind_named(json_string_value(one)));
     }
     page_html(page, "</form>");
 }

@@ -12,9 +12,8 @@ put_names(struct page *page, const json_t *names, size_t most)
         page_html(page, _("%zu items"), json_array_size(names));
         return;
     }
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        page_html(page, "%s%s", i == 0 ? "" : _("; "),
-                  json_string_value(json_array_get(names, i)));
+    JSON_EACH (name, names) {
+        page_html(page, "%s%s", name_at == 0 ? "" : _("; "), json_string_value(name));
     }
 }
 

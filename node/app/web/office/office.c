@@ -196,8 +196,8 @@ void
 office_refuse(struct office *office, unsigned status, const char *why)
 {
     struct page typed = {0};
-    for (size_t i = 0; i < json_array_size(office->typed); i++) {
-        const char *text = json_string_value(json_array_get(office->typed, i));
+    JSON_EACH (one, office->typed) {
+        const char *text = json_string_value(one);
         if (text[0] != '\0') {
             page_html(&typed, "%s\n", text);
         }

@@ -54,8 +54,8 @@ jwt_clients_check(const json_t *clients, const char **issuer)
         struct key_bytes bytes;
         struct jws_key key;
         bool usable = false;
-        for (size_t i = 0; i < json_array_size(keys); i++) {
-            usable = usable || read_key(json_array_get(keys, i), &bytes, &key);
+        JSON_EACH (listed, keys) {
+            usable = usable || read_key(listed, &bytes, &key);
         }
         if (!usable || json_array_size(keys) > KEYS_MAX || (*issuer)[0] == '\0') {
             return false;

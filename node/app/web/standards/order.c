@@ -90,8 +90,8 @@ add_coded(const struct order_context *context, const char *coded, struct order *
     } else {
         same = same && json_equal(items, order->items);
     }
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        add_once(order->items, json_string_value(json_array_get(items, i)));
+    JSON_EACH (listed, items) {
+        add_once(order->items, json_string_value(listed));
     }
     return same;
 }

@@ -154,8 +154,7 @@ drive_read(struct cli *cli, json_t *files, bool *stop)
         code = bundle_apply(cli, (char *[]){folder.path}, 1, NULL, stop);
     }
 
-    for (size_t i = 0; i < json_array_size(cli->answers); i++) {
-        json_t *told = json_array_get(cli->answers, i);
+    JSON_EACH (told, cli->answers) {
         const char *path = json_text(told, "file");
         if (text_begins(text_view(path), folder.path)) {
             const size_t number = strtoul(strrchr(path, '/') + 1, NULL, 10);

@@ -136,14 +136,13 @@ is_instance(struct packing *packing, uint32_t number)
     const json_t *uid =
         json_array_get(json_object_get(series_at(packing, series_index), "instances"), place);
     FILE *file = scratch_file();
-    json_t *data_set = file != NULL &&
-                               parcel_open(&packing->parcel, number, file, NULL,
-                                           packing->error) == STATUS_OK &&
-                               fflush(file) == 0
-                           ? dcmtk_read_one(fileno(file))
-                           : NULL;
+    json_auto_t *data_set = file != NULL &&
+                                    parcel_open(&packing->parcel, number, file, NULL,
+                                                packing->error) == STATUS_OK &&
+                                    fflush(file) == 0
+                                ? dcmtk_read_one(fileno(file))
+                                : NULL;
     bool is = json_equal(json_array_get(dicom_values(data_set, TAG_INSTANCE), 0), uid);
-    json_decref(data_set);
     if (file != NULL) {
         (void)fclose(file);
     }
@@ -159,7 +158,7 @@ pack_one(struct packing *packing, uint32_t number)
     }
 
     FILE *file = scratch_file();
-    json_t *question = json_copy(json_object_get(packing->wanted, "question"));
+    json_auto_t *question = json_copy(json_object_get(packing->wanted, "question"));
     json_set_number(question, "instance", number);
     enum images_reason why = file == NULL ? IMAGES_NOT_LOGGED
                                           : archive_original(packing->archive, packing->http,
@@ -172,7 +171,6 @@ pack_one(struct packing *packing, uint32_t number)
         (void)fclose(file);
     }
 
-    json_decref(question);
     return why;
 }
 
@@ -276,8 +274,8 @@ pack_list(struct packing *packing, struct caller *caller, const char *network,
         "leaf", json_object_get(packing->wanted, "leaf"), "reason", images_reason_name(why));
     if (why == IMAGES_SHOWN) {
         /* Drop the instance UIDs, for which the list file has no room. */
-        for (size_t i = 0; i < json_array_size(series); i++) {
-            json_object_del(json_array_get(series, i), "instances");
+        JSON_EACH (one, series) {
+            json_object_del(one, "instances");
         }
         json_object_set(args, "series", series);
         json_object_set(args, "study", json_object_get(packing->list, "study"));

@@ -259,7 +259,7 @@ request_erasure(struct cli *cli, json_t *args, const struct cli_values *patients
                          "--reason is wish, purpose, period, unlawful or other");
     }
 
-    json_t *list = read_patients(cli, patients);
+    json_auto_t *list = read_patients(cli, patients);
     int code = CLI_TROUBLE;
     if (args != NULL && list != NULL) {
         json_object_set(args, "patients", list);
@@ -277,7 +277,6 @@ request_erasure(struct cli *cli, json_t *args, const struct cli_values *patients
     }
 
     json_decref(args);
-    json_decref(list);
     return code;
 }
 

@@ -37,7 +37,7 @@ enum status
 erase_other_holders(const struct network *network, const struct erase_who *who,
                     struct store_txn *txn, json_t *list)
 {
-    json_t *all = json_object();
+    json_auto_t *all = json_object();
     uint16_t today = 0;
     const char *name;
     json_t *count;
@@ -76,7 +76,6 @@ erase_other_holders(const struct network *network, const struct erase_who *who,
                                               count));
     }
 
-    json_decref(all);
     return st;
 }
 

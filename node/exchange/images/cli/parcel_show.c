@@ -21,10 +21,10 @@ find(const json_t *series, size_t series_index, size_t slice, uint32_t *number, 
     }
 
     const json_t *frames = json_object_get(json_array_get(series, series_index), "frames");
-    for (size_t i = 0; i < json_array_size(frames); i++) {
-        json_int_t count = json_integer_value(json_array_get(frames, i));
+    JSON_EACH (counted, frames) {
+        json_int_t count = json_integer_value(counted);
         if (count > 0 && slice < (size_t)count) {
-            *number = (uint32_t)(before + i + 1);
+            *number = (uint32_t)(before + counted_at + 1);
             *frame = count > 1 ? (uint32_t)slice + 1 : 0;
             return true;
         }

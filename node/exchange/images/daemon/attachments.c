@@ -98,10 +98,10 @@ free_place(const struct images_asker *who)
 size_t
 attachments_place(const json_t *hashes, const char *sha256)
 {
-    for (size_t i = 0; i < json_array_size(hashes); i++) {
-        const char *listed = json_string_value(json_array_get(hashes, i));
+    JSON_EACH (listed_hash, hashes) {
+        const char *listed = json_string_value(listed_hash);
         if (listed != NULL && strcmp(listed, sha256) == 0) {
-            return i + 1;
+            return listed_hash_at + 1;
         }
     }
     return 0;

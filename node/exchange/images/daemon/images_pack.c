@@ -223,7 +223,7 @@ make_list(const struct packing *packing, const json_t *args, struct frame_queue 
     Hr__Letter letter = HR__LETTER__INIT;
     tell.answer = 1 + packing->why;
     json_t *series = json_object_get(args, "series");
-    json_t *list =
+    json_auto_t *list =
         json_pack("{s:s,s:I,s:s,s:o,s:O*,s:O*,s:s}", "origin", network->pub.origin, "leaf",
                   (json_int_t)packing->leaf, "secret",
                   sodium_bin2hex(hex, sizeof hex, packing->secret, KEY_BYTES), "series",
@@ -259,7 +259,6 @@ make_list(const struct packing *packing, const json_t *args, struct frame_queue 
     frame_queue_free(&inside);
     free(sealed);
     free(text);
-    json_decref(list);
     return st;
 }
 

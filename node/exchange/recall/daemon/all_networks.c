@@ -30,8 +30,8 @@ join_network_rows(json_t *all, json_t *rows, const json_t *args)
             json_sprintf("%s%s", json_text(before, "cursor"), cursor + strlen("start")));
     }
     fan_out_sum(sum, closing, args);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_set_text(json_array_get(rows, i), "network", json_text(args, "network"));
+    JSON_EACH (row, rows) {
+        json_set_text(row, "network", json_text(args, "network"));
     }
     json_array_extend(all, rows);
     json_array_extend(all, sum);

@@ -418,7 +418,7 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
     struct authority authority;
     struct enrol_hospital one = {0};
     struct hospitals list = {.at = table == NULL ? &one : NULL, .count = 1};
-    json_t *answer = json_object();
+    json_auto_t *answer = json_object();
     bool good = authority_open(cli, network, &authority) &&
                 (table != NULL ? invite_read(cli, table, &means, &list)
                                : one_hospital(cli, &authority, argv[1], given, &one));
@@ -437,7 +437,6 @@ cmd_network_invite(struct cli *cli, int argc, char **argv)
         cli_answer(cli, answer);
     }
 
-    json_decref(answer);
     free(table != NULL ? list.at : NULL);
     authority_close(&authority);
     return good ? CLI_YES : CLI_TROUBLE;

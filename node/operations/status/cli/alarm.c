@@ -140,7 +140,7 @@ static int
 test(struct cli *cli, const struct config *config)
 {
     const bool by_daemon = daemon_runs(cli);
-    json_t *answer = by_daemon ? NULL : send_test(config);
+    json_auto_t *answer = by_daemon ? NULL : send_test(config);
     int code = by_daemon ? call_run_read(cli, "alarm-test", json_object(), &answer) : CLI_YES;
     if (code == CLI_YES && !json_flag(answer, "sent")) {
         code = cli_error(cli, CLI_TROUBLE, "the alarm could not be sent: %s",
@@ -154,7 +154,6 @@ test(struct cli *cli, const struct config *config)
         }
     }
 
-    json_decref(answer);
     return code;
 }
 

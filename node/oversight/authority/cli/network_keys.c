@@ -32,8 +32,8 @@ show_epoch(struct cli *cli, const struct network_keys_file *file, size_t index,
               file->encrypted ? N_("epoch %" PRIu32 ": encrypted for")
                               : N_("epoch %" PRIu32 ": NOT ENCRYPTED"),
               epoch);
-    for (size_t k = 0; k < json_array_size(names); k++) {
-        fprintf(cli->out, " %s", json_string_value(json_array_get(names, k)));
+    JSON_EACH (name, names) {
+        fprintf(cli->out, " %s", json_string_value(name));
     }
 
     if (former > 0) {

@@ -25,11 +25,10 @@ ask(struct cli *cli, json_t *entries, bool named, json_t *answers)
         for (size_t i = from; i < count && i < from + TOGETHER_MAX; i++) {
             json_array_append(some, json_array_get(entries, i));
         }
-        json_t *args = json_pack("{s:s%,s:o,s:b}", "network", log, strcspn(log, "/"), "entries",
-                                 some, "named", named);
+        json_auto_t *args = json_pack("{s:s%,s:o,s:b}", "network", log, strcspn(log, "/"),
+                                      "entries", some, "named", named);
         struct call_sink sink = {.ctx = answers, .data = take_answer};
         code = call_run_sink(cli, &(struct call){.command = "entries", .args = args}, &sink);
-        json_decref(args);
     }
 
     /* Answers are matched by position, so none may be missing. */

@@ -140,13 +140,13 @@ list_entries(struct rpc *rpc, struct store_txn *txn)
         return rpc_refuse(rpc, 1, CALL_NO_LOG, NULL);
     }
 
-    for (size_t i = 0; i < json_array_size(entries); i++) {
+    JSON_EACH (pair, entries) {
         const char *origin;
         json_int_t entry;
         struct store_log log;
         struct view bytes;
         json_t *object = json_object();
-        if (json_unpack(json_array_get(entries, i), "[sI]", &origin, &entry) == 0 &&
+        if (json_unpack(pair, "[sI]", &origin, &entry) == 0 &&
             store_log_find(txn, text_view(origin), &log) == STATUS_OK &&
             store_entry_get(txn, log.id, (uint64_t)entry, &bytes) == STATUS_OK) {
             struct parties by;

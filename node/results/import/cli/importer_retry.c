@@ -103,7 +103,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
     const char *only = im->network;
     bool held_parts = false;
     struct view blobs[RETRY_AT_ONCE];
-    json_t *after = json_string("");
+    json_auto_t *after = json_string("");
     bool ok = importer_flush(im); /* First send any reports that are still buffered. */
     ok = (!due || begin_due(im)) && ok;
     im->blobs = blobs;
@@ -117,7 +117,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
         ok = ok && importer_call(im, "quarantine-list", args, NULL, 0) == CLI_YES;
 
         /* Copy the answers, because each() may call the daemon and overwrite them. */
-        json_t *records = json_copy(im->answers);
+        json_auto_t *records = json_copy(im->answers);
         for (size_t i = 0; ok && i < im->blob_count; i++) {
             /* The name is "<hash> <file>". */
             size_t hash = strcspn(im->names[i], " ");
@@ -138,13 +138,11 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
         /* Drop records only if every batch was stored, because a failed batch may hold their
          * reports. */
         im->retried = NULL;
-        json_decref(records);
         ok = importer_flush(im) && ok && !im->lost &&
              json_array_extend(drop, im->settled) == 0 && drop_records(im, drop);
         json_array_clear(im->settled);
     } while (ok && im->blob_count > 0);
     importer_forget_blobs(im);
-    json_decref(after);
     im->blobs = NULL;
     im->network = only != NULL ? only : im->network;
 

@@ -101,7 +101,7 @@ rest_join(struct rest *rest, struct importer *im, importer_retry_fn each, void *
         if (first->taken || first->names.needs || first->names.before.count > 0) {
             continue;
         }
-        json_t *hashes = json_array();
+        json_auto_t *hashes = json_array();
         struct view text = {NULL, 0};
         uint8_t *bytes = NULL;
         join(rest, first, hashes, &text, &bytes);
@@ -112,7 +112,6 @@ rest_join(struct rest *rest, struct importer *im, importer_retry_fn each, void *
         }
         im->member = member;
         free(bytes);
-        json_decref(hashes);
     }
     return ok;
 }

@@ -394,8 +394,7 @@ add_row(const struct reading *order_reading, struct view text, const char *meani
     within.rows[order_reading->depth] = meaning;
     read_text(&within, text_view(meaning), read);
     json_auto_t *said = json_string(meaning);
-    for (size_t i = 0; i < json_array_size(read); i++) {
-        json_t *one = json_array_get(read, i);
+    JSON_EACH (one, read) {
         json_object_set(one, "said", said);
 
         /* A fee among a panel's members is left out. */

@@ -54,10 +54,9 @@ list_one(void *ctx, const struct ledger_entry *entry)
              report_number(&label));
     if (json_object_get(listing->listed, key) == NULL) {
         charter_date((int64_t)label.day * 86400, day);
-        json_t *json = json_pack("{s:s,s:s}", "report", report_number(&label), "day", day);
+        json_auto_t *json = json_pack("{s:s,s:s}", "report", report_number(&label), "day", day);
         json_set_stated(json, "member", entry->member);
         engine_json(listing->sink, json);
-        json_decref(json);
         listing->unnamed += json_object_set_new(listing->listed, key, json_true()) != 0;
     }
     return json_object_size(listing->listed) < REPORTS_MAX;

@@ -516,8 +516,8 @@ add_rows(struct flattening *flattening, json_t *value, const char *path, struct 
         return add_rows_of_object(flattening, value, path, out);
     }
     if (json_is_array(value)) {
-        for (size_t i = 0; i < json_array_size(value); i++) {
-            TRY(add_rows(flattening, json_array_get(value, i), path, out));
+        JSON_EACH (element, value) {
+            TRY(add_rows(flattening, element, path, out));
         }
         return STATUS_OK;
     }

@@ -221,10 +221,10 @@ add_json_row(json_t *parent, const char *name, const json_t *cells, unsigned dep
 {
     json_t *row = json_object();
     TRY(add_member(parent, name, row));
-    for (size_t i = 0; i < json_array_size(cells); i++) {
+    JSON_EACH (cell, cells) {
         char position[24];
-        snprintf(position, sizeof position, "%zu", i + 1);
-        TRY(add_json(row, position, json_array_get(cells, i), depth + 1, error));
+        snprintf(position, sizeof position, "%zu", cell_at + 1);
+        TRY(add_json(row, position, cell, depth + 1, error));
     }
     return STATUS_OK;
 }

@@ -54,8 +54,8 @@ disputes_find(struct ingest *in, const json_t *entries, json_t *disputes)
         return STATUS_UNAVAILABLE;
     }
 
-    for (size_t i = 0; i < json_array_size(disputes); i++) {
-        TRY(choose_entry(&in->options, entries, json_array_get(disputes, i)));
+    JSON_EACH (dispute, disputes) {
+        TRY(choose_entry(&in->options, entries, dispute));
     }
     return STATUS_OK;
 }

@@ -44,12 +44,11 @@ resend_member(struct cli *cli, const char *network)
     enum status st = docket_open(&docket, cli, network);
 
     /* A withdrawal that has taken effect is left out, because it could hit its successor. */
-    for (size_t i = 0; i < json_array_size(docket.withdrawn); i++) {
-        json_t *entry = json_array_get(docket.withdrawn, i);
+    JSON_EACH (entry, docket.withdrawn) {
         THEN(st, json_flag(entry, "gone") ? STATUS_OK : resend(&docket, entry));
     }
-    for (size_t i = 0; i < json_array_size(docket.entries); i++) {
-        THEN(st, resend(&docket, json_array_get(docket.entries, i)));
+    JSON_EACH (one, docket.entries) {
+        THEN(st, resend(&docket, one));
     }
     return docket_close(&docket, st);
 }

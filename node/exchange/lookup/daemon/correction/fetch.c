@@ -244,8 +244,8 @@ add_item(struct correction_fetch *fetch, const Hr__Kept *kept, const char *membe
     }
 
     json_t *items = json_object_get(fetch->args, "items");
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        if (strcmp(json_string_value(json_array_get(items, i)), item) == 0) {
+    JSON_EACH (listed, items) {
+        if (strcmp(json_string_value(listed), item) == 0) {
             return;
         }
     }

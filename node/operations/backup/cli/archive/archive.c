@@ -147,8 +147,8 @@ verify_blocks(struct cli *cli, const char *backup)
         cli_print(cli,
                   "Blocks: %lld; attachments: %lld; repaired: %lld; missing or damaged: %zu\n",
                   survey.blocks, survey.attachments, survey.repaired, json_array_size(damaged));
-        for (size_t i = 0; i < json_array_size(damaged); i++) {
-            fprintf(cli->out, "  %s\n", json_string_value(json_array_get(damaged, i)));
+        JSON_EACH (one, damaged) {
+            fprintf(cli->out, "  %s\n", json_string_value(one));
         }
     }
     if (json_array_size(damaged) == 0) {
