@@ -21,8 +21,7 @@ study_is_meant(const json_t *data_set, const json_t *report)
 }
 
 enum images_reason
-study_choose(const json_t *found, const json_t *report, json_t *chosen,
-             enum agreement *evidence)
+study_choose(json_t *found, const json_t *report, json_t *chosen, enum agreement *evidence)
 {
     bool by_uid = json_has_text(report, "study_uid");
     size_t count[AGREEMENT_COUNT] = {0};

@@ -24,7 +24,7 @@ bool study_is_meant(const json_t *study, const json_t *report);
  * IMAGES_NO_STUDY       none has the report's number.
  * IMAGES_OTHER_PATIENT  all are of other patients (by Study UID: any), or one partly conflicts.
  * IMAGES_UNCONFIRMED    one may be the patient's, but nothing proves it. */
-enum images_reason study_choose(const json_t *found, const json_t *report, json_t *chosen,
+enum images_reason study_choose(json_t *found, const json_t *report, json_t *chosen,
                                 enum agreement *evidence);
 
 struct study_instance {

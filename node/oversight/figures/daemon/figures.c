@@ -135,7 +135,7 @@ add_texts(json_t *object, const struct network *network, struct store_txn *txn, 
 static enum status
 list_entries(struct rpc *rpc, struct store_txn *txn)
 {
-    const json_t *entries = json_object_get(rpc->args, "entries");
+    json_t *entries = json_object_get(rpc->args, "entries");
     if (json_array_size(entries) > ENTRIES_MAX) {
         return rpc_refuse(rpc, 1, CALL_NO_LOG, NULL);
     }

@@ -217,7 +217,7 @@ static enum status add_json(json_t *parent, const char *name, json_t *value, uns
 
 /* Add the array `cells` as a row of a table, whose cells are named by their positions. */
 static enum status
-add_json_row(json_t *parent, const char *name, const json_t *cells, unsigned depth, char *error)
+add_json_row(json_t *parent, const char *name, json_t *cells, unsigned depth, char *error)
 {
     json_t *row = json_object();
     TRY(add_member(parent, name, row));
