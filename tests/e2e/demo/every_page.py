@@ -88,7 +88,7 @@ def walk(role):
 browser.open(f"{start}/{language}")
 roles = links("a.btn")
 look()
-for control in ".main", "[formaction$=grounds]", "nav button", ".flow td a", "nav a:last-child", ".user button":
+for control in ".main", "[formaction$=grounds]", "nav [formaction$=all]", ".flow td a", "nav a:last-child", ".user button":
     browser.loaded(lambda control=control: browser.value(f"document.querySelector('{control}').click()"))
     look()
 for page in "physician", "limits", "source", "all":

@@ -115,7 +115,7 @@ def open_in_frame(address, token, card, files):
         response = connection.getresponse()
         return response, response.read()
 
-    ticket = json.loads(ask("/api/v1/launch", json.dumps({"patient": "RI:" + card}), Authorization="Bearer " + token)[1])["page"]
+    ticket = json.loads(ask("/api/v1/launch", json.dumps({"patient": "RI:" + card}), Authorization="Bearer " + token)[1])["url"].partition("#")[2]
     opened = ask("/open", "ticket=" + ticket, **{"Content-Type": "application/x-www-form-urlencoded"})[0]
     cookies = opened.headers.get_all("Set-Cookie")
 
@@ -129,7 +129,7 @@ def open_in_frame(address, token, card, files):
         answers = [ask(link, Cookie=cookie) for link in links]
         assert {body for _, body in answers} == files, text
         assert all(response.getheader("Content-Disposition").startswith(disposition) for response, _ in answers)
-        assert ask(links[0], Cookie=sent(lambda cookie: ticket not in cookie))[1] not in files
+        assert ask(links[0], Cookie=sent(lambda cookie: not cookie.startswith(("huren_page=", "huren_old="))))[1] not in files
 
 
 def framed(home, card, *files):

@@ -115,7 +115,7 @@ def test_pictured(browser, pages):
     look(browser, "result")
     browser.loaded(lambda: click(browser, "main a"))
     click(browser, "[for=t6]")
-    browser.loaded(lambda: click(browser, "nav button"))
+    browser.loaded(lambda: click(browser, "nav [formaction$=all]"))
     look(browser, "reports")
     browser.loaded(lambda: click(browser, ".main"))
     browser.loaded(lambda: click(browser, ".main"))
