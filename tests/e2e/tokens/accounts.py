@@ -49,7 +49,8 @@ def is_open(cookie, **headers):
 
 
 def cookie_of(reply):
-    return reply.headers.get("Set-Cookie", "").split(";")[0]
+    """The cookie of a session, if the reply begins one."""
+    return next((line.split(";")[0] for line in reply.headers.get_all("Set-Cookie", []) if line.startswith("huren")), "")
 
 
 def invite(name, *options):

@@ -102,10 +102,10 @@ def test_a_clinics_user_is_not_offered_the_host():
     def offered(reply):
         return re.findall(r'<option value="([^"]*)" selected', reply)
 
-    accepted = accept(invite("kept", "--role", "doctor", "--member", "h3"), SECOND)
-    assert offered(accepted.text) == ["h3"] and offered(page(cookie_of(accepted), "/")) == ["h3"] and offered(page("", "/")) == []
-    assert {attempt("kept", SECOND, member="").status for _ in range(6)} == {422}
-    assert sign_in("kept", member="-") and sign_in("kept", SECOND, member="h3"), "her failures have locked nobody"
+    accepted = accept(invite("P9", "--role", "doctor", "--member", "h3"), SECOND)
+    assert offered(accepted.text) == ["h3"] and offered(page(accepted.headers["Set-Cookie"].split(";")[0], "/")) == ["h3"] and offered(page("", "/")) == []
+    assert {attempt("P9", SECOND, member="").status for _ in range(6)} == {422}
+    assert sign_in("P9", member="-") and sign_in("P9", SECOND, member="h3"), "her failures have locked nobody"
     assert "nothing was saved" in post("/today/type", patient="林小禾").text and "nothing was saved" not in page("", "/today")
 
 
@@ -120,7 +120,7 @@ def test_persons():
     old, kept, lost = row("P4")["id"], bound("P4"), bound("P4", "clerk")
     others = bound("P40"), bound("P4", "doctor", "--member", "h3"), node.token("doctor", "--name", "P4")["token"]
     asked = manage(operator, invite=1, name="P4", role=["doctor", "auditor"], days=3000)
-    assert re.search("Until now.*Drive clerk.*never.*From now on.*Auditor", asked) and row("P4")["id"] == old, "a change of roles asks first"
+    assert re.search("Until now.*Drive clerk.*never.*From now on.*Auditor", asked) and is_open(session), "a change of roles asks first"
     assert "roles are changed" in change_roles(operator, name="P4", role=["doctor", "auditor"], days=3000), "other roles keep her password"
     assert round((row("P4")["expires"] - row("P4")["made"]) / DAY) == 3000, "and end with their days"
     assert not is_open(session), "and end her sessions"

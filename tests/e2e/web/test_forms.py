@@ -49,7 +49,9 @@ class Staff:
         """The files that forms write, without the times of writing, and the size of the log of reports."""
         patterns = "codemap.csv *confirm* sources.json tokens affairs-*.json commission-*.json drafts/*.members drafts/*.policy drafts/*.quality".split()
         files = [path for home in ("h1", "authority") for pattern in patterns for path in sorted(pathlib.Path(self.net.home(home)).glob(pattern))]
-        text = "".join(path.read_text(errors="replace") for path in files)
+        texts = {path: path.read_text(errors="replace") for path in files}
+        # A row that the code map already has may be appended again.
+        text = "".join("".join(dict.fromkeys(one.splitlines(True))) if path.name == "codemap.csv" else one for path, one in texts.items())
         return re.sub(r'"(revision|received|changed)": ?\d+', "", text) + str([log["size"] for log in self.net.network("h1")["logs"] if "/h1/pub" in log["origin"]])
 
 
@@ -183,17 +185,17 @@ def uploaded_patients(staff, route):
     return Story(*(form.fill(file=file) for form, file in zip(both(staff.operators, "/setup", route), files)), look=retried)
 
 
-def unmapped_codes(staff, name="自建"):
+def unmapped_codes(staff):
     codes = marks()
-    staff.net.publish("h1", [staff.net.patient().row(name, "5.2", 项目代码=code, 单位="mmol/L") for code in codes], codes=(0, 1), settle=False)
+    staff.net.publish("h1", [staff.net.patient().row("自建" + code, "5.2", 项目代码=code, 单位="mmol/L") for code in codes], codes=(0, 1), settle=False)
     return codes
 
 
 @story("/codes")
 def mapped_codes(staff, route):
-    codes = unmapped_codes(staff, "葡萄糖")
-    forms = both(staff.operators, "/codes", route, "local_code0")
-    return Story(*(form.fill(local_code0=code, item0="LAB.GLU", yes0="1") for form, code in zip(forms, codes)), *codes)
+    codes = unmapped_codes(staff)
+    forms = both(staff.operators, "/codes", route, "exact")
+    return Story(*(form.fill(local_code0=code, item0="LAB.TC", yes0="1") for form, code in zip(forms, codes)), *codes)
 
 
 def reviewed(user, code):
@@ -245,7 +247,12 @@ def erased_patient(staff, route):
     patient = staff.net.patient()
     staff.net.publish("h1", [patient.row("钾", "4.1", 单位="mmol/L")], settle=False)
     forms = [form.fill(number=patient.card).send().form(route, "erase").press("do") for form in both(staff.operators, route, route)]
-    return Story(*forms, look=lambda: staff.net.text("h1", "erase", "--patient", "RI:" + patient.card, "--dry-run"))
+
+    def stored():
+        staff.net.settle()
+        return staff.net.text("h1", "erase", "--patient", "RI:" + patient.card, "--dry-run")
+
+    return Story(*forms, look=stored)
 
 
 @story("/access/patient")

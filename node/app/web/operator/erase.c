@@ -101,10 +101,21 @@ put_counts(struct page *page, const json_t *erasure)
     page_html(page, "</p>");
 }
 
+/* The revision of a preview.  If it has changed, as after a second click, she is asked again.
+ */
+static json_int_t
+count_reports(const json_t *erasure)
+{
+    return json_number(erasure, "results") + json_number(erasure, "copies") +
+           json_number(erasure, "messages");
+}
+
 static void
-put_question(const struct turn *turn, struct page *page, const struct whom *whom)
+put_question(const struct turn *turn, struct page *page, const struct whom *whom,
+             const json_t *erasure)
 {
     html_form(page, turn->session, "/erase");
+    html_revision(page, json_integer(count_reports(erasure)));
     page_html(page,
               "<input type=hidden name=type value=\"%s\"><input type=hidden name=number "
               "value=\"%s\"><input type=hidden name=reason value=\"%s\">",
@@ -131,14 +142,20 @@ erase_post(struct turn *turn)
         return;
     }
 
+    json_auto_t *seen = turn_revision(turn);
+    if (sure && seen != NULL) {
+        struct site_reply now = TURN_SERVICE(
+            turn, SITE_OBJECTS, erase_one_patient(turn->cli, patient, whom.reason, user, true));
+        sure = json_integer_value(seen) == count_reports(json_array_get(now.answers, 0));
+        site_reply_free(&now);
+    }
+
     json_auto_t *list =
         turn_rows(TURN_SERVICE(turn, SITE_OBJECTS,
                                erase_one_patient(turn->cli, patient, whom.reason, user, !sure)),
                   &why);
     const json_t *erasure = json_array_get(list, 0);
-    bool any = json_number(erasure, "results") + json_number(erasure, "copies") +
-                   json_number(erasure, "messages") + json_number(erasure, "texts") >
-               0;
+    bool any = count_reports(erasure) + json_number(erasure, "texts") > 0;
     turn_begin(turn, &page, _("Delete a patient's data"));
     html_why(&page, why);
     if (erasure != NULL) {
@@ -162,7 +179,7 @@ erase_post(struct turn *turn)
         put_counts(&page, erasure);
     }
     if (erasure != NULL && !sure) {
-        put_question(turn, &page, &whom);
+        put_question(turn, &page, &whom, erasure);
     }
 
     page_html(&page, "<p><a href=/erase>%s</a></p>", _("Back"));

@@ -87,8 +87,11 @@ put_first_lines(struct page *page, const char *look, const char *text)
 {
     enum { LINES_SHOWN = 6 };
     for (size_t i = 0; i < LINES_SHOWN && text != NULL && *text != '\0'; i++) {
-        /* The importer calls an upload "HTTP". */
-        text += text_begins_any(text_view(text), "HTTP: |HTTP：");
+        /* The importer calls an upload "HTTP", and may add the number of a row. */
+        if (text_begins(text_view(text), "HTTP")) {
+            text += strlen("HTTP") + strspn(text + strlen("HTTP"), ":0123456789 ");
+            text += text_begins_any(text_view(text), "：");
+        }
         text += text_begins_any(text_view(text), "warning: ");
 
         const size_t count = strcspn(text, "\n");

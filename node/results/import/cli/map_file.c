@@ -50,13 +50,6 @@ add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_
         return CLI_TROUBLE;
     }
 
-    /* A page's answer that is sent again adds no row. */
-    const char *meaning = rows == 1 ? codemap_order(codemap, text_view(cells[2])) : NULL;
-    if (meaning != NULL && strcmp(cells[1], "order") == 0 && strcmp(meaning, cells[3]) == 0) {
-        codemap_free(codemap);
-        return CLI_YES;
-    }
-
     bool keeps_edition = true;
     for (size_t i = 0; keeps_edition && i < rows; i++) {
         keeps_edition = keeps_meanings(codemap, cells + i * CODEMAP_CELLS, is_unmapped);
