@@ -43,6 +43,7 @@ add_outcome(struct lookup *l, char *phrase)
         o->at_ms = o[-1].at_ms + later_min * INT64_C(60000);
     }
     hr__kept__init(&kept[at]);
+    kept[at].paper = text_of(o->origin[0] == '\0' ? "paper" : "");
     kept[at].person = text_of(phrase_take(phrase, "D2") ? "D2" : "D1");
 
     /* The report has been corrected since, and this value either stayed or changed. */
@@ -196,6 +197,8 @@ a_stay_includes_the_emergency_of_the_three_days_before_it(void **state)
          "accepted ends-wait"},
         {"a later outcome does not move the admission",
          "3d-admitted K | K=4 9d > NA 0d; K 5d emergency", "monitoring ends-wait"},
+        {"without a visit number, it may be another visit", "unnumbered K | K=4 5d > K 2d",
+         "open ends-wait"},
         {"an outcome shows an earlier admission",
          "0d-admitted K | K=4 9d > NA 5d; K 6d emergency", "monitoring ends-wait"},
     };
@@ -250,6 +253,10 @@ only_her_own_repeat_within_an_hour_takes_an_acceptance_back(void **state)
     static const struct phrase_row rows[] = {
         {"nothing follows", "K | K=4 > K", "stands"},
         {"she repeats it", "K | K=4 > K; K repeated", "void next:1 D1"},
+        {"she accepts it again", "K | K=4 > K; K", "stands"},
+        {"she mends a paper report", "K | K=4 > K paper; K paper 60min", "void"},
+        {"later, it is a further report", "K | K=4 > K paper; K paper 61min", "stands"},
+        {"a paper report of another test", "K | K=4 > K paper; NA paper", "stands"},
         {"after an hour", "K | K=4 > K; K repeated 60min", "void next:1 D1"},
         {"a minute later, it is a further order", "K | K=4 > K; K repeated 61min",
          "stands next:1 D1"},
