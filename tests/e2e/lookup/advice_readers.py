@@ -68,7 +68,7 @@ def read_json(answer, order):
 
 def read_text(text, names):
     marked = re.findall(r"\[x\] (\S+)", text) + [block.split()[0] for block in re.split(r"(?m)^\d+\. ", text)[1:] if "suggested: recognize" in block]
-    return Advice(tests={code for code, name in names.items() if name in marked}, alarms=" ".join(re.findall(r"!!.*", text)),
+    return Advice(tests={code for name, code in names.items() if name in marked}, alarms=" ".join(re.findall(r"!!.*", text)),
                   hints="that is not shown here" in text, text=text)
 
 
@@ -128,7 +128,7 @@ class Asker:
         return read_fhir(json.loads(post(self.net, self.hospital, "/fhir/DiagnosticReport/_search", urllib.parse.urlencode(form))))
 
     def everywhere(self, order, names, *options):
-        """`names` maps each code to the name that the command prints, and `options` are the command's."""
+        """`names` maps each name that the command prints to its code, and `options` are the command's."""
         net, kind = self.net, self.visit["encounter"]
         command = ["lookup", "--patient", self.patient.card, "--name", self.patient.name, "--encounter", kind, *options, *(f"--item={line}" for line in order)]
         form = "--full" if self.patient.serial % 2 else "--compact"

@@ -27,6 +27,8 @@ LAB.HCT 血细胞比容 % 35-45 39 33 - HCT
 LAB.MCV 平均红细胞体积 fL 82-100 90 77.5 - MCV
 LAB.PLT 血小板计数 10^9/L 125-350 160 118 17.1 PLT
 LAB.GLU 葡萄糖 mmol/L 3.9-6.1 5.2 9.4 1.9 GLU
+LAB.GLU.FASTING 空腹血糖 mmol/L 3.9-6.1 5.3 7.9 2.1 fasting
+LAB.GLU.RANDOM 随机血糖 mmol/L 3.9-11.1 7.4 15.2 27.3 random
 LAB.OGTT.2H 糖耐量2小时血糖 mmol/L 3.9-7.8 6.5 8.4 25.3 OGTT
 LAB.GLU.PP2H 餐后2小时血糖 mmol/L 3.9-7.8 6.6 8.6 26.3 PP2H
 LAB.INR 国际标准化比值 - 0.8-1.2 1.0 1.6 5.6 INR
@@ -57,12 +59,21 @@ BEDSIDE = [["BG.K", "BG.NA", "BG.HGB"]] * 3 + [["GLU.BLD"], ["GLU.BLD"], ["CREA.
 EXAMINATIONS = [["CT.HEAD.PLAIN"], ["CT.CHEST.PLAIN"]]
 TWISTS = [{"status": "preliminary"}, {"corrects": True}, {"held": "yes"}, {"at": "h3"}, {"at": "h2"}, {"unmapped": True}, {"name": "林小和"}]
 UNRELATED = "LAB.TSH"
+# These are the item LAB.GLU under a name that states a condition, and are ordered by that name.
+CONDITIONS = "GLU.FASTING", "GLU.RANDOM"
+FED = "GLU.RANDOM", "GLU.PP2H"
 # These interfaces search without `critical`.
 PLAIN = "HTTP", "JSON", "text", "FHIR"
 
 
 def code_of(line):
+    if line in CONDITIONS:
+        return TESTS[line].name
     return line if line in PANELS or [line] in EXAMINATIONS else "LAB." + line
+
+
+def item_of(test):
+    return "LAB.GLU" if test in CONDITIONS else code_of(test)
 
 
 def tests_of(line):
@@ -83,7 +94,7 @@ def rows_of(patient, number, report, is_first_version):
     for test, grade in report["values"].items():
         kind, grade = TESTS[test], NORMAL if is_first_version else grade
         row = dict(resident_card=patient.card, name=report.get("name", patient.name), report_id=f"R{patient.serial}-{number}",
-                   examined_at=f"{moment(report['hours']):%F %R}", item=code_of(test), item_name=kind.name, unit=kind.unit,
+                   examined_at=f"{moment(report['hours']):%F %R}", item=item_of(test), item_name=kind.name, unit=kind.unit,
                    reference=report.get("reference", kind.reference), flags=report.get("flags", ""), value=value_of(test, grade, number),
                    critical="是" * (grade == CRITICAL), held=report.get("held", ""), status=report.get("status", "final"))
         if "unmapped" in report:
@@ -113,6 +124,7 @@ def preselects(advice):
 EXPECTATIONS = {"a preselection": preselects,
                 "no preselection": lambda advice: not preselects(advice),
                 "an alarm": lambda advice: advice.alarms and not preselects(advice),
+                "no offer": lambda advice: not (preselects(advice) or advice.offered),
                 "no alarm": lambda advice: not advice.alarms,
                 "no word of 78": lambda advice: not names(advice.text, "78")}
 NO_INTERVAL = {"reference": ""}
@@ -138,6 +150,19 @@ FIXED = {
     "nor is a negative culture": story("BACT.CULT.BLOOD", report(22, BACT_CULT_BLOOD=CRITICAL), report(3, BACT_CULT_BLOOD=NORMAL), expects="an alarm"),
     "an abnormal sugar load": story("GLU", report(8, GLU=NORMAL), report(6, OGTT_2H=ABNORMAL), expects="a preselection"),
     "a critical sugar load": story("GLU", report(8, GLU=NORMAL), report(6, OGTT_2H=CRITICAL), expects="no preselection"),
+    "a meal for a fasting order": story("GLU.FASTING", report(6, GLU_PP2H=NORMAL), expects="no offer"),
+    "a random value for it": story("GLU.FASTING", report(6, GLU_RANDOM=NORMAL), expects="no offer"),
+    "a value without a condition": story("GLU.FASTING", report(6, GLU=NORMAL), expects="a preselection"),
+    "a fasting value for a meal": story("GLU.PP2H", report(6, GLU_FASTING=NORMAL), expects="no offer"),
+    "one for a random order": story("GLU.RANDOM", report(6, GLU_FASTING=NORMAL), expects="a preselection"),
+    "a random value for a plain order": story("GLU", report(6, GLU_RANDOM=NORMAL), expects="a preselection"),
+    "a later random value": story("GLU.FASTING", report(22, GLU_FASTING=NORMAL), report(3, GLU_RANDOM=NORMAL), expects="a preselection"),
+    "a later one of the asker": story("GLU.FASTING", report(22, GLU_FASTING=NORMAL), report(3, {"at": "h2"}, GLU_RANDOM=NORMAL), expects="a preselection"),
+    "a later high one": story("GLU.FASTING", report(22, GLU_FASTING=NORMAL), report(3, GLU_RANDOM=ABNORMAL), expects="15.2"),
+    "a high one of the same report": story("GLU.FASTING", report(22, GLU_FASTING=NORMAL, GLU_PP2H=ABNORMAL), expects="8.6"),
+    "an earlier high one": story("GLU.FASTING", report(46, GLU_PP2H=ABNORMAL), report(3, GLU_FASTING=NORMAL), expects="a preselection"),
+    "a later critical one": story("GLU.FASTING", report(22, GLU_FASTING=NORMAL), report(3, GLU_RANDOM=CRITICAL), expects="an alarm"),
+    "an earlier critical one": story("GLU.FASTING", report(22, GLU_PP2H=CRITICAL), report(3, GLU_FASTING=NORMAL), expects="an alarm"),
 }
 
 
@@ -160,7 +185,7 @@ def preselections_differ(story, seen):
         says = {name: code_of(line) in advice.lines for name, advice in seen.advice.items()
                 if advice.lines is not None and code_of(line) not in advice.red_lines}
         by_value = {name: advice.tests for name, advice in seen.advice.items() if advice.tests is not None}
-        codes = set(map(code_of, tests_of(line)))
+        codes = set(map(item_of, tests_of(line)))
 
         # Beside another person's value the line asks, while the patient's own value stays preselected.  So may a part of a panel.
         if not has_other_person(story, line):
@@ -201,6 +226,16 @@ def ignores_another_assay(story, seen):
                             or advice.tests is None and code_of(line) in advice.lines)
 
 
+def ignores_the_condition(story, seen):
+    """An order of a fasting glucose needs a value that may be one, and no later value after a meal that speaks against it."""
+    fitting = [report["hours"] for report in story["reports"] if {"GLU", "GLU.FASTING"} & set(report["values"])]
+    is_vetoed = not fitting or any(report["hours"] <= min(fitting) and report["values"].get(test, NORMAL) != NORMAL and set(report) == {"hours", "values"}
+                                   for report in story["reports"] for test in FED)
+    if "GLU.FASTING" in story["order"] and is_vetoed:
+        yield from (name for name, advice in seen.advice.items()
+                    if code_of("GLU.FASTING") in {*(advice.lines or ()), *(advice.offered or ())} or {"LAB.GLU", "LAB.GLU.PP2H"} & set(advice.tests or ()))
+
+
 def critical_values(story):
     """Return those that other hospitals may tell of.  An examination's alarm has its name."""
     return [TESTS[test].name if [test] in EXAMINATIONS else value_of(test, grade, number)
@@ -237,7 +272,7 @@ class SameAdvice:
     """All reports are imported as tables, and travel online.  Other routes override `send` and `deliver`."""
 
     clauses = (preselections_differ, offers_differ, preselects_in_hospital, preselects_without_window, ignores_another_assay, omits_an_alarm,
-               alarm_depends_on_order, misses_its_expectation)
+               ignores_the_condition, alarm_depends_on_order, misses_its_expectation)
 
     def __init__(self, kinds=LABORATORY, twists=TWISTS, clinic=None):
         """`clinic` is the token of a physician at a clinic that h1 hosts."""
@@ -269,6 +304,12 @@ class SameAdvice:
         for line in dice.choices(lines, weights, k=3):
             if not set(tests_of(line)) & {test for other in order for test in tests_of(other)}:
                 order.append(line)
+
+        # Every fourth patient has glucose values with a condition, and an order of a fasting one.
+        if dice.random() < 1 / 4:
+            reports += [dict(hours=hours + 0.25, values={dice.choice(["GLU.FASTING", "GLU.FASTING", *FED]): dice.choices(range(3), [65, 25, 10])[0]})
+                        for hours in dice.sample([3, 9, 22, 46, 94], dice.choice([1, 2, 3]))]
+            order = ["GLU.FASTING", *(line for line in order[:2] if line != "GLU")]
         return dict(reports=reports, order=order, visit=dice.choices(["outpatient", "emergency", "inpatient"], [6, 2, 2])[0])
 
     def plain(self, _):
@@ -291,7 +332,7 @@ class SameAdvice:
         net.settle()
 
     def advice(self, asker, story, order):
-        advice = asker.everywhere(order, {code_of(test): kind.name for test, kind in TESTS.items()})
+        advice = asker.everywhere(order, {kind.name: item_of(test) for test, kind in TESTS.items()})
         if self.clinic and all(report.get("at") != "h2" for report in story["reports"]):  # For the clinic, h2 is another hospital.
             advice["clinic"] = asker.clinic(order, "h1", self.clinic)
         return advice

@@ -6,11 +6,11 @@ import re
 
 from advice_readers import Asker, read_page
 from network import Order
-from same_advice import (ABNORMAL, CRITICAL, FIXED, NORMAL, PANELS, TESTS, SameAdvice, code_of, critical_values, misses_its_expectation, names,
+from same_advice import (ABNORMAL, CRITICAL, FIXED, NORMAL, PANELS, TESTS, SameAdvice, code_of, critical_values, item_of, misses_its_expectation, names,
                          report, story, tests_of)
 from second_network import FIRST, SECOND
 
-ASSESSED = [code_of(test) for test in TESTS]
+ASSESSED = sorted(set(map(item_of, TESTS)))
 PLACES = [[FIRST], [FIRST], [SECOND], [SECOND], [FIRST, SECOND]]
 HERE, THERE, BOTH = ({"networks": networks} for networks in ([FIRST], [SECOND], [FIRST, SECOND]))
 OURS = {"at": "h2"}
@@ -51,7 +51,7 @@ def preselects_more(story, whole, split):
 
     in_panels = {code_of(test) for line in story["order"] if line in PANELS for test in tests_of(line)}
     excused_tests = {item for item, *_ in faultless(whole.answer) & faultless(split.answer)} & in_panels
-    excused_tests |= {code_of(test) for line in excused for test in tests_of(line)}
+    excused_tests |= {item_of(test) for line in excused for test in tests_of(line)}
     for name, advice in split.advice.items():
         twin = whole.advice.get(name, whole.advice["page"])
         lines = set(advice.lines or ()) - set(twin.lines or ()) - set(twin.red_lines) - set(map(code_of, excused))
@@ -93,7 +93,7 @@ class SplitAdvice(SameAdvice):
 
     def observe(self, net, story, patient):
         asker, order = Asker(net, "h2", patient, story["visit"]), list(map(code_of, story["order"]))
-        advice = asker.everywhere(order, {code_of(test): kind.name for test, kind in TESTS.items()}, "--network", FIRST)
+        advice = asker.everywhere(order, {kind.name: item_of(test) for test, kind in TESTS.items()}, "--network", FIRST)
         if asker.links:
             advice["card's page"] = read_page(Order(net, "h2", {"url": asker.links[0]}), order)
 

@@ -9,12 +9,13 @@ import pytest
 from harness import expect
 from network import BEGUN, ago
 from nodes import until
-from same_advice import EXAMINATIONS, FIXED, LABORATORY, TWISTS, TESTS, SameAdvice, code_of
+from same_advice import EXAMINATIONS, FIXED, LABORATORY, TWISTS, TESTS, SameAdvice, item_of
 from second_network import in_two_networks
 from split_advice import ASSESSED, SplitAdvice
 from twins import assert_holds, seeded
 
 STORIES = 30
+ITEMS = sorted(set(map(item_of, TESTS)))
 TERRITORIES = {"hubei-2023": "420581", "shanxi-2021": "140105", "chuanyu-2022": "510105", "hunan-2025": "430102", "taiyuan-2024": "140105"}
 KINDS = LABORATORY + EXAMINATIONS * 5
 # Nobody falls silent on these routes.
@@ -53,7 +54,7 @@ def network_under(network, folder, pack):
         return network(3, HR_PACK=pack, **settings)
 
     with open(folder + "/annex.csv", "w") as annex:
-        annex.write("code,limit_days,citation\n" + "".join(f"{code_of(test)},30,made-up list\n" for test in TESTS))
+        annex.write("code,limit_days,citation\n" + "".join(f"{item},30,made-up list\n" for item in ITEMS))
     built = expect(0, "--json", "policy", "build", "--annex", annex.name, "--pack", pack, "--version", "1", "-o", folder + "/annex.hrpack")
     address = re.search(r'"address":"(\w{64})', built)[1]
     net = network(3, HR_PACK=f"{pack}={address}" + " shanxi-2021" * (pack == "taiyuan-2024"), **settings)
@@ -65,7 +66,7 @@ def network_under(network, folder, pack):
 def passed_assessments(folder):
     """Write a table in which every hospital has passed all that any pack asks for, and return its path."""
     rounds = [f",inspection,{BEGUN.year - 1}", *(f",half_year,{year}{half}" for year in (BEGUN.year - 1, BEGUN.year) for half in ("H1", "H2"))][:-1]
-    rounds += [f"{item},provincial,{ago(days)[:10]}" for item in [*map(code_of, TESTS), "CT"] for days in (1, 180, 360, 540)]
+    rounds += [f"{item},provincial,{ago(days)[:10]}" for item in [*ITEMS, "CT"] for days in (1, 180, 360, 540)]
     with open(folder + "/quality.csv", "w") as table:
         table.write("institution,item,organiser,date,passed\n" + "".join(f"h{number},{one},yes\n" for number in range(1, 5) for one in rounds))
     return table.name
