@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "node/app/web/turn.h"
+#include "node/exchange/evidence/codes.h"
 #include "proto/words.h"
 #include "tests/web/fixture.h"
 #include "tests/web/written_answer.h"
@@ -606,6 +607,29 @@ test_the_doctors_pages_need_no_newer_browser(void **state)
     }
 }
 
+static void
+test_a_scanned_code_stays_with_its_visit(void **state)
+{
+    (void)state;
+    static const char question[] =
+        "{\"patient\":\"RI:" CARD
+        "\",\"items\":[\"K\"],\"person\":\"77\",\"encounter_id\":\"%s\"}";
+    char link[80], body[200], code[CODE_CHARS + 1], form[200] = "qr=";
+    codes_write(text_view("a slip"), 0, code);
+    for (const char *at = code; *at != '\0'; at++) {
+        sprintf(form + strlen(form), "%%%02X", (unsigned)*at);
+    }
+
+    snprintf(body, sizeof body, question, "V1");
+    post_to(launch(body, link).location, "/scan", form, 303);
+    launch(body, link);
+    assert_non_null(strstr(said, code));
+
+    snprintf(body, sizeof body, question, "V2");
+    launch(body, link);
+    assert_null(strstr(said, "qr_codes"));
+}
+
 /* A system that fetches links for all order forms must not lock anybody out. */
 static void
 test_links_that_nobody_opened_make_room(void **state)
@@ -683,6 +707,7 @@ main(void)
         TEST(test_a_page_that_ended_keeps_what_was_typed),
         TEST(test_one_click_recognizes_and_the_rest_is_ordered),
         TEST(test_the_first_request_through_a_proxy_waits_in_its_lane),
+        TEST(test_a_scanned_code_stays_with_its_visit),
         TEST(test_links_that_nobody_opened_make_room),
         TEST(test_the_doctors_pages_need_no_newer_browser),
     };
