@@ -84,7 +84,7 @@ weigh(struct cli *cli, const json_t *question, const Hr__Answer__Lookup *ours,
         const enum danger danger = danger_of_row(&order.answer, row);
         if (danger != DANGER_NONE && other_networks_is_news(ours, row->result) &&
             !caveat_is_rechecked(ours, row->result)) {
-            other->has_danger = true;
+            other->has_danger |= !row->known;
             other->critical =
                 row->critical && danger == DANGER_GRAVE ? row->result : other->critical;
         }
