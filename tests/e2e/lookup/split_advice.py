@@ -60,10 +60,12 @@ def preselects_more(story, whole, split):
 
 
 def omits_an_alarm(story, whole, split):
-    """A plain look-up may only hint at a critical value, but the page names it."""
+    """A plain look-up may only hint at a critical value, but the page names it.  Only a look-up with `critical` tells
+    whether an alarm is due, because a plain one also warns of a report whose recheck it has not opened."""
+    is_due = whole.advice["HTTP critical"].alarms or whole.advice["page"].alarms
     for name, advice in split.advice.items():
         twin = whole.advice.get(name, whole.advice["page"])
-        if twin.alarms and not (advice.alarms or advice.hints):
+        if is_due and twin.alarms and not (advice.alarms or advice.hints):
             yield name
         if "page" in name and any(names(twin.alarms, value) and not names(advice.text, value) for value in critical_values(story)):
             yield name
