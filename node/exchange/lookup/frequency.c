@@ -16,7 +16,7 @@ static void
 add_summary(struct lookup *lookup, const struct candidate *candidate,
             uint32_t days[LOOKUP_ITEMS_MAX])
 {
-    if (candidate->state != CANDIDATE_LIVE || candidate->held || candidate->brief_bad ||
+    if (candidate->state != CANDIDATE_LIVE || !candidate_has_summary(candidate) ||
         candidate->brief.status == BRIEF_CANCELLED ||
         bit_of_day(lookup, candidate->brief.day) == 0) {
         return;

@@ -70,7 +70,7 @@ void unseen_find(const struct copies *copies, const struct searched *searched,
 static inline bool
 unseen_is_unmapped(const struct candidate *c)
 {
-    return c->state == CANDIDATE_LIVE && !c->held && !c->brief_bad && c->brief.unmapped;
+    return c->state == CANDIDATE_LIVE && candidate_has_summary(c) && c->brief.unmapped;
 }
 
 struct lookup;

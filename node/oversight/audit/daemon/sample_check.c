@@ -52,7 +52,7 @@ static bool
 has_number(const struct candidate *c, uint32_t number)
 {
     bool has = false;
-    for (uint32_t i = 0; !c->held && !c->brief_bad && i < c->brief.count; i++) {
+    for (uint32_t i = 0; candidate_has_summary(c) && i < c->brief.count; i++) {
         has = has || c->brief.numbers[i] == number;
     }
     return has;
@@ -62,7 +62,7 @@ has_number(const struct candidate *c, uint32_t number)
 static bool
 may_have(const struct candidate *c, const struct hr_item *item)
 {
-    return c->held || c->brief_bad || c->brief.more || item == NULL ||
+    return !candidate_has_summary(c) || c->brief.more || item == NULL ||
            has_number(c, item->number);
 }
 

@@ -156,7 +156,7 @@ add_result(const struct who_run *r, const struct candidate *c, json_t *results)
     struct ledger_row row;
     const bool erased =
         ledger_get(r->r.txn, c->log, c->leaf, &row) == STATUS_OK && row.type == LEDGER_ERASED;
-    bool known = !erased && !c->held && !c->brief_bad;
+    bool known = !erased && candidate_has_summary(c);
     for (uint32_t i = 0; known && i < c->brief.count; i++) {
         const struct hr_item *item = hr_catalog_by_number(catalog, c->brief.numbers[i]);
         if (item != NULL) {

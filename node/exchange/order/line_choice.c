@@ -1,0 +1,64 @@
+/* order/line_choice.c: what the physician has chosen for a line, or what is preselected. */
+#include "node/exchange/order/line_steps.h"
+
+/* Read the choice for a line whose acceptance would waive tests; only the form can make it.
+ * Once the acceptance is logged, taking it back is a repeat, which needs a reason. */
+static void
+read_waiver(struct line *line, const json_t *fields, bool is_logged)
+{
+    if (json_says(fields, "choice", "accept")) {
+        line->choice = LINE_ACCEPT;
+    } else if (json_says(fields, "choice", "repeat")) {
+        line->choice = LINE_REPEAT;
+    }
+    line->grey = line->choice == LINE_ACCEPT || (line->choice == LINE_UNDECIDED && !is_logged);
+    line->grey &= line->danger != DANGER_GRAVE;
+}
+
+void
+read_choice(struct line *line, const json_t *fields)
+{
+    bool accepted = true, repeated = true;
+    line->reason = repeat_reason_read(fields);
+    line->assisted = fields == NULL ? line->lead != NULL && line->lead->assisted
+                                    : json_has_text(fields, "assisted");
+    line->same_specimen = json_has_text(fields, "same_specimen");
+    if (line->offer == OFFER_NOTHING) {
+        line->noted = json_says(fields, "choice", "repeat");
+        return;
+    }
+
+    LINE_ENTRIES (entry, line) {
+        accepted &= entry->role != ROLE_OFFERED || entry->row->outcome == ROW_ACCEPTED;
+        repeated &= entry->role != ROLE_OFFERED || entry->row->outcome == ROW_REPEATED;
+    }
+    if (line->waives) {
+        read_waiver(line, fields, accepted);
+        return;
+    }
+
+    /* The physician may have unticked a grey line whose outcome is already logged. */
+    const bool unticked =
+        fields != NULL && line->grey && (accepted || repeated) && !line->lead->decided_alone;
+    const bool untouched = fields == NULL && !accepted && !repeated;
+    const bool advised = untouched && line->offer == OFFER_REPEAT && line_needs_answer(line) &&
+                         !line_repeats_as_emergency(line);
+    if (text_is_any(text_view(json_text(fields, "choice")), "accept|repeat")) {
+        line->choice = json_says(fields, "choice", "accept") ? LINE_ACCEPT : LINE_REPEAT;
+    } else if (unticked || advised) {
+        line->choice = LINE_REPEAT;
+        line->reason.code = line_repeats_as_emergency(line) ? "" : advice_code(CAUSE_TOO_OLD);
+    } else if (fields != NULL) {
+        line->choice = accepted ? LINE_ACCEPT : LINE_UNDECIDED;
+    } else if (repeated) {
+        line->choice = LINE_REPEAT;
+        line->reason = line->lead->reason;
+    } else if (accepted || line->offer == OFFER_PRESELECTED) {
+        line->choice = LINE_ACCEPT;
+    }
+
+    if (line->reason.code[0] == '\0' && line->choice == LINE_REPEAT &&
+        line_repeats_as_emergency(line)) {
+        line->reason.code = REASON_EMERGENCY;
+    }
+}
