@@ -50,7 +50,30 @@ INTENDED = {
     "A glucose after a meal and another one do not recheck each other": (has_glucose_after_meal, MORE_IS_TOLD),
     "A corrected report stays restricted when it is reissued": (has_restricted_reissue, IS_HIDDEN),
 }
-IN_TWO_NETWORKS = {}
+
+
+def has_second_network(story, number):
+    return any(SECOND in report["networks"] for report in story["reports"])
+
+
+def has_our_own_there(story, number):
+    return any(SECOND in report["networks"] and report["at"] == "h3" for report in story["reports"])
+
+
+def has_closed_report(story, number):
+    return any(report.get("restricted") or report.get("held") or report["test"] == "HIV" for report in story["reports"])
+
+
+IN_TWO_NETWORKS = {
+    "No card says that the other network was not searched": (lambda story, number: True, r"info card: True > (None|critical)"),
+    "Cards and programs are told what the other network has": (
+        has_second_network, r"(caveat (unseen|unordered_critical)|result's caveat (newer_value|newer_assay|related_critical)|(warning|critical) card): None > True"
+                            r"|warning card: True > critical|item's state: nothing_found > not_asked"),
+    "Its later value ends their preselection": (has_second_network, r"result's preselected: True > (False|None)|line's offer: .* > \('shown', '(newer|warning)'\)"),
+    "Its values are named": (has_second_network, r"(card's|page's) value: None > True"),
+    "Our own critical value there opens the window": (has_our_own_there, r"launch's (show|interrupt): False > True|launch's complete: True > False"),
+    "A closed report ends a preselection": (has_closed_report, r"page's preselection: True > None|line's offer: .* > \('shown', 'unread'\)"),
+}
 
 
 def facts_by(program, folder, found, stories):
@@ -94,5 +117,5 @@ def test_only_intended_changes_make_a_difference(folder, old):
 def test_so_it_is_in_two_networks(folder, old):
     stories = seeded(both_releases.InTwoNetworks, 120, "split")
     items = [kind.item for kind in TESTS.values() if kind.item.startswith("LAB.")]
-    now, _ = compare(folder, old, lambda path: in_two_networks(path, items), stories, INTENDED | IN_TWO_NETWORKS)
+    now, _ = compare(folder, old, lambda path: in_two_networks(path, items), stories, IN_TWO_NETWORKS | INTENDED)
     assert any(fact[0] == "page's preselection" for orders in now for facts in orders for fact in facts), "nothing was preselected"
