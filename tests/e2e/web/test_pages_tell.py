@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from forms import Page
+from form_filling import Page
 from harness import WORK, needs
 from http_node import Node
 from network import Network, ago
