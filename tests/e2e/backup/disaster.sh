@@ -2,7 +2,9 @@
 # Tier: full
 # Goal: the runbook works as printed: the packaged service backs up by itself, its machine dies, and after three commands
 # doctors work again with their old tokens and certificate; the node says what the laboratory must resend.
+# Before that, the node comes back on its own machine, after its data directory was renamed, and root tries sources.
 # Method: systemd in a container.  The other members run outside it, on its loopback.
+grep -qs SQLite3 /etc/odbcinst.ini || { echo "SKIPPED: no ODBC drivers (scripts/setup.sh tools)"; exit 77; }
 . tests/e2e/lib/system.sh
 cp "$work"/made/*.deb "$system/made/"
 boot
@@ -38,6 +40,23 @@ waits "the service has made a backup" "huren doctor | grep -q 'last backup: 2'"
 ! inside huren --json todo | has '"kind":"backup"' || fail "todo finds fault with a good backup"
 must huren backup --scheduled
 [ -z "$(inside find /mnt/backup ! -user huren)" ] || fail "root left files that the service cannot prune"
+
+# First only its store is lost.  The runbook says to rename the data directory, and to continue with the restore.
+must sh -ec 'systemctl stop huren; mv /var/lib/huren /var/lib/huren.damaged
+    huren restore /mnt/backup --passphrase-file /etc/huren/backup.pass; systemctl enable --now huren'
+waits "the node signs after the renaming" "huren status | grep -q 'pub signing now'"
+
+# Root tries a source among the service's own mounts: a data disk works, but the service has a /tmp of its own.
+must sh -ec 'install -d -o huren /data /data/lis
+    python3 -c "import sqlite3; sqlite3.connect(\"/data/lis.db\").execute(\"CREATE TABLE r(report_id, value, changed)\")"
+    cp /data/lis.db /tmp'
+must huren source add lis /made/before.hl7 --folder /data/lis
+! has "the service cannot" <"$work/out" || fail "the service cannot use a data disk: $(cat "$work/out")"
+must huren source add lis --database 'Driver=SQLite3;Database=/data/lis.db' --query 'SELECT * FROM r' --changed changed
+! has "the service cannot" <"$work/out" || fail "the service cannot read a data disk: $(cat "$work/out")"
+must huren source add lis --database 'Driver=SQLite3;Database=/tmp/lis.db' --query 'SELECT * FROM r' --changed changed
+out_has "the service cannot do this"
+
 must huren import /made/after.hl7
 wait_index "$A/h2" h1 5 2
 
