@@ -149,7 +149,7 @@ an_acceptance_holds_for_the_same_value_while_nothing_speaks_against_it(void **st
         {"the log knows of the acceptance", ACCEPTED "K | K=4 accepted-in-log", "accepted:a0"},
         {"her panel is drawn whole", ACCEPTED "K NA CL whole-lines | K=4", "open"},
         {"her HIS can split it", ACCEPTED "K NA CL | K=4", "accepted:a0"},
-        {"it was typed from paper", "K | K=4 paper accepted > K | K=4 paper", "open"},
+        {"it was typed from paper", "K | K=4 paper accepted > K | K=4 paper", "accepted:a0"},
         {"her hospital has repeated the scan since",
          "CT.HEAD.PLAIN | CT.HEAD.PLAIN accepted > CT.HEAD.PLAIN | CT.HEAD.PLAIN remeasured",
          "open"},
