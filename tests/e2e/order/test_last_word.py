@@ -1,0 +1,182 @@
+# Tier: change
+# Goal: a physician's last word on a test decides the order, the record and the case file, and her page opens in no other browser.
+# Method: seeded visits are compared with the model in last_word.py; HR_PATIENTS sets their number.  The other stories take one door each.
+"""The law of the last word, which RESULTS.md states."""
+import base64
+import http.cookiejar
+import json
+import os
+import random
+import re
+import urllib.error
+import urllib.parse
+import urllib.request
+
+from attachments import pdf
+from last_word import REASON, Visit, case_file, choices, enter_paper, press, result_in_all_reports, rows, tab
+from network import Order
+
+REPEAT = dict(choice0="repeat", code0=REASON["code"], informed="patient")
+
+
+def patient_with_results(net):
+    patient = net.patient()
+    net.publish("h1", rows(patient))
+    return patient
+
+
+def actions(page):
+    return [line["action"] for line in page.sign()["lines"]]
+
+
+def count_lookups(net):
+    metrics = net.browser.open(net.system("h2")[0] + "/metrics", timeout=60).read().decode()
+    return sum(map(int, re.findall(r"(?m)^huren_lookups_total\S* (\d+)", metrics)))
+
+
+def test_seeded_visits(net):
+    patients = [net.patient() for _ in range(int(os.environ.get("HR_PATIENTS", 24)))]
+    net.publish("h1", [row for patient in patients for row in rows(patient)])
+    for number, patient in enumerate(patients):
+        Visit(net, patient, random.Random(f"{os.environ.get('HR_SEED', 1)}/{number}")).run()
+
+
+def test_agreeing_pages_leave_each_other_alone(net):
+    patient = patient_with_results(net)
+    first, second = (net.order("h2", patient, ["钾", "钠"], encounter_id="V1") for _ in range(2))
+    before = count_lookups(net)
+    assert actions(first.confirm(**REPEAT)) == ["keep", "drop"] and count_lookups(net) == before, "her own choices are no news"
+    assert actions(second.confirm(**REPEAT)) == actions(first) == ["keep", "drop"]
+
+
+def test_an_undo_elsewhere_reopens_a_carried_acceptance(net):
+    patient = patient_with_results(net)
+    first = net.order("h2", patient, ["钾"], encounter_id="V1").accept()
+    second = net.order("h2", patient, ["钾"], encounter_id="V1")
+    assert actions(second) == ["drop"]
+    choices(first)
+    assert actions(second) == ["keep"]
+
+
+def test_tabs_keep_an_unconfirmed_repeat(net):
+    page = net.order("h2", patient_with_results(net), ["钾"])
+    for button in "noted", "zh":
+        assert press(choices(page), "noted", choice0="accept").preselected() == ["choice0"]
+        assert press(page, button, **REPEAT).fields["choice0"] == "repeat"
+    assert re.search(r'/noted"[^>]*>本次医嘱', page.html) and re.search(r'formaction="[^"]*/en"[^>]*>English', page.html)
+
+
+def test_paper_reports_belong_to_their_tests_and_visit(net):
+    patient = net.patient()
+    page = net.order("h2", patient, ["尿酸", "镁"], encounter_id="V1")
+    enter_paper(enter_paper(page, 0, "P1", "301"), 1, "P2", "0.9").accept()
+    for other, visit in (patient, "V2"), (net.patient(), "V1"):
+        assert not net.order("h2", other, ["尿酸", "镁"], encounter_id=visit).accepts
+
+    page = net.order("h2", patient, ["镁", "钾", "尿酸"], encounter_id="V1")
+    assert re.findall(r"【(.*?)】医院(P\d).*：(.*)。", page.sign()["record"]) == [("镁", "P2", "0.9"), ("尿酸", "P1", "301")]
+    assert press(page, "unpaper", item="LAB.UA").accepts == ["choice0"] and list(case_file(page)) == ["镁"]
+
+
+def follow_card(net, patient, line, feedback=None):
+    """Call CDS Hooks without a visit number, report `feedback` on the first card, and follow its link."""
+    url, token = net.system("h2")
+
+    def post(path, **body):
+        headers = {"Authorization": "Bearer " + token, "Content-Type": "application/json"}
+        return json.load(net.browser.open(urllib.request.Request(url + "/cds-services/huren-order-sign" + path, json.dumps(body).encode(), headers), timeout=60))
+
+    draft = dict(resourceType="ServiceRequest", id="1", status="draft", intent="order", code=dict(text=line))
+    context = dict(userId="Practitioner/D1", patientId="p", draftOrders=dict(resourceType="Bundle", entry=[dict(resource=draft)]))
+    person = dict(resourceType="Patient", id="p", identifier=[dict(system="urn:oid:2.16.156.10011.1.3", value=patient.card)])
+    card = post("", hook="order-sign", hookInstance="1", context=context, prefetch=dict(patient=person), extension=dict(huren=dict(encounter="outpatient")))["cards"][0]
+    if feedback:
+        assert post("/feedback", feedback=[dict(card=card["uuid"], **feedback)])["recorded"] == 1
+    return Order(net, "h2", dict(url=card["links"][0]["url"]))
+
+
+def test_a_cards_page_says_what_she_must_change(net):
+    page = follow_card(net, patient_with_results(net), "钾").accept()
+    assert "请在院内系统中处理：钾" in page.text and "请删除此项" in page.text and "不再开单" not in page.text and "stays-open" in page.html
+    assert "请重新开立" in choices(page).confirm(**REPEAT).text, "she may have deleted it meanwhile"
+    assert "请修改此项" in follow_card(net, patient_with_results(net), "肾功能").accept().text
+    assert "请重新开立" in follow_card(net, patient_with_results(net), "钾", dict(outcome="accepted")).confirm(**REPEAT).text
+
+    page = follow_card(net, patient_with_results(net), "钾", dict(outcome="overridden", overrideReason=dict(reason=dict(code=REASON["code"]))))
+    assert not page.preselected() and "院内系统" not in page.confirm(**REPEAT).text
+    launched = net.order("h2", patient_with_results(net), ["钾"]).accept()
+    assert "1 项不再开单" in launched.text and "stays-open" not in launched.html
+
+
+def test_a_disputed_report_is_offered_for_no_second_dispute(net):
+    page = net.order("h2", patient_with_results(net), ["钾"], encounter_id="V1")
+    result = result_in_all_reports(page, "钾")
+    assert "尚未发送" in press(result, "doubt", reason="other").text and tab(page).preselected() == ["choice0"]
+    press(result, "doubt", note="单位不对")
+    assert "/doubt" not in result_in_all_reports(page, "钠").html and "/doubt" in result_in_all_reports(page, "肌酐").html
+
+
+def test_an_accepted_emergency_row_is_not_ordered_as_usual(net):
+    page = net.order("h2", patient_with_results(net), ["钾"], encounter="emergency")
+    assert "<p class=pick>照常开单" in page.html
+    assert "<p class=pick>照常开单" not in press(page, "noted", choice0="accept").html
+
+
+def new_browser(cookies=True):
+    return urllib.request.build_opener(urllib.request.ProxyHandler({}), *[urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar())] * cookies)
+
+
+def shown_at(browser, url):
+    """Return the address at which the browser is shown a patient, or None."""
+    try:
+        answer = browser.open(url, timeout=60)
+    except urllib.error.HTTPError:
+        return None
+    return answer.url if "林小禾" in answer.read().decode() else None
+
+
+def test_a_page_belongs_to_one_browser(net, clock):
+    bound, bare = (net.ask("h2", "launch", net.patient(), ["钾"], peek=True) for _ in range(2))
+    hers, without_cookies = new_browser(), new_browser(cookies=False)
+    assert not shown_at(hers, bound["url"].rpartition("/")[0] + "/" + bound["page"]), "what the HIS stores is no link"
+    address = shown_at(hers, bound["url"])
+    assert address and not any(shown_at(new_browser(cookies), url) for cookies in (True, False) for url in (bound["url"], address))
+
+    bare_address = shown_at(without_cookies, bare["url"])
+    assert shown_at(without_cookies, bare["url"]) == bare_address, "a second click"
+    clock.advance(minutes=2)
+    assert not shown_at(new_browser(), bare["url"]) and shown_at(without_cookies, bare_address) and shown_at(hers, bound["url"])
+
+
+def test_a_click_renews_the_access_to_an_attachment(net, clock):
+    patient, tracing = net.patient(), pdf("tracing")
+    net.publish("h1", [patient.row("钾", "4.2", 互认项目代码="LAB.K", 单位="mmol/L", attachment=base64.b64encode(tracing).decode())])
+    page = press(net.order("h2", patient, ["钾"]), "result", row=0)
+    link = urllib.parse.urljoin(page.url, re.search(r'href="([^"]*/attachment/[^"]*)"', page.html)[1])
+    before = count_lookups(net)
+    for minutes, lookups in (0, 0), (21, 1), (1, 1):
+        clock.advance(minutes=minutes)
+        assert (net.browser.open(link, timeout=60).read(), count_lookups(net) - before) == (tracing, lookups)
+
+
+def test_a_typed_search_goes_by_the_day_or_by_its_number(net, clock):
+    url, patient = net.system("h2")[0], patient_with_results(net)
+    token = net.run("h2", "token", "new", "--role", "doctor", "--name", "D7")[0]["token"]
+
+    def search(items, number=patient.card, visit=""):
+        """She signs in anew each time, so that only the log can remember."""
+        page = Order(net, "h2", dict(url=net.ask("h2", "launch", patient, ["氯"])["url"]))
+        page.load(url + "/login", urllib.parse.urlencode(dict(token=token)).encode())
+        assert "name=visit" in page.html
+        return page.load(url + "/lookup", urllib.parse.urlencode(page.fields | dict(type="RI", number=number, items=items, visit=visit)).encode())
+
+    search("钾 肌酐").confirm(**REPEAT)
+    search("尿素", visit="ZY1").accept()
+    page = search("钾 钠", f"\u202a{patient.card[:6]} {patient.card[6:]}")
+    assert page.preselected() == ["choice1"] and re.search("[男女].*岁", page.text), page.text
+    assert sorted(case_file(page.confirm(**REPEAT))) == ["肌酐", "钠"]
+
+    clock.advance(days=1)
+    assert list(case_file(search("尿素", visit=" ZY1"))) == ["尿素"]
+    page = search("钾")
+    assert page.preselected() == ["choice0"] and list(case_file(page.accept())) == ["钾"]
