@@ -3,8 +3,7 @@
 # Method: it feeds a host of a clinic before and after its upgrade.
 import json
 
-from case_steps import (edit, hidden_from, hl7, homes, hours, look, must, not_offered, potassium, program, publish, restart, run, sees,
-                        size, soon, start, stop, table, text, today, todo, up, write)
+from case_steps import edit, hidden_from, hl7, homes, hours, look, must, not_offered, potassium, program, publish, restart, run, sees, size, table, text, today, todo, up, write
 from harness import released
 from network import RI
 

@@ -39,6 +39,13 @@ caller_open(struct cli *cli)
     return calloc(1, sizeof(struct caller));
 }
 
+struct store *
+caller_held_store(const char *home)
+{
+    (void)home;
+    return NULL;
+}
+
 void
 caller_close(struct caller *c)
 {
