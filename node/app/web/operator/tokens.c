@@ -281,7 +281,10 @@ put_question(struct page *page, const struct turn *turn, const json_t *question)
         page_html(page, "<tr><th scope=row>%s<td>",
                   version_at == 0 ? _("Until now") : _("From now on"));
         put_roles(page, json_text(version, "roles"));
-        put_time(page, _("Expires"), json_number(version, "expires"), _("never"));
+        page_html(page, "<td>%s", json_number(version, "expires") == 0 ? _("never") : "");
+        if (json_number(version, "expires") != 0) {
+            html_unix_time(page, json_number(version, "expires"));
+        }
     }
 
     page_html(page, "</table>");
