@@ -221,7 +221,7 @@ def pages(browser, net):
 
 def test_english(browser, pages):
     browser.open(launch(pages, data.PICTURED, ["F01", "肝功能", "EP.ECG", "MRCP", "LAB.PROCALCITONIN", "CT.CHEST.PLAIN"])["url"])
-    browser.open(browser.value("[...document.links].find(a => a.text == 'English').href"))
+    browser.click(".user [lang=en]")
     look(browser, "english")
     browser.value("document.querySelectorAll('details').forEach(e => e.open = true)")
     assert "electrocardiogram" in look(browser, "unfolded")[0] and browser.value(BROKEN_WORDS) == [], ("no English word is broken", browser.value(BROKEN_WORDS))
