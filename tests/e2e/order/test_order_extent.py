@@ -81,6 +81,7 @@ FILMS = [
     ("床旁胸部正位", {}, False),
     ("婴幼儿胸部正位", {}, False),
     ("胸部正位", dict(方法="患者半卧位投照"), False),
+    ("胸部正位", dict(检查方法="床旁摄片"), False),
     ("胸部正位", dict(检查所见="床旁片示两肺纹理清晰。"), False),
     ("胸部正位", {}, False),  # This patient is an infant.
 ]
