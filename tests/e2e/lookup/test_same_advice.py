@@ -112,6 +112,40 @@ def test_an_advised_repeat_has_the_logged_code(net):
     assert repeated["code"] == "NEG.OTHER"
 
 
+def glucose(patient, name, value, days=1, item="LAB.GLU", **columns):
+    return patient.row(name, value, days, 互认项目代码=item, 单位="mmol/L", 参考区间="3.9-7.8", **columns)
+
+
+# A result's name and time point, and whether it may be of a fasting patient.
+GLUCOSES = [("葡萄糖", "", True), ("葡萄糖", "0h", True), ("葡萄糖", "空腹", True), ("空腹/随机血糖", "", True), ("葡萄糖", "2h", False), ("葡萄糖", "120 min", False),
+            ("葡萄糖", "半小时", False), ("空腹血糖", "餐后", False), ("非空腹血糖", "", False), ("Random glucose", "", False), ("葡萄糖(30分钟)", "", False)]
+
+
+def test_a_name_or_time_point_says_that_the_patient_had_eaten(net):
+    patients = [net.patient() for _ in GLUCOSES]
+    net.publish("h1", [glucose(patient, name, "5.9", 时间点=moment) for patient, (name, moment, _) in zip(patients, GLUCOSES)])
+    for patient, (name, moment, may_fast) in zip(patients, GLUCOSES):
+        page = net.order("h2", patient, ["空腹血糖"], encounter="outpatient")
+        assert bool(page.accepts) == may_fast and "5.9" in page.text, (name, moment)
+        assert may_fast or (name in page.text and moment in page.text and "采样时点不同" in page.text), page.text
+
+
+def test_each_test_of_a_line_has_its_own_words(net):
+    fed, both = net.patient(), net.patient()
+    net.publish("h1", [glucose(fed, "随机血糖", "7.4"), glucose(both, "空腹血糖", "5.2"), glucose(both, "餐后2小时血糖", "6.6", 0.9, "LAB.GLU.PP2H")])
+    net.run("h2", "map", "晨糖(空腹)", "LAB.GLU", "--system", "order")
+    fasting = "空腹血糖", "血糖(空腹)", "血糖(0h)", "FPG", "1558-6", "钾+空腹血糖", "钾、晨糖(空腹)", "空腹血糖+餐后2小时血糖", "血糖(空腹+餐后2h)"
+    for line in *fasting, "血糖", "血糖+空腹胰岛素":
+        result, = (one for one in net.ask("h2", "lookup", fed, [line], encounter="outpatient")["results"] if one["asked"] == "LAB.GLU")
+        assert result["preselected"] == (line not in fasting) and result["decisions"], line
+        assert any(caveat["kind"] == "unmatched" for caveat in result["caveats"]) == (line in fasting), line
+
+    lines = net.ask("h2", "lookup", fed, ["空腹血糖", "血糖"], encounter="outpatient")["lines"]
+    assert [line["offer"] for line in lines] == ["nothing", "preselected"]
+    accepted = net.order("h2", both, ["空腹血糖+餐后2小时血糖"], encounter="outpatient").accept().sign()["recognized"]
+    assert sorted(outcome["item"] for outcome in accepted) == ["LAB.GLU", "LAB.GLU.PP2H"]
+
+
 def test_the_law(net):
     token = net.run("h1", "token", "new", "--member", "h4", "--role", "doctor", "--name", "T1", "--patients", "20000")[0]["token"]
     law = SameAdvice(clinic=token)

@@ -412,7 +412,8 @@ keep_words(struct view text, bool is_mapped, size_t first, json_t *list)
     for (size_t i = first; i < json_array_size(list); i++) {
         json_t *one = json_array_get(list, i);
         const bool may_state = text_begins(text_view(json_text(one, "item")), "LAB.")
-                                   ? text_has_any(text, vocabulary_fasting)
+                                   ? text_has_any(text, vocabulary_fasting) ||
+                                         text_has_any(text, vocabulary_before_load)
                                    : !is_mapped;
         if (may_state && !text_is(text, json_text(one, "item"))) {
             json_object_set_new(one, "words",
