@@ -14,9 +14,11 @@ from founded import Founded, words
 from harness import mixed_program
 from network import BEGUN, ago
 from nodes import until
+from twins import without
 
 TESTS = {"LAB.K": ("钾", "4.2", "mmol/L", "3.5-5.3"), "LAB.CREA": ("肌酐", "70", "umol/L", "41-111"), "LAB.UREA": ("尿素", "5", "mmol/L", "2.6-7.5"),
-         "LAB.UA": ("尿酸", "300", "umol/L", "150-420"), "LAB.TC": ("总胆固醇", "4", "mmol/L", "2.8-5.2"), "LAB.HBA1C": ("糖化血红蛋白", "5", "%", "4-6")}
+         "LAB.UA": ("尿酸", "300", "umol/L", "150-420"), "LAB.TC": ("总胆固醇", "4", "mmol/L", "2.8-5.2"), "LAB.HBA1C": ("糖化血红蛋白", "5", "%", "4-6"),
+         "LAB.GLU": ("空腹血糖", "5.2", "mmol/L", "3.9-6.1")}
 EXAMINATIONS = {"CT.CHEST.PLAIN": ("胸部CT平扫", "CT"), "MR.BRAIN.PLAIN": ("颅脑MR平扫", "MR"), "EP.ECG": ("心电图", "心电图")}
 LINES = {"肾功能": ["LAB.CREA", "LAB.UREA", "LAB.UA"], **{item: [item] for item in ("LAB.K", "LAB.TC", "LAB.HBA1C", *EXAMINATIONS)}}
 LISTED = [*TESTS, "CT.CHEST.PLAIN", "MR.BRAIN.PLAIN"]
@@ -107,6 +109,10 @@ def test_the_page_accepts_what_it_proposes(network, folder, old, region):
         lines = list(dict.fromkeys(lines))
         rows += [result(patient, "LAB.K", age, "6.9" if number == 0 else dice.choice(["4.2", "4.2", "5.5", "6.9"])), result(patient, "CT.CHEST.PLAIN", age)]
         rows += [result(patient, item, dice.choice(AGES)) for line in lines[2:] for item in LINES[line]]
+
+        # A random glucose answers no fasting order, and so is not eligible.  Nor does it end the offer of a fasting value.
+        lines.append("空腹血糖")
+        rows += [result(patient, "LAB.GLU", 0.5, "5.9") | {"项目名称": "随机血糖"}] + [result(patient, "LAB.GLU", age)] * (number % 2)
         orders.append((patient, dice.sample(lines, len(lines)), dice.choice(ENCOUNTERS) if number >= len(AGES) else "outpatient"))
     publish(net, rows)
 
@@ -122,7 +128,8 @@ def test_the_page_accepts_what_it_proposes(network, folder, old, region):
     assert own["advised_by_network"] > 0, own
     has_limit_for_every_item = region in ("hunan", "template")  # An old result then needs an answer, or is not eligible.
     assert (own["grey"] == 0) == has_limit_for_every_item, own
-    assert figures(net, "department", "regulator") == figures(net, "department")
+    by_last_release, by_this = (figures(net, "department", member) for member in ("regulator", "h2"))
+    assert by_last_release == {name: without(row, "visits") for name, row in by_this.items()}  # 0.15.0 prints no visits.
     for auditor, kind in ("regulator", "find"), ("regulator", "replay"), ("regulator", "reconcile"), ("h2", "find"):
         summary = net.run(auditor, "audit", kind, *["--least", "1"] * (kind == "find"), codes=(0, 1))[-1]["summary"]
         assert summary["entries"] > 0 and summary["proofs"] == summary["doubts"] == summary["unknowns"] == 0, net.last.stdout
