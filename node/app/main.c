@@ -7,6 +7,7 @@
 
 #include "node/core/commands/cli.h"
 #include "node/core/commands/version.h"
+#include "proto/encoding/charset.h"
 
 extern const char version_source[]; /* the build writes it */
 
@@ -30,11 +31,18 @@ forbid_core_files(void)
     (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }
 
+static void
+warn(const char *warning)
+{
+    fprintf(stderr, "huren: %s\n", warning);
+}
+
 int
 main(int argc, char **argv)
 {
     forbid_core_files();
     version_commit = version_source;
+    charset_report_guess = warn;
     if (sodium_init() < 0) {
         fputs("huren: no source of random bytes\n", stderr);
         return CLI_TROUBLE;

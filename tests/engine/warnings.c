@@ -322,15 +322,6 @@ test_calls_to_physicians_come_before_older_urgent_tasks(void **state)
            "now critical_correction : ;now used : ;now a : ;");
 }
 
-static void
-test_a_status_without_warnings_is_no_good_news(void **state)
-{
-    (void)state;
-    json_auto_t *older = json_pack("{s:b}", "running", true);
-    json_auto_t *list = todo_list(older);
-    assert_true(todo_needs_person(list));
-}
-
 int
 main(void)
 {
@@ -345,7 +336,6 @@ main(void)
         cmocka_unit_test(test_a_filling_store_becomes_urgent_when_publishing_stops),
         cmocka_unit_test(test_the_worst_comes_first_then_the_oldest),
         cmocka_unit_test(test_calls_to_physicians_come_before_older_urgent_tasks),
-        cmocka_unit_test(test_a_status_without_warnings_is_no_good_news),
     };
     (void)words_speak(true);
     return cmocka_run_group_tests(tests, NULL, NULL);

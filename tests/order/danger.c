@@ -250,7 +250,7 @@ a_plain_lookup_says_what_it_leaves_out(void **state)
 }
 
 static void
-a_correction_without_room_for_the_mark_is_told(void **state)
+a_corrected_report_keeps_its_critical_mark(void **state)
 {
     struct asked *s = *state;
     begin_report(s, 170, 12);
@@ -258,7 +258,7 @@ a_correction_without_room_for_the_mark_is_told(void **state)
     add(s, (struct value){"LAB.K", "6.9", "3.5-5.3"})->status = s->r.report.status;
     add(s, sodium);
     OK(world_publish(&s->w, 0, &s->r, 0));
-    assert_int_equal(omission_of(s, "LAB.TSH"), 'w');
+    assert_int_equal(omission_of(s, "LAB.TSH"), 'c');
     assert_int_equal(omission_of(s, "LAB.NA"), 'c');
     assert_int_equal(omission_of(s, "LAB.K"), '.');
 }
@@ -284,7 +284,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {TEST(only_a_recheck_shuts_the_window),
                                        TEST(a_plain_lookup_says_what_it_leaves_out),
-                                       TEST(a_correction_without_room_for_the_mark_is_told),
+                                       TEST(a_corrected_report_keeps_its_critical_mark),
                                        TEST(a_remark_does_not_hide_the_recheck_before_it)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

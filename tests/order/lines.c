@@ -57,6 +57,7 @@ make_line(const char *written, const char *subject, struct order_model *out)
     struct order_answer *answer = written_answer(found, policy);
     Hr__Answer__Lookup *lookup = (Hr__Answer__Lookup *)(uintptr_t)answer->told.answer;
     lookup->inpatient = json_flag(json_array_get(results, 0), "inpatient");
+    lookup->visit_unstated = json_flag(json_array_get(results, 0), "visit_unstated");
     if (json_flag(json_array_get(results, 0), "followed")) {
         answer->told.results[0].caveats.first->newer = answer->told.answer->results[1];
     }
@@ -100,6 +101,7 @@ test_each_cause_leads_to_its_offer(void **state)
         {"[{'inpatient':true,'abnormal':true}]", "abnormal", "acceptable", false},
         {"[{'inpatient':true,'frequent':true}]", "frequent", "acceptable", false},
         {"[{'inpatient':true,'urgent':true}]", "urgent", "acceptable", false},
+        {"[{'visit_unstated':true}]", "visit_unstated", "acceptable", true},
         {"[{'in_words':true}]", "in_words", "acceptable", false},
         {"[{'abnormal':true}]", "abnormal", "acceptable", true},
         {"[{" CAVEAT("related_abnormal") "}]", "related_abnormal", "acceptable", true},

@@ -183,7 +183,15 @@ refused_note(struct cli *cli, const char *network, const char *number)
     return SERVE("note", number);
 }
 
+static int
+no_changes(struct cli *cli)
+{
+    (void)cli;
+    return 0;
+}
+
 static const struct services services = {.service_rpc = rpc,
+                                         .token_list_changes = no_changes,
                                          .import_retry = retry,
                                          .import_apply_map = retry,
                                          .import_list_unmapped = unmapped,

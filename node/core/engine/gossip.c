@@ -455,5 +455,6 @@ const struct part engine_gossip_part = {
     .signed_head = on_signed_head,
     .close = on_close,
     .tick = on_tick,
+    .dials_voters = true,
     .deadline_ms = deadline_ms,
 };

@@ -166,13 +166,11 @@ parts_changed(struct engine *e)
 void
 parts_tick(struct engine *e, int64_t now_ms)
 {
-    extern const struct part engine_gossip_part;
     for (const struct part *const *p = e->parts; *p != NULL; p++) {
         if ((*p)->tick != NULL) {
             (*p)->tick(e, now_ms);
         }
-        /* Gossip dials the peers that vote on the time.  Later parts may date entries. */
-        if (*p == &engine_gossip_part && engine_clock_awaits_votes(e)) {
+        if ((*p)->dials_voters && engine_clock_awaits_votes(e)) {
             return;
         }
     }

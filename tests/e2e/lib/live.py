@@ -95,7 +95,7 @@ check("no number in the page or its address", card not in page + view)
 packed = ask_packed(view + "/0")
 page = gzip.decompress(packed).decode()
 check("a page is packed whole", len(packed) < len(page.encode()) / 2 and "4.10" in page and page.rstrip().endswith("</html>"), (len(packed), page))
-check("packing changes no byte", gzip.decompress(ask_packed("/style.css")).decode() == ask("GET", "/style.css")[1])
+check("packing changes no byte", gzip.decompress(ask_packed("/app.css")).decode() == ask("GET", "/app.css")[1])
 decision = re.search('name=decision value="([^"]+)"', page)[1]
 # live.sh counts the entries that these twenty forms leave in the log.
 threads = [threading.Thread(target=post, args=("/outcome",), kwargs=dict(
@@ -204,7 +204,7 @@ check("HEAD does not use a link up", ask("GET", link)[2].headers["Location"].sta
 
 body = b'{"patient":"RI:1"' + b" " * (131072 - 18) + b"}"
 check("a body of 128 KiB", raw(head + b"Content-Length: 131072\r\n\r\n" + body).startswith(b"HTTP/1.1 422"))
-got = raw(b"GET /style.css HTTP/1.1\r\n" + auth + b"\r\nGET /style.css HTTP/1.1\r\n" + auth + b"\r\n")
+got = raw(b"GET /app.css HTTP/1.1\r\n" + auth + b"\r\nGET /app.css HTTP/1.1\r\n" + auth + b"\r\n")
 check("one request a connection", got.count(b"HTTP/1.1 200") == 1, got[:100])
 idle = [socket.create_connection(address) for _ in range(400)]
 check("others are answered beside 400 silent connections", call(operator, "status", {})[0] == 200)

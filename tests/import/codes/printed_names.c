@@ -111,8 +111,8 @@ test_everyday_english_names_order_what_the_chinese_ones_do(void **state)
                                            {"Coagulation screen", "凝血功能"},
                                            {"serum electrolytes", "电解质"},
                                            {"Lipid profile", "血脂"},
-                                           {"fasting lipids", "血脂"},
-                                           {"Fasting lipid profile", "血脂"},
+                                           {"fasting lipids", "空腹血脂"},
+                                           {"Fasting lipid profile", "空腹血脂"},
                                            {"blood cultures", "血培养"},
                                            {"Urine cultures", "尿培养"},
                                            {"Cardiac enzymes", "心肌酶谱"},
@@ -126,6 +126,11 @@ test_everyday_english_names_order_what_the_chinese_ones_do(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++) {
         json_auto_t *english = order_of(pairs[i][0]), *chinese = order_of(pairs[i][1]);
+        /* A name that states fasting is kept beside its items, in its own language. */
+        for (size_t k = 0; k < json_array_size(english); k++) {
+            json_t *one = json_array_get(english, k), *other = json_array_get(chinese, k);
+            assert_int_equal(json_object_del(one, "words"), json_object_del(other, "words"));
+        }
         if (!json_equal(english, chinese)) {
             fail_msg("%s is not %s", pairs[i][0], pairs[i][1]);
         }

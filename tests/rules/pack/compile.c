@@ -358,7 +358,7 @@ test_wrong_rules_are_refused_with_file_line_and_reason(void **state)
                         "title: &x {zh: \"标题\", en: \"title\"}\ngaps: *x",
                         "made-up/pack.yaml:6:"); /* no aliases */
     assert_refused("", fixture_items, "made-up/pack.yaml:1: the file is empty");
-    assert_refused("\xff\xfe\xfd", fixture_items, "made-up/pack.yaml:1: libyaml");
+    assert_refused("\xff\xfd\xfc", fixture_items, "made-up/pack.yaml:1: libyaml");
     assert_refused("- [", fixture_items, "made-up/pack.yaml:");
 }
 
