@@ -120,6 +120,16 @@ test_markup_of_templates_becomes_text(void **state)
         {"10<span style=\"vertical-align: super\">9</span>/L 5", "10^9/L 5"},
         {"3&#150;5, 3<img src=\"x\">4, <b>1</b>2, 3{{BY}}4", "3–5, 3 4, 12, 3 4"},
         {"<table><tr><td>3<td>4</table>", "3 4"},
+        {"<p>右肺<s>未</s>见结节<DEL>左</DEL> <strike>1</strike>8mm</p>", "右肺见结节 8mm"},
+        {"右肺<span "
+         "style=\"text-decoration:line-through\"><span>并</span>未</span>见<span>结节</span>",
+         "右肺见结节"},
+        {"<span style='display:none'>未</span>见<img style='display:none'>结节", "见结节"},
+        {"<S>咳嗽</S><O>湿啰音</O>", "咳嗽\n湿啰音"},
+        {"5<font face=\"Symbol\">&#180;</font>6mm, 20<span "
+         "style='font-family:Symbol'>m</span>m, &frac12;",
+         "5×6mm, 20μm, ½"},
+        {"<span style='font-family:Arial,Segoe UI Symbol'>5mm</span>", "5mm"},
     };
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         char row[900];
@@ -150,6 +160,7 @@ test_rtf_keeps_every_character(void **state)
         {"10{\\super 9}5, 10\\super -3\\nosupersub /L, Ca{\\super 2+}",
          "10^9 5, 10^-3/L, Ca2+"},
         {"{\\deleted 3}4mm, 3{\\pict 00ff}4, {\\b 1}2", "4mm, 3 4, 12"},
+        {"{\\strike 1}8mm, \\striked1 no \\striked0 mass{\\v\\strike0 x}", "8mm, mass"},
         {"3\\'d7\\par 4", "3\uFFFD\n4"},
         {"3\\u-10174?4", "3\uFFFD4"},
         {"3{\\field{\\*\\fldinst SYMBOL 180}{\\fldrslt}}4", "3\uFFFD4"},

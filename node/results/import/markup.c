@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 #include <ctype.h>
+#include <strings.h>
 
 #include "node/results/import/rtf.h"
 #include "node/results/import/run.h"
@@ -117,7 +118,8 @@ entity_at(const char *at, const char **end)
         {"&mu;", 0x3BC},     {"&hellip;", 0x2026}, {"&minus;", 0x2212}, {"&ndash;", 0x2013},
         {"&mdash;", 0x2014}, {"&sup2;", 0xB2},     {"&sup3;", 0xB3},    {"&micro;", 0xB5},
         {"&divide;", 0xF7},  {"&asymp;", 0x2248},  {"&alpha;", 0x3B1},  {"&beta;", 0x3B2},
-        {"&gamma;", 0x3B3},  {"&permil;", 0x2030}};
+        {"&gamma;", 0x3B3},  {"&permil;", 0x2030}, {"&frac12;", 0xBD},  {"&frac14;", 0xBC},
+        {"&frac34;", 0xBE},  {"&acute;", 0xB4}};
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         size_t length = strlen(known[i].name);
         if (strncmp(at, known[i].name, length) == 0) {
@@ -201,16 +203,68 @@ mark_of_tag(const char *at, const char *end, struct view *raiser)
     return raises ? MARK_RAISED : MARK_LOWERED;
 }
 
-/* Copy the text without its markup to `out`, which is as large as the text.  *changed is set if
- * there was markup. */
+/* Return the place behind the closing tag of the element that opens at `at`, or else NULL. */
+static const char *
+element_end(const char *at)
+{
+    const size_t length = strcspn(at + 1, " \t\n>");
+    size_t depth = 0;
+    for (const char *tag = at; tag != NULL; tag = strchr(tag + 1, '<')) {
+        const bool closes = tag[1] == '/';
+        const char *name = tag + 1 + closes;
+        if (strncasecmp(name, at + 1, length) == 0 && isalnum((uint8_t)name[length]) == 0) {
+            depth = closes ? depth - 1 : depth + 1;
+        }
+        if (depth == 0) {
+            return name + length + (name[length] == '>');
+        }
+    }
+    return NULL;
+}
+
+/* Whether the tag strikes out or hides its content.  <S> is rather the field of a template. */
+static bool
+deletes_content(struct view tag)
+{
+    return text_begins(tag, "<s>") || text_begins(tag, "<s ") ||
+           text_begins_any(tag, "<del>|<del |<strike>|<strike ") > 0 ||
+           text_has_any(tag, "line-through|display:none|display: none");
+}
+
+static bool
+chooses_symbol_font(struct view tag)
+{
+    return text_has_any(tag,
+                        "face=\"Symbol|face='Symbol|face=Symbol|family:Symbol|family: Symbol");
+}
+
+/* Return what the font Symbol shows for the character at `at`, and set *end behind it.  `point`
+ * is not 0 if that character is an entity, whose end is known. */
+static uint32_t
+symbol_at(const char *at, uint32_t point, const char **end)
+{
+    if (point == 0) {
+        *end = at + text_next((struct view){(const uint8_t *)at, strnlen(at, 4)}, 0, &point);
+    }
+    const bool is_of_font =
+        point > ' ' && point != 0xA0 && (point < 0x100 || point >> 8 == 0xF0);
+    return is_of_font ? rtf_symbol((uint8_t)point) : point;
+}
+
+/* Copy the text without its markup to `out`, which is three times as large as the text.
+ * *changed is set if there was markup. */
 static void
 without_tags(const char *text, char *out, bool *changed)
 {
     size_t used = 0;
     struct view raiser = text_view("");
+    const char *symbols_end = NULL;
     for (const char *at = text, *end = text; *at != '\0';) {
         enum tag tag = *at == '<' ? tag_at(text, at, &end) : NO_TAG;
         uint32_t point = *at == '&' ? entity_at(at, &end) : 0;
+        if (tag == NO_TAG && symbols_end != NULL && at < symbols_end) {
+            point = symbol_at(at, point, &end);
+        }
         uint8_t bytes[4];
         size_t length = point == 0 ? 0 : text_put(point, bytes);
         size_t left_out = strchr("{$[", *at) != NULL ? placeholder_length(at) : 0;
@@ -227,8 +281,17 @@ without_tags(const char *text, char *out, bool *changed)
         }
         *changed = true;
 
-        /* Skip the element's content, which a browser would not show. */
-        if (tag == HIDDEN_TAG && at[1] != '/') {
+        if (tag != NO_TAG && chooses_symbol_font(part(at, end))) {
+            symbols_end = element_end(at);
+        }
+
+        /* Skip the element's content, which its author has deleted or a browser would not show.
+         */
+        const char *deleted_end =
+            tag != NO_TAG && deletes_content(part(at, end)) ? element_end(at) : NULL;
+        if (deleted_end != NULL) {
+            end = deleted_end;
+        } else if (tag == HIDDEN_TAG && at[1] != '/') {
             const char *close = strstr(end, "</");
             end = close == NULL ? end : close;
         } else if (tag == LINE_TAG) {
@@ -302,7 +365,7 @@ without_markup(struct report_arena *arena, char *text)
     for (int pass = 0; pass < PASSES_MAX && strpbrk(plain, pass == 0 ? "<&{$[" : "<&") != NULL;
          pass++) {
         bool changed = false;
-        out = report_alloc(arena, strlen(plain) + 1);
+        out = report_alloc(arena, 3 * strlen(plain) + 1);
         if (out == NULL) {
             return text;
         }

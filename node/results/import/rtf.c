@@ -22,6 +22,7 @@ struct style {
     enum text_mark level;
     bool is_hidden;  /* The group holds no text, as a font table or a picture does. */
     bool is_deleted; /* The text is invisible, or a revision has deleted it. */
+    bool is_struck;
 };
 
 struct rtf {
@@ -57,9 +58,8 @@ current_page(const struct rtf *rtf)
     return page == PAGE_UNSTATED ? rtf->default_page : page;
 }
 
-/* Return the character that a byte shows in the font Symbol, which iconv does not know. */
-static uint32_t
-symbol_of(uint8_t byte)
+uint32_t
+rtf_symbol(uint8_t byte)
 {
     static const uint32_t symbols[256] = {
         ['a'] = U'α',  ['b'] = U'β',  ['g'] = U'γ',  ['m'] = U'μ',  [0xA3] = U'≤',
@@ -100,7 +100,7 @@ take_place(struct rtf *rtf)
         rtf->to_skip--;
         return false;
     }
-    return !rtf->style.is_hidden && !rtf->style.is_deleted;
+    return !rtf->style.is_hidden && !rtf->style.is_deleted && !rtf->style.is_struck;
 }
 
 static void
@@ -119,7 +119,7 @@ put_byte(struct rtf *rtf, uint8_t byte, bool is_escape)
         return;
     }
     if (current_page(rtf) == PAGE_SYMBOL) {
-        put_point(rtf, symbol_of(byte));
+        put_point(rtf, rtf_symbol(byte));
     } else if (byte < ' ') {
         put_point(rtf, byte == '\r' || byte == '\n' ? '\n' : ' ');
     } else if (byte < 0x80 && (rtf->byte_count == 0 || current_page(rtf) == PAGE_UNSTATED) &&
@@ -136,7 +136,7 @@ put_unit(struct rtf *rtf, uint16_t unit)
 {
     rtf->to_skip = 0;
     if (take_place(rtf)) {
-        uint32_t point = unit >> 8 == 0xF0 ? symbol_of((uint8_t)unit) : unit, pair;
+        uint32_t point = unit >> 8 == 0xF0 ? rtf_symbol((uint8_t)unit) : unit, pair;
 
         /* The first half of a pair stands as U+FFFD until the second one replaces it. */
         const bool follows_half = rtf->out == rtf->behind_half && rtf->byte_count == 0;
@@ -171,8 +171,7 @@ sign_of(struct view word)
                  {"lquote", U'‘'},
                  {"rquote", U'’'},
                  {"ldblquote", U'“'},
-                 {"rdblquote", U'”'},
-                 {"strike|striked", MARK_GAP}};
+                 {"rdblquote", U'”'}};
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
         if (text_is_any(word, signs[i].words)) {
             return signs[i].point;
@@ -198,6 +197,8 @@ set_style(struct rtf *rtf, struct view word, long number)
         style->fallback_chars = number;
     } else if (text_is_any(word, "v|deleted")) {
         style->is_deleted = number != 0;
+    } else if (text_is_any(word, "strike|striked")) {
+        style->is_struck = number != 0;
     } else if (text_is_any(word, "super|up")) {
         style->level = number != 0 ? MARK_RAISED : MARK_BASELINE;
     } else if (text_is_any(word, "sub|dn")) {
@@ -205,8 +206,12 @@ set_style(struct rtf *rtf, struct view word, long number)
     } else if (text_is(word, "nosupersub")) {
         style->level = MARK_BASELINE;
     } else if (text_is(word, "plain")) {
-        *style = (struct style){rtf->default_font, style->fallback_chars, MARK_BASELINE,
-                                style->is_hidden, false};
+        *style = (struct style){rtf->default_font,
+                                style->fallback_chars,
+                                MARK_BASELINE,
+                                style->is_hidden,
+                                false,
+                                false};
     }
     if (style->level != level) {
         put_point(rtf, style->level);

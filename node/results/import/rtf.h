@@ -3,6 +3,8 @@
 #ifndef NODE_IMPORT_RTF_H
 #define NODE_IMPORT_RTF_H
 
+#include <stdint.h>
+
 /* Control characters that stand in a text for what plain text cannot show.  markup.c replaces
  * them, so that the numbers on either side do not join. */
 enum text_mark {
@@ -15,5 +17,8 @@ enum text_mark {
 /* Write the text of `document`, with marks, to `out`, which is four times as large.
  * A character that cannot be decoded becomes U+FFFD. */
 void rtf_to_text(const char *document, char *out);
+
+/* Return the character that a byte shows in the font Symbol, which iconv does not know. */
+uint32_t rtf_symbol(uint8_t byte);
 
 #endif
