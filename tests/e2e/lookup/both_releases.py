@@ -17,6 +17,8 @@ COLUMNS = without(TWISTS, "report_id", "times") | {"value": ODD_VALUES, "specime
 AGES_HOURS = [-10, 3, 20, 20, 30, 72, 72, 150, 200, 700, 2500]
 ASSAYS = {"K": {"LAB.BG.K": "全血钾"}, "NA": {"LAB.BG.NA": "全血钠"}, "HGB": {"LAB.BG.HGB": "血红蛋白(血气)"},
           "GLU": {"LAB.GLU.BLD": "末梢血糖", "LAB.GLU.PP2H": "餐后2小时血糖"}}
+# A glucose and its order may state a condition in their names.
+CONDITIONS = "空腹血糖", "随机血糖"
 HL7_STATUS = {"final": "F", "corrected": "C", "preliminary": "P", "cancelled": "X", "未审核": "R"}
 RESULT_FACTS = "item status place preselected critical alarm abnormal contradicted doubtful identity_in_doubt change".split()
 
@@ -35,6 +37,8 @@ def draw_report(dice, tests):
     report |= {column: dice.choice(COLUMNS[column]) for column in dice.sample(list(COLUMNS), dice.choice([0, 0, 0, 1, 1, 2]))}
     if test in ASSAYS and dice.random() < 0.4:
         report["assay"] = dice.choice(list(ASSAYS[test]))
+    elif test == "GLU" and dice.random() < 0.7:
+        report["item_name"] = dice.choice(CONDITIONS)
     if not is_examination(test) and dice.random() < 0.25:
         report["is_hl7"] = True
 
@@ -49,12 +53,15 @@ def draw_report(dice, tests):
 
 def draw_order(dice, tests):
     items = [TESTS[test].item or "LAB.FERR" for test in tests] + [UNRELATED]
+    items = [dice.choice([item, *CONDITIONS, "空腹血糖", "空腹血糖", "餐后2小时血糖"]) if item == "LAB.GLU" else item for item in items]
     return dict(items=dice.sample(items, dice.choice([1, 1, 2])), visit=dice.choice(["outpatient"] * 4 + ["emergency", "inpatient"]), person=dice.choice("AAAB"))
 
 
 def draw(dice):
     """Most stories are small, so that an expected difference seldom covers another."""
     tests = dice.sample(list(dice.choice([TESTS, TESTS, TESTS, ASSAYS])), dice.choice([1, 1, 2, 4]))
+    if "GLU" not in tests and dice.random() < 0.15:
+        tests[0] = "GLU"
     reports = [draw_report(dice, tests) for _ in range(dice.choice([1, 2, 2, 3]) * len(tests))]
     return dict(reports=reports, orders=[draw_order(dice, tests) for _ in range(dice.choice([1, 1, 2]))])
 

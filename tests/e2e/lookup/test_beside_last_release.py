@@ -13,42 +13,60 @@ from network import Network
 from second_network import SECOND, in_two_networks
 from twins import seeded
 
-AFTER_MEAL = "LAB.GLU.PP2H"
-ALARM = r"(banner's value|card's value|page's value|critical value|critical card|caveat unordered_critical|result's alarm)"
-MORE_IS_TOLD = (rf"{ALARM}: None > True|result's caveat related_critical: None > True|launch's interrupt: False > True"
-                r"|(info|warning) card: True > critical|line's offer: .* > \('shown', 'critical'\)")
-ALARM_ENDS = rf"{ALARM}: True > None|launch's interrupt: True > False|(info|warning) card: None > True|line's offer: \('shown', 'critical'\) > .*"
-IS_VETOED = (r"(result's caveat newer_assay|card's value|page's value|warning card): None > True|info card: True > None"
-             r"|(page's preselection|result's preselected): True > .*|line's offer: .* > \('shown', 'newer'\)")
-# The reissue is no longer seen, so any fact may go.  But it must cause no preselection, and show no further value.
-IS_HIDDEN = r"(?!(page's preselection|result's preselected|result): \w+ > True).*"
+FASTING, AFTER_MEAL = "空腹血糖", "餐后2小时血糖"
 
 
-def successions(story):
-    """Return the assays of each two reports of one test that differ in their assay, the earlier one first."""
-    return [(earlier.get("assay"), later.get("assay")) for earlier, later in itertools.permutations(story["reports"], 2)
-            if earlier["test"] == later["test"] and earlier.get("assay") != later.get("assay") and later["hours"] <= earlier["hours"]]
+def misfits(report, order):
+    """Whether the order has a line whose condition this report contradicts."""
+    is_fed = report.get("item_name") == "随机血糖" or report.get("assay") == "LAB.GLU.PP2H"
+    return is_fed and FASTING in order["items"] or report.get("item_name") == FASTING and AFTER_MEAL in order["items"]
 
 
-def has_later_assay(story, number):
-    return any(AFTER_MEAL not in assays for assays in successions(story))
+def has_misfit(story, number):
+    return any(misfits(report, story["orders"][number]) for report in story["reports"])
 
 
-def has_glucose_after_meal(story, number):
-    return any(AFTER_MEAL in assays for assays in successions(story))
+def has_misfit_beside_glucose(story, number):
+    return has_misfit(story, number) and any(report["test"] == "GLU" and not misfits(report, story["orders"][number]) for report in story["reports"])
 
 
-def has_restricted_reissue(story, number):
-    return any(report.get("restricted") and [version["status"] for version in report["versions"]] == ["corrected", "cancelled", "final"]
-               for report in story["reports"])
+def follows_misfit(story, number):
+    return number > 0 and has_misfit(story, number - 1)
+
+
+def is_restricted(report):
+    return report.get("restricted") or report.get("held")
+
+
+def has_closed_report(story, number):
+    return any(report["at"] != "h3" and (is_restricted(report) or report["test"] == "HIV") for report in story["reports"])
+
+
+def has_our_own_restricted(story, number):
+    return any(report["at"] == "h3" and is_restricted(report) for report in story["reports"])
+
+
+def has_two_values_of_one_time(story, number):
+    return any(not later["is_dated"] and later["status"] == earlier.get("status", "final") and later["value"] != earlier["value"]
+               for report in story["reports"] for earlier, later in itertools.pairwise([report, *report.get("versions", [])]))
 
 
 # Each change has the orders that it may concern, and the kinds of difference that it may make there.
 INTENDED = {
-    "Another assay's newer value is named, and ends a preselection": (has_later_assay, IS_VETOED),
-    "Another assay ends an alarm": (has_later_assay, ALARM_ENDS),
-    "A glucose after a meal and another one do not recheck each other": (has_glucose_after_meal, MORE_IS_TOLD),
-    "A corrected report stays restricted when it is reissued": (has_restricted_reissue, IS_HIDDEN),
+    "A result that contradicts its line is not offered": (
+        has_misfit, r"result's caveat unmatched: None > True|result's preselected: True > False|(page's (Accept|preselection|value)): True > None"
+                    r"|signed line: drop > keep|launch's interrupt: True > False|line's offer: .* > \('(nothing', 'no_result|repeat', 'too_old)'\)"),
+    "A card names it": (has_misfit, r"card's value: None > True"),
+    "It turns no fitting result into history": (
+        has_misfit_beside_glucose, r"page's Accept: None > True|signed line: keep > drop|line's offer: \('nothing', 'no_result'\) > \('shown', 'newer'\)"),
+    "A later order finds it unaccepted": (follows_misfit, r"result's caveat accepted_in_visit: True > None"),
+    "A closed report ends a preselection": (
+        has_closed_report, r"result's caveat newer_value: None > True|result's preselected: True > False|page's preselection: True > None"
+                           r"|line's offer: .* > \('shown', 'unread'\)|info card: True > critical"),
+    "A restricted report that opens announces its critical value": (
+        has_our_own_restricted, r"(caveat unordered_critical|critical card|(critical|card's|page's|banner's) value): None > True"),
+    "Two values of one time and status are both doubtful": (
+        has_two_values_of_one_time, r"result's doubtful: False > True|result's change: none > unknown|result's caveat (doubtful|note|report_corrected): None > True"),
 }
 
 
@@ -60,10 +78,6 @@ def has_our_own_there(story, number):
     return any(SECOND in report["networks"] and report["at"] == "h3" for report in story["reports"])
 
 
-def has_closed_report(story, number):
-    return any(report.get("restricted") or report.get("held") or report["test"] == "HIV" for report in story["reports"])
-
-
 IN_TWO_NETWORKS = {
     "No card says that the other network was not searched": (lambda story, number: True, r"info card: True > (None|critical)"),
     "Cards and programs are told what the other network has": (
@@ -72,7 +86,6 @@ IN_TWO_NETWORKS = {
     "Its later value ends their preselection": (has_second_network, r"result's preselected: True > (False|None)|line's offer: .* > \('shown', '(newer|warning)'\)"),
     "Its values are named": (has_second_network, r"(card's|page's) value: None > True"),
     "Our own critical value there opens the window": (has_our_own_there, r"launch's (show|interrupt): False > True|launch's complete: True > False"),
-    "A closed report ends a preselection": (has_closed_report, r"page's preselection: True > None|line's offer: .* > \('shown', 'unread'\)"),
 }
 
 
