@@ -12,7 +12,9 @@
 #include "node/core/commands/caller.h"
 #include "node/core/commands/listener.h"
 #include "node/core/commands/output.h"
+#include "node/core/commands/short_form.h"
 #include "node/core/home/file_io.h"
+#include "node/results/clinical/span.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/senders.h"
@@ -159,9 +161,7 @@ read_header(const struct import_options *o, struct taken *t)
     } while (record.kind != HL7_RECORD_MESSAGE);
     struct view line = record.raw;
     line.count = line.count < HEADER_BYTES_MAX ? line.count : HEADER_BYTES_MAX;
-    for (size_t i = 0; i < line.count; i++) {
-        line.count = line.bytes[i] == '\r' || line.bytes[i] == '\n' ? i : line.count;
-    }
+    line.count = span_before_any(line, "\r|\n");
     t->charset = import_charset(o, record.raw);
     t->header = xmalloc(3 * line.count + 1);
     if (!charset_decode_as(t->charset, line, t->header, &t->header_count)) {
@@ -362,15 +362,10 @@ static void
 take_group(void *ctx, struct mllp_message *list, size_t count)
 {
     struct receiver *r = ctx;
-    char *text = NULL;
-    size_t size = 0;
+    struct page errors = {0};
     struct taken *taken = xcalloc(count, sizeof *taken);
-    FILE *errors = open_memstream(&text, &size);
     struct cli cli = *r->cli;
-    cli.err = errors;
-    if (errors == NULL) {
-        memory_exhausted();
-    }
+    cli.err = short_form_stream(&errors);
     store_group(r, &cli, list, taken, count);
     for (size_t i = 0; i < count; i++) {
         /* One message that cannot be stored must not hold up those that came with it. */
@@ -382,9 +377,9 @@ take_group(void *ctx, struct mllp_message *list, size_t count)
         answer(r, &taken[i], &list[i]);
     }
     ingest_end(&r->ingest);
-    (void)fclose(errors);
-    say_trouble(text == NULL ? "" : text);
-    free(text);
+    (void)fclose(cli.err);
+    say_trouble(page_take(&errors));
+    free(errors.bytes);
     free(taken);
 }
 

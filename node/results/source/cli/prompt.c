@@ -1,7 +1,6 @@
 #include "node/results/source/cli/prompt.h"
 
-#include <unistd.h>
-
+#include "node/core/commands/dialogue.h"
 #include "node/core/commands/short_form.h"
 #include "node/results/clinical/span.h"
 #include "node/results/source/meaning_table.h"
@@ -63,19 +62,12 @@ prompt_print_meanings(struct cli *cli, const json_t *trial)
 static char *
 capture(struct cli *cli, prompt_printer *print, const json_t *trial)
 {
-    char *text = NULL;
-    size_t bytes;
+    struct page text = {0};
     struct cli silent = *cli;
-    silent.out = open_memstream(&text, &bytes);
-    if (silent.out == NULL) {
-        memory_exhausted();
-    }
-
+    silent.out = short_form_stream(&text);
     print(&silent, trial);
-    if (fclose(silent.out) != 0 || text == NULL) {
-        memory_exhausted();
-    }
-    return text;
+    (void)fclose(silent.out);
+    return page_take(&text);
 }
 
 void
@@ -163,12 +155,6 @@ read_reply(struct cli *cli, const char *question)
     return reply;
 }
 
-bool
-prompt_has_terminal(void)
-{
-    return isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1;
-}
-
 static bool
 is_yes(const char *reply)
 {
@@ -178,7 +164,7 @@ is_yes(const char *reply)
 bool
 prompt_agrees(struct cli *cli, const char *question)
 {
-    char *reply = prompt_has_terminal() ? read_reply(cli, question) : NULL;
+    char *reply = dialogue_is_possible(cli) ? read_reply(cli, question) : NULL;
     const bool agrees = is_yes(reply);
     free(reply);
     return agrees;

@@ -7,8 +7,6 @@
 
 void prompt_print_meanings(struct cli *cli, const json_t *trial);
 
-bool prompt_has_terminal(void);
-
 /* Print the lines that `print` writes for `trial` but not for `before`, under `title`. */
 typedef void prompt_printer(struct cli *cli, const json_t *trial);
 void prompt_print_changes(struct cli *cli, const char *title, prompt_printer *print,
