@@ -56,8 +56,7 @@ policy_json_parse(const char *json, size_t bytes, json_t **out, char *error, siz
     }
     json_t *value = json_loadb(json, bytes, flags, &bad);
     if (value == NULL && json_error_code(&bad) == json_error_numeric_overflow) {
-        char *copy = xmalloc(bytes + 1);
-        memcpy(copy, json, bytes);
+        char *copy = xmemdup(json, bytes);
         blank_huge_numbers(copy, bytes);
         value = json_loadb(copy, bytes, flags, &bad);
         free(copy);

@@ -56,10 +56,8 @@ load_confirmations(const char *home, struct codemap *map)
         return;
     }
 
-    char *text = xrealloc(bytes, count + 1);
-    text[count] = '\0';
-    review_index_confirmations(text, codemap_confirmations(map));
-    free(text);
+    review_index_confirmations((char *)bytes, codemap_confirmations(map));
+    free(bytes);
 }
 
 struct codemap *

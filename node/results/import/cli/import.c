@@ -798,10 +798,7 @@ import_from_memory(struct import *im, const struct import_options *o, const char
 {
     char why[FILE_ERROR_CHARS] = "";
     size_t count = file.count;
-    uint8_t *bytes = xcalloc(count + 1, 1);
-    if (count > 0) {
-        memcpy(bytes, file.bytes, count);
-    }
+    uint8_t *bytes = xmemdup(file.bytes, count);
     enum status st =
         table_decode(name, import_profile_of(o) != NULL ? heading_is_understood : csv_is_column,
                      &bytes, &count, why);

@@ -179,14 +179,10 @@ take_blob(void *ctx, const char *name, struct view bytes)
     if (im->blobs_full) {
         return;
     }
-    uint8_t *copy = xmalloc(bytes.count + 1);
-    if (bytes.count > 0) {
-        memcpy(copy, bytes.bytes, bytes.count);
-    }
     im->blob_bytes =
         bytes.count < RETRY_BYTES - im->blob_bytes ? im->blob_bytes + bytes.count : RETRY_BYTES;
     im->names[im->blob_count] = xstrdup(name);
-    im->blobs[im->blob_count++] = (struct view){copy, bytes.count};
+    im->blobs[im->blob_count++] = (struct view){xmemdup(bytes.bytes, bytes.count), bytes.count};
 }
 
 int
@@ -499,11 +495,10 @@ pack_files(const struct imported *n, uint8_t *out)
 static void
 copy_message(const struct importer *im, const struct imported *n, struct waiting_report *w)
 {
-    w->raw = xmalloc(n->raw.count + 1);
+    w->raw = xmemdup(n->raw.bytes, n->raw.count);
     w->file = copy_text(n->file);
     w->kept_as = im->retried == NULL ? NULL : copy_text(im->retried);
     w->obstacle = json_number(im->waited, "obstacle");
-    memcpy(w->raw, n->raw.bytes, n->raw.count);
     w->raw_count = n->raw.count;
     snprintf(w->clinic, sizeof w->clinic, "%s", n->clinic == NULL ? "" : n->clinic);
 }
@@ -606,11 +601,9 @@ importer_add_silent(struct importer *im, struct view packed, json_t *meta)
 {
     TRY(!is_full(im) || importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE);
     json_array_append(im->reports, meta);
-    const struct waiting_report w = {
-        .pending = true, .count = packed.count, .bytes = xmalloc(packed.count + 1)};
-    memcpy(w.bytes, packed.bytes, packed.count);
     im->bytes += packed.count;
-    im->waiting[im->count++] = w;
+    im->waiting[im->count++] = (struct waiting_report){
+        .pending = true, .count = packed.count, .bytes = xmemdup(packed.bytes, packed.count)};
     return STATUS_OK;
 }
 
@@ -822,13 +815,11 @@ keep_record(struct importer *im, const char *name, const struct kept *as, struct
         !send_kept(im)) {
         return STATUS_UNAVAILABLE;
     }
-    uint8_t *copy = xmalloc(raw.count + 1);
-    memcpy(copy, raw.bytes, raw.count);
     if (im->kept_count == 0) {
         memcpy(im->kept_file, file, sizeof file);
     }
     im->kept_as[im->kept_count] = *as;
-    im->kept[im->kept_count++] = (struct view){copy, raw.count};
+    im->kept[im->kept_count++] = (struct view){xmemdup(raw.bytes, raw.count), raw.count};
     im->kept_bytes += raw.count;
     return STATUS_OK;
 }

@@ -30,9 +30,8 @@ sample_free(struct sample *sample)
 static void
 add_messages(struct sample *sample, struct view text)
 {
-    uint8_t *longer = xrealloc(sample->text, sample->text_bytes + text.count + 1);
-    memcpy(longer + sample->text_bytes, text.bytes, text.count);
-    sample->text = longer;
+    sample->text = xrealloc(sample->text, sample->text_bytes + text.count + 1);
+    memcpy(sample->text + sample->text_bytes, text.bytes, text.count);
     sample->text_bytes += text.count;
     sample->text[sample->text_bytes++] = '\r';
 }
@@ -44,7 +43,7 @@ read_file(const char *name, struct view file, struct sample *out, char error[SHE
     if (document_is(file)) {
         out->kind = PROFILE_DOCUMENT;
         out->file = name;
-        out->text = memcpy(xmalloc(count), file.bytes, count);
+        out->text = xmemdup(file.bytes, count);
         out->text_bytes = count;
         return document_read(file, NULL, &out->rows, error);
     }
@@ -55,8 +54,7 @@ read_file(const char *name, struct view file, struct sample *out, char error[SHE
         return STATUS_OK;
     }
 
-    uint8_t *bytes = xcalloc(count + 1, 1);
-    memcpy(bytes, file.bytes, count);
+    uint8_t *bytes = xmemdup(file.bytes, count);
     TRY(table_decode(name, heading_is_understood, &bytes, &count, error));
     const struct view text = {bytes, count};
     out->kind = documents_are(text) ? PROFILE_MESSAGES : PROFILE_TABLE;
