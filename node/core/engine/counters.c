@@ -4,6 +4,7 @@
 
 #include "node/core/engine/parts.h"
 #include "node/core/net/stall_io.h"
+#include "proto/json/json_set.h"
 
 enum { LABELS_MAX = 32 };
 
@@ -64,12 +65,11 @@ counters_call(struct engine *engine, const struct call *call, struct call_sink *
         json_pack("{s:o,s:I,s:I}", "buckets", buckets, "count", (json_int_t)counters->lookups,
                   "sum_ms", (json_int_t)counters->sum_ms);
     for (size_t k = 0; k < COUNTERS; k++) {
-        json_t *counts = json_object();
+        json_t *counts = json_object_in(object, names[k]);
         for (size_t i = 0; i < LABELS_MAX && counters->at[k][i].label != NULL; i++) {
             json_set_number(counts, counters->at[k][i].label,
                             (json_int_t)counters->at[k][i].count);
         }
-        json_object_set_new(object, names[k], counts);
     }
 
     json_object_set_new(object, "longest_turn", stall_json(&stall_of_loop));

@@ -112,13 +112,10 @@ dictionary_stored(struct cli *cli, json_t **orders)
 {
     char error[FILE_ERROR_CHARS];
     const struct ordered_book *book = orders_kept(cli);
-    const bool is_read = book != NULL && read_stored(cli, book, orders, error);
     if (book == NULL) {
-        (void)cli_error(cli, CLI_TROUBLE, "the built-in catalog cannot be read");
-    } else if (!is_read) {
-        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
+        return cli_fail(cli, "the built-in catalog cannot be read");
     }
-    return is_read;
+    return read_stored(cli, book, orders, error) || cli_fail(cli, "%s", error);
 }
 
 int

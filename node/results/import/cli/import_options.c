@@ -89,10 +89,7 @@ load_profiles(struct cli *cli, const char *gets_patients, struct profiles *all)
                          ? STATUS_OK
                          : profiles_separate_numbers(cli->home, gets_patients, error);
     THEN(st, profiles_read(cli->home, all, error));
-    if (st != STATUS_OK) {
-        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    return st == STATUS_OK;
+    return st == STATUS_OK || cli_fail(cli, "%s", error);
 }
 
 /* The node would refuse another network only after the questions, and not at all for a record

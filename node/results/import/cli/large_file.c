@@ -75,11 +75,10 @@ parts_read(const char *path, parts_take *take, void *user, char error[FILE_ERROR
 {
     struct stat info;
     int fd;
-    enum status st = file_open(path, &fd, error);
-    TRY(st);
+    TRY(file_open(path, &fd, error));
     FILE *in = fstat(fd, &info) == 0 && S_ISREG(info.st_mode) ? fdopen(fd, "rb") : NULL;
     uint8_t *bytes = in == NULL ? NULL : xmalloc(PART_BYTES);
-    st = in == NULL ? STATUS_UNSUPPORTED : read_all(in, bytes, take, user);
+    enum status st = in == NULL ? STATUS_UNSUPPORTED : read_all(in, bytes, take, user);
     if (st == STATUS_IO) {
         st = file_trouble(errno, _("cannot read"), path, error);
     } else if (st == STATUS_TOO_BIG) {

@@ -166,8 +166,7 @@ call_done(void *ctx, enum status st)
                    (struct view){(const uint8_t *)job->compared,
                                  job->call.blob_count * sizeof *job->compared});
     } else if (is_call(&job->call, "source-end")) {
-        json_auto_t *answer = json_pack("{s:b}", "withdrew", job->withdrew);
-        engine_json(sink, answer);
+        engine_answer(sink, json_pack("{s:b}", "withdrew", job->withdrew));
     }
 
     if (st == STATUS_OK && job->withdrew) {
@@ -413,14 +412,10 @@ const char *
 sources_clinic_of(const struct network *network, const char *name)
 {
     const struct sources *sources = engine_state(network->engine, &engine_sources_part);
-    const struct profiles *all = &sources->profiles;
+    const struct profile *profile = profiles_find(&sources->profiles, text_view(name));
     const Hr__MemberRow *clinic;
-    for (size_t i = 0; i < all->count; i++) {
-        const char *owner = all->at[i]->constants[FIELD_INSTITUTION];
-        if (owner != NULL && strcmp(all->at[i]->name, name) == 0) {
-            name = owner;
-            break;
-        }
+    if (profile != NULL && profile->constants[FIELD_INSTITUTION] != NULL) {
+        name = profile->constants[FIELD_INSTITUTION];
     }
 
     for (size_t place = 0; (clinic = acting_next_clinic(network, &place)) != NULL;) {

@@ -233,16 +233,14 @@ static enum status
 add_json(json_t *parent, const char *name, json_t *value, unsigned depth, char *error)
 {
     const char *key;
-    size_t i;
     json_t *member;
     TRY(check_depth(depth, error));
     if (json_is_array(value)) {
-        json_array_foreach(value, i, member)
-        {
-            if (json_is_array(member) && !json_is_object(json_array_get(member, 0))) {
-                TRY(add_json_row(parent, name, member, depth, error));
+        JSON_EACH (element, value) {
+            if (json_is_array(element) && !json_is_object(json_array_get(element, 0))) {
+                TRY(add_json_row(parent, name, element, depth, error));
             } else {
-                TRY(add_json(parent, name, member, depth + 1, error));
+                TRY(add_json(parent, name, element, depth + 1, error));
             }
         }
         return STATUS_OK;
