@@ -6,6 +6,11 @@
 
 #include "proto/page.h"
 
+/* A new value begins with this if the issuer has published two values and no order of them.  It
+ * is part of the stored text, so that no reader takes one of them for the corrected value. */
+#define RECALL_CONTESTED "现已存疑："
+bool recall_is_contested(const char *new_value);
+
 /* Describe the correction state of `use`, an element of "uses" in the answers of `recall`. */
 const char *recall_state_words(const json_t *use);
 /* Return the new value to display, or "".  A correction whose new value equals the used one

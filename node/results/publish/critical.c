@@ -6,6 +6,7 @@
 #include "node/results/clinical/culture.h"
 #include "node/results/publish/assessment.h"
 #include "node/results/publish/fingerprint.h"
+#include "node/results/publish/part.h"
 #include "node/results/publish/persons.h"
 #include "node/results/publish/stand_in.h"
 #include "node/results/publish/standing.h"
@@ -166,17 +167,19 @@ has_new_critical(const struct clinical_table *table, const Hr__Report *before,
     return !report_critical(table, before) || strcmp(before->impression, now->impression) != 0;
 }
 
-/* Return CRITICAL_CULTURE if a culture row of `now` is newly critical, and otherwise
- * CRITICAL_NEW.  If `before` is NULL, every critical value counts as new. */
+/* Return CRITICAL_CULTURE if a culture row of `now` is newly critical, CRITICAL_BESIDE if a
+ * contested value is, and otherwise CRITICAL_NEW.  Release 0.15.0 tells a contest's user only
+ * of the value that was used.  If `before` is NULL, every critical value counts as new. */
 static enum critical_cause
 new_critical_cause(const struct clinical_table *table, const Hr__Report *before,
                    const Hr__Report *now)
 {
     for (size_t i = 0; i < now->n_items; i++) {
         const Hr__Item *item = now->items[i];
-        if (culture_has_row(item) && value_critical(table, now, item) &&
+        if ((culture_has_row(item) || part_is_contested(item)) &&
+            value_critical(table, now, item) &&
             (before == NULL || !has_result(before, &(struct result){now, item}))) {
-            return CRITICAL_CULTURE;
+            return culture_has_row(item) ? CRITICAL_CULTURE : CRITICAL_BESIDE;
         }
     }
     return CRITICAL_NEW;

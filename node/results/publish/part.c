@@ -123,3 +123,9 @@ part_with_texts(struct report_arena *arena, const Hr__Report *said, const Hr__Re
     }
     return flagged != NULL ? *flagged : r;
 }
+
+bool
+part_is_contested(const Hr__Item *item)
+{
+    return strstr(item->note, CONTEST_ENDING) != NULL;
+}

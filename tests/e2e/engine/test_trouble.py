@@ -19,9 +19,9 @@ LINE = "镜下见腺体排列规则，细胞无异型。"
 POTASSIUM = dict(互认项目代码="LAB.K", 单位="mmol/L", 参考区间="3.5-5.3")
 
 
-def message(patient, value="4.1", status="F", more=""):
-    """All messages state the same times."""
-    examined, reported = (ago(days).translate(str.maketrans("", "", "- :")) for days in (1, 0.9))
+def message(patient, value="4.1", status="F", more="", reported_days=0.9):
+    """All messages state the same time of examination."""
+    examined, reported = (ago(days).translate(str.maketrans("", "", "- :")) for days in (1, reported_days))
     return (f"MSH|^~\\&|LIS|H|||{reported}||ORU^R01|{patient.serial}-{value}|P|2.5||||||UNICODE UTF-8\rPID|1||{patient.card}^^^^NI||{patient.name}\r"
             f"OBR|1||R{patient.serial}|^电解质|||{examined}{'|' * 15}{reported}||CH|{status}\rOBX|1|NM|2823-3^钾^LN||{value}|mmol/L|3.5-5.3||||{status}\r{more}")
 
@@ -93,15 +93,33 @@ def test_unreadable_tokens_ask_for_a_retry_and_end_no_page(net):
     assert page.accept().sign()["lines"][0]["action"] == "drop"
 
 
-def test_a_contradicted_value_causes_a_notice(net):
-    patient = net.patient()
+@pytest.mark.parametrize("other, critical", [("6.9", True), ("4.6", False)])
+def test_a_contradicted_value_causes_a_notice(net, other, critical):
+    def notice():
+        return [(use.get("new_value"), use["critical"]) for use in notices(net, visit) if use["state"] != "awaited"]
+
+    def telephone_tasks():
+        return sum(task["kind"] == "critical_correction" for task in net.todo("h1"))
+
+    patient, visit, both, tasks = net.patient(), "V" + other, f"现已存疑：4.1 或 {other} mmol/L", telephone_tasks()
     send(net, message(patient, "4.1", "C"))
     net.settle()
-    net.order("h2", patient, ["钾"], encounter_id="V1").accept()
-    send(net, message(patient, "6.9", "C"))
-    until("the notice arrives", lambda: [use for use in notices(net, "V1") if use["state"] != "awaited"], 60)
+    net.order("h2", patient, ["钾"], encounter_id=visit).accept()
+    send(net, message(patient, other, "C"))
+    assert until("the notice arrives", notice, 60) == [(both, critical)]
+    assert telephone_tasks() == tasks + critical
+    listed = " ".join(net.text("h2", "--lang", "en", "recall", "list").split())
+    assert both in listed and "contradicted by another value" in listed
     page = net.order("h2", patient, ["钾"])
-    assert "危急值 钾 6.9" in page.text and "4.1 mmol/L 现已存疑" in page.text and not page.preselected()
+    assert ("危急值 钾 6.9" in page.text) == critical and both in page.text and not page.preselected()
+    token = net.run("h2", "token", "new", "--role", "doctor", "--name", "D1")[0]["token"]
+    url = net.system("h2")[0]
+    page.load(url + "/login", f"token={token}".encode()).load(url + "/corrections")
+    assert f"4.1 mmol/L → {both}" in page.text, page.text
+
+    # The laboratory settles it for the other value, which withdraws the accepted one.
+    send(net, message(patient, other, "C", reported_days=0.5))
+    until("the notice names the right value", lambda: notice() == [(f"{other} mmol/L", critical)], 60)
 
 
 def test_a_port_that_stays_closed_becomes_a_gap(net, clock):

@@ -60,7 +60,7 @@ struct planner {
      * index for index. */
     struct culture_version current, delivered;
     bool omits;       /* a result becomes doubtful because the message leaves it out */
-    uint64_t revised; /* a leaf that `is_revised`, or NO_LEAF */
+    uint64_t revised; /* a leaf that `is_revised` or is newly contested, or NO_LEAF */
     uint32_t reason;
     struct plan *out;
 };
