@@ -11,9 +11,11 @@ struct receiver {
 static void
 take_object(void *ctx, struct view json)
 {
-    struct receiver *receiver = ctx;
-    json_decref(receiver->download->object);
-    receiver->download->object = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    const struct receiver *receiver = ctx;
+    if (receiver->download->object != NULL) {
+        json_decref(*receiver->download->object);
+        *receiver->download->object = json_loadb((const char *)json.bytes, json.count, 0, NULL);
+    }
 }
 
 static void

@@ -9,8 +9,9 @@ struct download {
     /* This function gets each part of the file.  If it is NULL, a part fails the call. */
     bool (*write)(void *target, struct view bytes);
     void *target;
-    /* The last JSON object of the answer, or NULL.  The caller releases it, even on failure. */
-    json_t *object;
+    /* Unless this is NULL, *object gets the last JSON object of the answer.  It must start as
+     * NULL, and the caller releases it, even on failure. */
+    json_t **object;
     bool answered; /* true if the daemon completed the call, with any exit code */
 };
 

@@ -33,7 +33,6 @@ ask_issuer(const struct originals *originals, size_t instance, size_t headers, i
     for (int tries = 0; args != NULL && tries < BUSY_TRIES; tries++) {
         struct download download = {.write = write_part, .target = &fd};
         const enum images_reason why = download_call(&download, originals->control, &call);
-        json_decref(download.object);
         if (why != IMAGES_BUSY || lseek(fd, 0, SEEK_CUR) != begin) {
             return why;
         }
@@ -90,10 +89,8 @@ check_handle(const struct originals *originals)
     if (args == NULL) {
         return IMAGES_BUSY;
     }
-    const enum images_reason why = download_call(
-        &download, originals->control, &(struct call){.command = "images", .args = args});
-    json_decref(download.object);
-    return why;
+    return download_call(&download, originals->control,
+                         &(struct call){.command = "images", .args = args});
 }
 
 enum images_reason
