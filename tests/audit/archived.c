@@ -12,6 +12,7 @@
 
 #include "node/oversight/audit/nightly/closing_io.h"
 #include "node/oversight/audit/snapshot.h"
+#include "node/oversight/audit/sources_io.h"
 #include "node/oversight/audit/tail.h"
 #include "store/archive.h"
 #include "store/index.h"
@@ -104,7 +105,7 @@ archived_entries_are_checked_against_the_signed_root(void **state)
     struct charter *charter = NULL;
     struct held held;
     struct hash root;
-    OK(tail_open(store, FIXTURE_NETWORK "/h0/pub", &charter, &held, &root));
+    OK(sources_open_held(store, FIXTURE_NETWORK "/h0/pub", &charter, &held, &root));
 
     for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++) {
         uint64_t next = ranges[i][0];

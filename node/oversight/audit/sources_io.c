@@ -17,7 +17,7 @@
 #include "node/core/logs/candidates.h"
 #include "node/core/logs/receipted.h"
 #include "node/core/logs/walk.h"
-#include "node/oversight/audit/held.h"
+#include "node/oversight/audit/tail.h"
 #include "node/results/rules/home.h"
 #include "proto/list.h"
 #include "proto/memory.h"
@@ -49,6 +49,20 @@ sources_charter(struct store *store, const char *network, struct charter **out)
     const enum status st = charter_store_load(txn, network, out, reason);
     store_abort(txn);
     return none_is_fine(st);
+}
+
+enum status
+sources_open_held(struct store *store, const char *origin, struct charter **charter,
+                  struct held *held, struct hash *root)
+{
+    struct origin parsed;
+    TRY(held_open(store, text_view(origin), held));
+    TRY(origin_parse(text_view(origin), &parsed));
+    if (*charter == NULL || strcmp(charter_network(*charter), parsed.network) != 0) {
+        charter_free(*charter);
+        TRY(sources_charter(store, parsed.network, charter));
+    }
+    return tail_signed_root(held, *charter, origin, root);
 }
 
 enum status

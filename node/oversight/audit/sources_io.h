@@ -5,6 +5,7 @@
 
 #include "node/core/home/file_io.h"
 #include "node/oversight/audit/child_io.h"
+#include "node/oversight/audit/held.h"
 #include "store/store.h"
 
 struct source {
@@ -25,6 +26,13 @@ MUST_USE enum status sources_home(const char *home, struct store **out);
 /* Load a network's charter in a snapshot of its own.  *out is NULL if there is none. */
 MUST_USE enum status sources_charter(struct store *store, const char *network,
                                      struct charter **out);
+
+/* Open a stored log with held_open, and get its root with tail_signed_root. *charter caches the
+ * charter between calls, and starts as NULL.  Whatever the status, the caller frees *charter
+ * and closes `held`. */
+MUST_USE enum status sources_open_held(struct store *store, const char *origin,
+                                       struct charter **charter, struct held *held,
+                                       struct hash *root);
 
 /* Load the built-in rule packs, and those of the store (may be NULL).  *hash changes with them
  * and with the catalog.  Free *out whatever the status. */

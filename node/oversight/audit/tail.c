@@ -5,7 +5,6 @@
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/origin.h"
 #include "crypto/tlog/treebuild.h"
-#include "node/core/charter/store.h"
 #include "node/core/upgrade/glance.h"
 #include "node/oversight/audit/audit.h"
 #include "store/raw.h"
@@ -30,26 +29,6 @@ tail_signed_root(const struct held *held, const struct charter *charter, const c
     }
     *root = head.root;
     return STATUS_OK;
-}
-
-enum status
-tail_open(struct store *store, const char *origin, struct charter **charter, struct held *held,
-          struct hash *root)
-{
-    struct origin parsed;
-    TRY(held_open(store, text_view(origin), held));
-    TRY(origin_parse(text_view(origin), &parsed));
-    if (*charter == NULL || strcmp(charter_network(*charter), parsed.network) != 0) {
-        char reason[CHARTER_REASON_CHARS];
-        struct store_txn *txn;
-        charter_free(*charter);
-        *charter = NULL;
-        TRY(store_begin_read(store, &txn));
-        const enum status st = charter_store_load(txn, parsed.network, charter, reason);
-        store_abort(txn);
-        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
-    }
-    return tail_signed_root(held, *charter, origin, root);
 }
 
 /* Extend the Merkle tree's right edge by the subtrees of one partial tile. */

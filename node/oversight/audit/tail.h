@@ -11,11 +11,6 @@
  * signature of the log's author. */
 MUST_USE enum status tail_signed_root(const struct held *held, const struct charter *charter,
                                       const char *origin, struct hash *root);
-/* Open a stored log with held_open, and get its root with tail_signed_root. *charter caches the
- * charter between calls, and starts as NULL.  Whatever the status, the caller frees *charter
- * and closes `held`. */
-MUST_USE enum status tail_open(struct store *store, const char *origin,
-                               struct charter **charter, struct held *held, struct hash *root);
 
 /* Whether the first `size` entries of the log have this root. */
 bool tail_continues(const struct held *held, uint64_t size, const struct hash *root);

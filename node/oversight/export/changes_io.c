@@ -93,7 +93,8 @@ changes_find(struct store *store, const struct sources *sources,
         change->since = MONTHS_NONE;
         const bool continues =
             head != NULL && files->has_duties == files->has_offers && head->month[0] == '\0' &&
-            tail_open(store, head->log, &charter, &change->held, &change->root) == STATUS_OK &&
+            sources_open_held(store, head->log, &charter, &change->held, &change->root) ==
+                STATUS_OK &&
             tail_continues(&change->held, head->size, &head->root) &&
             tail_read(&change->held, head->size, &change->root, lower_month, &change->since) ==
                 STATUS_OK;

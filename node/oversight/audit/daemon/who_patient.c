@@ -65,10 +65,9 @@ struct twins {
 static void
 add_candidate(struct candidates *found, struct candidate like, uint64_t leaf)
 {
-    struct candidate *more = xrealloc(found->at, (found->count + 1) * sizeof *more);
-    found->at = more;
-    more[found->count] = like;
-    more[found->count++].leaf = leaf;
+    found->at = xrealloc(found->at, (found->count + 1) * sizeof *found->at);
+    found->at[found->count] = like;
+    found->at[found->count++].leaf = leaf;
 }
 
 static bool
