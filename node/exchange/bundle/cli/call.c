@@ -24,8 +24,7 @@ static void
 take_data(void *ctx, struct view json)
 {
     struct bundle_answer *a = ctx;
-    json_decref(a->data);
-    a->data = json_loadb((const char *)json.bytes, json.count, JSON_ALLOW_NUL, NULL);
+    call_keep_last(&a->data, json);
 }
 
 static void

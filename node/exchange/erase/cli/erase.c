@@ -185,7 +185,7 @@ confirm_and_erase(struct cli *cli, const json_t *args, const struct cli_values *
                   bool dry, bool yes)
 {
     int code;
-    json_t *answer = call_erase(cli, args, yes && !dry ? NULL : "look", &code);
+    json_auto_t *answer = call_erase(cli, args, yes && !dry ? NULL : "look", &code);
     const bool asks = !yes && !dry && answer != NULL && can_ask(cli, patients);
     if (asks && code == CLI_YES && add_linked(cli, args, answer)) {
         json_decref(answer);
@@ -218,7 +218,6 @@ confirm_and_erase(struct cli *cli, const json_t *args, const struct cli_values *
                       "no erasure was recorded; to refuse earlier reports that arrive later, "
                       "add --yes");
         }
-        json_decref(answer);
         return code;
     }
 
@@ -227,10 +226,10 @@ confirm_and_erase(struct cli *cli, const json_t *args, const struct cli_values *
             cli_print(cli, "this will be erased:\n");
             print_erasure(cli, answer);
         }
-        json_decref(answer);
         if (!confirm_erasure(cli, patients)) {
             return CLI_TROUBLE;
         }
+        json_decref(answer);
         answer = call_erase(cli, args, NULL, &code);
     }
 
@@ -242,7 +241,6 @@ confirm_and_erase(struct cli *cli, const json_t *args, const struct cli_values *
         print_erasure(cli, answer);
     }
 
-    json_decref(answer);
     return code;
 }
 

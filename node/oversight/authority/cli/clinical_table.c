@@ -48,8 +48,7 @@ read_quietly(const char *path, struct sheet *out)
     if (stat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
         return false;
     }
-    enum status st = file_read(path, HR_PACK_TEXT_BYTES_MAX, &bytes, &count, error);
-    THEN(st, table_decode(path, NULL, &bytes, &count, error));
+    enum status st = table_open_all(path, HR_PACK_TEXT_BYTES_MAX, NULL, &bytes, &count, error);
     THEN(st, sheet_read((struct view){bytes, count}, path, out, error, sizeof error));
     free(bytes);
     return st == STATUS_OK;

@@ -745,17 +745,25 @@ show_refusal(struct cli *cli, const json_t *answer, void *ctx)
     }
 }
 
+/* Make a call that adopts files, and print only its refusals, even with --json. */
+static int
+call_quietly(struct cli *cli, const char *call, json_t *args, const struct view *files,
+             size_t count)
+{
+    struct cli quiet = *cli;
+    quiet.json = false;
+    const int code = call_run_files(&quiet, call, args, files, count, show_refusal, NULL);
+    cli->said = quiet.said;
+    return code;
+}
+
 static int
 adopt(struct drafts *drafts, const char *call, const char *name, struct view file,
       bool announced)
 {
-    struct cli quiet = *drafts->cli;
-    quiet.json = false;
-    int code = call_run_files(&quiet, call,
-                              json_pack("{s:[s],s:b}", "files", name, "announced", announced),
-                              &file, 1, show_refusal, NULL);
-    drafts->cli->said = quiet.said;
-    return code;
+    return call_quietly(drafts->cli, call,
+                        json_pack("{s:[s],s:b}", "files", name, "announced", announced), &file,
+                        1);
 }
 
 static int
@@ -788,12 +796,9 @@ adopt_succession(struct succession *succession, struct view draft)
 
     int code = succession_hand_over(succession);
     if (code == CLI_YES) {
-        struct cli quiet = *succession->drafts->cli;
-        quiet.json = false;
-        code = call_run_files(&quiet, "charter-adopt",
-                              json_pack("{s:b,s:b}", "announced", true, "signed_again", true),
-                              files, 1 + succession->count, show_refusal, NULL);
-        succession->drafts->cli->said = quiet.said;
+        code = call_quietly(succession->drafts->cli, "charter-adopt",
+                            json_pack("{s:b,s:b}", "announced", true, "signed_again", true),
+                            files, 1 + succession->count);
     }
     return code;
 }

@@ -5,7 +5,6 @@
 #include "node/core/charter/store.h"
 #include "node/core/engine/engine.h"
 #include "node/core/logs/walk.h"
-#include "node/oversight/audit/held.h"
 #include "node/oversight/audit/sources_io.h"
 
 enum { BATCH = 256, BYTES_PER_VISIT = 8192, BYTES_PER_PANEL = 131072 };
@@ -34,10 +33,8 @@ batch_clear(struct batch *batch)
 static void
 batch_add(struct batch *batch, struct view entry)
 {
-    uint8_t *bytes;
-    size_t count;
-    held_copy(entry, &bytes, &count);
-    batch->entries[batch->count++] = (struct view){bytes, count};
+    batch->entries[batch->count++] =
+        (struct view){xmemdup(entry.bytes, entry.count), entry.count};
 }
 
 static enum status
