@@ -318,6 +318,9 @@ test_a_table_qualifies_its_results(void **state)
     o = potassium("", "时间点", "餐后2小时", "4.1");
     EXPECT(&o, "0.items.0.moment", "餐后2小时");
     outcome_free(&o);
+    o = potassium("", "标本状态", "餐后2小时", "4.1");
+    EXPECT(&o, "0.items.0.moment", "餐后2小时");
+    outcome_free(&o);
     o = potassium("", "检验备注", "输液侧采血", "4.1");
     EXPECT(&o, "0.items.0.note", "输液侧采血");
     outcome_free(&o);

@@ -43,6 +43,13 @@ test_a_specimen_is_named_with_site_and_state(void **state)
         {ORDER("血培养", "BLD&全血^^^LA&左臂") K, "0.items.0.specimen_site", "左臂"},
         {ORDER("生化", "") K "OBX|2|ST|BW^采血部位||右足||||||F\r", "0.items.0.specimen_site",
          "右足"},
+        {ORDER("生化", "SER^血清(餐后)") K, "0.items.0.moment", "餐后"},
+        {ORDER("生化", "SER^^服糖后2小时") K, "0.items.0.moment", "服糖后2小时"},
+        {ORDER("生化", "") K "SPM|1|||SER^血清|PP^餐后\r", "0.items.0.moment", "餐后"},
+        {ORDER("生化", "") K "SPM|1|||SER^Serum^^^^^^^餐后血清\r", "0.items.0.moment", "餐后"},
+        {ORDER("餐后2小时", "SER^血清(餐后)") K, "0.items.0.moment", "餐后2小时"},
+        {ORDER("生化", "SER^空腹血清") K, "0.items.0.moment", ""},
+        {ORDER("生化", "血清(餐后)") K, "0.items.0.moment", ""}, /* The specimen keeps it. */
         {ORDER("生化", "") "SPM|1|T4||SER||||||||||||||||||||HEM\r" K,
          "0.items.0.specimen_state", "溶血"},
         {ORDER("生化", "") "SPM|1|T4||SER||||||||||||||||||||HEM^中度溶血~LIP^脂血\r" K,

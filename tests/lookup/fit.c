@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -64,6 +65,42 @@ fasting_contradicts_a_meal(void **state)
 }
 
 static void
+a_specimen_or_a_bare_remark_states_a_meal(void **state)
+{
+    static const struct {
+        const char *asked, *of_report, *specimen, *condition, *note;
+        bool contradicts;
+    } rows[] = {{"LAB.GLU", "血清(餐后)", "", "", "", true},
+                {"LAB.GLU", "空腹血清", "餐后2小时血清", "", "", true},
+                {"LAB.GLU", "服糖后2h血浆", "", "", "", true},
+                {"LAB.GLU", "餐后血清", "空腹血清", "", "", false},
+                {"LAB.GLU", "血清", "", "餐后2小时", "", true},
+                {"LAB.GLU", "血清", "", "放置2小时", "", false},
+                {"LAB.GLU", "血清", "", "", "餐后2小时", true},
+                {"LAB.GLU", "血清", "", "", "餐后2小时血糖参考值<7.8", false},
+                {"LAB.GLU.PP2H", "空腹血清", "", "", "", true},
+                {"LAB.GLU.PP2H", "血清(餐后)", "", "", "", false}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        Hr__Report report = HR__REPORT__INIT;
+        Hr__Item item = HR__ITEM__INIT;
+        item.code = (char *)(uintptr_t) "LAB.GLU";
+        report.specimen = (char *)(uintptr_t)rows[i].of_report;
+        item.specimen = (char *)(uintptr_t)rows[i].specimen;
+        item.specimen_state = (char *)(uintptr_t)rows[i].condition;
+        item.note = (char *)(uintptr_t)rows[i].note;
+
+        const char *order = strcmp(rows[i].asked, "LAB.GLU") == 0 ? "空腹血糖" : "";
+        const struct comparison got =
+            fit_compare(policy, rows[i].asked, &(struct order_subject){"", "", "", order},
+                        (struct result){&report, &item});
+        if ((got.fit == FIT_CONTRADICTS) != rows[i].contradicts) {
+            fail_msg("row %zu: \"%s\"", i, got.words);
+        }
+    }
+}
+
+static void
 an_item_gives_a_part_no_contrast(void **state)
 {
     static const char enhanced[] = "CT.CHEST.PLAIN_CE";
@@ -79,8 +116,10 @@ an_item_gives_a_part_no_contrast(void **state)
 int
 main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(fasting_contradicts_a_meal),
-                                       cmocka_unit_test(an_item_gives_a_part_no_contrast)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(fasting_contradicts_a_meal),
+        cmocka_unit_test(a_specimen_or_a_bare_remark_states_a_meal),
+        cmocka_unit_test(an_item_gives_a_part_no_contrast)};
     char error[256];
     if (policy_set_load_embedded(&policy, error, sizeof error) != STATUS_OK) {
         return 1;

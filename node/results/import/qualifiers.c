@@ -2,6 +2,7 @@
  * it: specimen, organism, moment, and the laboratory that did the work (INTERFACES 4). */
 #include "proto/base.h"
 
+#include "node/core/vocabulary/clinical_words.h"
 #include "node/results/clinical/limits.h"
 #include "node/results/import/isolates.h"
 #include "node/results/import/obr.h"
@@ -281,6 +282,18 @@ moment(struct report_arena *arena, const Hr__Item *item, struct view service,
     return report_text(arena, found.count > 0 ? found : of_service);
 }
 
+/* Return the meal or sugar load that any component of the specimen's type or its modifier
+ * states, or "". */
+static char *
+meal_of_specimen(struct message *message, const struct order *order)
+{
+    const struct view meal =
+        view_or(view_or(moment_of_event(obr_field(message, order->spm, 4)),
+                        moment_of_event(obr_field(message, order->spm, 5))),
+                moment_of_event(obr_field(message, order->obr, 15)));
+    return message_text(message, text_has_any(meal, vocabulary_fed) ? meal : text_view(""));
+}
+
 /* ---- who did the work ---- */
 
 /* Does the name consist only of words for a hospital's own departments, as 急诊检验科 and LAB
@@ -467,8 +480,13 @@ tell_apart(struct message *message, const struct order *order, Hr__Report *repor
     qualify_items(message->run, report, first, service,
                   organism_of_parent(message, order, parent));
     const bool is_document = text_is_any(message->run->sender.names[0], "FHIR|WST500");
+    char *meal = meal_of_specimen(message, order);
     for (size_t i = first; i < report->n_items; i++) {
         Hr__Item *item = report->items[i];
+        const char *specimen = item->specimen[0] != '\0' ? item->specimen : report->specimen;
+        if (item->moment[0] == '\0' && strstr(specimen, meal) == NULL) {
+            item->moment = meal;
+        }
         if (item->organism[0] == '\0' && isolate_is_susceptibility(item)) {
             char *named = is_document ? organism_of_group(message->run->arena, service) : NULL;
             named = named != NULL ? named : parent_result(message, order, parent);

@@ -130,6 +130,18 @@ def test_a_name_or_time_point_says_that_the_patient_had_eaten(net):
         assert may_fast or (name in page.text and moment in page.text and "采样时点不同" in page.text), page.text
 
 
+def test_a_specimen_or_a_bare_remark_says_that_the_patient_had_eaten(net):
+    stated = [{"标本类型": "血清(餐后)"}, {"标本类型": "餐后2小时血清"}, {"标本状态": "餐后"}, {"备注": "餐后2小时"}]
+    patients = [net.patient() for _ in stated]
+    net.publish("h1", [glucose(patient, "葡萄糖", "5.5", **columns) for patient, columns in zip(patients, stated)])
+    for patient, columns in zip(patients, stated):
+        page = net.order("h2", patient, ["空腹血糖"])
+        assert not page.accepts and all(word in page.text for word in ("5.5", "餐后", "采样时点不同")), (columns, page.text)
+
+    page = net.order("h2", patients[0], ["血糖"])
+    assert page.preselected() and "餐后" in page.confirm().sign()["record"]
+
+
 def test_each_test_of_a_line_has_its_own_words(net):
     fed, both = net.patient(), net.patient()
     net.publish("h1", [glucose(fed, "随机血糖", "7.4"), glucose(both, "空腹血糖", "5.2"), glucose(both, "餐后2小时血糖", "6.6", 0.9, "LAB.GLU.PP2H")])
