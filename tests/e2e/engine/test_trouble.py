@@ -117,7 +117,7 @@ def test_a_contradicted_value_causes_a_notice(net, other, critical):
     page.load(url + "/login", f"token={token}".encode()).load(url + "/corrections")
     assert f"4.1 mmol/L → {both}" in page.text, page.text
 
-    # The laboratory settles it for the other value, which withdraws the accepted one.
+    # The laboratory settles it for the other value.
     send(net, message(patient, other, "C", reported_days=0.5))
     until("the notice names the right value", lambda: notice() == [(f"{other} mmol/L", critical)], 60)
 
