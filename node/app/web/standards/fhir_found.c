@@ -181,16 +181,13 @@ code_of(const struct fhir_found *found, const struct order_row *row)
     json_t *codings = json_array(), *concept = json_object();
     add_codes(found, row->item, row->unit, codings);
     for (size_t i = 0; i < row->result->n_items; i++) {
-        const char *code = row->result->items[i];
-        add_codes(found, code, row->unit, codings);
+        add_codes(found, row->result->items[i], row->unit, codings);
     }
     add(concept, "text", row->name);
-    if (json_array_size(codings) > 0) {
-        json_object_set(concept, "coding", codings);
-    } else if (json_object_size(concept) == 0) {
+    json_set_if_any(concept, "coding", codings);
+    if (json_object_size(concept) == 0) {
         json_set_text(concept, "text", _("an examination without a code"));
     }
-    json_decref(codings);
     return concept;
 }
 
@@ -198,13 +195,10 @@ code_of(const struct fhir_found *found, const struct order_row *row)
 static const char *
 status_of(const struct order_row *row)
 {
-    static const char *const known[] = {"registered", "preliminary", "final", "amended",
-                                        "corrected",  "cancelled",   NULL};
+    static const char known[] = "registered,preliminary,final,amended,corrected,cancelled";
     const char *status = row->status;
-    for (size_t i = 0; known[i] != NULL; i++) {
-        if (strcmp(known[i], status) == 0) {
-            return known[i];
-        }
+    if (text_lists(text_view(known), text_view(status))) {
+        return status;
     }
     return strcmp(status, "withdrawn") == 0 ? "entered-in-error" : "unknown";
 }
@@ -488,21 +482,29 @@ add_issues(const struct fhir_found *found)
     }
 }
 
+static bool
+answers_group(const json_t *asked, const json_t *group)
+{
+    JSON_EACH (one, asked) {
+        const char *code = json_string_value(one);
+        if (code[0] == '\0' || order_lists(group, code)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether a report matches every `code` parameter.  With fewer than two, every report that
  * answers a code does.  So does a restricted report, because its items are unknown here. */
 static bool
 matches(const struct fhir_found *found, const json_t *asked)
 {
-    bool all = asked != NULL;
-    for (size_t i = 0;
-         all && json_array_size(found->groups) > 1 && i < json_array_size(found->groups); i++) {
-        all = false;
-        for (size_t k = 0; !all && k < json_array_size(asked); k++) {
-            const char *code = json_string_value(json_array_get(asked, k));
-            all = code[0] == '\0' || order_lists(json_array_get(found->groups, i), code);
+    JSON_EACH (group, found->groups) {
+        if (json_array_size(found->groups) > 1 && !answers_group(asked, group)) {
+            return false;
         }
     }
-    return all;
+    return asked != NULL;
 }
 
 /* Return a report's fullUrl.  Reports cannot be read by URL, so this is a stable UUID (version

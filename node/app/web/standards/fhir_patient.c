@@ -86,15 +86,13 @@ bool
 fhir_patient(const json_t *patient, json_t *question)
 {
     char found[FHIR_PATIENT_CHARS] = "", name[NAME_CHARS];
-    const json_t *list = json_object_get(patient, "identifier");
     const char *gender = json_text(patient, "gender"), *birth = json_text(patient, "birthDate");
-    for (size_t i = 0; found[0] == '\0' && i < json_array_size(list); i++) {
-        const json_t *one = json_array_get(list, i);
+    JSON_EACH (one, json_object_get(patient, "identifier")) {
         const json_t *codes = json_object_get(json_object_get(one, "type"), "coding");
         const char *code = json_text(json_array_get(codes, 0), "code");
         if (!json_says(one, "use", "old") &&
-            !fhir_identifier(json_text(one, "system"), code, json_text(one, "value"), found)) {
-            found[0] = '\0';
+            fhir_identifier(json_text(one, "system"), code, json_text(one, "value"), found)) {
+            break;
         }
     }
     if (found[0] == '\0') {

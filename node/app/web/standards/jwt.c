@@ -168,14 +168,11 @@ read_part(struct view part)
 {
     uint8_t bytes[JWT_BYTES_MAX];
     size_t count;
-    json_t *object = jws_decode(part, bytes, sizeof bytes, &count) == STATUS_OK
-                         ? json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL)
-                         : NULL;
-    if (!json_is_object(object)) {
-        json_decref(object);
-        object = NULL;
+    if (jws_decode(part, bytes, sizeof bytes, &count) != STATUS_OK) {
+        return NULL;
     }
-    return object;
+    json_auto_t *value = json_loadb((const char *)bytes, count, JSON_REJECT_DUPLICATES, NULL);
+    return json_is_object(value) ? json_incref(value) : NULL;
 }
 
 /* Split a token at its dots.  Return false unless it has exactly three parts. */
