@@ -3,6 +3,7 @@
 #include "proto/base.h"
 
 #include "node/app/web/desk/doctor.h"
+#include "node/app/web/sign_in/sign_in.h"
 
 /* A person of demo.json has a title, a place, roles, a token and a link.  The texts are marked
  * for translation where the demo writes them. */
@@ -82,10 +83,7 @@ enter(struct turn *turn, const json_t *person)
     if (!gate_text(turn, json_text(person, "token"))) {
         return false;
     }
-    turn->session = live_session_begin(&turn->site->sessions, &turn->token, turn->q->chance,
-                                       turn->q->now_s);
-    snprintf(turn->session->user, sizeof turn->session->user, "%s", turn->token.name);
-    turn_remember(turn);
+    sign_in_begin(turn, SIGNED_IN_BY_TOKEN);
     if (turn->q->post && live_session_is_doctor(turn->session)) {
         doctor_post(turn, "/lookup");
     } else {

@@ -7,15 +7,20 @@
 
 /* ---- answers --------------------------------------------------------------------- */
 
-void
-turn_body(struct turn *t, const char *type, char *body)
+static void
+set_body(struct live_answer *a, const char *type, char *body, size_t size)
 {
-    struct live_answer *a = t->a;
     free(a->body);
     a->type = type;
     a->body = body;
-    a->size = body == NULL ? 0 : strlen(body);
+    a->size = body == NULL ? 0 : size;
     a->status = body == NULL ? 503 : a->status;
+}
+
+void
+turn_body(struct turn *t, const char *type, char *body)
+{
+    set_body(t->a, type, body, body == NULL ? 0 : strlen(body));
 }
 
 void
@@ -35,14 +40,9 @@ turn_json(struct turn *t, const char *type, json_t *value)
 void
 turn_download(struct turn *t, const char *type, const char *name, void *bytes, size_t size)
 {
-    struct live_answer *a = t->a;
-    free(a->body);
-    a->type = type;
-    a->body = bytes;
-    a->size = bytes == NULL ? 0 : size;
-    a->status = bytes == NULL ? 503 : a->status;
+    set_body(t->a, type, bytes, size);
     if (bytes != NULL) {
-        live_attachment(name, a->disposition);
+        live_attachment(name, t->a->disposition);
     }
 }
 

@@ -9,6 +9,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "crypto/keys.h"
 #include "node/app/web/turn.h"
 #include "node/core/commands/caller.h"
 #include "node/core/commands/version.h"
@@ -106,10 +107,8 @@ pass_draft(struct channel *channel, json_t **draft)
         json_object_set_new(*draft, "file", json_stringn_nocheck(bytes, sample.count));
     }
     if (text != NULL) {
-        sodium_memzero(text, strlen(text));
+        free_secret(text, strlen(text));
     }
-
-    free(text);
     free(bytes);
 }
 

@@ -116,11 +116,9 @@ ticked_ids(const struct turn *turn)
 {
     char id[ID_CHARS];
     json_t *ids = json_array();
-    for (size_t i = 0; i <= ASK_TEXTS_MAX; i++) {
-        if (live_form_value(turn->q->body, "id", i, id, sizeof id) == NULL) {
-            break;
-        }
-        json_array_append_new(ids, json_string(id));
+    while (json_array_size(ids) <= ASK_TEXTS_MAX &&
+           live_form_value(turn->q->body, "id", json_array_size(ids), id, sizeof id) != NULL) {
+        json_array_append_new(ids, json_string_nocheck(id));
     }
     return ids;
 }

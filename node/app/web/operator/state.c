@@ -8,8 +8,7 @@ static void
 put_signing(struct page *page, const json_t *network)
 {
     const json_t *pub = json_object_get(json_object_get(network, "signing"), "pub");
-    bool open = json_says(pub, "state", "open");
-    if (open) {
+    if (json_says(pub, "state", "open")) {
         page_html(page, "<li><b class=ok>%s</b>", _("New results are published"));
         return;
     }
@@ -64,19 +63,17 @@ static void
 put_strip(struct page *page, const json_t *status)
 {
     const char *mllp = json_text(json_object_get(status, "listen"), "mllp");
-    const char *row_gap = "";
     if (status == NULL) {
         return;
     }
 
     page_html(page, "<section class=\"card strip\" aria-label=\"%s\"><ul>", _("Status"));
     JSON_EACH (network, json_object_get(status, "networks")) {
-        page_markup(page, row_gap);
+        page_html(page, network_at > 0 ? "</ul><ul>" : "");
         page_html(page, "<li>%s", json_text(network, "network"));
         put_signing(page, network);
         put_members(page, network);
         put_charter(page, network);
-        row_gap = "</ul><ul>";
     }
 
     if (mllp[0] != '\0') {

@@ -87,10 +87,7 @@ try_draft(struct turn *turn, json_t *draft)
         return false;
     }
 
-    size_t i;
-    json_t *test;
-    json_array_foreach(json_object_get(json_object_get(draft, "trial"), "tests"), i, test)
-    {
+    JSON_EACH (test, json_object_get(json_object_get(draft, "trial"), "tests")) {
         json_auto_t *key = key_of_test(test);
         const char *choice = json_text(json_object_get(draft, "tests"), json_string_value(key));
         if (choice[0] == '\0') {
