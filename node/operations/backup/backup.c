@@ -26,27 +26,19 @@ enum {
 bool
 backup_takes(const char *name)
 {
-    static const char *const never[] = {"lock", "control", "last-signed", BACKUP_LIST,
-                                        BACKUP_MARKS};
+    static const char signs[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
+    static const char never[] = "lock,control,last-signed," BACKUP_LIST "," BACKUP_MARKS;
     static const char *const ends[] = {".new", ".log", ".pid"};
     size_t n = strlen(name);
     if (strcmp(name, BACKUP_STORE) == 0) {
         return true;
     }
-    if (n == 0 || n > HOME_NAME_CHARS || name[0] == '.') {
+    if (n == 0 || n > HOME_NAME_CHARS || name[0] == '.' || strspn(name, signs) != n) {
         return false;
     }
-    for (size_t i = 0; i < n; i++) {
-        char c = name[i];
-        if (!((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-              c == '.' || c == '-' || c == '_')) {
-            return false;
-        }
-    }
-    for (size_t i = 0; i < sizeof never / sizeof never[0]; i++) {
-        if (strcmp(name, never[i]) == 0) {
-            return false;
-        }
+    if (text_lists(text_view(never), text_view(name))) {
+        return false;
     }
     for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
         size_t m = strlen(ends[i]);
@@ -103,6 +95,17 @@ backup_newest(const struct backup *b)
         newest = number > newest ? number : newest;
     }
     return newest;
+}
+
+bool
+backup_lists(const struct backup *b, const char *name)
+{
+    for (size_t i = 0; i < b->file_count; i++) {
+        if (strcmp(b->files[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- writing ---- */
@@ -295,11 +298,10 @@ read_end(struct view text, struct view rest, struct view line, struct backup *b)
 static enum status
 read_version(struct view *rest, struct backup *b)
 {
-    static const struct view first = {(const uint8_t *)FIRST_LINE, sizeof FIRST_LINE - 1};
     struct view line;
     uint64_t version;
     if (line_take(rest, &line) != STATUS_OK || !text_begins(line, FIRST_LINE) ||
-        line_decimal(view_from(line, first.count), UINT32_MAX, &version) != STATUS_OK ||
+        line_decimal(view_from(line, strlen(FIRST_LINE)), UINT32_MAX, &version) != STATUS_OK ||
         version == 0) {
         return STATUS_UNSUPPORTED;
     }

@@ -98,6 +98,8 @@ void backup_list_name(unsigned number, const char *name, char out[BACKUP_NAME_CH
 
 /* The number of the newest backup in the list. */
 unsigned backup_newest(const struct backup *b);
+/* Return whether the manifest has a file of this name. */
+bool backup_lists(const struct backup *b, const char *name);
 
 /* Compute the MAC of a sealed list: keyed BLAKE2b over its lines up to the MAC. */
 void backup_mac(const struct backup *b, const uint8_t key[KEY_BYTES], struct hash *out);

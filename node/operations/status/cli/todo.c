@@ -84,15 +84,13 @@ read_earlier(struct cli *cli, const char *path, struct earlier *e)
              : st;
     free(bytes);
     if (st != STATUS_OK && error[0] != '\0') {
-        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
-        return false;
+        return cli_fail(cli, "%s", error);
     }
     if (st != STATUS_OK || !columns_find(&e->sheet, &wanted, &e->columns, missing)) {
-        (void)cli_error(cli, CLI_TROUBLE,
+        return cli_fail(cli,
                         "%s already exists, and is no list that this command wrote; choose "
                         "another file name",
                         path);
-        return false;
     }
     return true;
 }

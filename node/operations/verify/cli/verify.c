@@ -36,14 +36,12 @@ root_of_file(struct cli *cli, const char *path, struct charter_opened *root)
     char error[FILE_ERROR_CHARS], reason[CHARTER_REASON_CHARS];
     if (file_read(path, CHARTER_FILE_BYTES_MAX, &root->bytes, &root->count, error) !=
         STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-        return false;
+        return cli_fail(cli, "%s", error);
     }
     if (charter_document_decode((struct view){root->bytes, root->count}, &root->doc, reason) !=
             STATUS_OK ||
         root->doc.header.kind != CHARTER_ROOT) {
-        cli_error(cli, CLI_TROUBLE, "%s is not a root document of a charter", path);
-        return false;
+        return cli_fail(cli, "%s is not a root document of a charter", path);
     }
     return true;
 }
@@ -79,15 +77,13 @@ add_packs(struct cli *cli, struct policy_set *set, const char *const *paths, siz
         size_t size;
         enum status st = file_read(paths[i], PACK_FILE_BYTES_MAX, &bytes, &size, error);
         if (st != STATUS_OK) {
-            cli_error(cli, CLI_TROUBLE, "%s", error);
-            return false;
+            return cli_fail(cli, "%s", error);
         }
         st = policy_set_add_file(set, (struct view){bytes, size}, NULL, 0, &address, error,
                                  sizeof error);
         free(bytes);
         if (st != STATUS_OK && st != STATUS_EXISTS) {
-            cli_error(cli, CLI_TROUBLE, "%s: %s", paths[i], error);
-            return false;
+            return cli_fail(cli, "%s: %s", paths[i], error);
         }
     }
     return add_items(cli, set);
@@ -238,8 +234,7 @@ read_patient(struct cli *cli, const char *given, json_t **out)
         json_object_set_new(patient, "value", json_string(value));
     } else if (st != STATUS_UNSUPPORTED) {
         json_decref(patient);
-        cli_error(cli, CLI_TROUBLE, "the patient's number %s", why);
-        return false;
+        return cli_fail(cli, "the patient's number %s", why);
     }
     *out = patient;
     return true;
