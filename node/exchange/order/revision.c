@@ -166,14 +166,19 @@ find_objection(const struct order_model *seen, const struct line *was,
                      gained_causes(&seen->answer, was, is, entry, accepted));
     }
 
+    /* A restricted report has no test and no day, so only the look-up can tell that it may be
+     * newer.  That names just one such report, and may name one that the physician has seen. */
+    const struct order_row *same = order_same_value(&now->answer, accepted);
+    const bool may_have_newer = same != NULL && same->details->lookalike != NULL;
     ROWS_EACH (row, now->answer.results) {
-        if (!row->opened && caveat_may_follow(row->result, accepted->result) &&
-            has_arrived_since(&seen->answer, row)) {
+        const bool may_follow =
+            !row->opened && (caveat_may_follow(row->result, accepted->result) ||
+                             (may_have_newer && row_restriction(row) != NULL));
+        if (may_follow && has_arrived_since(&seen->answer, row)) {
             keep_gravest(found, accepted, row, CAUSE_UNREAD);
         }
     }
 
-    const struct order_row *same = order_same_value(&now->answer, accepted);
     const char *words = same == NULL ? NULL : new_objection_of_other_network(accepted, same);
     if (words != NULL && found->row == NULL) {
         *found = (struct objection){same, CAUSE_NEWER, accepted, words};

@@ -69,6 +69,23 @@ def test_another_hospitals_closed_report_ends_the_preselection(net):
     assert caveats[0] == caveats[1], "nothing tells an opt-out from another restriction"
 
 
+def test_only_a_new_closed_report_takes_an_acceptance_back(net):
+    first, further, screened, seen = patients = [net.patient() for _ in range(4)]
+    net.publish("h3", [potassium(patient, "4.1", 2) for patient in patients])
+    # An answer has rows for only eight closed reports of a hospital.
+    net.publish("h1", [potassium(patient, "4.4", 1 + hour / 24, **SECRET) for patient in (further, seen) for hour in range(9)])
+    pages = [net.order("h2", patient, ["钾"]).accept() for patient in patients]
+    assert [page.sign()["lines"][0]["action"] for page in pages] == ["drop"] * 4
+
+    net.publish("h1", [potassium(patient, "6.93", 0.1, **SECRET) for patient in (first, further)])
+    net.publish("h3", [hiv(screened, "阴性", 2.1), seen.row("肌酐", "70", 0.1, 互认项目代码="LAB.CREA", 单位="umol/L", 参考区间="41-111")])
+    signed = [page.sign() for page in pages]
+    assert [answer["lines"][0]["action"] for answer in signed] == ["keep", "keep", "drop", "drop"]
+    for answer in signed[:2]:
+        assert "Hospital 1" in answer["lines"][0]["why"] and not answer["recognized"]
+        assert "6.93" not in json.dumps(answer)
+
+
 def test_a_report_of_an_earlier_quarter_is_not_newer(net):
     patient = net.patient()
     net.publish("h3", [potassium(patient, "4.1", 1)])
