@@ -14,7 +14,8 @@ from network import ago
 from nodes import until
 
 FIRST, SECOND = "hb", "yc"
-UNITS = {"钾": ("mmol/L", "3.5-5.3"), "钠": ("mmol/L", "137-147"), "氯": ("mmol/L", "99-110")}
+WAITS = "Q"  # Nobody knows this status, so only a stand-in is published.
+UNITS = {"钾": ("mmol/L", "3.5-5.3"), "钠": ("mmol/L", "137-147"), "氯": ("mmol/L", "99-110"), "血钾X": ("mmol/L", "3.5-5.3"), "自建酶": ("U/L", "0-40")}
 
 
 @pytest.fixture(scope="module")
@@ -62,10 +63,10 @@ def size(net, name, network, log):
     return sum(row["size"] for row in net.networks(name)[network]["logs"] if f"/{log}" in row["origin"])
 
 
-def publish(net, name, into, patient, days=1, reader="county", status="final", **values):
-    rows = [patient.row(test, str(value), days, status=status, 单位=UNITS[test][0], 参考区间=UNITS[test][1]) for test, value in values.items()]
+def publish(net, name, into, patient, days=1, reader="county", status="final", held="", codes=(0,), **values):
+    rows = [patient.row(test, str(value), days, status=status, held=held, 单位=UNITS[test][0], 参考区间=UNITS[test][1]) for test, value in values.items()]
     for network in into:
-        net.publish(name, rows, "--network", network, settle=False)
+        net.publish(name, rows, "--network", network, codes=codes, settle=False)
         wanted = size(net, name, network, f"{name}/pub")
         until("the report arrives", lambda: size(net, reader, network, f"{name}/pub") == wanted)
 
@@ -231,6 +232,43 @@ def test_a_newer_result_reopens_its_line_and_each_line_has_one_decision(net):
     assert "<th scope=row>钾<" in sheet and "<th scope=row>钠<" not in sheet and "钠</p>" in sheet, sheet
     publish(net, "town", [FIRST], patient, 0.2, 钾=4.5)
     assert actions(order) == ["keep", "drop", "keep"]
+
+
+# Each story has an unread report, its issuer, and whether a page and the API preselect the potassium that `town` drew two days ago.
+# Only a page compares unmapped names with the order.
+UNREAD = {"newer unmapped": (dict(血钾X=5.9), "old", [False, False]),
+          "older unmapped": (dict(days=4, 血钾X=5.9), "old", [True, True]),
+          "another unmapped test": (dict(自建酶=20), "old", [True, False]),
+          "our own unmapped": (dict(血钾X=5.9), "county", [False, False]),
+          "restricted": (dict(held="1", 钾=6.9), "old", [False, False]),
+          "our own restricted": (dict(held="1", 钾=5.9), "county", [False, False]),
+          "restricted of an earlier quarter": (dict(days=100, held="1", 钾=6.9), "old", [True, True]),
+          "stand-in": (dict(status=WAITS, 钾=6.9), "old", [False, False]),
+          "stand-in of another test": (dict(status=WAITS, 钠=141), "old", [True, True]),
+          "restricted stand-in": (dict(status=WAITS, held="1", 钠=141), "old", [False, False]),
+          "our own restricted stand-in": (dict(status=WAITS, held="1", 钾=5.9), "county", [False, False])}
+
+
+def preselections(net, patient):
+    return [bool(net.order("county", patient, ["钾"]).preselected()), net.ask("county", "lookup", patient, ["钾"])["lines"][0]["offer"] == "preselected"]
+
+
+@pytest.mark.parametrize("story", UNREAD)
+def test_an_unread_report_counts_alike_in_either_network(net, story):
+    report, issuer, expected = UNREAD[story]
+    for network in FIRST, SECOND:
+        publish(net, "town", [FIRST], patient := net.patient(), 2, 钾=4.1)
+        publish(net, issuer, [network], patient, codes=(0, 1), **report)
+        assert preselections(net, patient) == expected, network
+
+
+def test_a_restricted_part_of_the_same_draw_ends_no_preselection(net):
+    publish(net, "town", [FIRST, SECOND], patient := net.patient(), 钾=4.1)
+    publish(net, "town", [SECOND], patient, held="1", 钠=141)
+    assert preselections(net, patient) == [True, True]
+
+    publish(net, "city", [SECOND], patient, held="1", 钠=141)
+    assert preselections(net, patient) == [False, False]
 
 
 def test_a_panel_comes_from_one_network(net):

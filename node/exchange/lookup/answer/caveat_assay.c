@@ -11,7 +11,7 @@ static bool
 is_other_assay(const Hr__Answer__Assay *assay, const Hr__Answer__Result *result)
 {
     if (assay->analyte[0] == '\0') {
-        return assay->asked[0] != '\0' && equals(assay->asked, result->asked);
+        return assay->value != NULL && equals(assay->asked, result->asked);
     }
     if (equals(assay->value->item, result->item)) {
         return false;

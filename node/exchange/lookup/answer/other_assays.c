@@ -40,7 +40,7 @@ static void
 append(struct lookup *lookup, Hr__Answer__Assay assay, Hr__Answer__Lookup *answer)
 {
     Hr__Answer__Assay *copy = pb_take(&lookup->memory, sizeof *copy);
-    if (copy != NULL && assay.value != NULL) {
+    if (copy != NULL && lookup->memory.trouble == STATUS_OK) {
         *copy = assay;
         answer->assays[answer->n_assays++] = copy;
     }
@@ -95,7 +95,7 @@ void
 other_assays_list(const struct values *all, Hr__Answer__Lookup *answer)
 {
     struct lookup *lookup = all->lookup;
-    size_t room = all->count + 1;
+    size_t room = all->count + lookup->question.item_count + 1;
     for (size_t i = 0; i < lookup->leaf_count; i++) {
         room += lookup->leaves[i].report == NULL && leaf_may_have_assay(&lookup->leaves[i])
                     ? lookup->question.item_count
@@ -122,4 +122,14 @@ other_assays_list(const struct values *all, Hr__Answer__Lookup *answer)
             }
         }
     }
+}
+
+void
+other_assays_add_unread(struct lookup *lookup, const char *asked, int64_t examined_ms,
+                        Hr__Answer__Lookup *answer)
+{
+    Hr__Answer__Assay assay = HR__ANSWER__ASSAY__INIT;
+    assay.asked = (char *)(uintptr_t)asked;
+    assay.examined_ms = examined_ms;
+    append(lookup, assay, answer);
 }

@@ -11,4 +11,10 @@
  * unrated.  A value that may not be shown is described only by its report. */
 void other_assays_list(const struct values *all, Hr__Answer__Lookup *answer);
 
+/* Afterwards, for a comparison of networks, append an entry without `value`.  It says that an
+ * unread report may be newer than any result of `asked` that is older than `examined_ms`.  The
+ * list has room for one entry for each ordered item, and one for "", which means every test. */
+void other_assays_add_unread(struct lookup *lookup, const char *asked, int64_t examined_ms,
+                             Hr__Answer__Lookup *answer);
+
 #endif
