@@ -11,10 +11,12 @@ from network import Network, Patient
 HEADINGS = "报告单号,身份证号,姓名,项目名称,结果,单位,参考区间,采样时间"
 RESTRICTING = [("保密标志", "1", "0"), ("BMBZ", "1.0", ""), ("SECRET_FLAG", "Y", "N"), ("IsConfidential", "true", "false"), ("是否敏感", "是", "否"),
                ("保密级别", "机密", "普通"), ("隐私标识", "2", "0"), ("SFBM", "1", "250302001"), ("拒绝共享", "是", "否"), ("是否不同意共享", "1", "0"),
-               ("是否共享", "否", "是"), ("同意共享(是/否)", "拒绝", ""), ("ALLOW_SHARE", "N", "Y"), ("DO_NOT_SHARE", "Y", "N")]
+               ("是否共享", "否", "是"), ("同意共享(是/否)", "拒绝", ""), ("ALLOW_SHARE", "N", "Y"), ("DO_NOT_SHARE", "Y", "N"),
+               ("患者授权", "拒绝", "同意"), ("是否允许上传", "否", "是"), ("不上报平台", "1", "0")]
+UNCLEAR = [("是否上传", "否", "是"), ("上传标志", "0", "1"), ("知情同意", "不同意", "同意"), ("UPLOAD_FLAG", "N", "")]
 CRITICAL = [("WJZBZ", "1", "0"), ("SFWJZ", "是", "否"), ("CRITICAL_FLAG", "Y", "N"), ("危急标识", "HH", "")]
 HARMLESS = [("隐私声明", "已阅读"), ("secretion", "+"), ("是否已共享", "否"), ("保密时间", "2026-01-01"), ("BMMC", "检验科"), ("WJLX", "1"), ("WJZT", "1"),
-            ("危急值下限", "1"), ("是否危急值项目", "是"), ("药物敏感性", "S")]
+            ("危急值下限", "1"), ("是否危急值项目", "是"), ("药物敏感性", "S"), ("是否已上传", "否"), ("传染病上报", "否"), ("授权签字人", "无"), ("SCBZ", "0")]
 
 
 @pytest.fixture(scope="module")
@@ -58,6 +60,31 @@ def test_only_declining_ends_the_rule(net, name, answer, restricted):
     net.run("h1", "source", "add", name, file, *answer, "--yes")
     assert [held for held, _ in tried(net, file, "--sender", name)] == restricted
     assert any(f"source {name} " in text for text in tasks(net, "source_secrecy")) == (not answer)
+
+
+def test_an_unclear_refusal_waits_for_an_answer(net):
+    for heading, *cells in UNCLEAR:
+        assert tried(net, table(net, heading, *cells)) == [(False, False)], heading
+        assert f"the column '{heading}' may forbid sharing" in net.last.stdout + net.last.stderr
+
+    file = table(net, "是否上传", "否", "是")
+    for answer, restricted in ([], [False]), (["--column", "是否上传=held"], [True, False]), (["--column", "是否上传=-"], [False, False]):
+        net.run("h1", "source", "add", "uploads", file, *answer, "--yes", codes=(0, 1))
+        assert [held for held, _ in tried(net, file, "--sender", "uploads")] == restricted, answer
+
+
+def test_a_withdrawal_does_not_wait(net):
+    report, *_ = net.run("h1", "import", "--dry-run", table(net, "是否上传,状态", "否,作废"), codes=(0, 1))
+    assert report["action"] == "withdraw" and "may forbid sharing" not in net.last.stdout + net.last.stderr
+
+
+def test_the_catalog_code_names_the_test(net):
+    one = net.patient().report()
+    row = f"{one['报告单号']},{one['身份证号']},LAB.K,4.7,mmol/L,{one['采样时间']},否"
+    file = net.file("coded.csv", f"报告单号,身份证号,互认项目代码,结果,单位,采样时间,是否共享\n{row}\n")
+    net.run("h1", "source", "add", "coded", file, "--yes")
+    report, *_ = net.run("h1", "import", "--dry-run", "--sender", "coded", file)
+    assert report["items"][0]["code"] == "LAB.K"
 
 
 def test_the_task_restricts_what_the_last_release_published(network, folder, old, monkeypatch):

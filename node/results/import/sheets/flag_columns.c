@@ -9,7 +9,8 @@
 /* These are rows of vocabulary/headings.csv. */
 extern const char vocabulary_secrecy[], vocabulary_sensitivity[], vocabulary_sharing[],
     vocabulary_refusal[], vocabulary_no_secrecy[], vocabulary_critical_heading[],
-    vocabulary_no_critical_heading[], vocabulary_not_secret[], vocabulary_refusing[];
+    vocabulary_no_critical_heading[], vocabulary_not_secret[], vocabulary_refusing[],
+    vocabulary_permission[], vocabulary_no_permission[];
 
 enum column_flag
 flag_of_heading(const struct profile *profile, struct view heading)
@@ -36,6 +37,10 @@ flag_of_heading(const struct profile *profile, struct view heading)
     if (text_has_any(heading, vocabulary_secrecy)) {
         return FLAGS_SECRET;
     }
+    if (text_has_any(heading, vocabulary_permission) &&
+        !text_has_any(heading, vocabulary_no_permission)) {
+        return text_has_any(heading, vocabulary_refusal) ? FLAGS_SECRET : FLAGS_UNCLEAR;
+    }
     return text_has_any(heading, vocabulary_sensitivity) ? FLAGS_SENSITIVE : FLAGS_NOTHING;
 }
 
@@ -47,7 +52,7 @@ flag_is_raised(enum column_flag flag, struct view cell, struct view test)
         return yes_or_no(cell) == 1 || is_critical_flag(cell) ||
                text_is_any(cell, vocabulary_critical);
     }
-    if (flag == FLAGS_SHARED) {
+    if (flag == FLAGS_SHARED || flag == FLAGS_UNCLEAR) {
         return yes_or_no(cell) == 2 || text_is_any(cell, vocabulary_refusing);
     }
 
@@ -58,4 +63,10 @@ flag_is_raised(enum column_flag flag, struct view cell, struct view test)
     return cell.count > 0 && yes_or_no(cell) != 2 && !is_code &&
            !text_is_any(cell, vocabulary_not_secret) &&
            (flag == FLAGS_SECRET || !isolate_names_drug(test));
+}
+
+bool
+cell_restricts(struct view cell)
+{
+    return cell.count > 0 && yes_or_no(cell) != 2 && !text_is_any(cell, "U|L|M|不保密|公开");
 }

@@ -12,14 +12,18 @@ enum column_flag {
     FLAGS_SENSITIVE, /* So does 是否敏感, except in a drug's row, where it is a susceptibility.
                       */
     FLAGS_SHARED,    /* "No" restricts the report, as under 是否共享. */
+    FLAGS_UNCLEAR, /* "No" makes the row wait, because 是否上传 may only mean "not yet". */
     FLAGS_CRITICAL
 };
 
 /* Judge a heading of a source.  This is slow, so do it once for each table. */
 enum column_flag flag_of_heading(const struct profile *profile, struct view heading);
 
-/* Does this cell restrict its report, or mark its result as critical?  `test` is the name of
- * the row's test. */
+/* Does this cell restrict or delay its report, or mark its result as critical?  `test` is the
+ * name of the row's test. */
 bool flag_is_raised(enum column_flag flag, struct view cell, struct view test);
+
+/* Does this cell of the field `held` restrict its report? */
+bool cell_restricts(struct view cell);
 
 #endif
