@@ -25,6 +25,7 @@
  *     report_id, name, type, number, examined_at, service, findings, impression
  *     program, specimen, is_examination
  *     restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
+ *     confidential       a cell restricts the whole report, and not only its sensitive tests
  *     filled             {findings, impression or a result's name: whether it has a text}
  *     print              a hash of the patient and the results
  *     warnings, remarks  the sets of the importer's warnings about the report, and its table

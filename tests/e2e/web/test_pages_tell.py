@@ -51,9 +51,9 @@ def workbooks(*tables):
     return [path.with_suffix(".xlsx").read_bytes() for path in paths]
 
 
-def seen(net, patient):
+def seen(net, patient, codes=(0, 1)):
     net.settle()
-    results = net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1", codes=(0, 1))[0]["results"]
+    results = net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1", codes=codes)[0]["results"]
     return sorted(result["value"] + "?" * bool(result.get("doubtful")) for result in results if result.get("value"))
 
 
@@ -89,6 +89,20 @@ def test_a_report_of_several_tables_has_one_row(net, clerk):
 
     only_report(clerk).press("misfiled").send()
     assert seen(net, patient) == [] and not Page(clerk, "/today").links(r"/today/report/\w+")
+
+
+def test_a_confidential_draft_stays_restricted(net, clerk):
+    secret, screened, headings = net.patient(), net.patient(), HEADINGS + ",保密标志"
+
+    def upload(content):
+        return Page(clerk, "/today").form("/today/upload").fill(file=content, title="day.csv").send()
+
+    assert upload(table(*rows(secret, ",1", 钾="4.2"), *rows(screened, ",0", 钾="3.8"), headings=headings)).text.count("Will be restricted") == 1
+    upload(table(*rows(screened, 钾="3.9", HIV抗体="阴性")))
+    day = upload(table(*rows(secret, 钾="4.3"), *rows(screened, 钾="4.0")))
+    assert day.text.count("Will be restricted") == 1, "a sensitive test does not restrict the next draft"
+    publish(day)
+    assert (seen(net, secret, codes=(2,)), seen(net, screened)) == ([], ["4.0"])
 
 
 def test_a_void_row_says_that_others_remain(net, operator):
