@@ -18,6 +18,10 @@ MUST_USE enum status backup_to_target(const char *home, const struct config *con
                                       bool keeps_error, char folder[HOME_IO_PATH_CHARS],
                                       struct backup *backup, char error[BACKUP_ERROR_CHARS]);
 
+/* Refuse a target that holds an unencrypted backup of this institution, because its keys would
+ * stay readable beside the encrypted backups. */
+MUST_USE enum status backup_check_all_encrypted(const struct config *config, char *error);
+
 /* Read the passphrase file `name` of config.yaml.  If `name` is "", change nothing. */
 MUST_USE enum status backup_read_passphrase(const char *home, const char *name, uint8_t **out,
                                             size_t *count, char error[BACKUP_ERROR_CHARS]);

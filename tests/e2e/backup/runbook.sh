@@ -22,6 +22,11 @@ expect 0 verify by-hand --passphrase-file given.pass
 echo "== a schedule without a passphrase goes on, and is urgent until the operator chooses"
 sed -i '/^  passphrase_file:/d' authority/config.yaml
 expect 0 --home authority backup --scheduled
+rm authority/backup.pass
+expect 2 --home authority doctor --setup --backup "$work/bin/" --backup-passphrase-file given.pass
+err_has "back up to a new folder, and then delete this one"
+expect 2 --home authority doctor --setup --backup-passphrase-file given.pass
+[ ! -e authority/backup.pass ] || fail "the refusal saved the passphrase"
 expect 1 --home authority --json todo
 out_has '"level":"now","kind":"backup_unencrypted"'
 expect 0 --home authority doctor --setup --unencrypted
