@@ -64,9 +64,7 @@ print_erasure(struct cli *cli, const json_t *answer)
         _("stay for now, because a dispute, a correction or the review of an emergency access "
           "is not settled, or the store is full; the daemon erases them afterwards"));
     if (json_flag(answer, "old_store")) {
-        cli_print(cli,
-                  "  the copy of the store from before the last upgrade, with the way back to "
-                  "that release\n");
+        cli_print(cli, "  the copy of the store from before the last upgrade\n");
     }
 
     own_members_print_hosts(cli, answer);
