@@ -172,8 +172,8 @@ def one_call_after_a_new_key(c, side="telephone"):
     assert first["told"] != first["telephone"], first
     c.must("county", "recall", "done", first[side])
     assert not urgent_kinds(c, "county"), c.said
-    for number in first.values():  # A script for 0.11.0 sends both.
-        c.must("county", "recall", "done", number)
+    for number in first.values():
+        assert "no task has this number" in c.text("county", "recall", "done", number, codes=(2,))
 
     c.at(3, 9)
     correct(c, "county", 7.4)

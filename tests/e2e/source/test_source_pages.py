@@ -123,7 +123,7 @@ def connect_a_database(browser, issuer, asker):
     choose(browser, "[aria-label=钠]", "no")
     confirm(browser)
     wait_for("a routine note allows preselection", lambda: potassium(asker, 0)["preselected"])
-    assert NOTE in json.dumps(potassium(asker, 0), ensure_ascii=False), "the routine note is shown"
+    assert "报告可在二楼领取" in json.dumps(potassium(asker, 0), ensure_ascii=False), "the routine note is shown, without its markup"
     shown = asker.run("lookup", "--patient", "RI:" + CARDS[0], "--all")[0]["results"]
     assert [bool(r.get("item")) for r in shown if r.get("value") == "140"] == [False], ("a declined mapping is not made", shown)
     assert not potassium(asker, 2)["preselected"], "haemolysis prevents preselection"
