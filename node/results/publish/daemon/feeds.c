@@ -27,15 +27,13 @@ static void
 inspect(struct network *network, struct store_txn *txn, json_t *status)
 {
     const int64_t now_s = engine_now_ms() / 1000, up_s = network->engine->up_s;
-    char after[FEED_NAME_BYTES + 1];
     json_t *list = json_array();
     struct feed feed;
 
     for (enum status st = feeds_next(txn, network->name, NULL, &feed); st == STATUS_OK;
-         st = feeds_next(txn, network->name, after, &feed)) {
+         st = feeds_next(txn, network->name, feed.name, &feed)) {
         char last[CHARTER_TIME_CHARS];
         charter_time_text((int64_t)feed.last * FEED_STEP_S, last);
-        memcpy(after, feed.name, sizeof after);
         const bool silent = up_s > 0 && feed_is_silent(&feed, up_s, now_s);
         json_array_append_new(list, json_pack("{s:s,s:s,s:b}", "sender", feed.name, "last",
                                               last, "silent", silent));

@@ -79,12 +79,7 @@ rebuild(struct network *network, uint64_t first, bool only_critical)
     TRY(st);
     st = only_critical ? note_critical(network, txn, first)
                        : replay(network, txn, first, &erased);
-    if (st != STATUS_OK) {
-        store_abort(txn);
-        return st;
-    }
-
-    st = store_commit(txn);
+    st = store_finish(txn, st);
     publishing_in(network)->erased_again = st == STATUS_OK && erased;
     return st;
 }

@@ -41,12 +41,9 @@ feeds_next(struct store_txn *txn, const char *network, const char *after, struct
 {
     char key[FEED_NAME_BYTES + 2];
     struct view name, row;
-    enum status st =
-        store_kv_next(txn, SPACE_FEED, text_view(network),
-                      after == NULL ? (struct view){NULL, 0} : key_of(after, key), &name, &row);
-    st = st == STATUS_OK && !text_begins(name, ".") ? STATUS_NOT_FOUND : st;
-    TRY(st);
-    return read_row(name, row, out);
+    const struct view from = after == NULL ? (struct view){NULL, 0} : key_of(after, key);
+    TRY(store_kv_next(txn, SPACE_FEED, text_view(network), from, &name, &row));
+    return text_begins(name, ".") ? read_row(name, row, out) : STATUS_NOT_FOUND;
 }
 
 /* Make room for another sender, if there are too many. */
@@ -54,13 +51,12 @@ static enum status
 drop_oldest(struct store_txn *txn, const char *network)
 {
     struct feed one, oldest = {.last = UINT64_MAX};
-    char after[FEED_NAME_BYTES + 1], key[FEED_NAME_BYTES + 2];
+    char key[FEED_NAME_BYTES + 2];
     unsigned count = 0;
     enum status st = feeds_next(txn, network, NULL, &one);
     for (; st == STATUS_OK; count++) {
         oldest = one.last < oldest.last ? one : oldest;
-        memcpy(after, one.name, sizeof after);
-        st = feeds_next(txn, network, after, &one);
+        st = feeds_next(txn, network, one.name, &one);
     }
 
     if (st != STATUS_NOT_FOUND) {

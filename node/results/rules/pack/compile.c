@@ -6,6 +6,7 @@
 
 #include "node/results/rules/pack/schema.h"
 #include "node/results/rules/pack/table.h"
+#include "policy/lines.h"
 #include "policy/text.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -553,15 +554,13 @@ pack_built_file(const struct pack_built *built, struct view vectors, struct pack
     char head[PACK_HEADER_BYTES_MAX];
     size_t head_bytes;
     struct hr_text id = hr_pack_id(built->pack);
-    struct hr_text version = hr_pack_version(built->pack);
     memset(out, 0, sizeof *out);
     if (id.size > PACK_ID_CHARS_MAX) {
         return STATUS_TOO_BIG;
     }
     memcpy(out->id, id.bytes, id.size);
-    for (size_t i = 0; i < version.size; i++) { /* at most 9 digits, as checked on loading */
-        out->version = out->version * 10 + (uint32_t)(version.bytes[i] - '0');
-    }
+    /* at most 9 digits, as checked on loading */
+    out->version = (uint32_t)hr_decimal(hr_pack_version(built->pack));
     out->rules = (struct view){(const uint8_t *)built->text.bytes, built->text.size};
     out->vectors = vectors;
     return pack_file_header(out, head, &head_bytes);

@@ -66,34 +66,20 @@ pack_file_encode(struct pack_file *file, const struct note_signer *signer, uint8
 {
     char head[PACK_HEADER_BYTES_MAX];
     size_t head_bytes;
-    const size_t note_max = PACK_HEADER_BYTES_MAX + 1 + NOTE_LINE_BYTES_MAX;
+    uint8_t note[PACK_HEADER_BYTES_MAX + 1 + NOTE_LINE_BYTES_MAX];
     *out = NULL;
     *out_bytes = 0;
     enum status st = pack_file_header(file, head, &head_bytes);
     if (st != STATUS_OK) {
         return st;
     }
-    uint8_t *bytes = xmalloc(note_max + file->rules.count + file->vectors.count);
-    size_t used = 0;
+    struct view lines = {(const uint8_t *)head, head_bytes};
     if (signer != NULL) {
-        struct view text = {(const uint8_t *)head, head_bytes};
-        st = note_sign(signer, text, bytes, note_max, &used);
-        if (st != STATUS_OK) {
-            free(bytes);
-            return st;
-        }
-    } else {
-        memcpy(bytes, head, head_bytes);
-        bytes[head_bytes] = '\n';
-        used = head_bytes + 1;
+        size_t used;
+        TRY(note_sign(signer, lines, note, sizeof note, &used));
+        lines = (struct view){note, used - 1}; /* joining puts the last newline back */
     }
-    memcpy(bytes + used, file->rules.bytes, file->rules.count);
-    used += file->rules.count;
-    if (file->vectors.count > 0) {
-        memcpy(bytes + used, file->vectors.bytes, file->vectors.count);
-    }
-    *out = bytes;
-    *out_bytes = used + file->vectors.count;
+    pack_file_join(lines, file->rules, file->vectors, out, out_bytes);
     return STATUS_OK;
 }
 

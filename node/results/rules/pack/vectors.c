@@ -68,7 +68,6 @@ pack_vectors_run(const struct hr_pack *pack, const struct hr_catalog *catalog,
                  struct view vectors, const char *name, size_t *count, char *error,
                  size_t error_bytes)
 {
-    size_t line = 0;
     *count = 0;
     for (struct view text; text_next_line(&vectors, &text);) {
         char why[400] = "";
@@ -77,9 +76,8 @@ pack_vectors_run(const struct hr_pack *pack, const struct hr_catalog *catalog,
             policy_json_parse((const char *)text.bytes, text.count, &vector, why, sizeof why);
         st = st == STATUS_OK ? run_one(pack, catalog, vector, why, sizeof why) : st;
         json_decref(vector);
-        line++;
         if (st != STATUS_OK) {
-            snprintf(error, error_bytes, "%s:%zu: %s", name, line,
+            snprintf(error, error_bytes, "%s:%zu: %s", name, *count + 1,
                      why[0] != '\0' ? why : status_text(st));
             return st;
         }
@@ -87,7 +85,7 @@ pack_vectors_run(const struct hr_pack *pack, const struct hr_catalog *catalog,
     }
     if (*count < PACK_VECTORS_MIN) {
         snprintf(error, error_bytes, _("%s:%zu: a pack needs at least %d vectors"), name,
-                 line + 1, PACK_VECTORS_MIN);
+                 *count + 1, PACK_VECTORS_MIN);
         return STATUS_MALFORMED;
     }
     return STATUS_OK;

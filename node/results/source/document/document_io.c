@@ -45,11 +45,8 @@ flatten_in_child(void *user, FILE *out)
     size_t count;
     TRY(sheet_decode(job->file, "", &text, &count, &charset, error, PAYLOAD_ERROR_CHARS));
     enum status st = flatten_document((struct view){text, count}, job->profile, &rows, error);
-    for (size_t row = 0; row <= rows.count; row++) {
-        for (size_t i = 0; i < rows.width; i++) {
-            fputs(row == 0 ? rows_heading(&rows, i) : rows_cell(&rows, row - 1, i), out);
-            fputc('\0', out);
-        }
+    if (rows.used > 0) { /* headings, then cells, each with its NUL */
+        fwrite(rows.texts, 1, rows.used, out);
     }
 
     job->report.width = rows.width;
