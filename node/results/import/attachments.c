@@ -108,8 +108,7 @@ keep(struct report_arena *arena, struct draft *draft, struct view content)
         return _(losses[TOO_MANY]);
     }
 
-    Hr__Attachment attachment;
-    hr__attachment__init(&attachment);
+    Hr__Attachment attachment = HR__ATTACHMENT__INIT;
     attachment.sha256 = report_text(arena, text_view(sha256));
     attachment.media_type = report_text(arena, text_view(type->media_type));
     attachment.bytes = (uint32_t)content.count;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/results/clinical/span.h"
 #include "node/results/import/continuation.h"
 #include "node/results/import/hl7.h"
 #include "node/results/import/issuer.h"
@@ -267,12 +268,7 @@ read_message(struct message *m, struct view text)
 static enum charset
 preferred_charset(const struct import_options *o, struct view raw)
 {
-    struct view line = raw;
-    for (size_t i = 0; i < line.count; i++) {
-        if (line.bytes[i] == '\r' || line.bytes[i] == '\n') {
-            line.count = i;
-        }
-    }
+    const struct view line = {raw.bytes, span_before_any(raw, "\r|\n")};
     struct codemap_sender sender = {0};
     if (line.count > 5) {
         char field = (char)line.bytes[3], component = (char)line.bytes[4];

@@ -32,8 +32,7 @@ static bool
 is_rows_unit(struct view v)
 {
     while (v.count > 0 && (v.bytes[0] == ' ' || v.bytes[0] == '-')) {
-        v.bytes++;
-        v.count--;
+        v = view_from(v, 1);
     }
     return text_begins_any(v, "排|row|detector row|detector-row") > 0;
 }

@@ -134,14 +134,13 @@ read_all(const struct import_options *o, const char *name, struct view bytes,
          struct import_counts *counts)
 {
     *counts = (struct import_counts){0};
-    struct import_run *r = xcalloc(1, sizeof *r);
+    struct import_run run = {.o = o,
+                             .file = name,
+                             .handler = handler,
+                             .counts = counts,
+                             .more = more,
+                             .arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)};
     uint8_t *narrow = NULL; /* UTF-16 text, converted to UTF-8 */
-    r->arena = report_arena_new(IMPORT_RECORD_BYTES_MAX);
-    r->o = o;
-    r->file = name;
-    r->handler = handler;
-    r->counts = counts;
-    r->more = more;
     if (bytes.count <= IMPORT_FILE_BYTES_MAX && charset_is_wide(bytes)) {
         size_t count = 0;
         narrow = xmalloc(bytes.count * 3 + 1);
@@ -149,13 +148,12 @@ read_all(const struct import_options *o, const char *name, struct view bytes,
             bytes = (struct view){narrow, count};
         }
     }
-    enum status st = read_form(r, bytes);
+    enum status st = read_form(&run, bytes);
     if (st == STATUS_OK && counts->records + counts->refused + counts->warnings == 0) {
-        st = import_refuse(r, (struct place){0}, _("contains no messages or rows"));
+        st = import_refuse(&run, (struct place){0}, _("contains no messages or rows"));
     }
-    report_arena_free(r->arena);
+    report_arena_free(run.arena);
     free(narrow);
-    free(r);
     return st;
 }
 

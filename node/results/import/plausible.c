@@ -18,14 +18,13 @@ enum {
 
 /* The first second that a time can mean; false: there is none. */
 static bool
-seconds_of(const char *text, int64_t *out, int32_t *year)
+seconds_of(const char *text, int64_t *out)
 {
     struct civil t;
     if (text[0] == '\0' || civil_parse_rfc3339(text_view(text), &t) != STATUS_OK) {
         return false;
     }
     *out = civil_unix_ms(&t, CHINA_OFFSET_MIN) / 1000;
-    *year = t.year;
     return true;
 }
 
@@ -55,10 +54,10 @@ is_mislabelled(const struct import_run *r, const Hr__Report *report)
 {
     enum { FAST_CLOCK_S = 3600, DAY_S = 86400 };
     int64_t at;
-    int32_t year, stated_min;
+    int32_t stated_min;
     if (r->foreign_zone[0] == '\0' ||
         !civil_parse_offset(text_view(r->foreign_zone), &stated_min) ||
-        !seconds_of(report->examined_at, &at, &year)) {
+        !seconds_of(report->examined_at, &at)) {
         return false;
     }
     const int64_t shift_s = (int64_t)(r->o->offset_min - stated_min) * 60;
@@ -91,11 +90,10 @@ static const char *
 examined(struct import_run *r, const char *text)
 {
     int64_t at;
-    int32_t year;
-    if (!seconds_of(text, &at, &year)) {
+    if (!seconds_of(text, &at)) {
         return NULL;
     }
-    if (year < FIRST_YEAR) {
+    if (strtol(text, NULL, 10) < FIRST_YEAR) { /* The text begins with its year. */
         return _("the time of examination is a placeholder for \"no date\"");
     }
     bool ahead = r->o->now_s > 0 && at > r->o->now_s + SKEW_S;
@@ -125,11 +123,10 @@ is_after_report(const Hr__Report *report)
     enum { YEAR_CHARS = 4, MONTH_CHARS = 7, DATE_CHARS = 10, DAY_S = 86400 };
     enum { SLOW_CLOCK_S = 45 * 60 }; /* the ward and the laboratory each have their own clock */
     int64_t taken, reported;
-    int32_t year;
     size_t chars = strlen(report->reported_at);
     int64_t days = chars <= YEAR_CHARS ? 366 : chars <= MONTH_CHARS ? 31 : chars <= DATE_CHARS;
-    return seconds_of(report->examined_at, &taken, &year) &&
-           seconds_of(report->reported_at, &reported, &year) &&
+    return seconds_of(report->examined_at, &taken) &&
+           seconds_of(report->reported_at, &reported) &&
            taken > reported + SLOW_CLOCK_S + days * DAY_S;
 }
 
@@ -137,7 +134,6 @@ const char *
 why_implausible(struct import_run *r, const Hr__Report *report)
 {
     int64_t at;
-    int32_t year;
     const char *why = examined(r, report->examined_at);
     if (is_mislabelled(r, report)) {
         if (!unexplained_takes_default(r, import_profile(r), FACT_ZONE,
@@ -162,7 +158,7 @@ why_implausible(struct import_run *r, const Hr__Report *report)
             "the specimen was taken, or the examination made, after its report: one of the "
             "two times is wrong");
     }
-    if (why == NULL && r->o->now_s > 0 && seconds_of(report->reported_at, &at, &year) &&
+    if (why == NULL && r->o->now_s > 0 && seconds_of(report->reported_at, &at) &&
         at > r->o->now_s + ZONES_S) {
         r->until_s = at;
         return _(

@@ -8,6 +8,7 @@
 #include "node/results/import/link.h"
 #include "proto/imaging.h"
 #include "proto/json/json_set.h"
+#include "proto/list.h"
 #include "proto/memory.h"
 #include "proto/text.h"
 #include "proto/words.h"
@@ -247,13 +248,10 @@ text_line(struct line_writer *p, const char *name, const char *text)
 static const char *
 kind_words(const char *kind)
 {
-    static const char *const kinds[] = {N_("laboratory"), N_("imaging"), N_("pathology")};
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        if (strcmp(kinds[i], kind) == 0) {
-            return _(kind);
-        }
-    }
-    return kind;
+    static const char *const kinds[][2] = {{"laboratory", N_("laboratory")},
+                                           {"imaging", N_("imaging")},
+                                           {"pathology", N_("pathology")}};
+    return list_label(kinds, sizeof kinds / sizeof *kinds, kind, kind);
 }
 
 void

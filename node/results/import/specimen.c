@@ -217,11 +217,13 @@ specimen_text(uint32_t kinds)
     static const char *const names[] = {
         "血液",       "尿液",         "粪便", "脑脊液", "积液、引流液等体液",
         "呼吸道标本", "生殖道分泌物", "组织", "骨髓",   "唾液、汗液"};
-    const char *text = "";
-    for (size_t i = 0; text[0] == '\0' && i < sizeof names / sizeof *names; i++) {
-        text = (kinds & (1u << i)) != 0 ? names[i] : text;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if ((kinds & (1u << i)) != 0) {
+            return names[i];
+        }
     }
-    return text;
+
+    return "";
 }
 
 const char *

@@ -25,22 +25,21 @@ load_map(struct cli *cli, struct codemap *m, const char *path, bool must)
         return true;
     }
     if (st != STATUS_OK) {
-        (void)cli_error(cli, CLI_TROUBLE, "code map: %s", why);
-        return false;
+        return cli_fail(cli, "code map: %s", why);
     }
     st = codemap_add(m, (struct view){bytes, count}, &error);
     free(bytes);
-    if (st != STATUS_OK) {
-        if (error.row > 0) {
-            (void)cli_error(cli, CLI_TROUBLE, "code map %s: row %u: %s", path,
-                            (unsigned)error.row, error.reason);
-        } else {
-            (void)cli_error(cli, CLI_TROUBLE, "code map %s: %s", path,
-                            error.reason[0] != '\0' ? error.reason : status_text(st));
-        }
-        return false;
+    if (st == STATUS_OK) {
+        return true;
     }
-    return true;
+
+    if (error.row > 0) {
+        return cli_fail(cli, "code map %s: row %u: %s", path, (unsigned)error.row,
+                        error.reason);
+    }
+
+    return cli_fail(cli, "code map %s: %s", path,
+                    error.reason[0] != '\0' ? error.reason : status_text(st));
 }
 
 /* An unreadable file confirms nothing.  It must not stop the import, and the review reports it.

@@ -223,10 +223,7 @@ read_documents(struct import *im, const struct import_options *o, const char *na
         THEN(st, refused_document_announce(im->importer, o, p.raw));
     }
     free(before);
-    if (st != STATUS_OK) {
-        (void)cli_error(im->cli, CLI_TROUBLE, "%s: %s", name, status_text(st));
-    }
-    return st == STATUS_OK;
+    return st == STATUS_OK || cli_fail(im->cli, "%s: %s", name, status_text(st));
 }
 
 /* Replace what an earlier profile made of this table.  False: it must not be imported. */
@@ -285,10 +282,7 @@ import_text(struct import *im, const struct import_options *o, const char *name,
             ? import_more(o, name, text, more, &handler, &counts)
             : (im->patients ? import_patients : import_bytes)(o, name, text, &handler, &counts);
     add_counts(im, &counts);
-    if (st != STATUS_OK) {
-        (void)cli_error(im->cli, CLI_TROUBLE, "%s: %s", name, status_text(st));
-    }
-    return st == STATUS_OK;
+    return st == STATUS_OK || cli_fail(im->cli, "%s: %s", name, status_text(st));
 }
 
 struct large {
@@ -380,8 +374,7 @@ import_document(struct import *im, const struct import_options *o, const char *n
         return print_problem(im, &p) == STATUS_OK;
     }
     if (st != STATUS_OK) {
-        (void)cli_error(im->cli, CLI_TROUBLE, "%s: %s", name, status_text(st));
-        return false;
+        return cli_fail(im->cli, "%s: %s", name, status_text(st));
     }
     uint8_t *csv = rows_csv(&rows, &count);
     rows_free(&rows);

@@ -34,10 +34,9 @@ load_declaration(struct cli *cli, struct config **config, struct import_options 
         options->hospital = (*config)->name;
         options->imaging = (*config)->imaging;
         options->imaging_count = (*config)->imaging_count;
-    } else if (st != STATUS_NOT_FOUND) {
-        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
     }
-    return st == STATUS_OK || st == STATUS_NOT_FOUND;
+
+    return st == STATUS_OK || st == STATUS_NOT_FOUND || cli_fail(cli, "%s", error);
 }
 
 /* Do these options make sense beside each other?  If not, the error is written. */
@@ -122,18 +121,17 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
 
     options->map = codemap;
     struct config *config = NULL;
+    json_auto_t *sensitive = NULL;
+    int exit_code = CLI_TROUBLE;
     if (!load_declaration(cli, &config, options) || !is_own_network(cli, config, choices)) {
-        codemap_free(codemap);
-        config_free(config);
-        return CLI_TROUBLE;
+        goto cleanup;
     }
 
     options->match_names =
         config != NULL && config->map_exact && !choices->unmapped && choices->maps.count == 0;
     if (!choices->dry && !import_backlog_is_accepted(im, options, argc, argv)) {
-        codemap_free(codemap);
-        config_free(config);
-        return CLI_NO;
+        exit_code = CLI_NO;
+        goto cleanup;
     }
 
     if (!choices->dry) {
@@ -148,10 +146,8 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
     }
 
     im->collects = choices->unmapped ? unmapped_new() : NULL;
-    json_auto_t *sensitive = NULL;
     const bool is_ready =
         im->importer == NULL || importer_update_sensitive(im->importer, codemap, &sensitive);
-    int exit_code = CLI_TROUBLE;
     if (is_ready) {
         exit_code = (choices->is_short ? short_import_execute : import_execute)(
             im, options, choices->retry, argc, argv);
@@ -159,6 +155,7 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
 
     unmapped_free(im->collects);
     importer_close(im->importer);
+cleanup:
     config_free(config);
     codemap_free(codemap);
     return exit_code;

@@ -86,8 +86,6 @@ parts_read(const char *path, parts_take *take, void *user, char error[FILE_ERROR
                  _("%.300s: one message or line is larger than %d MiB, so nothing from there "
                    "on was imported"),
                  path, HL7_MESSAGE_BYTES_MAX / (1024 * 1024));
-    } else if (st != STATUS_OK) {
-        snprintf(error, FILE_ERROR_CHARS, "%s: %s", path, status_text(st));
     }
 
     free(bytes);

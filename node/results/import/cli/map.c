@@ -24,12 +24,9 @@ check_order(struct cli *cli, const char *order)
     if (book != NULL) {
         ordered_read_names(book, text_view(order), list);
     }
-    const bool known = ordered_are_known(book, list);
-    if (!known) {
-        cli_error(cli, CLI_TROUBLE,
-                  "the catalog has no item or panel '%s'; huren catalog lists them", order);
-    }
-    return known;
+    return ordered_are_known(book, list) ||
+           cli_fail(cli, "the catalog has no item or panel '%s'; huren catalog lists them",
+                    order);
 }
 
 int
@@ -43,10 +40,9 @@ map_add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_
         const bool names_tests = strcmp(row[1], "order") == 0 && strcmp(row[3], "-") != 0;
         ok = !names_tests || check_order(cli, row[3]);
         if (ok && is_clinic && text_is_any(text_trim(text_view(row[1])), "order|member")) {
-            cli_error(cli, CLI_TROUBLE,
-                      "only the host can change rows of this kind, because they hold for the "
-                      "whole node");
-            ok = false;
+            ok = cli_fail(
+                cli, "only the host can change rows of this kind, because they hold for the "
+                     "whole node");
         }
         row[0] = is_clinic ? cli->member : row[0]; /* A clinic explains only its own codes. */
     }

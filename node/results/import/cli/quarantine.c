@@ -271,8 +271,7 @@ are_ids(struct cli *cli, const char *const *ids, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         if (strlen(ids[i]) < 4) { /* a slip must not drop half of them */
-            (void)cli_error(cli, CLI_TROUBLE, "%s is too short for an id", ids[i]);
-            return false;
+            return cli_fail(cli, "%s is too short for an id", ids[i]);
         }
     }
     return true;

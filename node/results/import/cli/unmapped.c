@@ -265,7 +265,6 @@ print_row(struct cli *cli, const struct entry *e)
 bool
 unmapped_write(struct cli *cli, struct unmapped_list *l, const char *path)
 {
-    static const enum part before[] = {SENDER, SYSTEM, CODE};
     char advice[ADVICE_CHARS];
     struct page p = {.size = 0};
     list_sort(l->entries, l->count, sizeof *l->entries, by_count);
@@ -273,8 +272,8 @@ unmapped_write(struct cli *cli, struct unmapped_list *l, const char *path)
              _("name of the test"), _("number of results"));
     for (size_t i = 0; i < l->count; i++) {
         const struct entry *e = &l->entries[i];
-        for (size_t k = 0; k < sizeof before / sizeof *before; k++) {
-            page_put_csv(&p, e->part[before[k]][0] == '\0' ? "*" : e->part[before[k]]);
+        for (size_t k = SENDER; k <= CODE; k++) {
+            page_put_csv(&p, e->part[k][0] == '\0' ? "*" : e->part[k]);
             page_put(&p, ",");
         }
         page_put(&p, "%s,", item_cell(e));

@@ -225,9 +225,11 @@ examination_items_find(struct examination_index *index, const struct catalog *ca
 bool
 examination_items_have(const struct examination_items *items, const struct catalog_item *item)
 {
-    bool has = false;
     for (size_t i = 0; i < items->count; i++) {
-        has |= items->at[i] == item;
+        if (items->at[i] == item) {
+            return true;
+        }
     }
-    return has;
+
+    return false;
 }

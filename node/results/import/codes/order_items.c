@@ -28,11 +28,13 @@ struct reading {
 static bool
 has_item(const json_t *list, struct view code)
 {
-    bool found = false;
     JSON_EACH (one, list) {
-        found = found || text_is(code, json_text(one, "item"));
+        if (text_is(code, json_text(one, "item"))) {
+            return true;
+        }
     }
-    return found;
+
+    return false;
 }
 
 static void
@@ -252,11 +254,13 @@ shortens(struct view text, const struct catalog_item *item)
 static bool
 has_quantitative_form(const struct reading *order_reading, const json_t *list)
 {
-    bool has = false;
     JSON_EACH (one, list) {
-        has = has || ordered_item(order_reading->book, one)->is_quantitative_form;
+        if (ordered_item(order_reading->book, one)->is_quantitative_form) {
+            return true;
+        }
     }
-    return has;
+
+    return false;
 }
 
 /* Interpret a bracket in an order's name.  It may add tests, list the members, repeat the name,
@@ -535,15 +539,11 @@ static bool
 is_english_phrase(struct view text)
 {
     size_t lower = 0;
-    bool word = false;
-    for (size_t i = 0; i < text.count; i++) {
-        if (text.bytes[i] >= 0x80) {
-            return false;
-        }
+    for (size_t i = 0; i < text.count && lower < 3; i++) {
         lower = text.bytes[i] >= 'a' && text.bytes[i] <= 'z' ? lower + 1 : 0;
-        word = word || lower == 3;
     }
-    return word;
+
+    return lower == 3 && text_is_ascii(text);
 }
 
 /* Add orders separated by spaces, such as "钾 钠 氯" or "头颅 CT 血常规".  The longest known

@@ -29,9 +29,8 @@ keep_head(struct table *table, const struct table_row *row)
     if (text.bytes == NULL) {
         return STATUS_NO_MEMORY;
     }
-    char *copy = xmemdup(text.bytes, text.count);
     free(more->head);
-    more->head = copy;
+    more->head = xmemdup(text.bytes, text.count);
     more->head_count = text.count;
     return STATUS_OK;
 }
