@@ -117,10 +117,23 @@ read_head(struct proving *p, struct hash *root)
 }
 
 static enum status
+write_evidence(struct view bytes, const char *folder, const char *id, unsigned number,
+               const char *suffix)
+{
+    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
+
+    if ((size_t)snprintf(path, sizeof path, "%s/%s-%u.%s", folder, id, number, suffix) >=
+        sizeof path) {
+        return STATUS_OK;
+    }
+    enum status st = file_write(path, bytes, 0600, true, error);
+    return st == STATUS_NOT_FOUND ? STATUS_IO : st; /* the folder is gone */
+}
+
+static enum status
 write_one(struct proving *p, const struct trail_place *place, const char *folder,
           const char *id, unsigned number)
 {
-    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
     struct hash root;
     uint8_t *out = xmalloc(TLOGPROOF_BYTES_MAX);
     size_t count = 0;
@@ -129,13 +142,10 @@ write_one(struct proving *p, const struct trail_place *place, const char *folder
         st = prove(p, &root, place->entry, out, &count);
     }
     bool proven = st == STATUS_OK;
-    if (proven &&
-        (size_t)snprintf(path, sizeof path, "%s/%s-%u.%s", folder, id, number,
-                         place->has_entry ? "tlog-proof" : "checkpoint") < sizeof path) {
-        struct view bytes = place->has_entry ? (struct view){out, count}
-                                             : (struct view){p->note, p->note_count};
-        st = file_write(path, bytes, 0600, true, error);
-        st = st == STATUS_NOT_FOUND ? STATUS_IO : st; /* the folder is gone */
+    if (proven && place->has_entry) {
+        st = write_evidence((struct view){out, count}, folder, id, number, "tlog-proof");
+    } else if (proven) {
+        st = proof_write_head((struct view){p->note, p->note_count}, folder, id, number);
     }
     free(out);
     return proven || st == STATUS_NO_MEMORY ? st : STATUS_OK;
@@ -144,13 +154,7 @@ write_one(struct proving *p, const struct trail_place *place, const char *folder
 enum status
 proof_write_head(struct view head, const char *folder, const char *id, unsigned number)
 {
-    char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS];
-    if (head.count == 0 || (size_t)snprintf(path, sizeof path, "%s/%s-%u.checkpoint", folder,
-                                            id, number) >= sizeof path) {
-        return STATUS_OK;
-    }
-    enum status st = file_write(path, head, 0600, true, error);
-    return st == STATUS_NOT_FOUND ? STATUS_IO : st; /* the folder is gone */
+    return head.count == 0 ? STATUS_OK : write_evidence(head, folder, id, number, "checkpoint");
 }
 
 /* The folder in which this log was handed over; NULL: the home may hold it. */

@@ -152,11 +152,8 @@ set_roles(struct charter_source *s, const struct yaml_member *y, bool has_host,
     }
     row->roles = source_alloc(s, (y->roles.at_count + 1) * sizeof *row->roles);
     for (size_t k = 0; k < 4; k++) {
-        for (uint32_t i = 0; i < y->roles.at_count; i++) {
-            if (strcmp(y->roles.at[i], order[k]) == 0) {
-                row->roles[row->n_roles++] = y->roles.at[i];
-                break;
-            }
+        if (list_has_text(y->roles.at, y->roles.at_count, order[k])) {
+            row->roles[row->n_roles++] = source_text(s, order[k]);
         }
     }
     if (row->n_roles != y->roles.at_count || (row->n_roles == 0 && row->left[0] == 0)) {

@@ -64,11 +64,9 @@ charter_source_quality(struct charter_source *s)
             _("'%.200s' is no code of %s; for a table with names, use huren network quality"),
             rounds.unknown[0].text, names_kind(rounds.unknown[0].kind));
     }
-    free(s->rows);
     st = st == STATUS_OK ? quality_grow(&s->arena, &nothing, &rounds, table, false, &s->rows,
                                         &s->row_count, s->error, CHARTER_SOURCE_ERROR_CHARS)
                          : st;
-    s->rows = st == STATUS_OK ? s->rows : NULL;
     rounds_free(&rounds);
     names_free(names);
     sheet_free(&sheet);

@@ -6,8 +6,15 @@
 #include "crypto/base64.h"
 #include "node/core/charter/key.h"
 #include "node/oversight/authority/source_io.h"
+#include "proto/list.h"
 #include "proto/text.h"
 #include "proto/words.h"
+
+static ProtobufCBinaryData
+copy_bytes(struct charter_source *s, const uint8_t *bytes, size_t count)
+{
+    return (ProtobufCBinaryData){count, memcpy(source_alloc(s, count), bytes, count)};
+}
 
 static enum status
 read_key(struct charter_source *s, const struct yaml_charter_key *k, Hr__RootRow *row)
@@ -47,9 +54,7 @@ read_key(struct charter_source *s, const struct yaml_charter_key *k, Hr__RootRow
         strcpy(key.name, k->name);
     }
     row->name = source_text(s, key.name);
-    row->public_key.data = source_alloc(s, KEY_BYTES);
-    row->public_key.len = KEY_BYTES;
-    memcpy(row->public_key.data, key.public_key, KEY_BYTES);
+    row->public_key = copy_bytes(s, key.public_key, KEY_BYTES);
     return STATUS_OK;
 }
 
@@ -59,11 +64,9 @@ read_roles(struct charter_source *s, const struct yaml_charter_key *k, Hr__RootR
 {
     row->roles = source_alloc(s, (k->roles.at_count + 1) * sizeof *row->roles);
     for (unsigned kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
-        for (uint32_t i = 0; i < k->roles.at_count; i++) {
-            if (strcmp(k->roles.at[i], charter_kind_text((enum charter_kind)kind)) == 0) {
-                row->roles[row->n_roles++] = k->roles.at[i];
-                break;
-            }
+        const char *role = charter_kind_text((enum charter_kind)kind);
+        if (list_has_text(k->roles.at, k->roles.at_count, role)) {
+            row->roles[row->n_roles++] = source_text(s, role);
         }
     }
     if (row->n_roles != k->roles.at_count) {
@@ -82,9 +85,7 @@ add_hashes(struct charter_source *s, const char *name, const uint8_t *hashes, si
     row->name = source_text(s, name);
     row->hashes = source_alloc(s, count * sizeof *row->hashes);
     for (size_t i = 0; i < count; i++) {
-        row->hashes[i].data = source_alloc(s, HASH_BYTES);
-        row->hashes[i].len = HASH_BYTES;
-        memcpy(row->hashes[i].data, hashes + i * HASH_BYTES, HASH_BYTES);
+        row->hashes[i] = copy_bytes(s, hashes + i * HASH_BYTES, HASH_BYTES);
     }
     row->n_hashes = count;
     return source_add(s, &row->base, name);

@@ -30,8 +30,7 @@ read_number(struct cli *cli, const char *name, const char *text, uint32_t most, 
         return true;
     }
     if (!text_to_u32(text_view(text), &n) || n > most) {
-        cli_error(cli, CLI_TROUBLE, "%s needs a number from 0 to %u", name, most);
-        return false;
+        return cli_fail(cli, "%s needs a number from 0 to %u", name, most);
     }
     *out = n;
     return true;
@@ -43,8 +42,7 @@ audit_threads(struct cli *cli, const char *text, uint32_t *out)
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     *out = processors < 1 ? 1 : processors > 4 ? 4 : (uint32_t)processors;
     if (text != NULL && (!text_to_u32(text_view(text), out) || *out < 1 || *out > 16)) {
-        cli_error(cli, CLI_TROUBLE, "--threads needs a number from 1 to 16");
-        return false;
+        return cli_fail(cli, "--threads needs a number from 1 to 16");
     }
     return true;
 }
@@ -99,8 +97,7 @@ audit_arguments(struct cli *cli, int *argc, char **argv, struct audit_arguments 
         return false;
     }
     if (out->vkey != NULL && note_key_parse(text_view(out->vkey), &key) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "--vkey needs a key as huren log vkey prints it");
-        return false;
+        return cli_fail(cli, "--vkey needs a key as huren log vkey prints it");
     }
     bool ok = audit_threads(cli, threads, &out->threads) &&
               read_number(cli, "--skew", skew, 86400, &skew_s) &&
@@ -234,8 +231,7 @@ audit_read(struct cli *cli, struct audit_work *work, json_t *(*run)(const struct
     }
     char miss[STORE_MISS_CHARS];
     if (store_miss_text(miss)) {
-        cli_error(cli, CLI_TROUBLE, "%s", miss);
-        return false;
+        return cli_fail(cli, "%s", miss);
     }
     if (out->counts == NULL) {
         cli_error(cli, CLI_TROUBLE,

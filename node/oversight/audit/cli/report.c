@@ -425,8 +425,7 @@ report_choose_network(struct cli *cli, const char **network, char chosen[NETWORK
     }
     const char *member = cli->member[0] != '\0' ? cli->member : NULL;
     if (overview_choose(cli->home, member, NULL, &choice, error) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-        return false;
+        return cli_fail(cli, "%s", error);
     }
     if (choice.network[0] != '\0') {
         *network = memcpy(chosen, choice.network, sizeof choice.network);

@@ -40,13 +40,13 @@ static enum status
 find_log(const struct network *n, struct store_txn *txn, const char *name,
          struct asked_log *out)
 {
-    const struct own_log *own[] = {&n->pub, &n->exch};
     const char *origin = strcmp(name, "pub") == 0    ? n->pub.origin
                          : strcmp(name, "exch") == 0 ? n->exch.origin
                                                      : name;
-    out->own = NULL;
-    for (size_t i = 0; i < 2; i++) {
-        out->own = strcmp(own[i]->origin, origin) == 0 ? own[i] : out->own;
+    if (strcmp(origin, n->exch.origin) == 0) {
+        out->own = &n->exch;
+    } else if (strcmp(origin, n->pub.origin) == 0) {
+        out->own = &n->pub;
     }
     return store_log_find(txn, text_view(origin), &out->row);
 }

@@ -78,21 +78,13 @@ find_log(const struct network *n, struct store_txn *txn, const char *name,
     return st == STATUS_NOT_FOUND ? found : st;
 }
 
-/* A request on its way into the store. */
-struct asking {
-    struct network *network;
-    struct sample_request request;
-    json_t *line;
-};
-
 /* Keep what was asked for, so that only an answer to that counts. */
 static enum status
 write_request(struct rpc *r, struct store_txn *txn)
 {
-    const struct asking *a = r->state;
-    return store_kv_put(txn, SPACE_SAMPLE, text_view(a->network->name),
-                        text_view(a->request.log),
-                        (struct view){a->request.hash.bytes, HASH_BYTES});
+    const struct sample_request *request = r->state;
+    return store_kv_put(txn, SPACE_SAMPLE, text_view(r->network->name), text_view(request->log),
+                        (struct view){request->hash.bytes, HASH_BYTES});
 }
 
 /* Find the head of a log that is held here, from which something can be drawn. */
@@ -144,20 +136,21 @@ find_key(const struct network *n, struct view head, uint8_t out[KEY_BYTES])
     return by_log;
 }
 
-/* Make the request for a log with this head. */
+/* Make the request for a log with this head.  *request points into *line. */
 static const char *
-make_request(struct asking *a, struct view head, uint32_t count)
+make_request(const struct network *n, struct view head, uint32_t count, json_t **line,
+             struct sample_request *request)
 {
     uint8_t random[HASH_BYTES], key[KEY_BYTES] = {0};
     randombytes_buf(random, sizeof random);
-    bool is_signed = find_key(a->network, head, key);
-    a->line = sample_request(head, key, a->network->engine->institution, count, random);
-    if (a->line == NULL) {
+    bool is_signed = find_key(n, head, key);
+    *line = sample_request(head, key, n->engine->institution, count, random);
+    if (*line == NULL) {
         return status_text(STATUS_NO_MEMORY);
     }
-    const char *why = sample_read(a->line, &a->request);
+    const char *why = sample_read(*line, request);
     return why != NULL ? why
-           : strcmp(a->request.origin.network, a->network->name) != 0
+           : strcmp(request->origin.network, n->name) != 0
                ? _("it is no exchange log of this network")
            : !is_signed ? _("its hospital has not signed it")
                         : NULL;
@@ -166,17 +159,15 @@ make_request(struct asking *a, struct view head, uint32_t count)
 static enum status
 read_sample_call(struct rpc *r, struct store_txn *txn)
 {
-    struct asking *a = r->state;
+    json_auto_t *line = NULL;
     json_int_t count = json_number(r->args, "count");
-    a->network = r->network;
     count = count < 1 ? 1 : count > SAMPLE_ENTRIES_MAX ? SAMPLE_ENTRIES_MAX : count;
     /* The command has looked into a log that was handed over. */
     const bool is_handed = r->call->blob_count == 1;
     const char *name = json_string_value(json_object_get(r->args, "log"));
     struct view head = is_handed ? r->call->blobs[0] : (struct view){NULL, 0};
     const char *why = is_handed ? NULL : look_held(r->network, txn, name, &head);
-    why = why == NULL ? make_request(a, head, (uint32_t)count) : why;
-    json_auto_t *line = a->line;
+    why = why == NULL ? make_request(r->network, head, (uint32_t)count, &line, r->state) : why;
     return why == NULL ? rpc_answer(r, json_incref(line))
                        : rpc_refuse(r, 1, CALL_SAMPLE, json_pack("{s:s}", "why", why));
 }
@@ -313,21 +304,17 @@ log_opened(const struct opening *o, struct store_txn *txn)
     Hr__Opened m;
     Hr__ExchEntry e = engine_opened_entry(&m, o->auditor, OPENED_SAMPLE);
     uint8_t salt[STORE_SALT_BYTES];
-    char origin[ORIGIN_CHARS_MAX + 1] = "";
     uint64_t leaf;
-    struct store_log log;
     Hr__Kept kept = HR__KEPT__INIT;
     m.what = (ProtobufCBinaryData){HASH_BYTES, (uint8_t *)(uintptr_t)o->request.hash.bytes};
     m.size = o->log.size;
     enum status st = engine_exch_log(o->network, txn, &e, &leaf);
-    st = st == STATUS_OK ? store_log_get(txn, o->log.id, &log) : st;
     if (st != STATUS_OK) {
         return st;
     }
     /* Each patient can learn of it (`huren audit who`). */
-    memcpy(origin, log.origin.bytes, log.origin.count);
     randombytes_buf(salt, sizeof salt);
-    kept.shown_of = origin;
+    kept.shown_of = (char *)(uintptr_t)o->request.log;
     kept.shown = (uint64_t *)(uintptr_t)o->log.entries;
     kept.n_shown = o->log.count;
     return kept_put(txn, o->network->ledger_key, o->network->exch.id, leaf, salt, &kept);
@@ -502,7 +489,7 @@ engine_sample_open_call(struct network *n, const struct call *call, struct call_
 
 static const struct part_call calls[] = {
     {"sample", .read = read_sample_call, .write = write_request, .purpose = STORE_PUBLISH,
-     .bytes = 4096, .state_bytes = sizeof(struct asking), .only_reads = true},
+     .bytes = 4096, .state_bytes = sizeof(struct sample_request), .only_reads = true},
     {"sample-open", .network = engine_sample_open_call},
     {0}};
 

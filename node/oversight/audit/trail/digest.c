@@ -91,10 +91,9 @@ trail_digest_leaves(Hr__Leaf *const *a, size_t a_count, Hr__Leaf *const *b, size
     }
     list_sort(all, count, sizeof *all, leaf_order);
     for (size_t i = 0; i < count; i++) {
-        uint8_t index[8];
-        memcpy(index, &all[i]->index, sizeof index);
-        sha256_3((struct view){hash.bytes, HASH_BYTES}, (struct view){index, sizeof index},
-                 text_view(all[i]->origin), &hash);
+        const struct view index = {(const uint8_t *)&all[i]->index, sizeof all[i]->index};
+        sha256_3((struct view){hash.bytes, HASH_BYTES}, index, text_view(all[i]->origin),
+                 &hash);
     }
     free(all);
     memcpy(out, hash.bytes, 16);

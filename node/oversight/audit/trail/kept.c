@@ -64,10 +64,9 @@ trail_part_restore(struct trail *part, const struct trail_saved *saved,
                    const struct clock_run *dates, size_t date_count)
 {
     struct clock_runs *c = &part->clock;
-    list_grow(&c->at, &c->room, date_count + 1, sizeof *c->at);
-    for (c->count = 0; c->count < date_count; c->count++) {
-        struct clock_run *run = &c->at[c->count];
-        *run = dates[c->count];
+    clock_set(c, dates, date_count);
+    for (size_t i = 0; i < c->count; i++) {
+        struct clock_run *run = &c->at[i];
         run->ahead = run->last_ms > part->options.now_ms + part->options.limits.skew_ms;
     }
     part->totals.entries = part->log->entries = part->log->next = saved->entries;

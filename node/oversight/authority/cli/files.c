@@ -33,8 +33,7 @@ charter_read_kind(struct cli *cli, const char *text, enum charter_kind *kind)
     if (charter_kind_parse(text_view(text), kind)) {
         return true;
     }
-    cli_error(cli, CLI_TROUBLE, "'%s' is not root, members, quality or policy", text);
-    return false;
+    return cli_fail(cli, "'%s' is not root, members, quality or policy", text);
 }
 
 void
@@ -101,9 +100,8 @@ find_network(struct cli *cli, struct store_txn *txn, char out[NETWORK_CHARS_MAX 
     memcpy(out, name.bytes, name.count);
     out[name.count] = 0;
     if (store_charter_next_network(txn, text_view(out), &more) == STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE,
-                  "this data directory is in several networks: name one with --network");
-        return false;
+        return cli_fail(cli,
+                        "this data directory is in several networks: name one with --network");
     }
     return true;
 }
@@ -114,8 +112,7 @@ charter_beside(struct cli *cli, const char *given, struct beside *b,
 {
     enum status st = beside_open(cli, b);
     if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "store of %s: %s", cli->home, status_text(st));
-        return false;
+        return cli_fail(cli, "store of %s: %s", cli->home, status_text(st));
     }
     if (given != NULL) {
         snprintf(network, NETWORK_CHARS_MAX + 1, "%s", given);
@@ -200,8 +197,7 @@ charter_judge_open(struct cli *cli, const char *root_path, const char *network,
         }
         if (out->file.doc.header.kind != CHARTER_ROOT ||
             strcmp(out->file.doc.header.network, network) != 0) {
-            cli_error(cli, CLI_TROUBLE, "%s is not a root of %s", root_path, network);
-            return false;
+            return cli_fail(cli, "%s is not a root of %s", root_path, network);
         }
         return true;
     }
@@ -267,9 +263,7 @@ add_name(struct cli *cli, struct names *n, const char *folder, const char *name)
 {
     size_t room = strlen(folder) + strlen(name) + 2;
     if (n->count == FILES_MAX) {
-        cli_error(cli, CLI_TROUBLE, "more than %d files: adopt them in parts, roots first",
-                  FILES_MAX);
-        return false;
+        return cli_fail(cli, "more than %d files: adopt them in parts, roots first", FILES_MAX);
     }
     char *path = xmalloc(room);
     snprintf(path, room, "%s%s%s", folder, folder[0] != 0 ? "/" : "", name);
@@ -285,8 +279,7 @@ add_folder(struct cli *cli, struct names *n, const char *folder)
     size_t before = n->count;
     bool good = dir != NULL;
     if (!good) {
-        cli_error(cli, CLI_TROUBLE, "%s: %s", folder, _(strerror(errno)));
-        return false;
+        return cli_fail(cli, "%s: %s", folder, _(strerror(errno)));
     }
     while (good && (entry = readdir(dir)) != NULL) {
         size_t length = strlen(entry->d_name);
@@ -297,8 +290,7 @@ add_folder(struct cli *cli, struct names *n, const char *folder)
     }
     closedir(dir);
     if (good && n->count == before) {
-        cli_error(cli, CLI_TROUBLE, "%s: no file *.charter in this folder", folder);
-        return false;
+        return cli_fail(cli, "%s: no file *.charter in this folder", folder);
     }
     qsort(n->at + before, n->count - before, sizeof n->at[0], text_order);
     return good;

@@ -97,8 +97,7 @@ charter_members_next(struct cli *cli, struct charter_next *next, const char *tab
         .look_back_epochs = settings.look_back_epochs,
         .look_back_days = look_back_days};
     if (charter_source_build(&o, &next->file, &next->file_bytes, error) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", error);
-        return false;
+        return cli_fail(cli, "%s", error);
     }
     if (error[0] != '\0') {
         cli_error(cli, CLI_YES, "%s", error);

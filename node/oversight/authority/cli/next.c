@@ -17,17 +17,13 @@ charter_load_home(struct cli *cli, const char *given, struct charter **out)
 {
     struct beside b;
     char network[NETWORK_CHARS_MAX + 1], reason[CHARTER_REASON_CHARS] = "";
-    bool good = charter_beside(cli, given, &b, network);
-    if (good) {
-        enum status st = charter_store_load(b.txn, network, out, reason);
-        good = st == STATUS_OK;
-        if (!good) {
-            cli_error(cli, CLI_TROUBLE, "charter of %s: %s", network,
-                      reason[0] != '\0' ? reason : status_text(st));
-        }
+    if (!charter_beside(cli, given, &b, network)) {
+        return false;
     }
+    enum status st = charter_store_load(b.txn, network, out, reason);
     beside_close(&b);
-    return good;
+    return st == STATUS_OK || cli_fail(cli, "charter of %s: %s", network,
+                                       reason[0] != '\0' ? reason : status_text(st));
 }
 
 /* Open the draft if an earlier call wrote one: several tables may come before anybody signs. */
@@ -46,16 +42,13 @@ open_draft(struct cli *cli, struct charter_next *n)
     }
     if (h->kind != n->header.kind || h->version != n->header.version ||
         strcmp(h->network, n->header.network) != 0) {
-        cli_error(cli, CLI_TROUBLE,
-                  "%s exists, and is not %s %" PRIu64 " of %s: name another file with -o",
-                  n->out, charter_kind_text(n->header.kind), n->header.version,
-                  n->header.network);
-        return false;
+        return cli_fail(
+            cli, "%s exists, and is not %s %" PRIu64 " of %s: name another file with -o",
+            n->out, charter_kind_text(n->header.kind), n->header.version, n->header.network);
     }
     if (charter_note_read(n->draft.doc.note, &note) != STATUS_OK || note.signature_count > 0) {
-        cli_error(cli, CLI_TROUBLE, "%s is signed already: adopt it first, then add this table",
-                  n->out);
-        return false;
+        return cli_fail(cli, "%s is signed already: adopt it first, then add this table",
+                        n->out);
     }
     n->base = &n->draft.doc;
     return true;
@@ -69,8 +62,7 @@ charter_next_of(struct cli *cli, const struct charter *charter, enum charter_kin
     struct charter_header *h = &n->header;
     if (n->valid_days != NULL &&
         (!text_to_u32(text_view(n->valid_days), &days) || days == 0 || days > DAYS_MAX)) {
-        cli_error(cli, CLI_TROUBLE, "--valid-days is a number from 1 to %d", DAYS_MAX);
-        return false;
+        return cli_fail(cli, "--valid-days is a number from 1 to %d", DAYS_MAX);
     }
     n->charter = charter;
     int64_t now = (int64_t)time(NULL), lasts = (int64_t)days * DAY_S;

@@ -14,6 +14,7 @@
 #include "node/core/commands/files.h"
 #include "node/core/home/file_io.h"
 #include "node/oversight/authority/cli/charter.h"
+#include "proto/list.h"
 #include "proto/memory.h"
 #include "proto/text.h"
 
@@ -72,11 +73,9 @@ sign_once(struct cli *cli, const char *key_path, const struct charter_header *he
                       key_path, what, other);
     } else if (!same) {
         int n = snprintf(line, sizeof line, "%s %s %s\n", what, hex, at);
-        uint8_t *longer = xmalloc(count + (size_t)n);
-        memcpy(longer, count == 0 ? (const uint8_t *)"" : list, count);
-        memcpy(longer + count, line, (size_t)n);
-        code = write_or_say(cli, path, (struct view){longer, count + (size_t)n}, 0644, true);
-        free(longer);
+        size_t room = count;
+        list_add_bytes(&list, &count, &room, line, (size_t)n);
+        code = write_or_say(cli, path, (struct view){list, count}, 0644, true);
     }
     free(list);
     return code;

@@ -110,8 +110,7 @@ print_one(void *ctx, const struct charter_refused *e)
                               (json_int_t)e->header.version, "hash", hex, "class",
                               ranks[e->rank], "status", status_text(e->why), "reason", reason,
                               "at", (json_int_t)e->at_s, "from", from, "signed_by", by);
-        cli_answer(run->cli, o);
-        json_decref(o);
+        cli_answer_new(run->cli, o);
     } else {
         fprintf(out,
                 _("%" PRIu64 " %s %" PRIu64 " of %s, %s, from %s (%s)\n"

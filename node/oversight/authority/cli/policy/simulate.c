@@ -283,27 +283,27 @@ row_json(const struct simulate_row *r)
 }
 
 static json_t *
-answer_json(struct simulate_run *run, const struct hr_pack *draft)
+answer_json(struct simulate_run *run, const struct hr_pack *draft,
+            const struct simulate_totals *t)
 {
-    struct simulate_totals t;
     size_t count;
     const struct simulate_row *rows = simulate_rows(run->simulate, &count);
     struct hr_text id = hr_pack_id(draft);
     struct hr_text version = hr_pack_version(draft);
     json_t *flips = json_array();
-    simulate_totals(run->simulate, &t);
     for (size_t i = 0; i < count; i++) {
         json_array_append_new(flips, row_json(&rows[i]));
     }
-    return json_pack(
-        "{s:{s:o,s:o},s:O,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o,s:o}", "draft", "pack",
-        json_stringn(id.bytes, id.size), "version", json_stringn(version.bytes, version.size),
-        "logs", run->logs, "entries", (json_int_t)t.entries, "replayed", (json_int_t)t.replayed,
-        "flipped", (json_int_t)t.flipped, "only_at_best", (json_int_t)t.best_only,
-        "without_input", (json_int_t)t.without, "other_packs", (json_int_t)t.other_packs,
-        "unreadable", (json_int_t)t.unreadable, "recorded_otherwise", (json_int_t)t.unlike,
-        "not_listed", (json_int_t)t.uncounted, "by_item", tally(rows, count, false),
-        "by_hospital", tally(rows, count, true), "flips", flips);
+    return json_pack("{s:{s:o,s:o},s:O,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o,s:o}",
+                     "draft", "pack", json_stringn(id.bytes, id.size), "version",
+                     json_stringn(version.bytes, version.size), "logs", run->logs, "entries",
+                     (json_int_t)t->entries, "replayed", (json_int_t)t->replayed, "flipped",
+                     (json_int_t)t->flipped, "only_at_best", (json_int_t)t->best_only,
+                     "without_input", (json_int_t)t->without, "other_packs",
+                     (json_int_t)t->other_packs, "unreadable", (json_int_t)t->unreadable,
+                     "recorded_otherwise", (json_int_t)t->unlike, "not_listed",
+                     (json_int_t)t->uncounted, "by_item", tally(rows, count, false),
+                     "by_hospital", tally(rows, count, true), "flips", flips);
 }
 
 /* ---- the answer for people ----------------------------------------------------------- */
@@ -399,15 +399,13 @@ put_row(struct page *p, const struct hr_catalog *catalog, const struct simulate_
 /* Write the answer as a page for people; the caller frees it. */
 static char *
 make_page(struct simulate_run *run, const struct hr_pack *draft,
-          const struct hr_catalog *catalog)
+          const struct hr_catalog *catalog, const struct simulate_totals *t)
 {
     struct page p = {0};
-    struct simulate_totals t;
     size_t count;
     const struct simulate_row *rows = simulate_rows(run->simulate, &count);
-    simulate_totals(run->simulate, &t);
     put_logs(&p, run->logs);
-    put_totals(&p, &t, draft);
+    put_totals(&p, t, draft);
     if (count > 0) {
         put_tally(&p, catalog, _("changed decisions by item:"), tally(rows, count, false));
         put_tally(&p, NULL, _("by hospital that issued the result:"), tally(rows, count, true));
@@ -426,11 +424,11 @@ answer(struct simulate_run *run, const struct hr_pack *draft, const struct hr_ca
     char *text = NULL;
     simulate_totals(run->simulate, &t);
     if (run->cli->json) {
-        json_t *o = answer_json(run, draft);
+        json_t *o = answer_json(run, draft, &t);
         text = o == NULL ? NULL : json_dumps(o, JSON_COMPACT);
         json_decref(o);
     } else {
-        text = make_page(run, draft, catalog);
+        text = make_page(run, draft, catalog, &t);
     }
     if (text == NULL) {
         return cli_error(run->cli, CLI_TROUBLE, "%s", status_text(STATUS_NO_MEMORY));
@@ -446,22 +444,21 @@ simulate_logs(struct simulate_run *run, const char *pack, const char *was,
 {
     struct policy_set *set = NULL;
     struct draft_pack draft = {0};
-    char error[ERROR_CHARS] = "";
     if (!policy_home_load(run->cli, &set)) {
         return CLI_TROUBLE;
     }
-    enum status st = load_draft(&draft, pack, set, error);
+    enum status st = load_draft(&draft, pack, set, run->error);
     if (st == STATUS_OK) {
         run->simulate = simulate_open(draft.pack, set, was);
     }
     run->logs = json_array();
     for (size_t i = 0; st == STATUS_OK && i < log_count; i++) {
         st = read_log(run, logs[i]);
-        memcpy(error, run->error, sizeof error);
     }
-    int code = st == STATUS_OK ? answer(run, draft.pack, policy_set_catalog(set))
-                               : cli_error(run->cli, CLI_TROUBLE, "%s",
-                                           error[0] != '\0' ? error : status_text(st));
+    int code = st == STATUS_OK
+                   ? answer(run, draft.pack, policy_set_catalog(set))
+                   : cli_error(run->cli, CLI_TROUBLE, "%s",
+                               run->error[0] != '\0' ? run->error : status_text(st));
     json_decref(run->logs);
     simulate_close(run->simulate);
     draft_free(&draft);
