@@ -15,9 +15,8 @@ static struct brought *
 copy_of(const struct lookup_proven *p)
 {
     struct brought *b = xcalloc(1, sizeof *b);
-    uint8_t *record = xmemdup(p->record.bytes, p->record.count);
     memcpy(b->k, p->k, KEY_BYTES);
-    b->record = record;
+    b->record = xmemdup(p->record.bytes, p->record.count);
     b->record_bytes = p->record.count;
     b->cosigned_by = p->cosigned_by;
     b->cosigned_of = p->cosigned_of;

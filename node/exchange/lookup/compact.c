@@ -16,14 +16,13 @@ lookup_move_rules(json_t *decision, json_t *rules)
         json_object_del(decision, members[i]);
     }
 
-    for (size_t i = 0; i < json_array_size(scopes); i++) {
-        json_t *scope = json_array_get(scopes, i);
+    JSON_EACH (scope, scopes) {
         const char *id = json_text(scope, "id");
         json_t *brief = json_pack("{s:s,s:s,s:s}", "id", id, "value", json_text(scope, "value"),
                                   "force", json_text(scope, "force"));
         json_object_del(scope, "value");
         json_object_del(scope, "force");
         json_object_set_new(texts, id, json_copy(scope));
-        json_array_set_new(scopes, i, brief);
+        json_array_set_new(scopes, scope_at, brief);
     }
 }

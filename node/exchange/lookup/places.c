@@ -61,8 +61,7 @@ drop_locally_stored_hits(struct store_txn *txn, struct digest_hits *hits)
     for (size_t i = 0; st == STATUS_OK && i < hits->count; i++) {
         if (i == 0 || strcmp(hits->at[i].origin, hits->at[i - 1].origin) != 0) {
             log.size = 0;
-            st = store_log_find(txn, text_view(hits->at[i].origin), &log);
-            st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
+            st = none_is_fine(store_log_find(txn, text_view(hits->at[i].origin), &log));
         }
         if (hits->at[i].leaf >= log.size) {
             hits->at[kept++] = hits->at[i];

@@ -155,8 +155,7 @@ static void
 put_caveats(struct page *page, const struct lookup_told *told, const struct group *group,
             size_t at, bool shared)
 {
-    for (const struct caveat *caveat = told->results[at].caveats.first; caveat != NULL;
-         caveat = caveat->next) {
+    CAVEATS_EACH (caveat, &told->results[at].caveats) {
         bool all = group->count > 1;
         for (size_t i = 0; all && i < group->count; i++) {
             all = caveats_have_text(&told->results[group->at[i]].caveats, caveat->text);

@@ -87,8 +87,10 @@ order_set_actions(struct order_model *all, bool whole_lines)
         }
     }
 
-    for (size_t i = 0; whole_lines && i < all->count; i++) {
-        keep_unless_waived(all, &all->at[i]);
+    if (whole_lines) {
+        LINES_EACH (line, all) {
+            keep_unless_waived(all, line);
+        }
     }
 
     LINES_EACH (line, all) {

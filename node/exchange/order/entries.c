@@ -25,13 +25,19 @@ row_answers_part(const struct order_row *row, const struct line_part *part)
 static bool
 can_cover(const struct order_values *values, const struct order_row *row)
 {
-    bool whole = !row->partial;
-    for (size_t i = 0; !whole && i < values->results.count; i++) {
-        const struct order_row *other = &values->results.at[i];
-        whole = row_is_acceptable(other) && rows_same_report(other, row) &&
-                strcmp(other->asked, row->asked) == 0 && strcmp(other->item, row->item) != 0;
+    if (!row_is_acceptable(row)) {
+        return false;
     }
-    return row_is_acceptable(row) && whole;
+    if (!row->partial) {
+        return true;
+    }
+    ROWS_EACH (other, values->results) {
+        if (row_is_acceptable(other) && rows_same_report(other, row) &&
+            strcmp(other->asked, row->asked) == 0 && strcmp(other->item, row->item) != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Return whether `row` is of the same draw as a result that the line offers.  A panel's

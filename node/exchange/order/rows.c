@@ -258,8 +258,7 @@ row_has_duty(const struct order_row *row, bool if_recognized, const char *name)
 {
     const struct hr_duty *duties[ROW_DUTIES_MAX];
     for (size_t i = row_duties(row, if_recognized, duties); i-- > 0;) {
-        const struct hr_text own = duties[i]->name;
-        if (text_begins((struct view){(const uint8_t *)own.bytes, own.size}, name)) {
+        if (text_begins(rule_view(duties[i]->name), name)) {
             return true;
         }
     }

@@ -36,9 +36,10 @@ caveat_worst(const struct caveat_list *list)
 bool
 caveats_have_text(const struct caveat_list *list, const char *text)
 {
-    const struct caveat *caveat = list->first;
-    while (caveat != NULL && strcmp(caveat->text, text) != 0) {
-        caveat = caveat->next;
+    CAVEATS_EACH (caveat, list) {
+        if (strcmp(caveat->text, text) == 0) {
+            return true;
+        }
     }
-    return caveat != NULL;
+    return false;
 }

@@ -94,8 +94,7 @@ grouping_open(struct grouping *grouping, const struct lookup_told *told)
     const size_t count = told->answer->n_results;
     size_t caveats = 0;
     for (size_t i = 0; i < count; i++) {
-        for (const struct caveat *caveat = told->results[i].caveats.first; caveat != NULL;
-             caveat = caveat->next) {
+        CAVEATS_EACH (caveat, &told->results[i].caveats) {
             caveats++;
         }
     }

@@ -495,12 +495,12 @@ answer_object_at(size_t index)
 const struct answer_object *
 answer_object_of(const ProtobufCMessageDescriptor *message)
 {
-    const struct answer_object *object;
-    for (size_t i = 0;
-         (object = answer_object_at(i)) != NULL && object->parts[0].message != message;) {
-        i++;
+    for (size_t i = 0; i < sizeof objects / sizeof *objects; i++) {
+        if (objects[i].parts[0].message == message) {
+            return &objects[i];
+        }
     }
-    return object;
+    return NULL;
 }
 
 const struct answer_member *

@@ -23,6 +23,7 @@
 #include "node/results/publish/publisher.h"
 #include "node/results/publish/restricted_keys.h"
 #include "proto/bigend.h"
+#include "proto/list.h"
 #include "proto/log.pb-c.h"
 #include "proto/memory.h"
 #include "proto/pbcheck.h"
@@ -491,7 +492,8 @@ send_part(struct answer *a, size_t from, size_t to)
     ProtobufCBinaryData entries[LOOKUPS_PER_REQUEST_MAX];
     uint64_t indexes[LOOKUPS_PER_REQUEST_MAX];
     uint32_t same_patient[LOOKUPS_PER_REQUEST_MAX];
-    size_t raw_count = 0, keys = 0;
+    uint8_t *raw = NULL;
+    size_t raw_count = 0, raw_room = 0, keys = 0;
     Hr__LookupTell tell = HR__LOOKUP_TELL__INIT;
     for (size_t i = from; i < to; i++) {
         keys += a->replies[i].key_count;
@@ -507,7 +509,7 @@ send_part(struct answer *a, size_t from, size_t to)
             (ProtobufCBinaryData){a->replies[i].entry_count, a->replies[i].entry};
         indexes[tell.n_exch_index++] = a->replies[i].index;
         same_patient[tell.n_same_patient++] = a->replies[i].same_patient;
-        raw_count += a->replies[i].raw_count;
+        list_add_bytes(&raw, &raw_count, &raw_room, a->replies[i].raw, a->replies[i].raw_count);
         for (size_t k = 0; k < a->replies[i].key_count; k++) {
             list[tell.n_released] = &released[tell.n_released].key;
             fill_released(a, &a->replies[i], k, &released[tell.n_released]);
@@ -523,17 +525,9 @@ send_part(struct answer *a, size_t from, size_t to)
         tell.owed_leaf = missing.leaf;
         tell.n_owed = tell.n_owed_leaf = missing.count;
     }
-    uint8_t *raw = xmalloc(raw_count + 1);
     uint8_t *message = xmalloc(MESSAGE_BYTES_MAX);
     size_t count;
     if (pb_pack(&tell.base, message, MESSAGE_BYTES_MAX, &count) == STATUS_OK) {
-        size_t at = 0;
-        for (size_t i = from; i < to; i++) {
-            if (a->replies[i].raw_count > 0) {
-                memcpy(raw + at, a->replies[i].raw, a->replies[i].raw_count);
-                at += a->replies[i].raw_count;
-            }
-        }
         deliver(a, to == a->count, (struct view){message, count},
                 (struct view){raw, raw_count});
         sodium_memzero(message, count);
@@ -590,25 +584,20 @@ static void
 answer_done(void *ctx, enum status st)
 {
     struct answer *a = ctx;
-    if (st != STATUS_OK) {
-        /* Without a log entry nothing may be sent. */
-        if (st == STATUS_NO_SPACE) { /* engine/room.c reports a full store once for all */
-            refuse(a->network, a->session, a->request, REASON_FULL);
-            answer_free(a);
-            return;
+    if (st == STATUS_OK) { /* Without a log entry nothing may be sent. */
+        a->network->exch.dirty = true;
+        send_all(a);
+        for (size_t i = 0; i < a->count; i++) {
+            engine_receipt_owe(a->network, a->institution, a->replies[i].index);
         }
+    } else if (st == STATUS_NO_SPACE) { /* engine/room.c reports a full store once for all */
+        refuse(a->network, a->session, a->request, REASON_FULL);
+    } else {
         if (engine_may_say(a->network, a->institution)) {
             engine_warn(a->network->engine, "%s: a look-up of %s is not answered: %s",
                         a->network->name, a->institution, status_text(st));
         }
         net_close_session(a->network->engine->net, a->session);
-        answer_free(a);
-        return;
-    }
-    a->network->exch.dirty = true;
-    send_all(a);
-    for (size_t i = 0; i < a->count; i++) {
-        engine_receipt_owe(a->network, a->institution, a->replies[i].index);
     }
     answer_free(a);
 }

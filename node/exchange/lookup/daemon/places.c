@@ -218,10 +218,9 @@ engine_places_search(const struct lookup_run *run, struct network *network, stru
 }
 
 enum status
-engine_places_begin(struct lookup_run *run, void (*then)(struct lookup_run *run), bool *waits)
+engine_places_begin(struct lookup_run *run, void (*then)(struct lookup_run *run))
 {
     struct places *places = NULL;
-    *waits = false;
     enum status st = engine_places_search(run, run->network, &places);
     if (st != STATUS_OK || places == NULL) {
         return st;
@@ -235,7 +234,6 @@ engine_places_begin(struct lookup_run *run, void (*then)(struct lookup_run *run)
         net_time_ms() + patience_scaled(&lookups_in(run->network)->patience, ALL_MS);
     run->places = places_run;
     run->state = RUN_SEARCHING;
-    *waits = true;
     for (size_t i = 0; i < places->question_count; i++) {
         ask_next(run, i);
     }

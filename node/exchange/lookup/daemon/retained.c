@@ -151,8 +151,7 @@ awaits_fetch(const struct network *network, struct store_txn *txn, uint64_t leaf
     const bool is_replicated = settings.replication == CHARTER_FULL && !row.held;
     bool was_kept = false;
     if (is_replicated && erased_s != 0) {
-        st = erased_keeps(txn, network->name, row.person, leaf, &was_kept);
-        TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
+        TRY(none_is_fine(erased_keeps(txn, network->name, row.person, leaf, &was_kept)));
     }
 
     /* If the erasure did not keep this result, an acknowledgement within the same second must
