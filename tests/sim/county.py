@@ -3,6 +3,7 @@ import contextlib
 import os
 import pathlib
 import random
+import re
 import tempfile
 
 from machines import Machines
@@ -60,9 +61,10 @@ class County(Machines):
         for name in self.hospitals:
             fingerprint = self.run(name, "join", f"invitations/{name}.invitation", *self.addresses(name)).objects[0]["fingerprint"]
             requests.append((f"invitations/{name}.request" if self.offline else name) + "=" + fingerprint.replace(" ", "-"))
-            if apart:
-                config = pathlib.Path(name, "config.yaml")
-                write(config, config.read_text(encoding="utf-8").replace("- name: sim\n", f"- name: sim\n    digest_s: {DIGEST_S}\n"))
+            # The simulation starts no web server, and a configured port that stays closed would count as a gap.
+            config = pathlib.Path(name, "config.yaml")
+            settings = re.sub(r"(?m)^http: .*\n", "", config.read_text(encoding="utf-8"))
+            write(config, settings.replace("- name: sim\n", f"- name: sim\n    digest_s: {DIGEST_S}\n") if apart else settings)
         self.run(AUTHORITY, "network", "approve", *requests)
         if apart:  # A witness would hold every log.
             self.run(AUTHORITY, "network", "witnesses", AUTHORITY, "h2", "h3")
