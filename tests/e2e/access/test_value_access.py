@@ -205,6 +205,9 @@ def check_lines(way, got, lines):
 def check_ended(way, requests):
     for method, path, body, headers in requests:
         reply = node.send(method, path, body, **headers)
+        if method == "GET" and path.endswith(("/en", "/zh")):  # Anybody may choose a language, which only leads back to the page.
+            assert reply.status == 303 and not reply.text, (path, reply)
+            reply = node.send("GET", reply.headers["Location"], None, **headers)
         assert reply.status >= 400 and not kinds(reply.text), (f"{way} has ended", (path, reply))
 
 
