@@ -143,6 +143,7 @@ replacement_of(struct store_txn *txn, uint32_t log, uint64_t leaf, bool *withdra
     uint64_t by;
     const enum status st = recall_replaced(txn, log, leaf, &by, withdraw);
     assert_true(st == STATUS_OK || st == STATUS_NOT_FOUND);
+    assert_int_equal(recall_replaced(txn, log, leaf, &by, NULL), st);
     return st == STATUS_OK ? (int)by : NONE;
 }
 
@@ -369,6 +370,8 @@ a_result_leads_back_to_its_earlier_version(void **state)
                    row->earlier == NONE ? STATUS_NOT_FOUND : STATUS_OK);
         assert_row(leaf, row->earlier == NONE ? 2 : row->earlier);
         assert_row(changed, row->changed);
+        assert_row(recall_earlier(txn, issuer->pub, &(uint64_t){2}, NULL),
+                   row->earlier == NONE ? STATUS_NOT_FOUND : STATUS_OK);
         store_abort(txn);
     }
 }

@@ -344,7 +344,6 @@ static void
 lose(struct bundle_reader *r)
 {
     frame_reader_free(&r->frames);
-    r->frames = (struct frame_reader){.bytes = NULL};
     r->damaged++;
     r->lost = true;
 }

@@ -19,10 +19,7 @@ struct bundle_holding {
         char institution[INSTITUTION_CHARS_MAX + 1];
         uint8_t challenge[BUNDLE_CHALLENGE_BYTES];
     } heard[HEARD_MAX];
-    struct {
-        char origin[ORIGIN_CHARS_MAX + 1];
-        uint64_t to;
-    } shorts[SHORT_MAX];
+    char short_origins[SHORT_MAX][ORIGIN_CHARS_MAX + 1];
     /* the same as fields of a state */
     Hr__StateHeard said_heard[HEARD_MAX], *heard_list[HEARD_MAX];
     Hr__StateRecords said_shorts[SHORT_MAX], *short_list[SHORT_MAX];
@@ -42,6 +39,10 @@ collect_heard(struct bundle_holding *h, const struct charter *c, struct store_tx
             size_t k = h->heard_count++;
             memcpy(h->heard[k].institution, institution, strlen(institution) + 1);
             memcpy(h->heard[k].challenge, s.m->challenge.data, BUNDLE_CHALLENGE_BYTES);
+            Hr__StateHeard *m = h->heard_list[k] = &h->said_heard[k];
+            hr__state_heard__init(m);
+            m->institution = h->heard[k].institution;
+            m->challenge = (ProtobufCBinaryData){BUNDLE_CHALLENGE_BYTES, h->heard[k].challenge};
         }
         bundle_state_close(&s);
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
@@ -58,8 +59,11 @@ collect_shorts(struct bundle_holding *h, const struct gossip *g)
         gossip_log_get(g, h->looked, &log);
         if (log.records_to < log.size) {
             size_t k = h->short_count++;
-            memcpy(h->shorts[k].origin, log.origin, strlen(log.origin) + 1);
-            h->shorts[k].to = log.records_to;
+            Hr__StateRecords *m = h->short_list[k] = &h->said_shorts[k];
+            hr__state_records__init(m);
+            strcpy(h->short_origins[k], log.origin);
+            m->origin = h->short_origins[k];
+            m->to = log.records_to;
         }
     }
 }
@@ -127,18 +131,6 @@ bundle_holding_free(struct bundle_holding *h)
 void
 bundle_holding_say(struct bundle_holding *h, Hr__State *s)
 {
-    for (size_t i = 0; i < h->heard_count; i++) {
-        Hr__StateHeard *m = h->heard_list[i] = &h->said_heard[i];
-        hr__state_heard__init(m);
-        m->institution = h->heard[i].institution;
-        m->challenge = (ProtobufCBinaryData){BUNDLE_CHALLENGE_BYTES, h->heard[i].challenge};
-    }
-    for (size_t i = 0; i < h->short_count; i++) {
-        Hr__StateRecords *m = h->short_list[i] = &h->said_shorts[i];
-        hr__state_records__init(m);
-        m->origin = h->shorts[i].origin;
-        m->to = h->shorts[i].to;
-    }
     s->lines = (ProtobufCBinaryData){HASH_BYTES, h->lines_hash.bytes};
     s->heard = h->heard_list;
     s->n_heard = h->heard_count;

@@ -143,11 +143,15 @@ look_at_end(struct bundle_input *in, const struct age_stream *stream)
     }
 }
 
+/* Pass the frames from chunk `first` on to `each`, until it returns another status than OK. */
 static enum status
-read_chunk(struct bundle_input *in, uint64_t index, bundle_read_fn *each, void *ctx)
+read_chunks(struct bundle_input *in, uint64_t first, bundle_read_fn *each, void *ctx)
 {
-    bool last = !in->cut && index + 1 == in->chunks;
-    return bundle_read_chunk(&in->reader, chunk_at(in, index), last, each, ctx);
+    for (uint64_t i = first; i < in->chunks; i++) {
+        bool last = !in->cut && i + 1 == in->chunks;
+        TRY(bundle_read_chunk(&in->reader, chunk_at(in, i), last, each, ctx));
+    }
+    return STATUS_OK;
 }
 
 struct noting {
@@ -180,11 +184,8 @@ enum status
 bundle_input_front(struct bundle_input *in, const struct age_stream *stream,
                    size_t header_bytes, bundle_read_fn *each, void *ctx)
 {
-    enum status st = STATUS_OK;
     begin_reading(in, stream, header_bytes);
-    for (uint64_t i = 0; st == STATUS_OK && i < in->chunks; i++) {
-        st = read_chunk(in, i, each, ctx);
-    }
+    enum status st = read_chunks(in, 0, each, ctx);
     return st == STATUS_EXISTS ? STATUS_OK : st == STATUS_OK ? STATUS_NOT_FOUND : st;
 }
 
@@ -193,12 +194,9 @@ bundle_input_read(struct bundle_input *in, const struct age_stream *stream, size
                   struct bundle_contents *contents)
 {
     struct noting n = {in, contents};
-    enum status st = STATUS_OK;
     begin_reading(in, stream, header_bytes);
     in->reader.damaged = 0;
-    for (uint64_t i = 0; st == STATUS_OK && i < in->chunks; i++) {
-        st = read_chunk(in, i, note_frame, &n);
-    }
+    enum status st = read_chunks(in, 0, note_frame, &n);
     in->damaged = in->reader.damaged;
     TRY(st);
     bundle_contents_end(contents);
@@ -236,13 +234,10 @@ enum status
 bundle_input_load(void *ctx, struct bundle_place place, struct frame *out)
 {
     struct bundle_input *in = ctx;
-    enum status st = STATUS_OK;
     in->wanted = place;
     in->found = out;
     bundle_reader_seek(&in->reader, place.chunk);
-    for (uint64_t i = place.chunk; st == STATUS_OK && i < in->chunks; i++) {
-        st = read_chunk(in, i, take_frame, in);
-    }
+    enum status st = read_chunks(in, place.chunk, take_frame, in);
     in->trouble = st == STATUS_NO_MEMORY ? ENOMEM : in->trouble; /* the file is not at fault */
     return st == STATUS_EXISTS ? STATUS_OK : STATUS_NOT_FOUND;
 }

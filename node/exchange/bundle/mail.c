@@ -55,6 +55,14 @@ sender_of(const char *from, char out[INSTITUTION_CHARS_MAX + 1])
     }
 }
 
+static bool
+is_our_log(const struct mail_place *p, const char *from)
+{
+    char sender[INSTITUTION_CHARS_MAX + 1];
+    sender_of(from, sender);
+    return strcmp(sender, p->institution) == 0;
+}
+
 /* Count the bytes of letters between others, of one sender or ("") of all. */
 static enum status
 count_bytes(struct store_txn *txn, const char *network, const char *sender, int64_t more,
@@ -224,10 +232,8 @@ mail_has_arrived(struct store_txn *txn, const struct mail_place *p, const char *
     bundle_state_close(&s);
     strcpy(at.to, to);
     while (mail_next(txn, p->network, &at) == STATUS_OK && strcmp(at.to, to) == 0) {
-        char sender[INSTITUTION_CHARS_MAX + 1];
         uint64_t written_ms = 0;
-        sender_of(at.from, sender);
-        if (strcmp(sender, p->institution) == 0 &&
+        if (is_our_log(p, at.from) &&
             (written_at(txn, p->network, &at, &written_ms) != STATUS_OK ||
              written_ms <= state_ms)) {
             return false;
@@ -245,10 +251,8 @@ mail_waits_since(struct store_txn *txn, const struct mail_place *p, const char *
     *at_ms = 0;
     memcpy(at.to, to, strlen(to) + 1);
     while ((st = mail_next(txn, p->network, &at)) == STATUS_OK && strcmp(at.to, to) == 0) {
-        char sender[INSTITUTION_CHARS_MAX + 1];
         uint64_t written = 0;
-        sender_of(at.from, sender);
-        if (strcmp(sender, p->institution) == 0 &&
+        if (is_our_log(p, at.from) &&
             (st = written_at(txn, p->network, &at, &written)) != STATUS_OK) {
             return st;
         }
@@ -309,9 +313,7 @@ take_back(struct store_txn *txn, const struct mail_place *p, const struct charte
     enum status st;
     memcpy(at.to, to, strlen(to) + 1);
     while ((st = mail_next(txn, p->network, &at)) == STATUS_OK && strcmp(at.to, to) == 0) {
-        char sender[INSTITUTION_CHARS_MAX + 1];
-        sender_of(at.from, sender);
-        if (strcmp(sender, p->institution) != 0) {
+        if (!is_our_log(p, at.from)) {
             continue;
         }
         if ((st = mail_get(txn, p->network, &at, bytes, &f)) != STATUS_OK) {
@@ -357,7 +359,6 @@ mail_waiting_bytes(struct store_txn *txn, const struct mail_place *p, const char
                    uint64_t *bytes)
 {
     struct mail_name letter = {.number = 0};
-    char sender[INSTITUTION_CHARS_MAX + 1];
     row_name name;
     struct view begin;
     enum status st;
@@ -365,13 +366,12 @@ mail_waiting_bytes(struct store_txn *txn, const struct mail_place *p, const char
     memcpy(letter.to, to, strlen(to) + 1);
     while ((st = mail_next(txn, p->network, &letter)) == STATUS_OK &&
            strcmp(letter.to, to) == 0) {
-        sender_of(letter.from, sender);
         st = pieces_begin(txn, SPACE_MAIL, text_view(p->network), letter_name(&letter, name),
                           &begin);
         if (st != STATUS_OK || begin.count < LETTER_HEAD_BYTES) {
             return st == STATUS_OK ? STATUS_CORRUPT : st;
         }
-        *bytes += strcmp(sender, p->institution) == 0 ? get_be32(begin.bytes + DATE_BYTES) : 0;
+        *bytes += is_our_log(p, letter.from) ? get_be32(begin.bytes + DATE_BYTES) : 0;
     }
     return st == STATUS_OK || st == STATUS_NOT_FOUND ? mail_posted_bytes(txn, p, to, bytes)
                                                      : st;
@@ -575,13 +575,10 @@ enum status
 mail_is_known(struct store_txn *txn, const struct mail_place *p, const Hr__Letter *m,
               bool *known)
 {
-    char sender[INSTITUTION_CHARS_MAX + 1];
     enum status st;
     *known = true;
-    sender_of(m->from, sender);
     /* Our own letters are written here: one that comes from outside may be a thief's. */
-    if (strcmp(sender, p->institution) == 0 ||
-        (int64_t)m->at_ms < p->now_ms - LETTER_DAYS * DAY_MS) {
+    if (is_our_log(p, m->from) || (int64_t)m->at_ms < p->now_ms - LETTER_DAYS * DAY_MS) {
         return STATUS_OK;
     }
     if (strcmp(m->to, p->institution) == 0) {

@@ -720,20 +720,17 @@ write_contents(struct part *p, bool *done)
 enum status
 bundle_make(struct bundle_making *m, struct bundle_writer *w, bool *done)
 {
-    struct part *p = xcalloc(1, sizeof *p);
+    struct part p = {.m = m, .w = w};
     *done = false;
-    p->m = m;
-    p->w = w;
-    gossip_update_init(&p->answers);
-    pb_box_init(&p->told);
-    enum status st = m->only_charter ? write_revocation(p, done) : write_contents(p, done);
+    gossip_update_init(&p.answers);
+    pb_box_init(&p.told);
+    enum status st = m->only_charter ? write_revocation(&p, done) : write_contents(&p, done);
     if (st == STATUS_OK) {
         const struct frame end = {.kind = BUNDLE_END, .last = *done};
-        st = bundle_write_frame(p->w, &end, false);
+        st = bundle_write_frame(w, &end, false);
     }
-    store_abort(p->txn);
-    pb_close(&p->told);
-    gossip_update_free(&p->answers);
-    free(p);
+    store_abort(p.txn);
+    pb_close(&p.told);
+    gossip_update_free(&p.answers);
     return st;
 }

@@ -102,8 +102,7 @@ recall_send_acknowledged(struct recall_context *s, uint32_t session, const char 
     /* A non-empty `entry` tells the issuer of a reissue that the recall is open again here. */
     uint8_t reopened = 1;
     struct recall_row withdrawn = recall_row_of(RECALL_REISSUED, "", origin, old);
-    bool changed;
-    if (recall_earlier(s->e->txn, origin, &withdrawn.leaf, &changed) == STATUS_OK &&
+    if (recall_earlier(s->e->txn, origin, &withdrawn.leaf, NULL) == STATUS_OK &&
         recall_has_row(s, &withdrawn) && withdrawn.by >= old) {
         m.entry = (ProtobufCBinaryData){1, &reopened};
     }

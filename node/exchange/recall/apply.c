@@ -330,14 +330,13 @@ note_reissue(struct store_txn *txn, const char *network, const char *origin,
              const struct recall_entry *e)
 {
     struct recall_row row = recall_row_of(RECALL_REISSUED, "", origin, e->follows);
-    bool changed;
     row.by = e->follows;
     for (size_t i = 1; i < e->replaced_count; i++) {
         TRY(recall_note_earlier(txn, network, origin, e->replaced[i - 1], e->replaced[i],
                                 false));
     }
-    for (int i = 0; i < RECALL_VERSIONS_MAX &&
-                    recall_earlier(txn, origin, &row.leaf, &changed) == STATUS_OK;
+    for (int i = 0;
+         i < RECALL_VERSIONS_MAX && recall_earlier(txn, origin, &row.leaf, NULL) == STATUS_OK;
          i++) {
         if (recall_reissued(txn, network, origin, row.leaf) < row.by) {
             TRY(recall_row_put(txn, network, &row));
@@ -393,8 +392,7 @@ tell_of(struct store_txn *txn, const struct recall_place *p, uint32_t log, const
     struct recall_row row = recall_row_of(RECALL_RELYING, "", origin, old);
     while ((st = recall_row_next(txn, p->network, RECALL_LEAF, &row, &begun)) == STATUS_OK) {
         uint64_t first;
-        bool withdraw;
-        if ((st = recall_replaced(txn, log, row.leaf, &first, &withdraw)) == STATUS_NOT_FOUND) {
+        if ((st = recall_replaced(txn, log, row.leaf, &first, NULL)) == STATUS_NOT_FOUND) {
             /* `by` does not replace `old`: for example, it has another token */
             return STATUS_OK;
         }
@@ -681,7 +679,6 @@ recall_known(struct store_txn *txn, const char *network, const char *origin, uin
     struct store_log log;
     struct view bytes;
     struct recall_entry e;
-    bool withdraw;
     struct recall_row row = recall_row_of(RECALL_HEARD, "", origin, leaf);
     enum status st = recall_row_get(txn, network, &row);
     *heard_ms = row.at_ms;
@@ -689,7 +686,7 @@ recall_known(struct store_txn *txn, const char *network, const char *origin, uin
     *what = row.what;
     if (st == STATUS_NOT_FOUND) {
         st = store_log_find(txn, text_view(origin), &log);
-        st = st == STATUS_OK ? recall_replaced(txn, log.id, leaf, by, &withdraw) : st;
+        st = st == STATUS_OK ? recall_replaced(txn, log.id, leaf, by, NULL) : st;
         st = st == STATUS_OK ? store_entry_get(txn, log.id, *by, &bytes) : st;
         st = st == STATUS_OK ? recall_entry_read(bytes, &e) : st;
         *what = st == STATUS_OK ? recall_entry_what(&e) : 0;

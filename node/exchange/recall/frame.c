@@ -115,14 +115,12 @@ may_be_lost(struct recall_context *s, const char *origin, uint64_t old, uint64_t
 {
     struct store_log log;
     uint64_t first;
-    bool withdraw;
     if (!restored_is_recent(s) ||
         store_log_find(s->e->txn, text_view(origin), &log) != STATUS_OK) {
         return false;
     }
     return by >= log.size ||
-           (recall_replaced(s->e->txn, log.id, old, &first, &withdraw) == STATUS_OK &&
-            first == by);
+           (recall_replaced(s->e->txn, log.id, old, &first, NULL) == STATUS_OK && first == by);
 }
 
 static void
@@ -157,7 +155,6 @@ contradicts(struct recall_context *s, const Hr__Recall *m, const struct recall_e
     struct view bytes;
     struct recall_entry old;
     uint64_t first;
-    bool withdraw;
     enum status st = store_log_find(s->e->txn, text_view(m->old->origin), &log);
     st = st == STATUS_OK ? store_entry_get(s->e->txn, log.id, m->old->index, &bytes) : st;
     enum status read = st == STATUS_OK ? recall_entry_read(bytes, &old) : st;
@@ -166,8 +163,7 @@ contradicts(struct recall_context *s, const Hr__Recall *m, const struct recall_e
          memcmp(old.token, what->token, TOKEN_BYTES) != 0)) {
         return true;
     }
-    st = st == STATUS_OK ? recall_replaced(s->e->txn, log.id, m->old->index, &first, &withdraw)
-                         : st;
+    st = st == STATUS_OK ? recall_replaced(s->e->txn, log.id, m->old->index, &first, NULL) : st;
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         s->status = st;
     }

@@ -29,11 +29,10 @@ phone_call_notice_number(struct store_txn *txn, const char *origin, uint64_t lea
     struct view bytes;
     struct recall_entry entry;
     uint64_t first;
-    bool is_withdrawn;
     /* A correction that still waits has no entry, and bears the number of its leaf. */
     const bool took_two_entries =
         by != leaf && store_log_find(txn, text_view(origin), &log) == STATUS_OK &&
-        recall_replaced(txn, log.id, leaf, &first, &is_withdrawn) == STATUS_OK &&
+        recall_replaced(txn, log.id, leaf, &first, NULL) == STATUS_OK &&
         store_entry_get(txn, log.id, first, &bytes) == STATUS_OK &&
         recall_entry_read(bytes, &entry) == STATUS_OK && entry.corrected;
     return took_two_entries ? first : by;

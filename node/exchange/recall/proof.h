@@ -48,6 +48,7 @@ enum {
 
 /* Find the entry that replaced `leaf`: the first entry of the same log that names the leaf,
  * under the same token. Only the newest RECALL_SEARCHED_MAX entries of the token are searched.
+ * `withdraw` may be NULL.
  * STATUS_NOT_FOUND  this copy of the log has no replacement, or does not have the leaf. */
 MUST_USE enum status recall_replaced(struct store_txn *txn, uint32_t log, uint64_t leaf,
                                      uint64_t *by, bool *withdraw);
@@ -65,7 +66,8 @@ MUST_USE enum status recall_parts(struct store_txn *txn, uint32_t log, uint64_t 
                                   uint64_t by, uint64_t parts[RECALL_VERSIONS_MAX],
                                   size_t *count);
 
-/* Go back to the leaf in which these results stood before.  *changed: with another value.
+/* Go back to the leaf in which these results stood before.  Unless `changed` is NULL, it tells
+ * whether they had another value there.
  * STATUS_NOT_FOUND  there is none, or this home has neither the entry nor a link (lineage.h).
  */
 MUST_USE enum status recall_earlier(struct store_txn *txn, const char *origin, uint64_t *leaf,

@@ -70,8 +70,7 @@ find(struct recall_audit *a, const struct recall_case *key, struct recall_case *
         return STATUS_TOO_BIG;
     }
     list_grow(&a->cases, &a->room, a->count + 1, sizeof *a->cases);
-    struct recall_case *c = xmalloc(sizeof *c);
-    *c = *key;
+    struct recall_case *c = xmemdup(key, sizeof *key);
     if (tsearch(c, &a->tree, compare) == NULL) {
         memory_exhausted();
     }
@@ -250,23 +249,11 @@ recall_grounds(const struct recall_case *c, enum recall_judgement j)
     return j == RECALL_NOT_TOLD ? c->relied : j == RECALL_OVERDUE ? c->told : c->acknowledged;
 }
 
-static const char *
-recall_judgement_text(enum recall_judgement j)
-{
-    switch (j) {
-    case RECALL_CLOSED:
-        return "acknowledged";
-    case RECALL_WAITING:
-        return "waiting";
-    case RECALL_OVERDUE:
-        return "overdue";
-    case RECALL_UNCONFIRMED:
-        return "unconfirmed";
-    case RECALL_NOT_TOLD:
-        return "not told";
-    }
-    return "";
-}
+static const char *const judgement_names[] = {[RECALL_CLOSED] = "acknowledged",
+                                              [RECALL_WAITING] = "waiting",
+                                              [RECALL_OVERDUE] = "overdue",
+                                              [RECALL_UNCONFIRMED] = "unconfirmed",
+                                              [RECALL_NOT_TOLD] = "not told"};
 
 static json_t *
 time_json(uint64_t ms)
@@ -281,10 +268,10 @@ recall_case_json(const struct recall_audit *a, const struct recall_case *c,
                  enum recall_judgement j, const char *exch)
 {
     return json_pack(
-        "{s:s,s:s,s:s,s:s,s:I,s:I,s:o,s:o,s:o,s:o,s:s,s:I,s:b}", "state",
-        recall_judgement_text(j), "issuer", c->issuer, "institution", c->who, "origin",
-        c->origin, "leaf", (json_int_t)c->leaf, "by", (json_int_t)c->by, "relied_at",
-        time_json(c->relied_ms), "told_at", time_json(c->told_ms), "heard_at",
-        time_json(c->heard_ms), "acknowledged_at", time_json(c->acknowledged_ms), "exch", exch,
-        "entry", (json_int_t)recall_grounds(c, j).entry, "sure", (int)recall_is_sure(a, c, j));
+        "{s:s,s:s,s:s,s:s,s:I,s:I,s:o,s:o,s:o,s:o,s:s,s:I,s:b}", "state", judgement_names[j],
+        "issuer", c->issuer, "institution", c->who, "origin", c->origin, "leaf",
+        (json_int_t)c->leaf, "by", (json_int_t)c->by, "relied_at", time_json(c->relied_ms),
+        "told_at", time_json(c->told_ms), "heard_at", time_json(c->heard_ms), "acknowledged_at",
+        time_json(c->acknowledged_ms), "exch", exch, "entry",
+        (json_int_t)recall_grounds(c, j).entry, "sure", (int)recall_is_sure(a, c, j));
 }

@@ -156,21 +156,15 @@ put_signatures(struct page *page, const struct order_row *row)
 
 /* ---- reasons and duties --------------------------------------------------------------- */
 
-static void
-put_text(struct page *page, struct hr_text text)
-{
-    page_put_html(page, (struct view){(const uint8_t *)text.bytes, text.size});
-}
-
 void
 desk_rule(struct page *page, const struct hr_rule *rule)
 {
-    put_text(page, words_english() ? rule->en : rule->zh);
+    page_put_html(page, rule_view(words_english() ? rule->en : rule->zh));
     page_html(page, " <small>");
-    put_text(page, rule->citation);
+    page_put_html(page, rule_view(rule->citation));
     if (rule->other_zh.size > 0) {
         page_html(page, "</small> <small>%s", _("Another reading: "));
-        put_text(page, words_english() ? rule->other_en : rule->other_zh);
+        page_put_html(page, rule_view(words_english() ? rule->other_en : rule->other_zh));
     }
     page_html(page, "</small>");
 }
@@ -225,7 +219,7 @@ put_why(struct page *page, const struct order_row *row)
     for (size_t i = 0; i < row->verdicts->count; i++) {
         const struct hr_decision *one = &row->verdicts->decisions[i];
         page_html(page, "<h2>");
-        put_text(page, hr_pack_document(row->verdicts->packs[i]));
+        page_put_html(page, rule_view(hr_pack_document(row->verdicts->packs[i])));
         page_html(page, "%s%s</h2>", _(": "), hr_verdict_title(one->shown, words_english()));
         put_rules(page, row->verdicts->packs[i], one);
     }

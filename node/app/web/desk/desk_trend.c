@@ -9,12 +9,6 @@
 
 enum { WIDTH = 110, HEIGHT = 22, EDGE = 3 };
 
-struct point {
-    int64_t at_ms; /* the time of the result, or 0 if unknown */
-    size_t row;
-    const struct order_row *result;
-};
-
 /* A blood gas of unstated origin may be arterial or venous, so its specimen counts too. */
 int
 desk_compare_tests(const struct order_row *a, const struct order_row *b)
@@ -33,24 +27,24 @@ desk_compare_tests(const struct order_row *a, const struct order_row *b)
 static int
 by_time(const void *a, const void *b)
 {
-    const struct point *one = a, *other = b;
+    const struct order_row *one = *(const struct order_row *const *)a;
+    const struct order_row *other = *(const struct order_row *const *)b;
     if (one->at_ms != other->at_ms) {
         return one->at_ms < other->at_ms ? -1 : 1;
     }
-    return (one->row < other->row) - (one->row > other->row);
+    return (one < other) - (one > other);
 }
 
 /* All results of the same test, oldest first.  The caller frees *out. */
 static size_t
-collect(const struct desk *desk, const struct order_row *row, struct point **out)
+collect(const struct desk *desk, const struct order_row *row, const struct order_row ***out)
 {
     bool named = row->item[0] != '\0' || row->name[0] != '\0';
     size_t count = 0;
     *out = xcalloc(desk->a->results.count + 1, sizeof **out);
-    for (size_t i = 0; named && i < desk->a->results.count; i++) {
-        const struct order_row *one = &desk->a->results.at[i];
-        if (desk_compare_tests(one, row) == 0) {
-            (*out)[count++] = (struct point){one->at_ms, i, one};
+    ROWS_EACH (one, desk->a->results) {
+        if (named && desk_compare_tests(one, row) == 0) {
+            (*out)[count++] = one;
         }
     }
     qsort(*out, count, sizeof **out, by_time);
@@ -84,12 +78,11 @@ is_number(const struct order_row *row)
 
 /* Keep the points that can share the scale of `row`. */
 static size_t
-keep_comparable(struct point *points, size_t count, const struct order_row *row)
+keep_comparable(const struct order_row **points, size_t count, const struct order_row *row)
 {
     size_t kept = 0;
     for (size_t i = 0; is_number(row) && i < count; i++) {
-        const struct order_row *one = points[i].result;
-        if (points[i].at_ms != 0 && is_number(one) && desk_same_scale(one, row)) {
+        if (points[i]->at_ms != 0 && is_number(points[i]) && desk_same_scale(points[i], row)) {
             points[kept++] = points[i];
         }
     }
@@ -127,16 +120,11 @@ static double
 y_of(double value, struct value_interval scale)
 {
     double share = scale.high > scale.low ? (value - scale.low) / (scale.high - scale.low) : 0;
-    if (share < 0) {
-        share = 0;
-    } else if (share > 1) {
-        share = 1;
-    }
-    return HEIGHT - EDGE - share * (HEIGHT - 2 * EDGE);
+    return HEIGHT - EDGE - fmin(fmax(share, 0), 1) * (HEIGHT - 2 * EDGE);
 }
 
 static double
-x_of(const struct point *point, const struct desk_axis *axis)
+x_of(const struct order_row *point, const struct desk_axis *axis)
 {
     double span = (double)(axis->to_ms - axis->from_ms);
     return EDGE +
@@ -155,7 +143,7 @@ widen(struct value_interval *scale, double value)
  * interval is open or unknown, the scale includes zero, so that a small change looks small. */
 static void
 draw(const struct desk *desk, const struct desk_axis *axis, const struct order_row *row,
-     const struct point *points, size_t count)
+     const struct order_row *const *points, size_t count)
 {
     assert(count > 1);
     struct value_interval band, scale = {value_of(row), value_of(row)};
@@ -163,11 +151,11 @@ draw(const struct desk *desk, const struct desk_axis *axis, const struct order_r
     widen(&scale, banded ? band.low : 0);
     widen(&scale, banded ? band.high : 0);
     for (size_t i = 0; i < count; i++) {
-        widen(&scale, value_of(points[i].result));
+        widen(&scale, value_of(points[i]));
     }
 
     page_html(desk->p, "<svg viewBox=\"0 0 %d %d\" role=img><title>", WIDTH, HEIGHT);
-    page_html(desk->p, "%s … %s", points[0].result->value, points[count - 1].result->value);
+    page_html(desk->p, "%s … %s", points[0]->value, points[count - 1]->value);
     page_html(desk->p, "</title>");
     if (banded) {
         double top = y_of(band.high, scale), height = y_of(band.low, scale) - top;
@@ -179,9 +167,9 @@ draw(const struct desk *desk, const struct desk_axis *axis, const struct order_r
 
     /* The SVG command "h0" draws a dot at a point that is not joined to the previous one. */
     for (size_t i = 0; i < count; i++) {
-        bool joined = i > 0 && has_same_interval(points[i - 1].result, points[i].result);
-        page_html(desk->p, "%s%.1f %.1f%s", joined ? "L" : "M", x_of(&points[i], axis),
-                  y_of(value_of(points[i].result), scale), joined ? "" : "h0");
+        bool joined = i > 0 && has_same_interval(points[i - 1], points[i]);
+        page_html(desk->p, "%s%.1f %.1f%s", joined ? "L" : "M", x_of(points[i], axis),
+                  y_of(value_of(points[i]), scale), joined ? "" : "h0");
     }
 
     page_html(desk->p, "\"/><circle");
@@ -189,14 +177,14 @@ draw(const struct desk *desk, const struct desk_axis *axis, const struct order_r
         page_html(desk->p, " class=%s", row->side == SIDE_BELOW ? "lo" : "hi");
     }
 
-    page_html(desk->p, " cx=%.1f cy=%.1f r=2.3 /></svg>",
-              x_of(&(struct point){.at_ms = row->at_ms}, axis), y_of(value_of(row), scale));
+    page_html(desk->p, " cx=%.1f cy=%.1f r=2.3 /></svg>", x_of(row, axis),
+              y_of(value_of(row), scale));
 }
 
 void
 desk_trend(const struct desk *desk, const struct desk_axis *axis, const struct order_row *row)
 {
-    struct point *points;
+    const struct order_row **points;
     size_t count = collect(desk, row, &points);
     count = row->at_ms == 0 ? 0 : keep_comparable(points, count, row);
     if (count > 1) {
@@ -210,7 +198,7 @@ desk_trend(const struct desk *desk, const struct desk_axis *axis, const struct o
 void
 desk_history(const struct desk *desk, const struct order_row *row)
 {
-    struct point *points;
+    const struct order_row **points;
     size_t count = collect(desk, row, &points);
     if (count > 1) {
         struct desk_axis axis = desk_axis(desk->a);
@@ -219,7 +207,7 @@ desk_history(const struct desk *desk, const struct order_row *row)
         page_html(desk->p, "<table><thead><tr><th>%s<th>%s<th>%s<th>%s</thead>", _("Sampled"),
                   _("Result"), _("Reference"), _("Hospital"));
         for (size_t i = count; i-- > 0;) {
-            const struct order_row *one = points[i].result;
+            const struct order_row *one = points[i];
             page_html(desk->p, "<tr><td class=s><a%s href=\"",
                       one == row ? " aria-current=page" : "");
             desk_link(desk, one);

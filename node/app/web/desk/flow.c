@@ -307,8 +307,7 @@ flow_make(const struct order_values *answer, const struct policy_set *policy, st
     json_auto_t *cultures = find_cultures(answer->results, policy);
 
     /* Fill `rows` with the values from its front, and with the text reports from its back. */
-    for (size_t i = 0; i < count; i++) {
-        const struct order_row *row = &answer->results.at[i];
+    ROWS_EACH (row, answer->results) {
         const struct hr_item *item = policy_set_item(policy, row->item);
         if (row->opened) {
             out->rows[is_text(row, cultures) ? --texts : values++] = (struct flow_row){

@@ -183,27 +183,26 @@ static int
 find_in(struct finding *f, const char *folder, unsigned below, bool top)
 {
     const struct dirent *entry;
-    int code = CLI_YES;
     DIR *dir = opendir(folder);
     if (dir == NULL) {
         return top ? cli_error(f->cli, CLI_TROUBLE, "read %s: %s", folder, strerror(errno))
                    : CLI_YES;
     }
-    while (code == CLI_YES && f->count < FILES_MAX && (entry = readdir(dir)) != NULL) {
+    while (f->count < FILES_MAX && (entry = readdir(dir)) != NULL) {
         char path[FILE_PATH_CHARS_MAX];
         struct stat sb;
         int n = snprintf(path, sizeof path, "%s/%s", folder, entry->d_name);
         bool is_folder =
             n > 0 && (size_t)n < sizeof path && lstat(path, &sb) == 0 && S_ISDIR(sb.st_mode);
         if (is_folder && below > 0 && entry->d_name[0] != '.') { /* not what was deleted */
-            code = find_in(f, path, below - 1, false);
+            (void)find_in(f, path, below - 1, false);
         } else if (!is_folder &&
                    (top || text_has_nocase(text_view(entry->d_name), BUNDLE_ENDING))) {
             add_found(f, folder, entry->d_name);
         }
     }
     (void)closedir(dir);
-    return code;
+    return CLI_YES;
 }
 
 int

@@ -315,16 +315,13 @@ name_holders(const struct run *run, const struct charter *charter, struct store_
     for (size_t i = 0; i < charter_member_count(charter); i++) {
         const char *institution = charter_member_at(charter, i)->institution;
         struct bundle_state state;
-        json_t *gap;
-        size_t at;
         bool known = bundle_state_newest(txn, charter_network(charter), institution, &state) ==
                      STATUS_OK;
         for (size_t k = 0; known && k < run->count; k++) {
             if (strcmp(run->files[k].file.label.network, charter_network(charter)) != 0) {
                 continue;
             }
-            json_array_foreach(run->files[k].missing, at, gap)
-            {
+            JSON_EACH (gap, run->files[k].missing) {
                 if (holds(&state, gap)) {
                     json_array_append_new(json_object_get(gap, "ask"),
                                           json_string(institution));

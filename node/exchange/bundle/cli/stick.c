@@ -354,12 +354,11 @@ pack_wanted(struct packing *packing, struct caller *caller, const char *folder,
                *hex = json_text(packing->wanted, "secret");
     const json_t *question = json_object_get(packing->wanted, "question");
     enum images_reason why = images_reason_find(json_text(packing->wanted, "reason"));
-    size_t bytes = 0;
     snprintf(name, sizeof name, "%s.%s" PARCEL_MARK "%.8s", network, json_text(told, "maker"),
              json_text(packing->wanted, "id"));
     if (home_io_path(folder, name, packing->parcel.folder) != STATUS_OK ||
-        sodium_hex2bin(packing->parcel.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes,
-                       NULL) != 0 ||
+        sodium_hex2bin(packing->parcel.secret, KEY_BYTES, hex, strlen(hex), NULL, NULL, NULL) !=
+            0 ||
         (mkdir(packing->parcel.folder, 0755) != 0 && errno != EEXIST)) {
         return cli_error(packing->cli, CLI_TROUBLE, "write %s: %s", packing->parcel.folder,
                          strerror(errno));
@@ -540,11 +539,11 @@ take_parcel(struct taking *taking, const char *folder, struct view list, const j
     char to[HOME_IO_PATH_CHARS], path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS] = "",
                                                            inside[ORIGIN_CHARS_MAX + 32];
     const char *hex = json_text(told, "secret"), *name = json_text(told, "name");
-    size_t bytes = 0, count = 0;
+    size_t count = 0;
     uint8_t *known = NULL;
     snprintf(from.folder, sizeof from.folder, "%s", folder);
     snprintf(inside, sizeof inside, "images/%s", json_text(told, "folder"));
-    if (sodium_hex2bin(from.secret, KEY_BYTES, hex, strlen(hex), NULL, &bytes, NULL) != 0 ||
+    if (sodium_hex2bin(from.secret, KEY_BYTES, hex, strlen(hex), NULL, NULL, NULL) != 0 ||
         home_io_path(taking->cli->home, inside, to) != STATUS_OK ||
         home_io_path(to, PARCEL_LIST, path) != STATUS_OK || !file_make_folders(path)) {
         return cli_error(taking->cli, CLI_TROUBLE, "write %s: %s", to, strerror(errno));

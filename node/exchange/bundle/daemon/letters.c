@@ -244,11 +244,10 @@ engine_letters_call(struct network *n, const struct call *call, struct call_sink
     }
     const struct view blob = call->blobs[0];
     struct letters_run *r = xcalloc(1, sizeof *r + LETTERS_MAX * sizeof r->letters[0]);
-    uint8_t *bytes = xmemdup(blob.bytes, blob.count);
     r->network = n;
     r->sink = sink;
-    r->bytes = bytes;
-    open_all(r, (struct view){bytes, blob.count});
+    r->bytes = xmemdup(blob.bytes, blob.count);
+    open_all(r, (struct view){r->bytes, blob.count});
     if (r->open == 0) {
         end_run(r);
     }

@@ -179,6 +179,16 @@ read_doubt(struct doubt_run *run, struct store_txn *txn, const char *name, const
     return false;
 }
 
+/* Whether the doubted result was corrected or withdrawn meanwhile. */
+static bool
+is_recalled(const struct network *n, struct store_txn *txn, const struct recall_row *doubt)
+{
+    uint64_t by, heard_ms;
+    uint8_t what;
+    return recall_known(txn, n->name, doubt->origin, doubt->leaf, &by, &what, &heard_ms) ==
+           STATUS_OK;
+}
+
 /* Read the arguments, and find what they name. */
 static enum status
 read_call(struct rpc *r, struct store_txn *txn)
@@ -188,8 +198,6 @@ read_call(struct rpc *r, struct store_txn *txn)
     const char *decision = json_string_value(json_object_get(r->args, "decision"));
     const char *note = json_text(r->args, "note");
     const uint32_t code = doubt_reason_find(json_text(r->args, "reason"));
-    uint64_t by, heard_ms;
-    uint8_t what;
     run->network = r->network;
     run->confirms = doubt != NULL;
     snprintf(run->parties.member, sizeof run->parties.member, "%s", r->member);
@@ -211,8 +219,7 @@ read_call(struct rpc *r, struct store_txn *txn)
     if (run->row.origin[0] == '\0') {
         return rpc_refuse(r, 1, CALL_DOUBT_NOTHING, NULL);
     }
-    if (recall_known(txn, r->network->name, run->row.origin, run->row.leaf, &by, &what,
-                     &heard_ms) == STATUS_OK) {
+    if (is_recalled(r->network, txn, &run->row)) {
         return rpc_refuse(r, 1, CALL_DOUBT_LATE, NULL);
     }
     run->row.count = code;
@@ -346,10 +353,7 @@ list_disputed_reports(struct rpc *r, struct store_txn *txn)
 
             /* A correction or withdrawal answers a dispute, but its row learns that a moment
              * later. */
-            uint64_t by, heard_ms;
-            uint8_t what;
-            if (recall_known(txn, n->name, row.origin, row.leaf, &by, &what, &heard_ms) ==
-                STATUS_OK) {
+            if (is_recalled(n, txn, &row)) {
                 continue;
             }
 

@@ -67,9 +67,8 @@ add_users(const struct search *search, enum recall_kind kind, uint64_t leaf)
     while ((st = recall_row_next(search->txn, search->network->name, RECALL_LEAF, &row,
                                  &begun)) == STATUS_OK) {
         uint64_t by;
-        bool withdraw;
         if (kind == RECALL_TOLD || search->waits ||
-            recall_replaced(search->txn, search->network->pub.id, leaf, &by, &withdraw) !=
+            recall_replaced(search->txn, search->network->pub.id, leaf, &by, NULL) !=
                 STATUS_NOT_FOUND) {
             TRY(add_user(search, &row));
         }

@@ -360,11 +360,9 @@ static void
 on_frame(struct network *n, const struct net_event *ev)
 {
     const struct frame *f = &ev->frame;
-    const uint32_t session = ev->session;
-    const char *institution = ev->institution;
     struct recall_event event = {.type = RECALL_FRAME,
-                                 .session = session,
-                                 .institution = institution,
+                                 .session = ev->session,
+                                 .institution = ev->institution,
                                  .kind = f->kind,
                                  .message = f->message};
     if (f->request == 0) {
@@ -372,9 +370,9 @@ on_frame(struct network *n, const struct net_event *ev)
         return;
     }
     /* These kinds are pushes, not requests, so a request gets an empty answer. */
-    if (net_send(n->engine->net, session, f->request, f->kind | FRAME_ANSWER, true,
+    if (net_send(n->engine->net, ev->session, f->request, f->kind | FRAME_ANSWER, true,
                  (struct view){NULL, 0}, (struct view){NULL, 0}) != STATUS_OK) {
-        net_close_session(n->engine->net, session);
+        net_close_session(n->engine->net, ev->session);
     }
 }
 

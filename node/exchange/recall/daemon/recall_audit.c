@@ -25,9 +25,8 @@ replaced(void *ctx, const char *origin, uint64_t leaf, uint64_t *by)
 {
     const struct recall_reading *r = ctx;
     struct store_log log;
-    bool withdraw;
     return store_log_find(r->r.txn, text_view(origin), &log) == STATUS_OK &&
-           recall_replaced(r->r.txn, log.id, leaf, by, &withdraw) == STATUS_OK;
+           recall_replaced(r->r.txn, log.id, leaf, by, NULL) == STATUS_OK;
 }
 
 static bool

@@ -305,12 +305,11 @@ uses_json(const struct recall_reader *reader, struct store_txn *txn,
           const struct recall_row *heard, json_t *list)
 {
     uint64_t leaf = heard->leaf;
-    bool changed;
     enum status st = STATUS_OK;
     int versions = heard->count > 0 ? RECALL_VERSIONS_MAX : 1;
     for (int i = 0; st == STATUS_OK && i < versions; i++) {
         st = list_uses_of_leaf(reader, txn, heard, leaf, list);
-        st = st == STATUS_OK ? recall_earlier(txn, heard->origin, &leaf, &changed) : st;
+        st = st == STATUS_OK ? recall_earlier(txn, heard->origin, &leaf, NULL) : st;
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }

@@ -66,7 +66,6 @@ find_users(const struct network *n, struct store_txn *txn, const struct recall_r
            json_t *users)
 {
     uint64_t leaf = heard->leaf;
-    bool changed;
     enum status st = STATUS_OK;
     for (int i = 0; st == STATUS_OK && i < (heard->count > 0 ? RECALL_VERSIONS_MAX : 1); i++) {
         struct recall_row use = recall_row_of(RECALL_USE, "", heard->origin, leaf);
@@ -75,7 +74,7 @@ find_users(const struct network *n, struct store_txn *txn, const struct recall_r
             json_set_flag(users, use.who, true);
         }
         if (st == STATUS_NOT_FOUND) {
-            st = recall_earlier(txn, heard->origin, &leaf, &changed);
+            st = recall_earlier(txn, heard->origin, &leaf, NULL);
         }
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
