@@ -59,7 +59,7 @@ out_has "NOT CHECKED"
 out_has "--passphrase-file"
 ! grep -qF "is whole" "$work/out" || fail "a sealed backup is called whole without its passphrase"
 expect 2 --home "$home" backup "$work/b" --passphrase-file "$work/pass"
-err_has "choose a new folder"
+err_has "back up to a new folder, and then delete this one"
 expect 2 --home "$home" backup "$work/b-sealed" --unencrypted
 err_has "passphrase"
 expect 2 --home "$home" backup "$work/b-sealed" --passphrase-file "$work/wrong"

@@ -130,7 +130,7 @@ def state_of(host, member):
 
 
 OPEN = re.compile(r"/(access/|affairs|codes|doubt|erase|quarantine|recalls|reports|setup/(results|patients)|sources$|tokens|lookup|images|a(ll|gain|ttachment)|take|read$|"
-                  r"corrections|today|unwarned|scan|photo|paper|result|grounds|noted|undo|outcome|basis|cds-services|fhir|api/v1/(?!status|todo|charter))")
+                  r"corrections|today|unwarned|scan|photo|(un)?paper|(en|zh)$|result|grounds|noted|undo|outcome|basis|cds-services|fhir|api/v1/(?!status|todo|charter))")
 
 
 def every_route(host, staff, member):
