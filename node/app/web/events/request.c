@@ -14,7 +14,7 @@ static const char other_paths[] =
     "/keep|/noted|/outcome|/paper|/read|/result|/scan|/take|/undo|/unwarned|/dicomweb/|/"
     "healthz|"
     "/readyz|/metrics|/huren.crt|/cds-services|/fhir|/api/v1/|/api/v1/launch|/api/v1/orders|"
-    "/api/v1/results";
+    "/api/v1/results|/unpaper|/en|/zh";
 
 /* API calls that use POST but only read.  The exchange log already records look-ups. */
 static const char reading_calls[] =
