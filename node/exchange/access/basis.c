@@ -3,6 +3,7 @@
 #include "proto/base.h"
 
 #include "crypto/token.h"
+#include "proto/list.h"
 
 enum { CLOCKS_DIFFER_S = 600 };
 
@@ -163,10 +164,9 @@ basis_field(struct basis_logged *logged)
 bool
 basis_is_accepted(const struct charter_settings *policy, uint32_t kind)
 {
-    bool listed = policy->basis_count == 0;
-    for (size_t i = 0; i < policy->basis_count; i++) {
-        listed = listed || strcmp(policy->bases[i], basis_kind_name(kind)) == 0;
-    }
+    const bool listed =
+        policy->basis_count == 0 ||
+        list_has_text(policy->bases, policy->basis_count, basis_kind_name(kind));
     return listed && basis_kind_name(kind)[0] != '\0';
 }
 

@@ -446,8 +446,8 @@ check_all(struct checking *k, struct view file)
         st =
             evidence_no(k, STATUS_MALFORMED, _("the file states an impossible time of making"));
     }
-    json_t *decisions = json_array();
-    json_t *inputs = json_array(); /* of the decisions: the asker's part is only stated */
+    json_auto_t *decisions = json_array();
+    json_auto_t *inputs = json_array(); /* of the decisions: the asker's part is only stated */
     k->missing = json_array();
     st = st == STATUS_OK ? evidence_check_decisions(k, decisions, inputs) : st;
     if (st == STATUS_OK) {
@@ -469,8 +469,6 @@ check_all(struct checking *k, struct view file)
             json_object_set(k->found->json, "missing", k->missing);
         }
     }
-    json_decref(decisions);
-    json_decref(inputs);
     json_decref(k->missing);
     return st;
 }

@@ -92,7 +92,7 @@ codes_next(const struct codes *c, size_t *next, uint8_t room[CODES_MAX * CODE_PI
     *out = (struct codes_slip){.of = first->of};
     snprintf(out->name, sizeof out->name, "%02x%02x%02x%02x", first->slip[0], first->slip[1],
              first->slip[2], first->slip[3]);
-    size_t count = 0, used = 0, all = 0;
+    size_t count = 0, all = 0;
     for (unsigned place = 0; place < first->of; place++) {
         const struct code *found = NULL;
         for (size_t i = 0; i < c->count && found == NULL; i++) {
@@ -104,14 +104,14 @@ codes_next(const struct codes *c, size_t *next, uint8_t room[CODES_MAX * CODE_PI
         }
         memcpy(room + count, found->piece, found->bytes);
         count += found->bytes;
-        used++;
     }
     for (size_t i = 0; i < c->count; i++) {
         all += is_of(&c->at[i], first);
     }
     struct hash hash;
     sha256(room, count, &hash);
-    if (all > used || (out->missing == 0 && memcmp(hash.bytes, first->slip, 4) != 0)) {
+    if (all > out->of - out->missing ||
+        (out->missing == 0 && memcmp(hash.bytes, first->slip, 4) != 0)) {
         return STATUS_BAD_PROOF;
     }
     out->bytes = (struct view){room, out->missing == 0 ? count : 0};

@@ -307,15 +307,14 @@ check_pack(struct checking *k, const Hr__ForkFile *f, json_t **json)
     }
     enum status st = evidence_read_documents(k);
     THEN(st, roots_join(k->known, k->documents, k->document_count, &k->charter, k->reason));
-    json_t *texts = json_array();
+    json_auto_t *texts = json_array();
     for (size_t i = 0; st == STATUS_OK && i < 2; i++) {
         st = check_text(k, &text[i], texts);
     }
     if (st != STATUS_OK) {
-        json_decref(texts);
         return st;
     }
-    *json = json_pack("{s:b,s:s,s:I,s:b,s:s,s:o}", "fork", true, "pack", text[0].id, "version",
+    *json = json_pack("{s:b,s:s,s:I,s:b,s:s,s:O}", "fork", true, "pack", text[0].id, "version",
                       (json_int_t)text[0].version, "annex", text[0].annex, "network",
                       charter_network(k->charter), "texts", texts);
     return *json == NULL ? STATUS_NO_MEMORY : STATUS_OK;

@@ -104,9 +104,9 @@ form_by_class(const json_t *rows)
 {
     json_t *out = json_array();
     for (size_t k = 0; k < sizeof classes / sizeof *classes; k++) {
-        json_t *sum = json_pack("{s:s,s:s,s:s}", "institution",
-                                classes[k].code[0] == '\0' ? "others" : classes[k].code, "name",
-                                _(classes[k].words), "class", classes[k].code);
+        json_auto_t *sum = json_pack("{s:s,s:s,s:s}", "institution",
+                                     classes[k].code[0] == '\0' ? "others" : classes[k].code,
+                                     "name", _(classes[k].words), "class", classes[k].code);
         size_t count = 0;
         for (size_t i = 0; i < json_array_size(rows); i++) {
             const json_t *row = json_array_get(rows, i);
@@ -117,9 +117,7 @@ form_by_class(const json_t *rows)
             }
         }
         if (count > 0 || classes[k].code[0] != '\0') {
-            json_array_append_new(out, sum);
-        } else {
-            json_decref(sum);
+            json_array_append(out, sum);
         }
     }
     return out;

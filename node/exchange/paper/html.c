@@ -189,9 +189,8 @@ put_footnotes(struct page *p, const struct report_form *f)
     for (size_t i = 0; bears_marks(f) && i < f->sign_count; i++) {
         const struct hr_marking *s = &f->signs[i];
         struct view note = view_of(s->footnote);
-        if (note.count > 0 ? is_borne(f, s, false) : is_borne(f, s, true)) {
-            note = note.count > 0 ? note : view_of(s->alternative_footnote);
-            page_put_html(p, note);
+        if (is_borne(f, s, note.count == 0)) {
+            page_put_html(p, note.count > 0 ? note : view_of(s->alternative_footnote));
         }
     }
     page_html(p, "</p>\n");
@@ -276,14 +275,6 @@ put_time(struct page *p, const char *label, const char *value)
         page_put_html(p, v);
     }
     page_html(p, "</div>\n");
-}
-
-static void
-put_sex(struct page *p, const Hr__Patient *patient)
-{
-    char text[PAPER_CHARS];
-    paper_sex(patient, text);
-    put_field(p, _("sex"), text);
 }
 
 static void
@@ -502,7 +493,7 @@ put_laboratory_head(struct page *p, const struct report_form *f)
     put_patient_id(p, f);
     put_field(p, _("specimen type"), r->specimen);
     put_field(p, _("sample number"), f->fields[REPORT_SAMPLE_NO]);
-    put_sex(p, r->patient);
+    put_field(p, _("sex"), paper_sex(r->patient));
     put_field(p, _("department"), r->department);
     put_field(p, _("ordered by"), r->orderer);
     put_field(p, _("sample barcode"), f->fields[REPORT_SAMPLE_BARCODE]);
@@ -583,7 +574,7 @@ put_examination_head(struct page *p, const struct report_form *f, bool imaging)
     const Hr__Report *r = f->report;
     page_html(p, "<div class=\"grid\">\n");
     put_field(p, _("name"), r->patient->name);
-    put_sex(p, r->patient);
+    put_field(p, _("sex"), paper_sex(r->patient));
     put_age(p, r);
     put_patient_id(p, f);
     put_field(p, _("department"), r->department);

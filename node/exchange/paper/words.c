@@ -49,8 +49,8 @@ birth_of(const Hr__Patient *patient, char out[11])
     return out;
 }
 
-void
-paper_sex(const Hr__Patient *patient, char out[PAPER_CHARS])
+const char *
+paper_sex(const Hr__Patient *patient)
 {
     static const char *const words[][2] = {
         {"M", N_("male")}, {"F", N_("female")}, {"O", N_("other")}, {"U", N_("unknown")}};
@@ -59,8 +59,7 @@ paper_sex(const Hr__Patient *patient, char out[PAPER_CHARS])
     if (card != NULL && (sex[0] == '\0' || strcmp(sex, "U") == 0)) {
         sex = (card[16] - '0') % 2 == 1 ? "M" : "F";
     }
-    sex = list_label(words, sizeof words / sizeof *words, sex, sex);
-    (void)snprintf(out, PAPER_CHARS, "%s", sex);
+    return list_label(words, sizeof words / sizeof *words, sex, sex);
 }
 
 /* Completed years between two dates.  If a date lacks the month or the day, only the parts

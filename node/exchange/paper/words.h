@@ -8,7 +8,7 @@ enum { PAPER_CHARS = 128 };
 
 /* Sex and age as reported, otherwise as encoded in the resident card number (GB 11643); ""
  * if neither is known. */
-void paper_sex(const Hr__Patient *patient, char out[PAPER_CHARS]);
+const char *paper_sex(const Hr__Patient *patient);
 void paper_age(const Hr__Report *report, char out[PAPER_CHARS]);
 /* The hospital's own number for the patient.  If there is none, the last digits of another
  * number: they distinguish patients with the same name, and the full number should not be

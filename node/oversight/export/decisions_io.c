@@ -350,11 +350,10 @@ decisions_write(struct decisions *d, struct months *decisions, struct months *of
                 struct months *duties, const struct export_files *checked,
                 char error[FILE_ERROR_CHARS])
 {
-    char *line = xmalloc(ROWS_LINE_BYTES_MAX);
     struct giving g = {.decisions = decisions,
                        .offers = offers,
                        .duties = duties,
-                       .line = line,
+                       .line = xmalloc(ROWS_LINE_BYTES_MAX),
                        .error = error};
     errno = 0;
     int ended = gzclose(d->rows);
@@ -364,6 +363,6 @@ decisions_write(struct decisions *d, struct months *decisions, struct months *of
     st = st == STATUS_OK ? open_rows(d, "rb") : st;
     st = st == STATUS_OK ? give_rows(d, &g, checked) : st;
     free(g.row.bytes);
-    free(line);
+    free(g.line);
     return st;
 }

@@ -22,19 +22,18 @@ enum { FILES_MAX = 4 * 1024 * 1024, WHAT_CHARS = 400 };
 static void
 read_log(const char *name, char log[ORIGIN_CHARS_MAX + 1])
 {
-    char network[NETWORK_CHARS_MAX + 1], institution[INSTITUTION_CHARS_MAX + 1], number[9];
+    char network[NETWORK_CHARS_MAX + 1], number[9];
     struct origin o;
     log[0] = '\0';
     const char *file = strrchr(name, '/');
     const char *dash = file == NULL ? NULL : strrchr(file, '-');
     if (dash == NULL || sscanf(name, "network=%64[^/]/", network) != 1 ||
         sscanf(dash, "-%8[0-9a-f].", number) != 1 ||
-        (size_t)(dash - file) - 1 >= sizeof institution) {
+        (size_t)(dash - file) - 1 > INSTITUTION_CHARS_MAX) {
         return;
     }
-    memcpy(institution, file + 1, (size_t)(dash - file) - 1);
-    institution[dash - file - 1] = '\0';
-    snprintf(log, ORIGIN_CHARS_MAX + 1, "%s/%s/exch/%s", network, institution, number);
+    snprintf(log, ORIGIN_CHARS_MAX + 1, "%s%.*s/exch/%s", network, (int)(dash - file), file,
+             number);
     if (origin_parse(text_view(log), &o) != STATUS_OK) {
         log[0] = '\0';
     }

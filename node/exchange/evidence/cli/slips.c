@@ -78,11 +78,10 @@ bool
 slips_write(struct cli *cli, const struct slip_codes *codes, const char *prefix, size_t before)
 {
     char path[FILE_PATH_CHARS_MAX], number[24] = "", error[FILE_ERROR_CHARS];
-    bool ok = true;
     if (before > 0) {
         snprintf(number, sizeof number, "-%zu", before);
     }
-    for (size_t i = 0; ok && i < codes->count; i++) {
+    for (size_t i = 0; i < codes->count; i++) {
         uint8_t *png;
         size_t count;
         int n = snprintf(path, sizeof path, "%s%s-%zu.png", prefix, number, i + 1);
@@ -96,10 +95,10 @@ slips_write(struct cli *cli, const struct slip_codes *codes, const char *prefix,
         }
         if (st != STATUS_OK) {
             cli_error(cli, CLI_TROUBLE, "%s", error);
-            ok = false;
+            return false;
         }
     }
-    return ok;
+    return true;
 }
 
 /* ---- in ---- */
