@@ -7,7 +7,6 @@
 
 #include "node/core/charter/impl.h"
 #include "proto/json/json_read.h"
-#include "proto/memory.h"
 #include "proto/words.h"
 
 enum { DAY_S = 86400 };
@@ -40,7 +39,7 @@ charter_due(const struct charter *c, enum charter_kind kind, int64_t now_s,
     if (d == NULL) {
         return false;
     }
-    struct note_key *keys = xcalloc(CHARTER_KEYS_MAX, sizeof *keys);
+    struct note_key keys[CHARTER_KEYS_MAX];
     *out = (struct charter_due){
         .kind = kind, .version = d->header.version, .at_s = d->header.stale_after_s};
     out->days = (out->at_s - now_s + DAY_S - 1) / DAY_S;
@@ -48,7 +47,6 @@ charter_due(const struct charter *c, enum charter_kind kind, int64_t now_s,
                           &out->threshold) == STATUS_OK) {
         name_signers(keys, count, out->may_sign);
     }
-    free(keys);
     return true;
 }
 

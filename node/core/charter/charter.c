@@ -45,10 +45,8 @@ charter_stored_new(const struct charter_document *d)
     s->doc = *d;
     s->doc.kept = s;
     s->doc.rows = xcalloc(d->row_count + 1, sizeof *s->doc.rows);
-    s->doc.indexes = d->indexes == NULL ? NULL : xcalloc(d->row_count + 1, sizeof *d->indexes);
-    if (d->indexes != NULL) {
-        memcpy(s->doc.indexes, d->indexes, d->row_count * sizeof *d->indexes);
-    }
+    s->doc.indexes =
+        d->indexes == NULL ? NULL : xmemdup(d->indexes, d->row_count * sizeof *d->indexes);
     memcpy(s->bytes, d->note.bytes, d->note.count);
     s->doc.note.bytes = s->bytes;
     return s;

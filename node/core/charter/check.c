@@ -8,7 +8,6 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/core/charter/impl.h"
-#include "proto/memory.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -180,14 +179,13 @@ charter_check_signed(const struct charter_document *root, enum charter_kind role
     size_t key_count;
     uint32_t threshold;
     char all[100], some[60];
-    struct note_key *keys = xcalloc(CHARTER_KEYS_MAX, sizeof *keys);
+    struct note_key keys[CHARTER_KEYS_MAX];
     enum status st = charter_root_keys(root, role, keys, &key_count, &threshold);
     if (st == STATUS_OK) {
         st = charter_note_read(note_bytes, &note);
     }
     if (st != STATUS_OK) {
-        say(reason, st, "%s: %s", what, status_text(st));
-        goto cleanup;
+        return say(reason, st, "%s: %s", what, status_text(st));
     }
     st = note_verify(&note, keys, key_count, 0, &verified);
     list_names(keys, key_count, NULL, all, sizeof all);
@@ -206,8 +204,6 @@ charter_check_signed(const struct charter_document *root, enum charter_kind role
                    " asks for (signed: %s; may sign: %s)"),
                  what, verified.count, threshold, root->header.version, some, all);
     }
-cleanup:
-    free(keys);
     return st;
 }
 
@@ -483,12 +479,11 @@ charter_cut_note(const struct charter *c, const struct charter_document *d,
     struct note note;
     struct note_verified verified;
     size_t key_count = 0;
-    struct note_key *keys = xcalloc(2 * CHARTER_KEYS_MAX, sizeof *keys);
+    struct note_key keys[2 * CHARTER_KEYS_MAX];
     enum status st = merge_keys(c, d, keys, &key_count);
     st = st == STATUS_OK ? charter_note_read(d->note, &note) : st;
     st = st == STATUS_OK ? note_verify(&note, keys, key_count, 0, &verified) : st;
     st = st == STATUS_OK ? note_write(&note, verified.lines, out, NOTE_BYTES_MAX, count) : st;
-    free(keys);
     return st;
 }
 
@@ -500,7 +495,7 @@ charter_merge(const struct charter *c, struct view note_bytes, uint8_t out[NOTE_
     struct charter_header header;
     const struct charter_document *ours;
     size_t key_count;
-    struct note_key *keys = NULL;
+    struct note_key keys[2 * CHARTER_KEYS_MAX];
     *count = 0;
     *added = 0;
     enum status st = charter_note_read(note_bytes, &theirs);
@@ -515,11 +510,9 @@ charter_merge(const struct charter *c, struct view note_bytes, uint8_t out[NOTE_
     if ((st = note_parse(ours->note, &mine)) != STATUS_OK) {
         return STATUS_CORRUPT;
     }
-    keys = xcalloc(2 * CHARTER_KEYS_MAX, sizeof *keys);
     st = merge_keys(c, ours, keys, &key_count);
     if (st == STATUS_OK) {
         st = note_merge(&mine, &theirs, keys, key_count, 0, out, NOTE_BYTES_MAX, count, added);
     }
-    free(keys);
     return st;
 }

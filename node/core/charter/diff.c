@@ -11,7 +11,6 @@
 #include "node/core/charter/show_io.h"
 #include "proto/json/json_read.h"
 #include "proto/json/pbjson.h"
-#include "proto/memory.h"
 #include "proto/words.h"
 
 /* ---- values in words -------------------------------------------------------- */
@@ -250,29 +249,27 @@ diff_rows(struct diff *d, char reason[CHARTER_REASON_CHARS])
 {
     size_t i = 0, k = 0;
     enum status st = STATUS_OK;
-    struct opened_row *x = xmalloc(sizeof *x), *y = xmalloc(sizeof *y);
+    struct opened_row x, y;
     while (st == STATUS_OK && (i < d->a->row_count || k < d->b->row_count)) {
         if (i < d->a->row_count && k < d->b->row_count &&
             view_equal(d->a->rows[i], d->b->rows[k])) {
             i++, k++; /* skip equal rows without unpacking them */
             continue;
         }
-        st = open_row(d->a, i, x, reason);
+        st = open_row(d->a, i, &x, reason);
         if (st == STATUS_OK) {
-            st = open_row(d->b, k, y, reason);
+            st = open_row(d->b, k, &y, reason);
             if (st == STATUS_OK) {
-                int order = compare_keys(x, y);
-                diff_row(d, order <= 0 ? x->box.message : NULL,
-                         order >= 0 ? y->box.message : NULL);
+                int order = compare_keys(&x, &y);
+                diff_row(d, order <= 0 ? x.box.message : NULL,
+                         order >= 0 ? y.box.message : NULL);
                 i += order <= 0;
                 k += order >= 0;
             }
-            pb_close(&y->box);
+            pb_close(&y.box);
         }
-        pb_close(&x->box);
+        pb_close(&x.box);
     }
-    free(x);
-    free(y);
     return st;
 }
 

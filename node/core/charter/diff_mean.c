@@ -168,13 +168,7 @@ mean_keys(struct diff *d, const Hr__MemberRow *a, const Hr__MemberRow *b)
 {
     char when[CHARTER_TIME_CHARS];
     for (size_t i = 0; a != NULL && i < b->n_keys; i++) {
-        const Hr__PublicKeys *k = b->keys[i], *old = NULL;
-        for (size_t n = 0; n < a->n_keys; n++) {
-            if (a->keys[n]->log.len == k->log.len &&
-                memcmp(a->keys[n]->log.data, k->log.data, k->log.len) == 0) {
-                old = a->keys[n];
-            }
-        }
+        const Hr__PublicKeys *k = b->keys[i], *old = charter_log_key_set(a, k->log.data);
         if (old == NULL) {
             charter_time_text((int64_t)k->from, when);
             say(d, "keys", b->institution, false, _("%s has new keys from %s"), b->institution,

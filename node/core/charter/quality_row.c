@@ -1,6 +1,7 @@
 #include "node/core/charter/quality_row.h"
 
 #include "proto/base.h"
+#include "proto/list.h"
 
 struct round_list
 quality_rounds(const Hr__QualityRow *quality)
@@ -58,17 +59,13 @@ organiser_is_local(const char *organiser)
 const char *
 organiser_title(const char *organiser)
 {
-    static const struct {
-        const char *organiser, *title;
-    } titles[] = {{"national", N_("the national centre")},
-                  {"provincial", N_("the provincial centre")},
-                  {"city", N_("the city's centre")},
-                  {"county", N_("the county's centre")},
-                  {"consortium", N_("the consortium's leading hospital")}};
-    size_t i = 0;
-    while (strcmp(titles[i].organiser, organiser) != 0) {
-        i++;
-        assert(i < sizeof titles / sizeof *titles);
-    }
-    return _(titles[i].title);
+    static const char *const titles[][2] = {
+        {"national", N_("the national centre")},
+        {"provincial", N_("the provincial centre")},
+        {"city", N_("the city's centre")},
+        {"county", N_("the county's centre")},
+        {"consortium", N_("the consortium's leading hospital")}};
+    const char *title = list_label(titles, sizeof titles / sizeof *titles, organiser, NULL);
+    assert(title != NULL);
+    return title;
 }

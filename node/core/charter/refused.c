@@ -21,7 +21,7 @@ static uint64_t
 known_lines(const struct charter *c, enum charter_kind kind, const struct note *note)
 {
     uint64_t lines = 0;
-    struct note_key *keys = xcalloc(CHARTER_KEYS_MAX, sizeof *keys);
+    struct note_key keys[CHARTER_KEYS_MAX];
     for (size_t r = 0; c != NULL && r < c->root_count; r++) {
         size_t count = 0;
         charter_add_root_keys(&c->roots[r]->doc, kind, keys, &count);
@@ -37,7 +37,6 @@ known_lines(const struct charter *c, enum charter_kind kind, const struct note *
             }
         }
     }
-    free(keys);
     return lines;
 }
 
@@ -89,29 +88,28 @@ charter_refused_each(struct store_txn *txn, const char *network, charter_refused
                      void *ctx)
 {
     struct cursor c = cursor_under(txn, SPACE_REFUSED, network, text_view(""));
-    struct refused_row *r = xmalloc(sizeof *r);
+    struct refused_row r;
     enum status st = STATUS_OK;
     while (st == STATUS_OK && cursor_next(&c)) {
-        st = open_row(c.value, r);
+        st = open_row(c.value, &r);
         if (st == STATUS_OK) {
             const struct charter_refused e = {
                 .number = c.name.count == NUMBER_BYTES ? get_be64(c.name.bytes) : 0,
-                .why = (enum status)r->m->status,
-                .rank = (enum charter_refused_rank)r->m->rank,
-                .at_s = (int64_t)r->m->at,
-                .from = r->m->from,
-                .reason = r->m->chinese == !words_english()
-                              ? r->m->reason
-                              : status_text((enum status)r->m->status),
-                .closed = r->m->closed,
-                .note = {r->m->note.data, r->m->note.len},
-                .header = r->header,
+                .why = (enum status)r.m->status,
+                .rank = (enum charter_refused_rank)r.m->rank,
+                .at_s = (int64_t)r.m->at,
+                .from = r.m->from,
+                .reason = r.m->chinese == !words_english()
+                              ? r.m->reason
+                              : status_text((enum status)r.m->status),
+                .closed = r.m->closed,
+                .note = {r.m->note.data, r.m->note.len},
+                .header = r.header,
             };
             fn(ctx, &e);
         }
-        pb_close(&r->box);
+        pb_close(&r.box);
     }
-    free(r);
     return st == STATUS_OK ? c.status : st;
 }
 
@@ -286,16 +284,15 @@ charter_refused_close(struct store_txn *txn, const char *network, uint64_t numbe
 {
     uint8_t name[NUMBER_BYTES];
     struct view value;
-    struct refused_row *r = xmalloc(sizeof *r);
+    struct refused_row r;
     put_be64(name, number);
     enum status st = store_kv_get(txn, SPACE_REFUSED, text_view(network),
                                   (struct view){name, NUMBER_BYTES}, &value);
-    if (st == STATUS_OK && (st = open_row(value, r)) == STATUS_OK) {
-        Hr__RefusedDocument closed = *r->m;
+    if (st == STATUS_OK && (st = open_row(value, &r)) == STATUS_OK) {
+        Hr__RefusedDocument closed = *r.m;
         closed.closed = (char *)(uintptr_t)why;
         st = write_row(txn, network, &closed, number);
-        pb_close(&r->box);
+        pb_close(&r.box);
     }
-    free(r);
     return st;
 }

@@ -151,16 +151,14 @@ bytes(struct vet *v, const char *field, const ProtobufCBinaryData *b, size_t cou
 static bool
 item_code(struct vet *v, const char *field, const char *code)
 {
+    static const char allowed[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
     size_t n = strlen(code);
     if (n == 0 || n > CODE_CHARS_MAX) {
         return bad(v, field, NULL, _("is empty or too long"));
     }
-    for (size_t i = 0; i < n; i++) {
-        char c = code[i];
-        if (!((c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-              c == '.' || c == '_' || c == '-')) {
-            return bad(v, field, code, _("is not an item code"));
-        }
+    if (strspn(code, allowed) < n) {
+        return bad(v, field, code, _("is not an item code"));
     }
     return true;
 }

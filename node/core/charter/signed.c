@@ -38,13 +38,25 @@ line_holds(const struct note *note, const struct note_signature *line,
            note_ed25519_check(key->public_key, note->text, line->payload) == STATUS_OK;
 }
 
+/* The first index with the same public key.  A key under two names thus counts as one
+ * signer. */
+static size_t
+first_of_secret(const struct note_key *keys, size_t k)
+{
+    size_t first = 0;
+    while (memcmp(keys[first].public_key, keys[k].public_key, KEY_BYTES) != 0) {
+        first++;
+    }
+    return first;
+}
+
 static bool
 tally_root(const struct charter_document *root, const struct charter_document *d,
            const struct note *note, struct charter_tally *t)
 {
     size_t key_count = 0;
     uint32_t threshold = 0;
-    struct note_key *keys = xcalloc(CHARTER_KEYS_MAX, sizeof *keys);
+    struct note_key keys[CHARTER_KEYS_MAX];
     memset(t, 0, sizeof *t);
     bool good =
         charter_root_keys(root, d->header.kind, keys, &key_count, &threshold) == STATUS_OK;
@@ -61,14 +73,11 @@ tally_root(const struct charter_document *root, const struct charter_document *d
             }
         }
         /* Count a key that is listed under two names only once. */
-        for (size_t other = 0; holds && other < k; other++) {
-            holds = memcmp(keys[other].public_key, keys[k].public_key, KEY_BYTES) != 0;
-        }
+        holds = holds && first_of_secret(keys, k) == k;
         t->signed_count += holds;
         add_name(holds ? t->signed_by : t->may_sign, short_name(keys[k].name));
     }
     t->missing = t->signed_count < threshold ? threshold - t->signed_count : 0;
-    free(keys);
     return good;
 }
 
@@ -141,18 +150,6 @@ charter_tally_json(const struct charter_tally *t)
 enum { SET_BYTES = 8 };
 _Static_assert(CHARTER_KEYS_MAX <= 8 * SET_BYTES, "a bit for each key");
 
-/* The first index with the same public key.  A key under two names thus counts as one
- * signer. */
-static size_t
-first_of_secret(const struct note_key *keys, size_t k)
-{
-    size_t first = 0;
-    while (memcmp(keys[first].public_key, keys[k].public_key, KEY_BYTES) != 0) {
-        first++;
-    }
-    return first;
-}
-
 void
 charter_signers(const struct charter_document *root, const struct charter_document *d,
                 struct hash *out)
@@ -161,12 +158,11 @@ charter_signers(const struct charter_document *root, const struct charter_docume
     size_t key_count = 0;
     uint32_t threshold;
     struct hash texts[2] = {d->header.hash, root->header.hash};
-    struct note_key *keys = xcalloc(CHARTER_KEYS_MAX, sizeof *keys);
+    struct note_key keys[CHARTER_KEYS_MAX];
     memset(out, 0, sizeof *out);
     if (charter_note_read(d->note, &note) != STATUS_OK ||
         charter_root_keys(root, d->header.kind, keys, &key_count, &threshold) != STATUS_OK) {
-        free(keys); /* *out stays zero: the signers are unknown */
-        return;
+        return; /* *out stays zero: the signers are unknown */
     }
     sha256((const uint8_t *)texts, sizeof texts, out);
     memset(out->bytes, 0, SET_BYTES);
@@ -179,7 +175,6 @@ charter_signers(const struct charter_document *root, const struct charter_docume
             }
         }
     }
-    free(keys);
 }
 
 bool

@@ -271,15 +271,13 @@ charter_store_notice(struct store_txn *txn, const struct charter *c,
     enum status st = STATUS_OK;
     while (st == STATUS_OK && version-- > 1 && list.count < EARLIER_MAX &&
            until_s >= now_s - CHARTER_RETURN_S) {
-        bool voided = false;
         st = add_newest(txn, charter_network(c), CHARTER_POLICY, &version, &list, reason);
         if (st == STATUS_OK) {
             const struct charter_header *h = &list.documents[list.count - 1].header;
             until_s = h->issued_at_s;
-            voided = charter_is_void(c, h);
-        }
-        if (voided) {
-            charter_document_free(&list.documents[--list.count]);
+            if (charter_is_void(c, h)) {
+                charter_document_free(&list.documents[--list.count]);
+            }
         }
     }
     st = st == STATUS_NOT_FOUND ? STATUS_OK : st;

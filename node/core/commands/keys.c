@@ -133,10 +133,9 @@ cmd_keys(struct cli *cli, int argc, char **argv)
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
     if (network != NULL && config_network(c, network) == NULL) {
-        code = cli_error(cli, CLI_TROUBLE, "this data directory is not in the network %s",
-                         network);
         config_free(c);
-        return code;
+        return cli_error(cli, CLI_TROUBLE, "this data directory is not in the network %s",
+                         network);
     }
     if (seeds_io_read(cli->home, config_passphrase(c), &seeds, key_error) != STATUS_OK) {
         config_free(c);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "proto/text.h"
+
 /* The first and the last day of the years 0 to 9999.  Days, times and half-years outside of
  * them are unknown, so that no rule overflows whatever a log holds. */
 enum { DAY_MIN = -719528, DAY_MAX = 2932896, HALF_MAX = 2 * 9999 + 1 };
@@ -347,17 +349,12 @@ policy_moment(struct hr_text text, struct pb_arena *memory)
 bool
 policy_half_year(struct hr_text text, int32_t *half)
 {
-    int32_t year = 0;
+    uint32_t year;
     if (text.size != 6 || text.bytes[4] != 'H' ||
-        (text.bytes[5] != '1' && text.bytes[5] != '2')) {
+        (text.bytes[5] != '1' && text.bytes[5] != '2') ||
+        !text_to_u32((struct view){(const uint8_t *)text.bytes, 4}, &year)) {
         return false;
     }
-    for (size_t i = 0; i < 4; i++) {
-        if (text.bytes[i] < '0' || text.bytes[i] > '9') {
-            return false;
-        }
-        year = year * 10 + (text.bytes[i] - '0');
-    }
-    *half = year * 2 + (text.bytes[5] - '1');
+    *half = (int32_t)year * 2 + (text.bytes[5] - '1');
     return true;
 }

@@ -107,24 +107,27 @@ ledger_get(struct store_txn *txn, uint32_t log, uint64_t leaf, struct ledger_row
     return ledger_row_unpack(own.rank, row);
 }
 
-enum status
-ledger_put(struct store_txn *txn, uint32_t log, const struct ledger_row *row)
+static enum status
+put_row(struct store_txn *txn, uint32_t log, const struct ledger_row *row,
+        enum status (*put)(struct store_txn *, uint32_t, uint64_t, const struct store_own *))
 {
     uint8_t rank[ROW_BYTES_MAX];
     struct store_own own = {.rank = ledger_row_pack(row, rank)};
     memcpy(own.report, row->handle, HANDLE_BYTES);
     memcpy(own.content, row->content, HANDLE_BYTES);
-    return store_own_put(txn, log, row->leaf, &own);
+    return put(txn, log, row->leaf, &own);
+}
+
+enum status
+ledger_put(struct store_txn *txn, uint32_t log, const struct ledger_row *row)
+{
+    return put_row(txn, log, row, store_own_put);
 }
 
 enum status
 ledger_put_again(struct store_txn *txn, uint32_t log, const struct ledger_row *row)
 {
-    uint8_t rank[ROW_BYTES_MAX];
-    struct store_own own = {.rank = ledger_row_pack(row, rank)};
-    memcpy(own.report, row->handle, HANDLE_BYTES);
-    memcpy(own.content, row->content, HANDLE_BYTES);
-    return store_own_again(txn, log, row->leaf, &own);
+    return put_row(txn, log, row, store_own_again);
 }
 
 void

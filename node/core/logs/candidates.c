@@ -416,6 +416,16 @@ open_hit(struct store_txn *txn, const char *network, const struct hit *h, struct
     return store_entry_get(txn, h->log, h->leaf, entry);
 }
 
+/* Note in a hit whose entry it is, and what that entry replaces. */
+static void
+note_replacement(struct hit *h, const Hr__PubEntry *e, const struct parts *p)
+{
+    h->replaces = p->replaces;
+    strcpy(h->member, e->member);
+    h->withdraw = p->what == HR__PUB_ENTRY__WHAT_WITHDRAW;
+    h->correct = p->what == HR__PUB_ENTRY__WHAT_CORRECT;
+}
+
 /* Read the entry of one hit, and make a candidate from it unless it is a Withdraw. */
 static enum status
 read_hit(struct store_txn *txn, const char *network, const struct patient_keys *patients,
@@ -436,10 +446,7 @@ read_hit(struct store_txn *txn, const char *network, const struct patient_keys *
         memcmp(p.token.data, h->token.bytes, TOKEN_BYTES) == 0 &&
         p.epoch == patients[h->patient].epoch) { /* the entry names the epoch of its key */
         h->gone = false;
-        h->replaces = p.replaces;
-        strcpy(h->member, ((const Hr__PubEntry *)box.message)->member);
-        h->withdraw = p.what == HR__PUB_ENTRY__WHAT_WITHDRAW;
-        h->correct = p.what == HR__PUB_ENTRY__WHAT_CORRECT;
+        note_replacement(h, box.message, &p);
         h->corrected = p.corrected;
         h->erased = p.erased;
         h->disputed = (log.flags & STORE_LOG_FROZEN) != 0 && h->leaf >= log.serve_to;
@@ -632,10 +639,7 @@ read_place(struct store_txn *txn, struct hit *h, struct candidates *out)
     st = pub_open(&box, entry);
     h->gone = st != STATUS_OK || !take_apart(box.message, &p);
     if (!h->gone) {
-        h->replaces = p.replaces;
-        strcpy(h->member, ((const Hr__PubEntry *)box.message)->member);
-        h->withdraw = p.what == HR__PUB_ENTRY__WHAT_WITHDRAW;
-        h->correct = p.what == HR__PUB_ENTRY__WHAT_CORRECT;
+        note_replacement(h, box.message, &p);
         if (!h->withdraw) {
             out->at[out->count++] = (struct candidate){.log = h->log, .leaf = h->leaf};
         }

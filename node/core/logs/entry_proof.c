@@ -3,6 +3,7 @@
 #include "proto/base.h"
 
 #include "node/core/logs/cosigned.h"
+#include "node/core/logs/forkproof.h"
 #include "proto/bigend.h"
 #include "proto/pbcheck.h"
 #include "proto/wire.pb-c.h"
@@ -62,17 +63,11 @@ proven_read(struct view bytes, struct view before, struct pb_arena *memory, stru
     memset(out, 0, sizeof *out);
     TRY(pb_unpack(&hr__proven__descriptor, bytes, PROVEN_BYTES_MAX, memory, &unpacked));
     const Hr__Proven *proven = (const Hr__Proven *)unpacked;
-    if (proven->n_path > TREE_PROOF_HASHES_MAX || proven->entry.len == 0 ||
-        proven->entry.len > ENTRY_BYTES_MAX) {
+    if (proven->entry.len == 0 || proven->entry.len > ENTRY_BYTES_MAX ||
+        !forkproof_hashes(proven->path, proven->n_path, out->path, TREE_PROOF_HASHES_MAX)) {
         return STATUS_MALFORMED;
     }
-
-    for (size_t i = 0; i < proven->n_path; i++) {
-        if (proven->path[i].len != HASH_BYTES) {
-            return STATUS_MALFORMED;
-        }
-        memcpy(out->path[out->path_count++].bytes, proven->path[i].data, HASH_BYTES);
-    }
+    out->path_count = proven->n_path;
 
     out->leaf = proven->leaf;
     out->entry = pb_view(proven->entry);

@@ -26,7 +26,6 @@ member_of_exchange(struct store_txn *txn, uint32_t log, uint64_t entry,
     struct view bytes;
     struct pb_box box;
     TRY(store_entry_get(txn, log, entry, &bytes));
-    pb_box_init(&box);
     const enum status st = exch_open(&box, bytes);
     if (st == STATUS_OK) {
         const Hr__ExchEntry *exchange = box.message;

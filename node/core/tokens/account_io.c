@@ -73,11 +73,7 @@ change_rows(const char *home, const char *name, accounts_edit *edit, void *ctx,
     }
     json_auto_t *rows = read_rows(path_of(home, name, path), error);
     enum status st = rows == NULL ? STATUS_IO : edit(rows, ctx);
-    if (st == STATUS_OK) {
-        char *text = json_dumps(rows, JSON_COMPACT);
-        st = file_write(path, text_view(text), 0600, true, error);
-        free(text);
-    }
+    THEN(st, state_file_write(path, rows, JSON_COMPACT, error));
     (void)close(lock);
     return st;
 }

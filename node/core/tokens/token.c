@@ -277,14 +277,9 @@ live_token_by_id(const struct live_tokens *tokens, const char *id)
 const char *
 live_token_change_words(const char *what)
 {
-    if (strcmp(what, "created") == 0) {
-        return _("created the token");
-    }
-    if (strcmp(what, "invited") == 0) {
-        return _("invited the holder");
-    }
-    if (strcmp(what, "changed") == 0) {
-        return _("changed the token");
-    }
-    return strcmp(what, "revoked") == 0 ? _("revoked the token") : _("This line is damaged.");
+    static const char *const words[][2] = {{"created", N_("created the token")},
+                                           {"invited", N_("invited the holder")},
+                                           {"changed", N_("changed the token")},
+                                           {"revoked", N_("revoked the token")}};
+    return list_label(words, sizeof words / sizeof *words, what, _("This line is damaged."));
 }

@@ -667,7 +667,8 @@ fhir_take_observation(struct fhir_report *report, const json_t *observation,
     json_object_set_new(report->seen, key, json_true());
     struct fhir_context context = *above;
     json_auto_t *rest = unread_copy(observation);
-    json_t *components = take_list(rest, "component"), *members = take_list(rest, "hasMember");
+    json_auto_t *components = take_list(rest, "component"),
+                *members = take_list(rest, "hasMember");
     bool panel = json_array_size(components) + json_array_size(members) > 0;
     context.depth++;
     take_context(report, observation, rest, &context);
@@ -697,6 +698,4 @@ fhir_take_observation(struct fhir_report *report, const json_t *observation,
     }
 
     take_parts(report, observation, components, &context);
-    json_decref(components);
-    json_decref(members);
 }
