@@ -122,7 +122,7 @@ def page(servers, path, form=None, home="h2", **headers):
     body = None if form is None else urllib.parse.urlencode(form, doseq=True)
     status, text, got = send(servers, "GET" if form is None else "POST", path, body, home,
                              Content_Type="application/x-www-form-urlencoded", **headers)
-    if "huren" in got.get("Set-Cookie", ""):
+    if path == "/login":
         return got["Set-Cookie"].split(";")[0]
     if status == 303:
         assert messages.card(1)[:12] not in got["Location"], ("no patient in a URL", got["Location"])

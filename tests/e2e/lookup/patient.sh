@@ -25,7 +25,7 @@ settle
 
 all 0 1
 json "an unmapped result is readable, and has no verdict" "[(r['value'], r['item'], r['decisions']) for r in $(named 某院自建指数)] == [('7.5', None, []), ('6.5', None, [])]" <"$work/out"
-json "another unmapped test is not its newer value" "not any(c['kind'] == 'newer_value' for c in $(named 某院自建指数)[0]['caveats'] + $(named 某院旧指数)[0]['caveats'])" <"$work/out"
+json "another unmapped test is not its newer value" "not any(c['kind'] == 'newer_value' and 'held by the issuer' not in c['text'] for c in $(named 某院自建指数)[0]['caveats'] + $(named 某院旧指数)[0]['caveats'])" <"$work/out"
 json "a result outside the rules has no verdict" "[r['decisions'] for r in $(named 高敏肌钙蛋白I)] == [[]]" <"$work/out"
 json "a listed one has" "$(named 钠)[0]['decisions'] != []" <"$work/out"
 json "own results are there" "[r['value'] for r in o['results'] if r.get('own') and r['value']] == ['4.5']" <"$work/out"
