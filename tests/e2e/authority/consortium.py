@@ -69,7 +69,7 @@ def publish(c, h, patient):
 def order(c, h, patient, *items):
     """Returns the results in the order of the items."""
     results = c.look(h, patient, *items, more=("--encounter-id", f"V{patient}-{c.day}", "--purpose", "order"))["results"]
-    return sorted(results, key=lambda result: items.index(result["item"]))
+    return sorted(results, key=lambda result: items.index(result["asked"]))
 
 
 def verdicts(result):
