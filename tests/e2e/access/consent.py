@@ -256,7 +256,7 @@ def accesses(n, home="h2"):
 
 
 def grounds(servers, order):
-    return page(servers, re.search(r'href="([^"]*/lookup/\w+)"', order)[1] + "/grounds")
+    return page(servers, re.search(r'action="([^"]*/grounds)"', order)[1], hidden(order))
 
 
 def one_click(servers):

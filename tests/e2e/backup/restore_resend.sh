@@ -19,7 +19,7 @@ sed -E '/^OBX\|2/d; /^OBX/s/\|F(\||$)/|D\1/' "$work/two.hl7" >"$work/one_deleted
 messages 6 1 | sed '1s/^\(MSH|[^|]*\)|[^|]*/\1|PLATFORM/' >"$work/platform.hl7"
 messages 6 1 --status C | tr '\r' '\n' | sed -E '/^OBX/s/\|C(\||$)/|D\1/' >"$work/withdrawal.hl7"
 h1 0 import "$work/open.hl7"
-h1 0 backup "$work/backup"
+h1 0 backup "$work/backup" --unencrypted
 h1 0 import --hold "$work/restricted.hl7"
 for patient in 1 2; do h1 0 release --patient "RI:$(card $patient)" --to h2; done
 try --home "$A/h1" import "$work/two.hl7" "$work/one_deleted.hl7"
