@@ -455,6 +455,7 @@ const struct part engine_gossip_part = {
     .signed_head = on_signed_head,
     .close = on_close,
     .tick = on_tick,
-    .dials_voters = true,
+    /* Gossip dials the peers that vote on the time.  Later parts may date entries. */
+    .delays_later_ticks = engine_clock_awaits_votes,
     .deadline_ms = deadline_ms,
 };

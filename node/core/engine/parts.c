@@ -170,7 +170,7 @@ parts_tick(struct engine *e, int64_t now_ms)
         if ((*p)->tick != NULL) {
             (*p)->tick(e, now_ms);
         }
-        if ((*p)->dials_voters && engine_clock_awaits_votes(e)) {
+        if ((*p)->delays_later_ticks != NULL && (*p)->delays_later_ticks(e)) {
             return;
         }
     }

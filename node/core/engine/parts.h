@@ -126,9 +126,8 @@ struct part {
     void (*changed)(struct network *n, unsigned what);
     /* Each turn, before its writes are committed. */
     void (*tick)(struct engine *e, int64_t now_ms);
-    /* Its tick dials the peers that vote on the time.  Later parts may date entries, so their
-     * ticks wait for the votes. */
-    bool dials_voters;
+    /* After its tick: must the parts behind it skip theirs in this turn? */
+    bool (*delays_later_ticks)(const struct engine *e);
     /* Each turn, after its writes were committed and the logs signed: send what the signed
      * heads cover, and serve others. */
     void (*after)(struct engine *e, int64_t now_ms);
