@@ -182,7 +182,7 @@ def test_only_the_networks_limit_excuses(network, folder):
     for ages, patient in panels.items():
         assert counts[f"P{patient.serial}"]["adjusted_prompts"] == ages.count(3), ages
         visits, is_eligible = counts[f"P{patient.serial}"]["visits"], 3 in ages
-        assert (visits["eligible"], visits["not_recognized"], visits["accepted"]) == (is_eligible, 0, is_eligible), (ages, visits)
+        assert (visits["eligible"], visits["not_recognized"], visits["accepted"]) == (is_eligible, is_eligible, 0), (ages, visits)
 
     form = words(Founded.page(net, "h2", "affairs", f"/affairs/form/{BEGUN:%Y-%m}"))
     assert "Of the 5 unrecorded items, 4 were too old" in form and "Adjusted rate 0.0%" in form, form
