@@ -173,7 +173,7 @@ def one_call_after_a_new_key(c, side="telephone"):
     c.must("county", "recall", "done", first[side])
     assert not urgent_kinds(c, "county"), c.said
     for number in first.values():
-        assert "no task has this number" in c.text("county", "recall", "done", number, codes=(2,))
+        assert "没有这个编号的待办" in c.text("county", "recall", "done", number, codes=(2,))
 
     c.at(3, 9)
     correct(c, "county", 7.4)
