@@ -114,7 +114,8 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
 {
     const time_t now_s = time(NULL);
     *in = (struct ingest){0};
-    if (mode == INGEST_STREAM && files_changed(cli)) {
+    /* A new owner or mode can mend a file without changing it. */
+    if (mode == INGEST_STREAM && (files_changed(cli) || broken)) {
         reload(cli);
     }
     if ((mode == INGEST_REQUEST && !ingest_load(cli)) || current == NULL) {
