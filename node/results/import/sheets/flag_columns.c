@@ -15,6 +15,10 @@ extern const char vocabulary_secrecy[], vocabulary_sensitivity[], vocabulary_sha
 enum column_flag
 flag_of_heading(const struct profile *profile, struct view heading)
 {
+    if (heading.count == 0) {
+        return FLAGS_NOTHING;
+    }
+
     /* In a document, the last step of the path decides, unless it is as vague as `@code`. */
     const struct view step = view_from(heading, span_through_last(heading, '/'));
     if (profile->kind == PROFILE_DOCUMENT &&
