@@ -1,0 +1,98 @@
+/* Goal: a heading that speaks of secrecy, sharing or critical values is obeyed, and no other.
+ * Method: tables of headings and cells.  The expectations are model-labelled. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/results/import/sheets/flag_columns.h"
+
+static void
+a_heading_says_what_its_column_flags(void **state)
+{
+    static const struct {
+        enum profile_kind kind;
+        const char *heading;
+        enum column_flag flag;
+    } rows[] = {{PROFILE_TABLE, "", FLAGS_NOTHING},
+                {PROFILE_TABLE, "备注", FLAGS_NOTHING},
+                {PROFILE_TABLE, "保密标志", FLAGS_SECRET},
+                {PROFILE_TABLE, "BMBZ", FLAGS_SECRET},
+                {PROFILE_TABLE, "保密/code2", FLAGS_SECRET},
+                {PROFILE_TABLE, "保密协议", FLAGS_NOTHING},
+                {PROFILE_TABLE, "是否敏感", FLAGS_SENSITIVE},
+                {PROFILE_TABLE, "是否共享", FLAGS_SHARED},
+                {PROFILE_TABLE, "拒绝共享", FLAGS_SECRET},
+                {PROFILE_TABLE, "是否上传", FLAGS_UNCLEAR},
+                {PROFILE_TABLE, "禁止上传", FLAGS_SECRET},
+                {PROFILE_TABLE, "上传状态", FLAGS_NOTHING},
+                {PROFILE_TABLE, "危急值标志", FLAGS_CRITICAL},
+                {PROFILE_TABLE, "WJZBZ", FLAGS_CRITICAL},
+                {PROFILE_TABLE, "WJBZ_WJZT", FLAGS_NOTHING},
+                {PROFILE_TABLE, "WJ", FLAGS_NOTHING},
+                {PROFILE_TABLE, "危急值项目标志", FLAGS_NOTHING},
+                {PROFILE_TABLE, "危急值通知时间", FLAGS_NOTHING},
+                {PROFILE_DOCUMENT, "Report/Confidential", FLAGS_SECRET},
+                {PROFILE_DOCUMENT, "Report/confidentialityCode/@code", FLAGS_SECRET},
+                {PROFILE_DOCUMENT, "PrivateClinic/Item/Unit", FLAGS_NOTHING}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        const enum column_flag got = flag_of_heading(&(struct profile){.kind = rows[i].kind},
+                                                     text_view(rows[i].heading));
+        if (got != rows[i].flag) {
+            fail_msg("%s has the flag %d", rows[i].heading, got);
+        }
+    }
+}
+
+static void
+a_cell_raises_its_columns_flag(void **state)
+{
+    static const struct {
+        enum column_flag flag;
+        const char *cell, *test;
+        bool is_raised;
+    } rows[] = {
+        {FLAGS_CRITICAL, "1", "钾", true},      {FLAGS_CRITICAL, "HH", "钾", true},
+        {FLAGS_CRITICAL, "危急值", "钾", true}, {FLAGS_CRITICAL, "panic", "钾", true},
+        {FLAGS_CRITICAL, "0", "钾", false},     {FLAGS_CRITICAL, "无关", "钾", false},
+        {FLAGS_SHARED, "否", "钾", true},       {FLAGS_SHARED, "拒绝", "钾", true},
+        {FLAGS_SHARED, "是", "钾", false},      {FLAGS_SHARED, "", "钾", false},
+        {FLAGS_UNCLEAR, "0", "钾", true},       {FLAGS_UNCLEAR, "1", "钾", false},
+        {FLAGS_SECRET, "1", "钾", true},        {FLAGS_SECRET, "1.0", "钾", true},
+        {FLAGS_SECRET, "3", "钾", true},        {FLAGS_SECRET, "2级", "钾", true},
+        {FLAGS_SECRET, "high", "钾", true},     {FLAGS_SECRET, "1", "青霉素", true},
+        {FLAGS_SECRET, "", "钾", false},        {FLAGS_SECRET, "否", "钾", false},
+        {FLAGS_SECRET, "普通", "钾", false},    {FLAGS_SECRET, "250304001", "钾", false},
+        {FLAGS_SENSITIVE, "是", "钾", true},    {FLAGS_SENSITIVE, "是", "青霉素", false}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        if (flag_is_raised(rows[i].flag, text_view(rows[i].cell), text_view(rows[i].test)) !=
+            rows[i].is_raised) {
+            fail_msg("row %zu: %s", i, rows[i].cell);
+        }
+    }
+}
+
+static void
+any_word_but_a_denial_restricts_under_the_field_held(void **state)
+{
+    (void)state;
+    assert_true(cell_restricts(text_view("是")));
+    assert_true(cell_restricts(text_view("R")));
+    assert_false(cell_restricts(text_view("")));
+    assert_false(cell_restricts(text_view("否")));
+    assert_false(cell_restricts(text_view("公开")));
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_heading_says_what_its_column_flags),
+        cmocka_unit_test(a_cell_raises_its_columns_flag),
+        cmocka_unit_test(any_word_but_a_denial_restricts_under_the_field_held)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
