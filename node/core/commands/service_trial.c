@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <pwd.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -122,6 +123,14 @@ service_try(struct cli *cli, service_attempt *attempt, const void *subject,
     return succeeded;
 }
 
+static const char *
+service_user(const char *home)
+{
+    struct stat owner;
+    const struct passwd *user = stat(home, &owner) == 0 ? getpwuid(owner.st_uid) : NULL;
+    return user != NULL ? user->pw_name : "USER";
+}
+
 void
 service_warn(struct cli *cli, const char *reason)
 {
@@ -129,9 +138,9 @@ service_warn(struct cli *cli, const char *reason)
     (void)cli_error(cli, CLI_YES,
                     "warning: the service cannot do this. It has neither root's rights nor "
                     "your shell's variables. Put what it needs outside /home, /root and /tmp, "
-                    "let the user huren read it, and set variables in /etc/huren/huren.env. "
+                    "let the user %s read it, and set variables in /etc/huren/huren.env. "
                     "Its error is: %.*s",
-                    (int)strcspn(reason, "\n"), reason);
+                    service_user(cli->home), (int)strcspn(reason, "\n"), reason);
 }
 
 bool
@@ -199,11 +208,13 @@ service_try_folder(struct cli *cli, const char *folder, bool is_watched)
                         "/root, /tmp, /usr and /etc",
                         path);
     } else if (!service_try(cli, is_watched ? empty_folder : write_in_folder, path, reason)) {
+        const char *user = service_user(cli->home);
         has_failed = true;
         (void)cli_error(cli, CLI_YES,
-                        "warning: the service cannot use %s: %.*s. The user huren must be able "
+                        "warning: the service cannot use %s: %.*s. The user %s must be able "
                         "to reach it, and to read, write and delete files there, for example "
-                        "after: setfacl -R -m u:huren:rwX,d:u:huren:rwX %s",
-                        path, (int)strcspn(reason, "\n"), reason, shell_word(path).text);
+                        "after: setfacl -R -m u:%s:rwX,d:u:%s:rwX %s",
+                        path, (int)strcspn(reason, "\n"), reason, user, user, user,
+                        shell_word(path).text);
     }
 }
