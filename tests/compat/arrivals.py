@@ -149,7 +149,7 @@ def make():
     courier()
 
     # The issuer loses its disk, and takes an opt-out before the drive returns.
-    huren("a", "backup", "saved")
+    huren("a", "backup", "saved", "--unencrypted")
     for folder in "a", "stick":
         shutil.rmtree(folder)
     os.mkdir("stick")

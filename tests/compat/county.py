@@ -222,7 +222,7 @@ def make():
     huren("authority", "network", "quality", write("round.csv", "医院名称,组织者,日期,钾", [f"甲医院,国家级,{day[2]},合格"]), "--draft", *key)
     time.sleep(25)
     huren("authority", "figures", "--update")
-    huren("a", "backup", "backup-a")
+    huren("a", "backup", "backup-a", "--unencrypted")
     expected = {
         "at": at,
         "order": order,

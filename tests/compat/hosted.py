@@ -121,7 +121,7 @@ def make():
         huren(home, "archive", "--all")
     huren("authority", "audit", "nightly", must=False)
     huren("authority", "figures", "--update")
-    huren("a", "backup", "backup-a")
+    huren("a", "backup", "backup-a", "--unencrypted")
     expected = {
         "at": at,
         "values": values(answers),
