@@ -82,6 +82,10 @@ class Build:
             raise ValueError(f"{file} has no condition")
         self.mutants[file] = mutants
 
+        # switches.h includes system headers before the file can define this macro.
+        if b"#define _GNU_SOURCE" in source:
+            flags.append("-D_GNU_SOURCE")
+
         copy = self.derived(file, ".c")
         copy.write_bytes(conditions.instrumented(source, mutants))
         self.call(compiler, *flags, "-w", "-fPIC", "-UNDEBUG", "-include", f"{HERE}/switches.h",
