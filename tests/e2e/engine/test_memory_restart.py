@@ -17,6 +17,7 @@ from network import Network
 
 work, library, places = WORK, os.path.dirname(HUREN) + "/libfail_alloc.so", int(os.environ.get("HR_PLACES", 4))
 NEVER = 2  # The allocation that makes a count 1 fails.
+ACCEPTING = 1  # If this allocation of an idle daemon fails, nng forgets the command's connection without closing it.
 
 
 @pytest.fixture(scope="module")
@@ -103,8 +104,10 @@ def test_a_failed_allocation_loses_nothing(net, counts, seen_at_h1):
         work_once(net, seen_at_h1, sent)
         allocations = count[0] - before
         assert allocations > 100, f"{process} does not count its allocations"
-        for part in range(places):
-            count[0] = -int(allocations * (part + draw.random()) / places)
+        net.settle()
+        drawn = [int(allocations * (part + draw.random()) / places) for part in range(places)]
+        for place in [ACCEPTING, *drawn] if process == "serve" else drawn:
+            count[0] = -place
             for _ in range(20):
                 work_once(net, seen_at_h1, sent)
                 if count[0] > 0:
@@ -121,4 +124,4 @@ def test_a_failed_allocation_loses_nothing(net, counts, seen_at_h1):
     [log] = [log for log in net.network("h1")["logs"] if log["origin"].endswith("/h1/pub")]
     assert log["size"] == len(sent), (log, len(sent))
     net.run("h1", "audit", "verify")
-    print(f"{len(sent)} reports, {sum(sent.values())} acknowledged at once; {exits} of {3 * places} faults ended a process")
+    print(f"{len(sent)} reports, {sum(sent.values())} acknowledged at once; {exits} of {3 * places + 1} faults ended a process")
