@@ -3,6 +3,7 @@
 # Method: the laboratory of lib/database.py, with SQLite's ODBC driver.
 import datetime
 import json
+import pathlib
 import shutil
 
 import pytest
@@ -112,9 +113,9 @@ def test_restore(lab):
     lab.agree()
 
 
-def test_folder(lab):
-    """The daemon empties a watched folder, and each report counts once."""
-    watched, table = lab.db.folder / "in", "报告单号,身份证号,采样时间,项目名称,结果,单位\n"
+def test_folder(lab, work):
+    """The daemon empties a watched folder, and each report counts once.  The folder must outlive the daemon, which keeps writing there."""
+    watched, table = pathlib.Path(work, "in"), "报告单号,身份证号,采样时间,项目名称,结果,单位\n"
     watched.mkdir()
     table += "".join(f"F{i},{card(900)},{when},钾,4.1,mmol/L\n" for i, when in enumerate([ago(90)[1:-1], ago(80)[1:-1], "noon"]))
     for name in ("a.csv", "again.csv"):
