@@ -50,10 +50,6 @@ MUST_USE enum status changes_of_recognition(const struct charter *before,
                                             const struct policy_set *policy, int64_t now_s,
                                             struct changes *out,
                                             char reason[CHARTER_REASON_CHARS]);
-/* Return whether the drafted row `member` newly leaves a hospital with a node but no address,
- * in a network without full replication. */
-bool changes_leave_without_values(const struct charter *before, const Hr__MemberRow *member,
-                                  int64_t at_s);
 /* Insert a copy of the sentence `text` after the last one of its kind. */
 void changes_add(struct changes *changes, enum change_kind kind, const char *text);
 __attribute__((format(printf, 3, 4))) void
@@ -66,9 +62,5 @@ const char *change_label(enum change_kind kind);
 
 /* Return the translated title of a kind of document, such as "Member list". */
 const char *document_title(enum charter_kind kind);
-
-/* Return whether `after` newly revokes a set of keys that `before` lists, or changes the time
- * of a revocation. */
-bool changes_revoke_keys(const struct charter *before, const struct charter *after);
 
 #endif

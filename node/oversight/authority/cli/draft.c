@@ -11,6 +11,7 @@
 #include "node/oversight/authority/cli/local_listings.h"
 #include "node/oversight/authority/cli/succession.h"
 #include "node/oversight/authority/cli/timetable.h"
+#include "node/oversight/authority/member_changes.h"
 #include "node/results/rules/cli/packs.h"
 #include "node/results/rules/pack/file.h"
 
