@@ -13,7 +13,6 @@ struct tally {
     const char *home;
     struct tally_line *lines;
     size_t count, room;
-    bool recounts;   /* The reports are published already, and have been mapped again. */
     bool has_looked; /* The profiles file has already been checked for changes. */
 };
 
