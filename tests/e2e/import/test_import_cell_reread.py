@@ -82,7 +82,8 @@ def test_a_better_reading_recalls_nothing(net, old):
 
     wrong = []
     for r, test, expected, route in sent:
-        shown = [x for x in lib.look(r["card"])["results"] if x["status"] != "withdrawn"]
+        answer = json.loads(lib.run("h1", "--json", "lookup", "--compact", "--patient", "RI:" + r["card"], "--all"))
+        shown = [x for x in answer["results"] if x["status"] != "withdrawn"]
         is_doubted = any(x.get("doubtful") or x.get("contradicted") for x in shown)
         is_recalled = bool(order(old, r, test).get("corrections"))
         if is_doubted or is_recalled or expected not in [(x.get("value"), x.get("item") or None) for x in shown]:
