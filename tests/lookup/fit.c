@@ -47,6 +47,7 @@ fasting_contradicts_a_meal(void **state)
         {"LAB.GLU", "空腹血糖", "LAB.GLU.PP2H", "GLU", "", "", true},
         {"LAB.GLU", "空腹血糖", "LAB.GLU", "葡萄糖", "", "", false},
         {"LAB.GLU", "空腹血糖", "LAB.GLU", "葡萄糖", "0min", "", false},
+        {"LAB.GLU", "空腹血糖", "LAB.GLU", "葡萄糖", "00分钟", "", false},
         {"LAB.GLU", "空腹血糖", "LAB.GLU", "葡萄糖", "8:00", "", false},
         {"LAB.GLU", "空腹血糖", "LAB.GLU", "空腹/随机血糖", "", "", false},
         {"LAB.GLU", "血糖(0h)", "LAB.GLU", "葡萄糖", "2h", "", true},
@@ -113,13 +114,153 @@ an_item_gives_a_part_no_contrast(void **state)
     assert_fits(rows, sizeof rows / sizeof *rows);
 }
 
+/* An order, a result, and what the physician is told; nothing if the result fits. */
+struct subject_row {
+    const char *asked, *held, *words;
+    const char *line, *side, *site, *specimen;                /* of the order */
+    const char *name, *examined, *drawn, *service, *organism; /* of the result */
+};
+
+static char *
+or_empty(const char *text)
+{
+    return (char *)(uintptr_t)(text != NULL ? text : "");
+}
+
+static void
+assert_says(const struct subject_row *rows, size_t count)
+{
+    size_t wrong = 0;
+    for (const struct subject_row *row = rows; row < rows + count; row++) {
+        Hr__Report report = HR__REPORT__INIT;
+        Hr__Item item = HR__ITEM__INIT;
+        item.code = or_empty(row->held);
+        item.name = or_empty(row->name);
+        item.organism = or_empty(row->organism);
+        report.body_site = or_empty(row->examined);
+        report.specimen = or_empty(row->drawn);
+        report.service = or_empty(row->service);
+
+        const struct order_subject order = {or_empty(row->side), or_empty(row->site),
+                                            or_empty(row->specimen), or_empty(row->line)};
+        const struct comparison got =
+            fit_compare(policy, row->asked, &order, (struct result){&report, &item});
+        if (strcmp(got.words, row->words) != 0) {
+            print_error("row %td: \"%s\", not \"%s\"\n", row - rows, got.words, row->words);
+            wrong++;
+        }
+    }
+    assert_int_equal(wrong, 0);
+}
+
+static void
+the_side_must_be_the_ordered_one(void **state)
+{
+    static const char knee[] = "MR.KNEE.PLAIN", left[] = "MR.KNEE.L.PLAIN",
+                      breast[] = "US.BREAST", other[] = "another side",
+                      open[] = "side not confirmed";
+    static const struct subject_row rows[] = {
+        {knee, knee, "", .line = "左膝关节MR平扫", .name = "左膝关节MR平扫"},
+        {knee, knee, other, .line = "左膝关节MR平扫", .name = "右膝关节MR平扫"},
+        {knee, knee, other, .line = "左膝关节MR平扫", .name = "右膝关节MR平扫,左踝关节MR平扫"},
+        {knee, knee, "", .line = "左膝关节MR平扫,右踝关节MR平扫", .name = "左膝关节MR平扫"},
+        {knee, left, other, .line = "右侧"},
+        {left, left, "", .line = "右踝关节MR平扫"},
+        {breast, breast, "", .name = "双侧乳腺超声"},
+        {breast, breast, open, .name = "左侧乳腺超声"},
+        {breast, breast, other, .side = "左", .name = "右侧", .examined = "左"},
+        {breast, breast, "", .side = "左", .name = "左侧", .examined = "左"},
+        {"PATH.HE", "PATH.HE", other, .line = "左侧乳腺肿物", .examined = "右侧乳腺"},
+        {"LAB.K", "LAB.K", "", .side = "左", .site = "上肢", .name = "右侧"}};
+    (void)state;
+    assert_says(rows, sizeof rows / sizeof *rows);
+}
+
+static void
+the_site_must_be_the_ordered_one(void **state)
+{
+    static const char limb[] = "CT.LIMB_JOINT.PLAIN_3D_MPR", foot[] = "CT.FOOT.L.PLAIN",
+                      chest[] = "CT.CHEST.PLAIN", slide[] = "PATH.HE", other[] = "another site",
+                      open[] = "site not confirmed";
+    static const struct subject_row rows[] = {
+        {foot, limb, other, .name = "左股骨CT平扫,左下肢CTA"},
+        {foot, limb, open, .name = "CT"},
+        {limb, foot, open, .line = "CT"},
+        {limb, foot, other, .line = "左肩关节CT平扫"},
+        {foot, foot, "", .examined = "左足"},
+        {foot, foot, other, .examined = "左肩"},
+        {chest, chest, "", .examined = "纵隔"},
+        {chest, chest, other, .site = "头颅"},
+        {slide, slide, other, .site = "胃", .examined = "肝"},
+        {slide, slide, open, .site = "胃"},
+        {slide, slide, open, .site = "胃", .examined = "胃,肝"},
+        {slide, slide, open, .site = "肿物", .examined = "肝"},
+        {slide, slide, "", .site = "肿物", .examined = "肿物"}};
+    (void)state;
+    assert_says(rows, sizeof rows / sizeof *rows);
+}
+
+static void
+a_film_needs_the_ordered_views(void **state)
+{
+    static const char any[] = "DR.CHEST", front[] = "DR.CHEST.PA", other[] = "other views";
+    static const struct subject_row rows[] = {
+        {any, any, "", .line = "胸部正位"},
+        {any, any, other, .line = "胸部正位", .name = "胸部侧位"},
+        {any, any, "views not confirmed", .line = "胸部侧位"},
+        {any, any, other, .line = "胸部正侧位", .name = "胸部正位"},
+        {any, front, "", .line = "胸部立位正位"},
+        {any, any, other, .line = "胸部立位正位", .name = "胸部正位"}};
+    (void)state;
+    assert_says(rows, sizeof rows / sizeof *rows);
+}
+
+static void
+the_specimen_must_be_the_ordered_one(void **state)
+{
+    static const char germ[] = "LAB.BACT.ID_AST", other[] = "another specimen",
+                      open[] = "specimen not confirmed";
+    static const struct subject_row rows[] = {
+        {germ, germ, other, .line = "尿细菌鉴定", .drawn = "痰"},
+        {germ, germ, "", .line = "尿细菌鉴定", .specimen = "痰", .drawn = "痰"},
+        {germ, germ, other, .specimen = "尿", .name = "痰细菌鉴定"},
+        {germ, germ, other, .specimen = "尿", .service = "痰培养"},
+        {germ, germ, open, .specimen = "尿", .name = "痰细菌鉴定", .organism = "大肠埃希菌"},
+        {germ, germ, open, .specimen = "尿", .service = "微生物"},
+        {germ, germ, open, .specimen = "分泌物", .drawn = "脑脊液"},
+        {germ, germ, other, .specimen = "体液", .drawn = "粪便"},
+        {germ, germ, open, .specimen = "其他", .drawn = "痰"},
+        {"LAB.K", "LAB.K", other, .specimen = "尿", .service = "尿液检查"},
+        {"LAB.U.K", "LAB.U.K", other, .specimen = "血清"},
+        {"LAB.U.K", "LAB.U.K", "", .specimen = "尿"},
+        {"LAB.NONE", "LAB.K", "", .specimen = "尿"},
+        {"LAB.K", "LAB.NONE", "", .specimen = "尿"}};
+    (void)state;
+    assert_says(rows, sizeof rows / sizeof *rows);
+}
+
+static void
+a_line_names_its_test_if_it_states_a_site(void **state)
+{
+    (void)state;
+    assert_string_equal(fit_name("左膝关节CT", "CT平扫"), "左膝关节CT");
+    assert_string_equal(fit_name("血糖", ""), "血糖");
+    assert_string_equal(fit_name("生化全套", "空腹血糖"), "空腹血糖");
+    assert_string_equal(fit_name("CT.KNEE.PLAIN", "左膝关节CT"), "左膝关节CT");
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(fasting_contradicts_a_meal),
         cmocka_unit_test(a_specimen_or_a_bare_remark_states_a_meal),
-        cmocka_unit_test(an_item_gives_a_part_no_contrast)};
+        cmocka_unit_test(an_item_gives_a_part_no_contrast),
+        cmocka_unit_test(the_side_must_be_the_ordered_one),
+        cmocka_unit_test(the_site_must_be_the_ordered_one),
+        cmocka_unit_test(a_film_needs_the_ordered_views),
+        cmocka_unit_test(the_specimen_must_be_the_ordered_one),
+        cmocka_unit_test(a_line_names_its_test_if_it_states_a_site)};
     char error[256];
     if (policy_set_load_embedded(&policy, error, sizeof error) != STATUS_OK) {
         return 1;
