@@ -71,14 +71,14 @@ def test_another_hospitals_closed_report_ends_the_preselection(net):
 
 def test_only_a_new_closed_report_takes_an_acceptance_back(net):
     first, further, screened, seen = patients = [net.patient() for _ in range(4)]
-    net.publish("h3", [potassium(patient, "4.1", 2) for patient in patients])
+    net.publish("h3", [potassium(patient, "4.1", 1 if patient is screened else 2) for patient in patients])
     # An answer has rows for only eight closed reports of a hospital.
     net.publish("h1", [potassium(patient, "4.4", 1 + hour / 24, **SECRET) for patient in (further, seen) for hour in range(9)])
     pages = [net.order("h2", patient, ["钾"]).accept() for patient in patients]
     assert [page.sign()["lines"][0]["action"] for page in pages] == ["drop"] * 4
 
     net.publish("h1", [potassium(patient, "6.93", 0.1, **SECRET) for patient in (first, further)])
-    net.publish("h3", [hiv(screened, "阴性", 2.1), seen.row("肌酐", "70", 0.1, 互认项目代码="LAB.CREA", 单位="umol/L", 参考区间="41-111")])
+    net.publish("h3", [hiv(screened, "阴性", 1.1), seen.row("肌酐", "70", 0.1, 互认项目代码="LAB.CREA", 单位="umol/L", 参考区间="41-111")])
     signed = [page.sign() for page in pages]
     assert [answer["lines"][0]["action"] for answer in signed] == ["keep", "keep", "drop", "drop"]
     for answer in signed[:2]:
@@ -91,6 +91,13 @@ def test_a_report_of_an_earlier_quarter_is_not_newer(net):
     net.publish("h3", [potassium(patient, "4.1", 1)])
     net.publish("h1", [hiv(patient, "阴性", 120)])
     assert cause(net, patient) == "none"
+
+
+def test_a_backlog_is_not_taken_for_one_draw(net):
+    backlog, overnight = net.patient(), net.patient()
+    net.publish("h1", [potassium(backlog, "4.1", 2), potassium(backlog, "6.93", 1, **SECRET),
+                       potassium(overnight, "4.1", 1), hiv(overnight, "阴性", 1)])
+    assert [cause(net, patient) for patient in (backlog, overnight)] == ["unread", "none"]
 
 
 def test_only_a_report_of_the_same_day_is_taken_for_the_same_draw(net, clock):
