@@ -91,7 +91,8 @@ def test_a_remembered_answer_is_shown_and_can_be_changed(net):
     ("prices", "项目名称,政府指导价,,说明\n钾,5.25,干化学法加收5元,不含材料", 200, ["5.25", "not read: 干化学法加收5元, 说明"]),
     ("prices", "项目名称,价格（二级）,单价\n钾,4.75,4.75", 200, ["4.75"]),
     ("prices", "项目名称,价格\n钾,5\nCT胸部平扫,¥1.200\n肌酐,0.500\n尿酸,1300.000", 200, ["1 were refused", "may mark thousands", "0.50", "1300.00"]),
-    ("prices", "项目名称,价格\n钾,4.500\n肌酐,6.000", 200, ["0 were refused", "4.50", "6.00"]),
+    ("prices", "项目名称,价格\n钾,4.500\n肌酐,0.600", 200, ["0 were refused", "4.50", "0.60"]),
+    ("prices", "项目名称,价格\n胸部CT平扫,1.200\n头颅CT平扫,2.500", 422, ["may mark thousands"]),
     ("departments", "科室代码,国家代码,科室名称\n12,03.07,内分泌科", 422, ["科室代码", "国家代码"]),
     ("physicians", "工号,工号2,职工号,姓名\n1,2,,甲\n3,4,5,乙", 422, ["'工号'", "职工号"])])
 def test_a_filled_column_is_read_or_named(net, kind, table, status, named):
