@@ -209,6 +209,7 @@ def starts():
 
     draft = said(c.official("items", "--start", "province", *own))
     assert "outside the consortium 430124: c2卫生院.\n" in draft, draft
+    assert "counting the narrower sides, views and tests that its rows cover" in " ".join(draft.split()), draft
     assert [c.limit("list-430124", item) for item in ("LAB.K", "LAB.NA")] == [3, 0]
     c.official("items", "--start", "all", "--limit", "7d", "--announced")
     assert [c.limit("list-430124", item) for item in ("LAB.K", "LAB.NA")] == [3, 7]
