@@ -756,8 +756,8 @@ test_an_advised_repeat_has_its_cause_and_no_verdict(void **state)
            "{'own_limit_days':1,'hospital_limit':true,'caveats':[{'kind':'too_old'}]}");
     launch();
     shows("", "class=\"verdict", 0);
-    shows("/grounds", hr_verdict_title(HR_MUST, true), 1);
-    shows("/grounds", ">for you to judge<", 2);
+    shows("/grounds", hr_verdict_title(HR_MUST, true), 0);
+    shows("/grounds", ">for you to judge</h2>", 1);
     shows("/grounds", ">too old<", 1);
 #define OTHERS "&choice1=repeat&code1=NEG.EMERGENCY&choice2=repeat&code2=old"
     post("/take", "choice0=repeat&code0=changed" OTHERS, 303);

@@ -73,6 +73,16 @@ def test_a_result_past_hurens_own_limit_has_its_own_group(net):
     assert not any(promise in clauses for promise in (NO_CHARGE, CHARGED, CONSULTATION_ONLY))
 
 
+def test_a_result_with_a_warning_is_not_called_due(net):
+    patient = net.patient()
+    for value in "4.1", "4.6":
+        net.publish("h1", [potassium(patient, value)])
+    net.publish("h1", [patient.row("血红蛋白", "130", 2, 互认项目代码="LAB.HGB", 单位="g/L", 参考区间="115-150")])
+    groups = groups_of(net.order("h2", patient, ["钾", "血红蛋白"]))
+    assert {(verdict, *lines, "green" in markup, NO_CHARGE in clauses) for verdict, lines, clauses, markup in groups} == {
+        ("应当互认", "血红蛋白", True, True), ("请医师判断", "钾", False, True)}
+
+
 def test_evidence_files_are_folded_under_their_line(net, patient):
     order = net.order("h2", patient, ORDER)
     markup = groups_of(order)[0][3]

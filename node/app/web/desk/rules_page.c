@@ -7,7 +7,6 @@
 
 #include "node/app/web/access/basis_form.h"
 #include "node/app/web/desk/desk_part.h"
-#include "node/exchange/lookup/answer/alerts.h"
 #include "proto/list.h"
 
 /* One result in one line of the order. */
@@ -111,12 +110,12 @@ put_own_limit(struct page *page, const struct order_row *row)
 }
 
 static const char *
-colour_of(enum hr_verdict verdict)
+colour_of(const struct order_row *row)
 {
-    if (verdict == HR_MUST) {
+    if (row->verdict == HR_MUST && !row_is_warned(row)) {
         return "green";
     }
-    return verdict == HR_SHOULD ? "amber" : "";
+    return row->verdict >= HR_SHOULD ? "amber" : "";
 }
 
 static struct ground
@@ -137,7 +136,7 @@ ground_of(const struct line *line, const struct line_entry *entry)
     } else if (is_judged && !is_past) {
         rank = (int)row->rules->shown;
         page_html(&heading, "<h2 class=\"tag %s\">%s</h2><p>%s</p>",
-                  colour_of(row->rules->shown), alerts_verdict(row->rules),
+                  colour_of(row), desk_verdict(row),
                   hr_verdict_words(row->rules->shown, words_english()));
         put_clauses(&clauses, row);
     } else {
@@ -171,8 +170,7 @@ compare_grounds(const void *left, const void *right)
                                     : (int)(one->row - other->row);
 }
 
-/* Write the tests and hospitals of one line's results, and why the physician may not follow the
- * verdict. */
+/* Write the tests and hospitals of one line's results. */
 static void
 put_summary(const struct desk *desk, const struct ground *first, const struct ground *end)
 {
@@ -189,16 +187,6 @@ put_summary(const struct desk *desk, const struct ground *first, const struct gr
     for (const struct ground *ground = first; ground < end; ground++) {
         if (desk_first_time(seen, desk_hospital(ground->row))) {
             page_html(desk->p, " <span class=s>%s</span>", desk_hospital(ground->row));
-        }
-    }
-
-    for (const struct ground *ground = first; ground < end && ground->rank >= HR_SHOULD;
-         ground++) {
-        const char *caution =
-            ground->row->too_old ? phrase_too_old(ground->row) : _("for you to judge");
-        if ((ground->row->too_old || row_is_warned(ground->row)) &&
-            desk_first_time(seen, caution)) {
-            page_html(desk->p, " <span class=\"tag amber\">%s</span>", caution);
         }
     }
 }

@@ -309,7 +309,8 @@ text_needs_judgment(const struct lookup_again *result)
 {
     bool is_grave = false;
     CAVEATS_EACH (c, &result->caveats) { /* A recheck does not make the earlier value fit. */
-        is_grave |= caveat_class(c->kind)->severity == CAVEAT_CRITICAL;
+        is_grave |= caveat_class(c->kind)->severity == CAVEAT_CRITICAL ||
+                    c->kind == CAVEAT_KIND_doubtful;
     }
     return is_grave && result->count > 0 && result->decisions[0].shown > HR_MAY;
 }
