@@ -116,10 +116,19 @@ def test_a_disputed_report_is_offered_for_no_second_dispute(net):
     assert "/doubt" not in result_in_all_reports(page, "钠").html and "/doubt" in result_in_all_reports(page, "肌酐").html
 
 
-def test_an_accepted_emergency_row_is_not_ordered_as_usual(net):
+def test_an_accepted_emergency_row_is_not_ordered_as_usual(net, browser):
     page = net.order("h2", patient_with_results(net), ["钾"], encounter="emergency")
     assert "<p class=pick>照常开单" in page.html
     assert "<p class=pick>照常开单" not in press(page, "noted", choice0="accept").html
+
+    def decision_after_click():
+        return browser.value("document.querySelector('.anyway').click(), document.querySelector('.line .pick').innerText")
+
+    browser.open(net.ask("h2", "launch", patient_with_results(net), ["钾"], encounter="emergency")["url"])
+    assert decision_after_click() == "" and decision_after_click() in ("照常开单", "Order as usual")
+    decision_after_click()
+    browser.click(".sum .main")
+    assert "钾 4.2" in browser.value("document.getElementById('record').value")
 
 
 def new_browser(cookies=True):
