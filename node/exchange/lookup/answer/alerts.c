@@ -1,6 +1,7 @@
 #include "node/exchange/lookup/answer/alerts.h"
 
 #include "node/core/charter/charter.h"
+#include "node/exchange/lookup/arena_text.h"
 #include "proto/base.h"
 
 const char *
@@ -51,11 +52,7 @@ alerts_item_name(const struct policy_set *policy, char *code, struct pb_arena *m
         return code;
     }
     const struct hr_text name = words_english() ? item->name_en : item->name_zh;
-    char *copy = pb_take(memory, name.size + 1);
-    if (copy == NULL || name.size == 0) {
-        return code;
-    }
-    return memcpy(copy, name.bytes, name.size);
+    return name.size == 0 ? code : arena_text(memory, rule_view(name));
 }
 
 const char *
