@@ -4,12 +4,16 @@
 
 #include <jansson.h>
 
+#include "node/results/clinical/unit_text.h"
 #include "proto/page.h"
 
-/* A new value begins with this if the issuer has published two values and no order of them.  It
- * is part of the stored text, so that no reader takes one of them for the corrected value. */
+/* A stored new value begins with this if the issuer has published several values and no order
+ * of them, so that no reader takes one of them for the corrected value. */
 #define RECALL_CONTESTED "现已存疑："
+/* `new_value` may be stored or translated. */
 bool recall_is_contested(const char *new_value);
+/* Return a stored new value in the user's language. */
+struct quantity_text recall_translated(const char *stored);
 
 /* Describe the correction state of `use`, an element of "uses" in the answers of `recall`. */
 const char *recall_state_words(const json_t *use);

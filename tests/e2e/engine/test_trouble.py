@@ -2,6 +2,7 @@
 # Goal: a node tells its own trouble from a sender's.  It refuses what would never succeed, asks for the rest again, announces
 # a long outage to the others, and dates nothing by a clock that its peers are about to overrule.
 # Method: two real hospitals.  Full disks are in test_morning.py.
+import io
 import json
 import os
 import pathlib
@@ -9,6 +10,7 @@ import signal
 import socket
 import urllib.error
 import urllib.request
+import zipfile
 
 import pytest
 
@@ -101,15 +103,16 @@ def test_a_contradicted_value_causes_a_notice(net, other, critical):
     def telephone_tasks():
         return sum(task["kind"] == "critical_correction" for task in net.todo("h1"))
 
-    patient, visit, both, tasks = net.patient(), "V" + other, f"现已存疑：4.1 或 {other} mmol/L", telephone_tasks()
+    patient, visit, both, tasks = net.patient(), "V" + other, f"现已存疑：4.1 mmol/L; {other} mmol/L", telephone_tasks()
+    in_english = f"now in doubt: 4.1 mmol/L; {other} mmol/L"
     send(net, message(patient, "4.1", "C"))
     net.settle()
     net.order("h2", patient, ["钾"], encounter_id=visit).accept()
     send(net, message(patient, other, "C"))
-    assert until("the notice arrives", notice, 60) == [(both, critical)]
+    assert until("the notice arrives", notice, 60) == [(in_english, critical)]
     assert telephone_tasks() == tasks + critical
     listed = " ".join(net.text("h2", "--lang", "en", "recall", "list").split())
-    assert both in listed and "contradicted by another value" in listed
+    assert in_english in listed and "contradicted by another value" in listed
     page = net.order("h2", patient, ["钾"])
     assert ("危急值 钾 6.9" in page.text) == critical and both in page.text and not page.preselected()
     token = net.run("h2", "token", "new", "--role", "doctor", "--name", "D1")[0]["token"]
@@ -120,6 +123,38 @@ def test_a_contradicted_value_causes_a_notice(net, other, critical):
     # The laboratory settles it for the other value.
     send(net, message(patient, other, "C", reported_days=0.5))
     until("the notice names the right value", lambda: notice() == [(f"{other} mmol/L", critical)], 60)
+
+
+def test_each_further_value_causes_a_notice_and_is_called_no_correction(net):
+    def unread(visit):
+        return [(use.get("new_value"), use["critical"]) for use in notices(net, visit)
+                if use["outcome"] == "recognized" and use["state"] == "changed" and not use["read_at"]]
+
+    def told():
+        return json.dumps(net.ask("h2", "lookup", patient, ["钾"], language="en"))
+
+    patient, unused = net.patient(), net.patient()
+    for one, value in (patient, "4.1"), (unused, "4.1"), (unused, "4.6"):
+        send(net, message(one, value))
+    net.settle()
+    first = net.order("h2", patient, ["钾"], encounter_id="first").accept()
+    send(net, message(patient, "4.6"))
+    until("the first notice arrives", lambda: unread("first"), 60)
+    assert "CONTRADICTED, 4.1 mmol/L \\u2192 now in doubt: 4.1 mmol/L; 4.6 mmol/L" in told() and "CORRECTED" not in told()
+    assert "数值矛盾" in first.load(first.url).text and "已更正" not in first.text and "更正为" not in first.text
+    archive = net.browser.open(urllib.request.Request(first.url + "/chart.zip", headers={"Accept-Language": "zh-CN"}), timeout=60).read()
+    assert "采用后出现矛盾的数值" in zipfile.ZipFile(io.BytesIO(archive)).read("accepted.html").decode()
+    assert net.text("h2", "--lang", "en", "lookup", "--patient", "RI:" + unused.card, "--item", "LAB.K").count("NOT SUGGESTED") == 2
+    assert "已更正" not in net.order("h2", unused, ["钾"]).text.partition("项医嘱")[2]
+
+    # One physician reads the notice, and another accepts the value in spite of its doubt.
+    accepted, = [use for use in notices(net, "first") if use["outcome"] == "recognized"]
+    net.call("h2", "outcome", decision=accepted["decided"], what="read", person="D1")
+    assert not unread("first")
+    assert "4.1" in net.order("h2", patient, ["钾"], encounter_id="second", person="D2").accept().sign()["record"]
+    send(net, message(patient, "6.9"))
+    until("the first physician is told again", lambda: unread("first") == [("now in doubt: 4.1 mmol/L; 4.6 mmol/L; 6.9 mmol/L", True)], 60)
+    until("the second is told too", lambda: unread("second") == [("now in doubt: 4.1 mmol/L; 6.9 mmol/L", True)], 60)
 
 
 def test_a_port_that_stays_closed_becomes_a_gap(net, clock):

@@ -6,6 +6,14 @@
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/unit_text.h"
 #include "node/results/publish/fingerprint.h"
+#include "node/results/publish/part.h"
+
+/* A contested result's new version only adds the doubt, and corrects nothing. */
+static bool
+is_contested(const Hr__Answer__Result *result)
+{
+    return result->row != NULL && part_is_contested(item_of(result));
+}
 
 /* Warn that a result changed after a physician of this hospital had relied on it. */
 static void
@@ -29,6 +37,10 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
             list, CAVEAT_KIND_withdrawn_after_use,
             _("WITHDRAWN by its issuer after it was used here, on %s: %s is void%s%s"), when,
             old, recalled->misfiled[0] == '\0' ? "" : _("; "), recalled->misfiled);
+    } else if (is_contested(result)) {
+        found = caveat_add(list, CAVEAT_KIND_corrected_after_use,
+                           _("CONTRADICTED by another value after %s was used here on %s"), old,
+                           when);
     } else if (result->row != NULL && culture_is_item(result->item)) {
         found = caveat_add(list, CAVEAT_KIND_corrected_after_use,
                            _("CORRECTED after it was used here on %s: the culture has changed, "
@@ -106,6 +118,8 @@ caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
     } else if (recalled != NULL && result->row == NULL) {
         caveat_add(list, CAVEAT_KIND_replaced, "%s",
                    _("Its issuer has corrected this result."));
+    } else if (is_contested(result) && !has_corrected_status(result)) {
+        return;
     } else if (result->change == HR__ANSWER__RESULT__CHANGE__unknown) {
         bool marked = has_corrected_status(result);
         caveat_add(list, marked ? CAVEAT_KIND_corrected : CAVEAT_KIND_report_corrected, "%s",

@@ -1,10 +1,12 @@
 #include "node/exchange/lookup/daemon/case_file.h"
 
 #include "node/core/charter/hosts.h"
+#include "node/exchange/lookup/arena_text.h"
 #include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/lookup/entries.h"
 #include "node/exchange/lookup/stay.h"
 #include "node/exchange/recall/recovery.h"
+#include "node/exchange/recall/state_words.h"
 #include "store/archive.h"
 
 /* Return whether `candidate` is the report that `outcome` accepted, or a later version of it.
@@ -108,7 +110,8 @@ set_fate(const struct lookup_run *run, struct store_txn *txn,
     to->fate = correction.state == CORRECTION_WITHDRAWN
                    ? HR__ANSWER__ACCEPTANCE__FATE__withdrawn
                    : HR__ANSWER__ACCEPTANCE__FATE__corrected;
-    to->new_value = (char *)(uintptr_t)correction.new_value;
+    to->new_value = arena_text(&run->lookup->memory,
+                               text_view(recall_translated(correction.new_value).text));
     to->misfiled =
         (char *)(uintptr_t)correction_misfiled_words(run->network, &correction, outcome->item);
 }

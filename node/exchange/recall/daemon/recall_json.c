@@ -190,10 +190,11 @@ add_values_and_visit(const struct correction *correction, const char *item_name,
 {
     enum { ENDS = 4 };
     const Hr__Kept *kept = correction->kept;
+    const struct quantity_text now = recall_translated(correction->new_value);
     const struct {
         const char *name, *text;
     } texts[] = {{"value", kept->decided_value},
-                 {"new_value", correction->new_value},
+                 {"new_value", now.text},
                  {"new_impression", correction->impression},
                  {"item_name", item_name},
                  {"encounter", kept->encounter},
