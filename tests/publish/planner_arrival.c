@@ -113,7 +113,7 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
          "K=6.8" CONTESTED NEXT "K=4.2 0waited" NEXT "K=6.8 seen-before" UNDATED, "nothing"},
         {"another old value comes",
          "K=6.8" CONTESTED NEXT "K=4.0" CONTESTED NEXT "K=4.2 seen-before" UNDATED,
-         "new: 4.2?; contradicts"},
+         "correct 1: 6.8?; correct 2: 4.0?; new: 4.2?; contradicts"},
         {"the laboratory marks one as corrected",
          "K=6.8" CONTESTED NEXT "K=4.2" NEXT "K=6.8 corrected seen-before" UNDATED,
          "correct 1: 6.8; retire 2"},

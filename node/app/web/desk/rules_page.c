@@ -135,9 +135,8 @@ ground_of(const struct line *line, const struct line_entry *entry)
         put_own_limit(&clauses, row);
     } else if (is_judged && !is_past) {
         rank = (int)row->rules->shown;
-        page_html(&heading, "<h2 class=\"tag %s\">%s</h2><p>%s</p>",
-                  colour_of(row), desk_verdict(row),
-                  hr_verdict_words(row->rules->shown, words_english()));
+        page_html(&heading, "<h2 class=\"tag %s\">%s</h2><p>%s</p>", colour_of(row),
+                  desk_verdict(row), hr_verdict_words(row->rules->shown, words_english()));
         put_clauses(&clauses, row);
     } else {
         page_html(&heading, "<h2 class=tag>%s</h2>",
