@@ -10,7 +10,7 @@
 extern const char vocabulary_secrecy[], vocabulary_sensitivity[], vocabulary_sharing[],
     vocabulary_refusal[], vocabulary_no_secrecy[], vocabulary_critical_heading[],
     vocabulary_no_critical_heading[], vocabulary_not_secret[], vocabulary_refusing[],
-    vocabulary_permission[], vocabulary_no_permission[];
+    vocabulary_permission[], vocabulary_no_permission[], vocabulary_not_held[];
 
 enum column_flag
 flag_of_heading(const struct profile *profile, struct view heading)
@@ -72,5 +72,5 @@ flag_is_raised(enum column_flag flag, struct view cell, struct view test)
 bool
 cell_restricts(struct view cell)
 {
-    return cell.count > 0 && yes_or_no(cell) != 2 && !text_is_any(cell, "U|L|M|不保密|公开");
+    return cell.count > 0 && yes_or_no(cell) != 2 && !text_is_any(cell, vocabulary_not_held);
 }
