@@ -272,6 +272,15 @@ test_a_heading_of_failures_lists_no_passed_items(void **state)
     refuses("医院,第一次不合格项目,第二次不合格项目\n江城县医院,钾,钠\n", MAY,
             "for the same field");
     refuses("医院,项目,结果,不合格项目\n江城县医院,钾,不合格,\n", MAY, "say the same");
+    refuses("医院,钾,,钠,\n,成绩,结论,成绩,结论\n江城县医院,100,合格,40,不合格\n", MAY,
+            "several items");
+    refuses("医院,钾,,钠,\n,靶值,成绩,靶值,成绩\n江城县医院,4,100,140,40\n", MAY,
+            "several items have a column '成绩'");
+    refuses("医院,项目,结果,结论\n江城县医院,钾,合格,不合格\n", MAY, "结论");
+    refuses("医院,项目,结果,日期,评价日期\n江城县医院,钾,合格,2026-05-20,2026-06-20\n",
+            FIXED(.organiser = "national"), "评价日期");
+    reads("医院,项目,结果,日期,评价日期\n江城县医院,钾,合格,2026-05-20,2026-06-20\n", MAY,
+          "h3 LAB.K national 2026-05-20 yes");
 }
 
 static void

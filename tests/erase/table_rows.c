@@ -46,6 +46,7 @@ only_her_rows_go(void **state)
                 {"id,111111,,\nK,4.1,,\nid,222222,,\n", "", false},
                 {"[1,111111,2,3,\n1,222222,2,3]\n", "", false},
                 {HEAD HERS OTHER "1,222222,\xFF,1\n", "", false},
+                {HEAD HERS "1,222222,\"K,1\n", "", false},
                 {HEAD HERS OTHER "1,222222,\"K,1\n", "", false}};
     (void)state;
 

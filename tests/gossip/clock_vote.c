@@ -15,7 +15,7 @@ static const int64_t day_ms = 86400000;
 struct example {
     int own;
     size_t count;
-    int peers[3]; /* The first one is a witness. */
+    int peers[4]; /* The first one is a witness. */
     enum clock_verdict verdict;
     int used;
 };
@@ -25,7 +25,7 @@ check(struct clock_vote before, bool looks_slow, const struct example *examples,
 {
     for (const struct example *x = examples; x < examples + count; x++) {
         struct clock_vote vote = before;
-        struct peer_clock peers[3];
+        struct peer_clock peers[4];
         for (size_t i = 0; i < x->count; i++) {
             peers[i] = (struct peer_clock){x->peers[i] * day_ms, i == 0};
         }
@@ -58,6 +58,13 @@ at_a_start_only_a_majority_with_a_witness_sets_a_credible_time(void **state)
         {0, 3, {0, -9, -9}, CLOCK_CONFIRMED, 0}, {0, 2, {-31, -31}, CLOCK_DISPUTED, 0}};
     (void)state;
     check((struct clock_vote){0}, false, examples, sizeof examples / sizeof *examples);
+
+    /* The only witness agrees with this node. */
+    check((struct clock_vote){0}, false,
+          &(struct example){0, 4, {0, -9, -9, -9}, CLOCK_CONFIRMED, 0}, 1);
+    /* Before any agreement, the peers' time counts, and not that of the machine. */
+    check((struct clock_vote){0}, false, &(struct example){0, 2, {-9, -9}, CLOCK_OUTVOTED, -9},
+          1);
     assert_true(clocks_differ(INT64_MAX, INT64_MIN));
 }
 

@@ -130,6 +130,10 @@ test_markup_of_templates_becomes_text(void **state)
          "style='font-family:Symbol'>m</span>m, &frac12;",
          "5×6mm, 20μm, ½"},
         {"<span style='font-family:Arial,Segoe UI Symbol'>5mm</span>", "5mm"},
+        {"10<sup><b>1</b>2</sup>3, 1<sub>2</sub>3", "10^12 3, 1 2 3"},
+        {"1<span style='vertical-align:sub'>2</span>3", "1 2 3"},
+        {"<p><s class=x>未<span>曾</span><br>有</s>见</p>", "见"},
+        {"<font face=Symbol>3&nbsp;&#61620;4 结节</font>", "3 ×4 结节"},
     };
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         char row[900];
@@ -164,6 +168,24 @@ test_rtf_keeps_every_character(void **state)
         {"3\\'d7\\par 4", "3\uFFFD\n4"},
         {"3\\u-10174?4", "3\uFFFD4"},
         {"3{\\field{\\*\\fldinst SYMBOL 180}{\\fldrslt}}4", "3\uFFFD4"},
+        {"3{\\object{\\*\\objdata 00}}4", "3\uFFFD4"},
+        {"{\\field{\\*\\fldinst PAGE}{\\fldrslt 2}}{\\deleted{\\object}}", "2"},
+        {"{\\f2 3<4 q}", "3<4 \uFFFD"},
+        {"3{\\f2\\'e5}4", "3\uFFFD4"},
+        {"a\\'0db\\'0ac\\'09d\\u9?e", "a\nb\nc d e"},
+        {"1\r\n2", "12"},
+        {"\\f4\\'bd\\'e1a\\'81\\'41", "结a丄"},
+        {"\\f4\\ansicpg936\\u32467?\\'bd\\'da", "结节"},
+        {"\\f4\\u-3916?\\'b1\\'b5m", "×±µm"},
+        {"\\f4\\ul\\'bd\\'e1", "结"},
+        {"\\deff1\\f0\\plain\\'b1\\'b5m", "±µm"},
+        {"{\\v 未\\u26410?\\par}见, \\v 1\\v0 2, \\deleted 3\\plain 4", "见, 2, 4"},
+        {"\\u32467结\\u32467\\tab 节", "结结节"},
+        {"\\u-10174?1\\u-8265?", "\uFFFD1\uFFFD"},
+        {"\\u-10174?\\u32467?", "\uFFFD结"},
+        {"1\\up6 2\\up0 3, 1\\dn6 2\\dn0 3", "1^2 3, 1 2 3"},
+        {"10\\super 1\\b 2\\nosupersub 3", "10^12 3"},
+        {"a\\{b\\}c\\\\d", "a{b}c\\d"},
     };
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         char table[900];

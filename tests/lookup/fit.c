@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/exchange/lookup/fit.h"
+#include "node/results/import/specimen.h"
 
 static struct policy_set *policy;
 
@@ -171,6 +172,10 @@ the_side_must_be_the_ordered_one(void **state)
         {breast, breast, other, .side = "左", .name = "右侧", .examined = "左"},
         {breast, breast, "", .side = "左", .name = "左侧", .examined = "左"},
         {"PATH.HE", "PATH.HE", other, .line = "左侧乳腺肿物", .examined = "右侧乳腺"},
+        {"PATH.HE", "PATH.HE", other, .side = "左", .name = "右侧肿物", .examined = "左侧乳腺"},
+        {"US.THYROID", "US.THYROID", other, .name = "左侧甲状腺超声"},
+        {"US.THYROID", "US.THYROID", "", .line = "左侧甲状腺超声", .name = "左侧甲状腺超声"},
+        {left, left, "", .line = "双膝关节MR平扫"},
         {"LAB.K", "LAB.K", "", .side = "左", .site = "上肢", .name = "右侧"}};
     (void)state;
     assert_says(rows, sizeof rows / sizeof *rows);
@@ -185,6 +190,8 @@ the_site_must_be_the_ordered_one(void **state)
     static const struct subject_row rows[] = {
         {foot, limb, other, .name = "左股骨CT平扫,左下肢CTA"},
         {foot, limb, open, .name = "CT"},
+        {limb, limb, open, .name = "CT"},
+        {chest, chest, "", .examined = "上腹部"},
         {limb, foot, open, .line = "CT"},
         {limb, foot, other, .line = "左肩关节CT平扫"},
         {foot, foot, "", .examined = "左足"},
@@ -230,6 +237,9 @@ the_specimen_must_be_the_ordered_one(void **state)
         {germ, germ, open, .specimen = "分泌物", .drawn = "脑脊液"},
         {germ, germ, other, .specimen = "体液", .drawn = "粪便"},
         {germ, germ, open, .specimen = "其他", .drawn = "痰"},
+        {germ, germ, other, .specimen = "尿", .drawn = "体液"},
+        {germ, germ, open, .specimen = "尿", .drawn = SPECIMEN_NOT_STATED},
+        {germ, germ, "", .line = "细菌鉴定", .drawn = "痰"},
         {"LAB.K", "LAB.K", other, .specimen = "尿", .service = "尿液检查"},
         {"LAB.U.K", "LAB.U.K", other, .specimen = "血清"},
         {"LAB.U.K", "LAB.U.K", "", .specimen = "尿"},

@@ -7,6 +7,7 @@
 #ifndef TESTS_LOOKUP_STAGED_H
 #define TESTS_LOOKUP_STAGED_H
 
+#include "node/core/logs/entry_proof.h"
 #include "node/exchange/lookup/answered.h"
 #include "node/exchange/lookup/listing.h"
 #include "node/exchange/lookup/rows.h"
@@ -266,6 +267,22 @@ stage_rows(const Hr__Report *report, struct lookup_result pattern)
     }
 }
 
+/* "2came" says that the entry arrived two days ago; with "far", a digest of that day has it. */
+static inline void
+stage_arrival(struct candidate *c, struct lookup_leaf *leaf, char *phrase)
+{
+    static struct elsewhere far[STAGED_MAX];
+    const int days = phrase_take_number(phrase, "came", -1);
+    const int64_t came_s = days < 0 ? 0 : FIXTURE_NOW - days * INT64_C(86400);
+    c->quarter = token_quarter_of_day(c->brief.day);
+    if (phrase_take(phrase, "far")) {
+        far[leaf - staged.leaves] = (struct elsewhere){.since_s = came_s, .until_s = came_s};
+        c->elsewhere = &far[leaf - staged.leaves];
+    } else {
+        leaf->received_s = came_s;
+    }
+}
+
 static inline void
 stage_leaf(struct candidate *c, char *phrase)
 {
@@ -291,6 +308,10 @@ stage_leaf(struct candidate *c, char *phrase)
     if (c->listed == LISTED_WITHDRAWN) {
         leaf->state = LOOKUP_WITHDRAWN;
     }
+    if (phrase_take(phrase, "closed")) {
+        leaf->state = LOOKUP_HELD;
+    }
+    stage_arrival(c, leaf, phrase);
     const bool is_lookalike = phrase_take(phrase, "lookalike");
     const bool has_rows = !phrase_take(phrase, "rowless");
 

@@ -399,6 +399,59 @@ a_row_names_a_later_report_that_may_be_of_its_test(void **state)
 }
 
 static void
+a_closed_restricted_report_may_be_newer_unless_it_is_of_the_same_draw(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"it came a day later", "K | K=4.2 2d 2came; restricted closed 1came", "h0@01-14"},
+        {"it came on the same day", "K | K=4.2 1came; restricted closed 1came", ""},
+        {"it is of another hospital", "K | K=4.2 1came; restricted closed 1came h1",
+         "h1@01-14"},
+        {"both came in a backlog", "K | K=4.2 4d 1came; restricted closed 1came", "h0@01-14"},
+        {"it came before the draw", "K | K=4.2 1came; restricted closed 3d 3came", ""},
+        {"it is of an earlier quarter", "K | K=4.2 1came; restricted closed 30d 0came", ""},
+        {"it is withdrawn", "K | K=4.2 2d 2came; restricted closed 1came withdrawn", ""},
+        {"its arrival is unknown", "K | K=4.2 1came; restricted closed", "h0@01-14"},
+        {"it follows in the log", "K | K=4.2; restricted closed", "h0@01-14"},
+        {"it precedes in the log", "K | restricted closed; K=4.2", ""},
+        {"it precedes in another log", "K | restricted closed; Na=140 new-log; K=4.2",
+         "h0@01-14"},
+        {"digests date both alike", "K | K=4.2 1came far; restricted closed 1came far", ""},
+    };
+    assert_phrases(rows, lookalike);
+}
+
+static void
+unread_until(const char *given)
+{
+    const Hr__Answer__Lookup *a = answer(given);
+    for (size_t i = 0; i < a->n_assays; i++) {
+        const int64_t until_s = a->assays[i]->examined_ms / 1000 - 1;
+        if (until_s > 0) {
+            see_word(a->assays[i]->asked[0] != '\0' ? a->assays[i]->asked : "any");
+            SEE("@%d", (int)(PHRASE_TODAY - lookup_day(until_s)));
+        }
+    }
+}
+
+static void
+a_second_network_says_how_many_days_ago_it_may_have_more(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"everything is read", "second-network K | Na=140 1came", ""},
+        {"a restricted report", "second-network K | restricted closed 3d 2came", "any@2"},
+        {"it is of the last quarter", "second-network K | restricted closed 30d 2came",
+         "any@15"},
+        {"a stand-in", "second-network K | stand-in restricted 3d", "any@3"},
+        {"an open stand-in", "second-network K | zinc= stand-in 3d", ""},
+        {"an unmapped value", "second-network K | k=6.9 2d lookalike", "LAB.K@2"},
+        {"the first network", "K | restricted closed 3d 2came", ""},
+    };
+    assert_phrases(rows, unread_until);
+}
+
+static void
 lookalike_with_unread_results_of_today(const char *given)
 {
     static Hr__MemberRow member = HR__MEMBER_ROW__INIT;
@@ -917,6 +970,8 @@ main(void)
         cmocka_unit_test(a_normal_value_names_the_abnormal_ones_of_its_family),
         cmocka_unit_test(only_a_current_report_that_was_read_opposes_a_screen),
         cmocka_unit_test(a_row_names_a_later_report_that_may_be_of_its_test),
+        cmocka_unit_test(a_closed_restricted_report_may_be_newer_unless_it_is_of_the_same_draw),
+        cmocka_unit_test(a_second_network_says_how_many_days_ago_it_may_have_more),
         cmocka_unit_test(unread_unmapped_results_speak_only_against_what_could_be_preselected),
         cmocka_unit_test(an_unordered_critical_value_of_seven_days_has_a_banner),
         cmocka_unit_test(only_a_result_of_a_fitting_kind_is_a_recheck),
