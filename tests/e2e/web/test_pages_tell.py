@@ -155,3 +155,12 @@ def test_a_source_counts_and_names_what_it_took(net, operator):
     other = net.patient()
     answers = [upload(table(*rows(other, ",K", 钾=value), headings=headings)).text for value in ("4.2", "5.0", "4.2")]
     assert re.search(f"R{other.serial}: WARNING", answers[2]), answers
+
+    rivals, curve, spelt, culture = (net.patient() for _ in range(4))
+    file = table(*rows(rivals, ",K", 钾="4.2"), *rows(rivals, ",NA", 钠="140"), *rows(rivals, ",K", 钾="5.0"),
+                 *rows(curve, ",GLU", **{"葡萄糖(空腹)": "5.1", "葡萄糖(服糖后1小时)": "9.8", "葡萄糖(服糖后2小时)": "7.2"}),
+                 *rows(spelt, ",K", 钾="4.2"), *rows(spelt, ",K", 钾="4.20"),
+                 *rows(culture, ",BC", 细菌培养="大肠埃希菌"), *rows(culture, ",BC", 细菌培养="粪肠球菌"), headings=headings)
+    for answer in (upload(file).text, upload(file).text):
+        assert re.findall(r"(R\d+): one test has different values[^:]*: (\w+)", answer) == [(f"R{rivals.serial}", "钾")], answer
+    assert re.search(f"report R{rivals.serial}: .*different values", at_setup(operator, file).text)

@@ -41,6 +41,7 @@ struct waiting_report {
     bool pending; /* It only marks a published report, and has no outcome. */
     bool never;   /* true: not to be published; `why` has the reason */
     char *why;
+    char *doubt; /* as in struct imported */
     /* of a merge of patients, or of a result of nobody known: the message, which is kept if a
      * person has to carry it out, or until it is known whose the result is */
     uint8_t *raw;
@@ -106,6 +107,7 @@ waiting_free(struct waiting_report *w)
     free(w->report_id);
     free(w->json);
     free(w->why);
+    free(w->doubt);
     free(w->raw);
     free(w->file);
     free(w->kept_as);
@@ -348,6 +350,9 @@ read_answer(struct importer *im)
             outcome = RECORD_NOT_PUBLISHED; /* the import may know more of the reason */
             reason = json_number(o, "obstacle") != OBSTACLE_NONE ? reason : w->why;
         }
+        if (w->doubt != NULL && outcome <= RECORD_REPEAT && reason[0] == '\0') {
+            reason = w->doubt;
+        }
         const bool is_rejected =
             outcome == RECORD_MERGED || outcome == RECORD_REFUSED || outcome == RECORD_NO_TIME;
         w->undecided = outcome == RECORD_UNDECIDED || (w->unnamed && is_unnamed) ||
@@ -532,6 +537,7 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
     w->open_case = n->action == IMPORT_MERGE || n->unnamed;
     w->kept = n->waits || n->lacking;
     w->why = copy_text(n->unnamed || n->unsays ? n->action_reason : why);
+    w->doubt = n->doubt == NULL ? NULL : xstrdup(n->doubt);
     w->bytes = xmalloc(w->never ? 1 : w->count + pack_files(n, NULL) + 1);
     w->source = copy_text(source);
     w->report_id = copy_text(n->report->report_id);
