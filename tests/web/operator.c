@@ -123,9 +123,11 @@ oversight(struct cli *cli, const char *name)
 }
 
 static int
-map(struct cli *cli, const char *const c[], size_t count)
+map(struct cli *cli, const char *const c[], size_t count, bool is_unmapped,
+    const json_t *const *seen)
 {
-    (void)cli;
+    (void)cli, (void)seen;
+    assert_true(is_unmapped);
     assert_int_equal(count, 1);
     return SERVE("map", c[0], c[1], c[2], c[3], c[4], c[5]);
 }
@@ -379,14 +381,14 @@ test_only_marked_codes_are_written(void **state)
              "proof=%s&antibiotics=1&local_code0=1&item0=LAB.K&local_code1=AMK&item1="
              "LAB.BACT.AST",
              proof);
-    expect(ask("/codes", cookie, "", form), 200, "1 row written", NULL);
+    expect(ask("/codes", cookie, "", form), 200, "saved and in effect: 1", NULL);
     assert_string_equal(said, "map|||AMK|LAB.BACT.AST|||retry|");
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
     answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
     expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "3 published");
     snprintf(form, sizeof form, "proof=%s&exact=1", proof);
     answers[2] = (struct answer){"exact|", 1, "2 of 3 <codes>\n", ""};
-    expect(ask("/codes", cookie, "", form), 200, "2 of 3 &#60;codes", "rows written");
+    expect(ask("/codes", cookie, "", form), 200, "2 of 3 &#60;codes", "saved");
     assert_string_equal(said, "exact|");
 }
 

@@ -31,11 +31,11 @@ bytes_before_advice(const char *line)
     return line[at] == '\0' ? at : at - after_colon;
 }
 
-void
+char *
 advice_drop_commands(char *text)
 {
     if (text == NULL) {
-        return;
+        return NULL;
     }
 
     char *end = text;
@@ -49,13 +49,13 @@ advice_drop_commands(char *text)
         }
     }
     *end = '\0';
+    return text;
 }
 
 void
 advice_put(struct page *page, const char *text)
 {
     char *copy = xstrdup(text);
-    advice_drop_commands(copy);
-    page_html(page, "%s", copy);
+    page_html(page, "%s", advice_drop_commands(copy));
     free(copy);
 }

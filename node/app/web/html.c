@@ -43,18 +43,33 @@ html_proof(struct page *p, const struct live_session *s)
 }
 
 void
+html_json_field(struct page *p, const char *name, json_t *value)
+{
+    char *text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
+    page_html(p, "<input type=hidden name=%s value=\"%s\">", name, text);
+    free(text);
+    json_decref(value);
+}
+
+void
 html_revision(struct page *p, json_t *revision)
 {
-    char *text = json_dumps(revision, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
-    page_html(p, "<input type=hidden name=revision value=\"%s\">", text);
-    free(text);
-    json_decref(revision);
+    html_json_field(p, "revision", revision);
 }
 
 void
 html_form(struct page *p, const struct live_session *s, const char *path)
 {
     page_html(p, "<form method=post action=%s>", path);
+    html_proof(p, s);
+}
+
+void
+html_styled_form(struct page *p, const struct live_session *s, const char *path,
+                 const char *style, bool is_upload)
+{
+    page_html(p, "<form class=\"%s\" method=post action=%s%s>", style, path,
+              is_upload ? " enctype=multipart/form-data" : "");
     html_proof(p, s);
 }
 
@@ -77,8 +92,7 @@ void
 html_patient_form(struct page *p, const struct live_session *s, const char *path,
                   const char *chosen)
 {
-    page_html(p, "<form class=\"card fields\" method=post action=%s>", path);
-    html_proof(p, s);
+    html_styled_form(p, s, path, "card fields", false);
     page_html(p, "<label class=short>%s<select name=type>", _("Document"));
     for (size_t i = 0; i < sizeof cards / sizeof *cards; i++) {
         page_html(p, "<option value=%s%s>%s", cards[i][0],

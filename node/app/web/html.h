@@ -38,11 +38,16 @@ void html_end(struct page *p);
 
 /* The hidden field that each form needs (live_session.proof). */
 void html_proof(struct page *p, const struct live_session *s);
+/* A hidden field with a JSON value, which turn_json_field reads.  Takes `value`. */
+void html_json_field(struct page *p, const char *name, json_t *value);
 /* The hidden field of a form that writes a whole object (commands/form_revision.h).  Takes
  * `revision`. */
 void html_revision(struct page *p, json_t *revision);
 /* Begin a form with the proof. */
 void html_form(struct page *p, const struct live_session *s, const char *path);
+/* The same with a list of classes.  With `is_upload`, the form can carry a file. */
+void html_styled_form(struct page *p, const struct live_session *s, const char *path,
+                      const char *style, bool is_upload);
 /* The same for a form whose first field is the type of a patient's document. */
 void html_patient_form(struct page *p, const struct live_session *s, const char *path,
                        const char *chosen);

@@ -52,12 +52,10 @@ json_t *
 steps_progress(struct turn *turn)
 {
     const bool had_failed = turn->a->failed;
-    struct site_reply reply = turn_call(turn, "progress", json_object());
-    json_t *progress = json_incref(json_array_get(reply.answers, 0));
-    site_reply_free(&reply);
+    json_auto_t *rows = turn_rows(turn_call(turn, "progress", json_object()), NULL);
     /* A failure of this auxiliary RPC must not mark the request as failed in the event log. */
     turn->a->failed = had_failed;
-    return progress;
+    return json_incref(json_array_get(rows, 0));
 }
 
 bool
@@ -75,8 +73,8 @@ steps_put_unsent(struct page *page, struct turn *turn)
         return;
     }
 
-    struct site_reply reply = turn_call(turn, "status", json_object());
-    json_auto_t *tasks = todo_list(json_array_get(reply.answers, 0));
+    json_auto_t *status = turn_rows(turn_call(turn, "status", json_object()), NULL);
+    json_auto_t *tasks = todo_list(json_array_get(status, 0));
     JSON_EACH (task, tasks) {
         if (!json_says(task, "kind", "charter_unsent")) {
             continue;
@@ -88,5 +86,4 @@ steps_put_unsent(struct page *page, struct turn *turn)
         }
         page_html(page, "</p>");
     }
-    site_reply_free(&reply);
 }

@@ -163,14 +163,28 @@ turn_field(const struct turn *t, const char *name, char *out, size_t cap)
     return out;
 }
 
+const char *
+turn_row_field(const struct turn *t, const char *name, size_t row, char *out, size_t cap)
+{
+    char numbered[64];
+    snprintf(numbered, sizeof numbered, "%s%zu", name, row);
+    return turn_field(t, numbered, out, cap);
+}
+
+json_t *
+turn_json_field(const struct turn *t, const char *name)
+{
+    char *text = xmalloc(t->q->body.count + 1);
+    json_t *value =
+        json_loads(turn_field(t, name, text, t->q->body.count + 1), JSON_DECODE_ANY, NULL);
+    free(text);
+    return value;
+}
+
 json_t *
 turn_revision(const struct turn *t)
 {
-    char *text = xmalloc(t->q->body.count + 1);
-    json_t *revision = json_loads(turn_field(t, "revision", text, t->q->body.count + 1),
-                                  JSON_DECODE_ANY, NULL);
-    free(text);
-    return revision;
+    return turn_json_field(t, "revision");
 }
 
 bool
@@ -287,7 +301,9 @@ json_t *
 turn_rows(struct site_reply r, char **why)
 {
     json_t *rows = json_incref(r.answers);
-    *why = r.code < TURN_TROUBLE ? NULL : xstrdup(turn_reason(r.why));
+    if (why != NULL) {
+        *why = r.code < TURN_TROUBLE ? NULL : xstrdup(turn_reason(r.why));
+    }
     site_reply_free(&r);
     return rows;
 }

@@ -84,7 +84,12 @@ void turn_remember(struct turn *t);
 
 /* The value of a field of the form; "" if it has none. */
 const char *turn_field(const struct turn *t, const char *name, char *out, size_t cap);
-/* What html_revision put into the form, as a new reference; NULL if it has none. */
+/* The same for one row of a list, whose fields have names such as "item3". */
+const char *turn_row_field(const struct turn *t, const char *name, size_t row, char *out,
+                           size_t cap);
+/* What html_json_field or html_revision put into the form, as a new reference; NULL if it has
+ * none. */
+json_t *turn_json_field(const struct turn *t, const char *name);
 json_t *turn_revision(const struct turn *t);
 /* Was this box ticked, or this button pressed? */
 bool turn_is_ticked(const struct turn *t, const char *name);
@@ -117,7 +122,8 @@ struct site_reply turn_call(struct turn *t, const char *name, json_t *args);
                                                     : TURN_TROUBLE)
 bool turn_service_begin(struct turn *t, enum site_form form);
 struct site_reply turn_service_end(struct turn *t, int code);
-/* Reduce a reply to its objects, for a page that shows a list.  *why is as in turn_list. */
+/* Reduce a reply to its objects, for a page that shows a list.  *why is as in turn_list;
+ * `why` may be NULL. */
 json_t *turn_rows(struct site_reply r, char **why);
 /* The node's own institution and its clinics (engine/acting.h), as of a few seconds ago.  The
  * list may be NULL, and is valid until the next question, RPC or service. */

@@ -5,6 +5,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "node/core/home/change_lock_io.h"
 #include "node/core/home/file_io.h"
 #include "node/core/table/write_io.h"
 
@@ -69,6 +70,17 @@ write_or_say(struct cli *cli, const char *path, struct view bytes, unsigned mode
     return file_write(path, bytes, mode, replace, error) == STATUS_OK
                ? CLI_YES
                : cli_error(cli, CLI_TROUBLE, "%s", error);
+}
+
+int
+lock_or_say(struct cli *cli, const char *name)
+{
+    char error[FILE_ERROR_CHARS];
+    const int lock = change_lock(cli->home, name, error);
+    if (lock < 0) {
+        (void)cli_error(cli, CLI_TROUBLE, "%s", error);
+    }
+    return lock;
 }
 
 int

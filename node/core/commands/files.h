@@ -18,6 +18,9 @@ void passphrase_free(struct view passphrase);
 MUST_USE int write_or_say(struct cli *cli, const char *path, struct view bytes, unsigned mode,
                           bool replace);
 
+/* Take change_lock for the file `name` of the data directory.  Returns -1 after an error. */
+MUST_USE int lock_or_say(struct cli *cli, const char *name);
+
 /* Write a text and free it: into a file, or to the output if `path` is NULL.
  * Returns the exit code. */
 MUST_USE int text_or_say(struct cli *cli, const char *path, unsigned mode, char *text);

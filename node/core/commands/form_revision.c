@@ -2,6 +2,9 @@
 
 #include "node/core/commands/cli.h"
 
+/* A longer text would leave a message no room for the one that has replaced it. */
+enum { QUOTED_BYTES_MAX = 600 };
+
 /* A text may be one of our own words, such as "tertiary". */
 static const char *
 words_of(const char *text)
@@ -23,7 +26,9 @@ form_revision_refuse(struct cli *cli, const json_t *seen, const json_t *now)
         if (json_equal(json_object_iter_value(at), json_object_get(now, label))) {
             continue;
         }
-        if (json_is_string(json_object_iter_value(at))) {
+        if (strlen(json_text(seen, label)) > QUOTED_BYTES_MAX) {
+            (void)cli_error(cli, CLI_NO, "%s is now \"%s\".", _(label), json_text(now, label));
+        } else if (json_is_string(json_object_iter_value(at))) {
             (void)cli_error(cli, CLI_NO, "%s was \"%s\", and is now \"%s\".", _(label),
                             words_of(json_text(seen, label)), words_of(json_text(now, label)));
         } else {

@@ -5,7 +5,8 @@
  *
  * A revision is a number that changes with the object, or a JSON object of what the page
  * showed. There, each name is a label marked with N_(), and each value is a text, or else a
- * number that stands for something which cannot be shown. */
+ * number that stands for something which cannot be shown.  A form whose revision is a number
+ * may carry such an object beside it, so that its refusal can say what has changed. */
 #ifndef NODE_COMMANDS_FORM_REVISION_H
 #define NODE_COMMANDS_FORM_REVISION_H
 

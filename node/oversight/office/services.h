@@ -15,9 +15,10 @@ int office_physicians(struct cli *cli, json_t **table);
 int office_load(struct cli *cli, const struct office_query *query, struct office_view *view);
 /* Replace an uploaded table by `changes` or, for an enum office_file, store the records that
  * `changes` has by name.  Returns CLI_NO and saves nothing if a table's or record's "revision"
- * differs from the stored one. */
+ * differs from the stored one, and then says how it differs from the office_shown in `seen`,
+ * which may be NULL. */
 int office_keep(struct cli *cli, const struct office_query *query, unsigned file,
-                json_t *changes);
+                json_t *changes, const json_t *seen);
 /* These three write to cli->bytes. office_decode writes an uploaded table as text, and
  * office_workbook a workbook. office_evidence writes a finding's proof file `number` (1 or 2),
  * or the evidence of an improper repeat. */

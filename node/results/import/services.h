@@ -20,8 +20,12 @@ int import_retry(struct cli *cli);
 int import_list_unmapped(struct cli *cli, bool only_newest);
 /* Do as import_retry after a change of the code map, but print only the totals. */
 int import_apply_map(struct cli *cli);
-/* Add rows of CODEMAP_CELLS cells to the code map, all or none. */
-int map_add(struct cli *cli, const char *const *cells, size_t rows);
+/* Add rows of CODEMAP_CELLS cells to the code map, all or none.  `is_unmapped` says that all
+ * their codes were unmapped so far; otherwise the published reports have to be compared with
+ * the new rows.  Unless `seen` is NULL, it has for each row the codemap_revision that must
+ * still hold, or NULL. */
+int map_add(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped,
+            const json_t *const *seen);
 /* Map every unmapped code whose name is exactly an item's, and publish its results. */
 int map_exact(struct cli *cli, bool dry_run);
 /* Add the rows of an order dictionary to the code map, and keep the table. */

@@ -20,8 +20,9 @@ MUST_USE enum status profiles_read(const char *home, struct profiles *out,
  * NULL: `error` says why. */
 MUST_USE json_t *profiles_removals(const char *home, char error[FILE_ERROR_CHARS]);
 
-/* Add or replace the source `name` under the file's lock, or remove it if `profile` is NULL.
- * Return STATUS_NOT_FOUND if there is no such source to remove. */
+/* Add or replace the source `name`, or remove it if `profile` is NULL.  The caller holds
+ * change_lock for PROFILES_FILE.  Return STATUS_NOT_FOUND if there is no such source to remove.
+ */
 MUST_USE enum status profiles_write(const char *home, const char *name,
                                     const struct profile *profile,
                                     char error[FILE_ERROR_CHARS]);

@@ -8,11 +8,12 @@ from session import multipart
 
 
 class Form:
-    """`fields` are the pairs that a browser would send, `boxes` those of its check boxes, and `buttons` those that a click adds."""
+    """`fields` are the pairs that a browser would send, `boxes` those of its check boxes, and `buttons` those that a click adds.
+    `labels` has each button's pair, or None if it has no name, with its action and its words."""
 
     def __init__(self, session, attributes):
         self.session, self.action, self.is_multipart = session, attributes.get("action"), "multipart" in attributes.get("enctype", "")
-        self.fields, self.boxes, self.buttons = [], [], []
+        self.fields, self.boxes, self.buttons, self.labels = [], [], [], []
 
     def __getitem__(self, name):
         return next(value for key, value in self.fields if key == name)
@@ -31,6 +32,15 @@ class Form:
     def press(self, name):
         return self.fill(**{name: dict(self.buttons)[name]})
 
+    def clicks(self):
+        """The action and the words of each button.  A form without one is sent by a script, or by Enter."""
+        return [(action or self.action, words) for _, action, words in self.labels] or [(self.action, "")]
+
+    def click(self):
+        """Those of the button that was pressed, or else of the first one without a name."""
+        pressed = [n for n, (pair, _, _) in enumerate(self.labels) if pair in self.fields]
+        return self.clicks()[(pressed or [n for n, (pair, _, _) in enumerate(self.labels) if pair is None] or [0])[0]]
+
     def send(self):
         body, header = urllib.parse.urlencode([tuple(pair) for pair in self.fields]), {}
         if self.is_multipart:
@@ -39,7 +49,7 @@ class Form:
 
 
 class Page(html.parser.HTMLParser):
-    """The page at a path, or the one to which a reply leads."""
+    """The page at a path, or the one to which a reply leads.  A session with a list `pages` keeps them all."""
 
     def __init__(self, session, reply):
         super().__init__()
@@ -48,17 +58,22 @@ class Page(html.parser.HTMLParser):
             reply = session.get(reply.headers["Location"])
         self.session, self.status, self.html = session, reply.status, reply.text
         self.text = " ".join(html.unescape(re.sub(r"<(select|nav|datalist)\b.*?</\1>|<[^>]*>", " ", self.html, flags=re.S)).split())
-        self.forms, self.current, self.open = {}, None, None
+        self.forms, self.current, self.open, self.label = {}, None, None, None
         for tag in re.findall(r"<form\b[^>]*\bid=(\w+)", self.html):  # A button may stand before its form.
             self.forms[tag] = Form(session, {})
         self.feed(self.html)
+        getattr(session, "pages", []).append(self)
 
     def handle_starttag(self, tag, pairs):
         given = {name: value or "" for name, value in pairs}
         form, pair = self.forms.get(given.get("form"), self.current), [given.get("name"), given.get("value", "")]
+        if tag == "button" and form is not None and given.get("type") != "button":
+            self.label = [None if pair[0] is None else pair, given.get("formaction"), ""]
+            form.labels.append(self.label)
         if tag == "form":
             self.current, key = Form(self.session, given), given.get("id", len(self.forms))
-            self.current.buttons = self.forms[key].buttons if key in self.forms else []
+            if key in self.forms:
+                self.current.buttons, self.current.labels = self.forms[key].buttons, self.forms[key].labels
             self.forms[key] = self.current
         elif tag == "option" and self.open is not None and ("selected" in given or self.open[1] is None):
             self.open[1] = pair[1]
@@ -75,10 +90,13 @@ class Page(html.parser.HTMLParser):
             pair[1] = None if tag == "select" else pair[1]
 
     def handle_data(self, data):
+        if self.label is not None:
+            self.label[2] += data
         if self.open is not None and self.lasttag == "textarea":
             self.open[1] += data
 
     def handle_endtag(self, tag):
+        self.label = None if tag == "button" else self.label
         self.current = None if tag == "form" else self.current
         self.open = None if tag in ("select", "textarea") else self.open
 

@@ -95,7 +95,7 @@ def test_one_network_at_a_time(net, orders):
         assert counted == {str(heeded)} and row["heeded"] == heeded, (network, form.numbers, row)
         ledger = affairs.get(link(menu, '/affairs/ledger[^"]*'))
         assert ("improper repeats (cases" in ledger.text) == (network == "yc"), ledger.text
-        assert f"huren log tiles exch FOLDER --network {network}" in ledger.text, ledger.text
+        assert "ask the IT department to export it" in ledger.text and "huren " not in ledger.text, ledger.text
         log = zipfile.ZipFile(io.BytesIO(affairs.ask(link(ledger, '/exchange-log[^"]*'))))
         assert log.read("checkpoint").startswith(f"{network}/county/exch".encode())
     assert [row["heeded"] for row in net.run("county", "audit", "report", "--month", MONTH)] == [1, 1]

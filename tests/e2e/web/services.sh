@@ -39,7 +39,7 @@ sign_in operator
 page "$url/codes"
 out_has 'value="X1 '
 form codes "sender0=LIS&system0=L&local_code0=X1&item0=LAB.K&yes0=1"
-out_has "1 row written"
+out_has "Answers saved and in effect: 1"
 potassium 0 1
 out_has '"value":"4.1"'
 

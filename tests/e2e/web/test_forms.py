@@ -224,12 +224,29 @@ def uploaded_dictionary(staff, route):
     return Story(*(form.fill(file=file) for form, file in zip(both(staff.operators, "/dictionary", route), files)), *codes)
 
 
-@story("/dictionary")
-def answered_dictionary(staff, route):
+def open_orders(staff, category="检验"):
+    """Two orders that nobody understands, and the users' forms that ask about them."""
     names = marks()
-    staff.net.run("h1", "map", "--orders", staff.net.file("orders.csv", "医嘱代码,医嘱名称,类别\nJ9,某某因子,检验\n"), codes=(0, 1))
-    forms = both(staff.operators, "/dictionary", route, "means0")
-    return Story(*(form.fill(name0=name, means0="钾") for form, name in zip(forms, names)), *names)
+    rows = "".join(f"J{name},{name},{category}\n" for name in names)
+    staff.net.run("h1", "map", "--orders", staff.net.file("orders.csv", "医嘱代码,医嘱名称,类别\n" + rows), codes=(0, 1))
+    return names, both(staff.operators, "/dictionary", "/dictionary", "means0")
+
+
+def answered(form, name, answer):
+    row = next(field.removeprefix("name") for field, value in form.fields if value == name)
+    return form.fill(**{"means" + row: answer})
+
+
+@story("/dictionary")
+def two_orders(staff, route):
+    names, forms = open_orders(staff)
+    return Story(*(answered(form, name, "钾") for form, name in zip(forms, names)), *(f'"{name}","钾"' for name in names))
+
+
+@story("/dictionary")
+def one_order(staff, route):
+    (name, _), (late, first) = open_orders(staff)
+    return Story(answered(late, name, "葡萄糖+尿素"), answered(first, name, "肌酐+钠"), "葡萄糖+尿素", "肌酐+钠")
 
 
 # ---- patients and people ----

@@ -12,6 +12,7 @@
 #include "crypto/keys.h"
 #include "node/app/web/turn.h"
 #include "node/core/commands/caller.h"
+#include "node/core/commands/files.h"
 #include "node/core/commands/version.h"
 #include "node/core/home/file_io.h"
 #include "node/core/home/process_io.h"
@@ -316,6 +317,15 @@ answer_request(struct site *site, struct handed_request *request)
     free(answer.body);
 }
 
+/* Such a form's revision is compared before the service takes its lock (tokens_outdated), so
+ * the two requests of a double click must not run side by side. */
+static bool
+may_change_tokens(const struct live_request *request)
+{
+    return request->post && text_is_any(text_view(request->path), "/tokens|/sources/act") &&
+           !live_form_part(request->type, request->body, "file", &(struct view){0});
+}
+
 static void
 do_nothing(void)
 {
@@ -348,6 +358,10 @@ back_office_answer(struct cli *cli, struct site_options options)
     caller_take_turns(&only_daemon);
     if (parent.failed) {
         return cli_error(cli, CLI_TROUBLE, "%s", status_text(STATUS_UNAVAILABLE));
+    }
+
+    if (may_change_tokens(&request.live)) {
+        (void)!lock_or_say(cli, "forms of tokens"); /* The process holds it until it ends. */
     }
 
     (void)packs_tables(cli);

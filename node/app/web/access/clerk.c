@@ -131,8 +131,8 @@ put_choice(struct page *page, const struct turn *turn, const struct whom *whom,
     html_other_hosts(page, state);
     if (json_number(state, "copied") > 0) {
         page_html(page, "<p class=alert>%s</p>",
-                  _("Others may still read some reports. Ask the IT department to run huren "
-                    "optout out."));
+                  _("Others may still read some reports. Ask the IT department to record "
+                    "the refusal again."));
     }
 
     put_button(page, turn, whom, out);

@@ -57,9 +57,8 @@ ticked_in_lines(const struct turn *turn, const struct order_model *order)
 {
     json_t *keys = json_object();
     LINES_EACH (line, order) {
-        char field[32], choice[16];
-        snprintf(field, sizeof field, "choice%zu", line->index);
-        turn_field(turn, field, choice, sizeof choice);
+        char choice[16];
+        turn_row_field(turn, "choice", line->index, choice, sizeof choice);
         if (line_needs_note(line) && !line->noted && strcmp(choice, "repeat") == 0) {
             known_add_line(keys, &order->answer, line);
         }

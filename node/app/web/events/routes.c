@@ -54,8 +54,7 @@ show(struct turn *turn, const struct event_search *search)
 {
     struct page page = {0};
     turn_begin(turn, &page, _("Event log"));
-    page_html(&page, "<form class=\"card fields\" method=post action=/events>");
-    html_proof(&page, turn->session);
+    html_styled_form(&page, turn->session, "/events", "card fields", false);
     page_html(&page, "<label>%s<select name=month><option>%s", _("Month of the log"),
               search->month);
     JSON_EACH (month, search->months) {

@@ -150,15 +150,14 @@ first_steps_answer(struct turn *turn)
     }
 
     struct govern_view *view = NULL;
-    struct site_reply status = turn_call(turn, "status", json_object());
+    json_auto_t *status = turn_rows(turn_call(turn, "status", json_object()), NULL);
     struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, govern_show(turn->cli, 0, &view));
     const bool is_shown = view != NULL && turn->session != NULL;
     if (is_shown) {
-        show(turn, view, progress, json_array_get(status.answers, 0));
+        show(turn, view, progress, json_array_get(status, 0));
     }
 
     govern_view_free(view);
-    site_reply_free(&status);
     site_reply_free(&reply);
     return is_shown;
 }

@@ -240,10 +240,8 @@ static struct markup
 log_limit(struct office *office)
 {
     return office_html(office,
-                       _("If it is larger than %d MB, ask the IT department to run: huren log "
-                         "tiles exch FOLDER%s%s"),
-                       LOG_MEGABYTES_MAX, office->query.has_several ? " --network " : "",
-                       office->query.has_several ? office->query.network : "");
+                       _("If it is larger than %d MB, ask the IT department to export it."),
+                       LOG_MEGABYTES_MAX);
 }
 
 /* Write a hospital's card that downloads the exchange log.  A hosted clinic does not get it,

@@ -295,7 +295,7 @@ give_workbook(struct office *office)
         office_refuse(
             office, 422,
             _("A workbook takes at most 20,000 cases. Choose one hospital, department "
-              "or item, or ask the IT department for huren audit export."));
+              "or item, or ask the IT department to export them."));
         return;
     }
 
@@ -328,38 +328,50 @@ put_signature_form(struct office *office)
 void
 cases_post(struct office *office)
 {
-    char decision[sizeof office->view.cases->decision], done[200];
+    char decision[sizeof office->view.cases->decision];
     struct turn *turn = office->turn;
     const char *signer = office_field(office, "signer"), *title = office_field(office, "title");
     size_t count = 0;
     snprintf(turn->back, sizeof turn->back, "/affairs/cases/%.16s/s.%d/u.%d",
              office_month_code(office->query.filter.month).text, OFFICE_REPEATS,
              OFFICE_UNSIGNED);
-    while (signer[0] != '\0' && count < OFFICE_PAGE_ROWS &&
-           live_form_value(turn->q->body, "decision", count, decision, sizeof decision) !=
-               NULL) {
+    if (signer[0] == '\0' ||
+        live_form_value(turn->q->body, "decision", 0, decision, sizeof decision) == NULL) {
+        office_refuse(office, 400, _("Tick the repeats, and enter who signed them."));
+        return;
+    }
+
+    turn_begin(turn, &office->out, _("Cases"));
+    for (size_t i = 0;
+         i < OFFICE_PAGE_ROWS &&
+         live_form_value(turn->q->body, "decision", i, decision, sizeof decision) != NULL;
+         i++) {
         const char *log = strstr(decision, "/exch/");
         struct site_reply reply =
             turn_call(turn, "outcome",
                       json_pack("{s:s,s:s,s:s,s:s,s:b}", "decision",
                                 log == NULL ? "" : log + strlen("/exch/"), "what", "repeated",
                                 "title", title, "signer", signer, "only_signs", true));
-        if (!office_succeeded(office, &reply, 409)) {
-            return;
+        if (reply.code == 0) {
+            count++;
+        } else {
+            turn->a->status = reply.code == 1 ? 409 : 503;
+            page_html(
+                &office->out, "<p class=alert>%p %s</p>",
+                office_html(office, _("A signature of %s was not recorded:"), signer).html,
+                turn_reason(reply.why));
         }
         site_reply_free(&reply);
-        count++;
-    }
-    if (count == 0) {
-        office_refuse(office, 400, _("Tick the repeats, and enter who signed them."));
-        return;
     }
 
-    snprintf(done, sizeof done,
-             _("Signatures recorded: %zu. The list will show them in about a minute."), count);
-    turn_begin(turn, &office->out, _("Cases"));
-    page_html(&office->out, "<p class=done>%s</p><p><a href=\"%p\">%s</a></p>", done,
-              office_url(office, "cases", &office->query.filter, NULL).html, _("Back"));
+    page_html(
+        &office->out, "<p class=%s>%p</p><p><a href=\"%p\">%s</a></p>",
+        count > 0 ? "done" : "note",
+        office_html(office,
+                    _("Signatures recorded: %zu. The list will show them in about a minute."),
+                    count)
+            .html,
+        office_url(office, "cases", &office->query.filter, NULL).html, _("Back"));
     turn_page(turn, &office->out);
     office->out = (struct page){0};
 }

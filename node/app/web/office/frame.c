@@ -2,6 +2,7 @@
 #include "proto/base.h"
 
 #include "node/app/web/office/office.h"
+#include "node/oversight/office/shown.h"
 
 enum { HOSPITALS_NAMED = 5 };
 
@@ -226,6 +227,7 @@ office_form_begin(struct office *office, struct markup url, bool upload, const j
               url.html);
     html_proof(&office->out, office->turn->session);
     html_revision(&office->out, json_integer(json_number(record, "revision")));
+    html_json_field(&office->out, "seen", office_shown(record));
 }
 
 void

@@ -226,8 +226,9 @@ bool
 office_save(struct office *office, unsigned file, json_t *changes)
 {
     struct turn *turn = office->turn;
-    struct site_reply reply =
-        TURN_SERVICE(turn, SITE_OBJECTS, office_keep(turn->cli, &office->query, file, changes));
+    json_auto_t *seen = turn_json_field(turn, "seen");
+    struct site_reply reply = TURN_SERVICE(
+        turn, SITE_OBJECTS, office_keep(turn->cli, &office->query, file, changes, seen));
     json_decref(changes);
     if (!office_succeeded(office, &reply, 409)) {
         return false;
@@ -239,8 +240,7 @@ office_save(struct office *office, unsigned file, json_t *changes)
 bool
 office_save_document(struct office *office, const char *name, json_t *record)
 {
-    json_auto_t *revision = turn_revision(office->turn);
-    json_set_number(record, "revision", json_integer_value(revision));
+    json_object_set_new(record, "revision", turn_revision(office->turn));
     return office_save(office, OFFICE_DOCUMENTS, json_pack("{s:o}", name, record));
 }
 

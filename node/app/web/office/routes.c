@@ -58,7 +58,7 @@ const struct route office_routes[] = {
     {ROUTE_GET, "/exchange-log/", AFFAIRS, run_log_get, NULL, NULL},
     {ROUTE_POST, "/affairs/cases/", AFFAIRS, run_cases_post, NULL, NULL},
     {ROUTE_POST, "/affairs/form/", AFFAIRS, run_form_post, NULL, NULL},
-    {ROUTE_POST, "/affairs/notice/", AFFAIRS, run_notice_post, NULL, NULL},
+    {ROUTE_UPLOAD, "/affairs/notice/", AFFAIRS, run_notice_post, NULL, NULL},
     {ROUTE_UPLOAD, "/affairs/ledger/", AFFAIRS, run_problems_post, NULL, NULL},
     {ROUTE_UPLOAD, "/affairs/tables/", AFFAIRS, run_uploads_post, NULL, NULL},
 
@@ -82,7 +82,7 @@ const struct route office_routes[] = {
     {ROUTE_GET, "/commission/ledger/", COMMISSION, run_problems_get, NULL, NULL},
     {ROUTE_GET, "/commission/tables/", COMMISSION, run_uploads_get, NULL, NULL},
     {ROUTE_UPLOAD, "/commission/form/", COMMISSION, run_forms_post, NULL, NULL},
-    {ROUTE_POST, "/commission/notice/", COMMISSION, run_notice_post, NULL, NULL},
+    {ROUTE_UPLOAD, "/commission/notice/", COMMISSION, run_notice_post, NULL, NULL},
     {ROUTE_UPLOAD, "/commission/ledger/", COMMISSION, run_problems_post, NULL, NULL},
     {ROUTE_UPLOAD, "/commission/tables/", COMMISSION, run_uploads_post, NULL, NULL},
     {.path = NULL}};

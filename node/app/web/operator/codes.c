@@ -1,6 +1,8 @@
 #include "node/app/web/operator/operator.h"
 
+#include "node/app/web/advice.h"
 #include "node/app/web/review/review.h"
+#include "node/results/import/codes/order_items.h"
 #include "proto/base.h"
 
 enum { ROWS_SHOWN = 40, CELL_CHARS = 300 };
@@ -20,15 +22,24 @@ needs_question(const json_t *code)
            json_flag(code, "gained");
 }
 
-static void
-put_question(struct page *p, const json_t *o, size_t i)
+json_t *
+codes_revision(const struct turn *turn, const char *const row[CODEMAP_CELLS])
 {
-    static const char *const members[CODEMAP_CELLS] = {"sender", "system",    "local_code",
-                                                       NULL,     "only_unit", "only_specimen"};
+    const struct ordered_book *book = turn->site->options.orders(turn->site->options.ctx);
+    return book == NULL ? json_null()
+                        : codemap_revision(ordered_map(book), turn->token.member, row);
+}
+
+/* Write a question, and return its revision. */
+static json_t *
+put_question(const struct turn *t, struct page *p, const json_t *o, size_t i)
+{
+    const char *const row[CODEMAP_CELLS] = {
+        json_text(o, "sender"),    json_text(o, "system"),       json_text(o, "local_code"), "",
+        json_text(o, "only_unit"), json_text(o, "only_specimen")};
     for (size_t k = 0; k < CODEMAP_CELLS; k++) {
         if (k != ITEM) {
-            page_html(p, "<input type=hidden name=%s%zu value=\"%s\">", parts[k], i,
-                      json_text(o, members[k]));
+            page_html(p, "<input type=hidden name=%s%zu value=\"%s\">", parts[k], i, row[k]);
         }
     }
     page_html(
@@ -41,12 +52,14 @@ put_question(struct page *p, const json_t *o, size_t i)
         json_flag(o, "gained")
             ? _("The catalog now has this item. Enter no to keep the code unmapped.")
             : json_text(o, "advice"));
+    return codes_revision(t, row);
 }
 
 static void
 put_questions(struct turn *t, struct page *p, const json_t *list)
 {
     size_t count = 0, antibiotics = 0;
+    json_auto_t *revisions = json_array();
     JSON_EACH (code, list) {
         if (count == ROWS_SHOWN || !needs_question(code)) {
             continue;
@@ -55,7 +68,7 @@ put_questions(struct turn *t, struct page *p, const json_t *list)
             page_html(p, "<h2>%s</h2>", _("Further questions"));
             html_form(p, t->session, "/codes");
         }
-        put_question(p, code, count++);
+        json_array_append_new(revisions, put_question(t, p, code, count++));
         antibiotics += json_says(code, "suggestion", AST);
     }
 
@@ -65,6 +78,7 @@ put_questions(struct turn *t, struct page *p, const json_t *list)
         page_html(p, "</label></p>");
     }
     if (count > 0) {
+        html_revision(p, json_incref(revisions));
         page_html(p, "<p class=do><button class=main>%s</button></p></form>",
                   _("Save the ticked rows"));
     }
@@ -94,7 +108,7 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
             count);
         page_html(p, " %s</p>",
                   _("This count covers up to 1,000 recent reports, and the waiting ones, whose "
-                    "codes are listed only by huren import --unmapped."));
+                    "codes appear in the list once they are published."));
         html_form(p, t->session, "/codes");
         page_html(
             p,
@@ -108,60 +122,86 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
     }
 }
 
-/* Write one row of the form, if it is marked, by itself or with all antibiotics.  False:
- * nothing is left. */
-static bool
-write_row(struct turn *t, size_t i, struct page *p, size_t *written)
+/* Each save rewrites the whole map, so all rows are sent together, and a refused batch is
+ * retried in halves. */
+static size_t
+save_rows(struct turn *turn, const char *const *cells, const json_t *const *seen, size_t count,
+          struct page *news)
 {
-    char name[32], cells[CODEMAP_CELLS][CELL_CHARS];
-    const char *row[CODEMAP_CELLS];
-    for (size_t k = 0; k < CODEMAP_CELLS; k++) {
-        snprintf(name, sizeof name, "%s%zu", parts[k], i);
-        row[k] = turn_field(t, name, cells[k], sizeof cells[k]);
-    }
-    snprintf(name, sizeof name, "yes%zu", i);
-    bool antibiotic = strcmp(cells[ITEM], AST) == 0 && turn_is_ticked(t, "antibiotics");
-    if (!turn_is_ticked(t, name) && !antibiotic) {
-        return cells[CODE][0] != '\0';
-    }
-    struct site_reply r = TURN_SERVICE(t, SITE_TEXT, map_add(t->cli, row, 1));
-    if (r.code == 0) {
-        ++*written;
+    struct site_reply reply =
+        TURN_SERVICE(turn, SITE_TEXT, map_add(turn->cli, cells, count, true, seen));
+    const size_t half = count / 2;
+    size_t saved = 0;
+    if (reply.code == 0) {
+        saved = count;
+    } else if (count == 1) {
+        page_html(news, "<p class=alert>%s → %s%s%s</p>", cells[CODE], cells[ITEM], _(": "),
+                  turn_reason(advice_drop_commands(reply.why)));
     } else {
-        page_html(p, "<p class=alert>%s%s%s</p>", cells[CODE], _(": "), turn_reason(r.why));
+        saved = save_rows(turn, cells, seen, half, news);
+        saved += save_rows(turn, cells + half * CODEMAP_CELLS,
+                           seen == NULL ? NULL : seen + half, count - half, news);
     }
-    site_reply_free(&r);
-    return true;
+    site_reply_free(&reply);
+    return saved;
+}
+
+size_t
+codes_save(struct turn *turn, const char *const *cells, const json_t *const *seen, size_t count,
+           struct page *news)
+{
+    const size_t saved = count == 0 ? 0 : save_rows(turn, cells, seen, count, news);
+    if (saved > 0) {
+        page_html(news, "<p class=done>");
+        page_html(news, _("Answers saved and in effect: %zu"), saved);
+        page_html(news, "</p>");
+    }
+    return saved;
+}
+
+/* Read one row of the form.  Return whether it is ticked, by itself or with all antibiotics. */
+static bool
+read_row(const struct turn *t, size_t i, char texts[CODEMAP_CELLS][CELL_CHARS],
+         const char *row[CODEMAP_CELLS])
+{
+    char tick[8];
+    for (size_t k = 0; k < CODEMAP_CELLS; k++) {
+        row[k] = turn_row_field(t, parts[k], i, texts[k], CELL_CHARS);
+    }
+    return turn_row_field(t, "yes", i, tick, sizeof tick)[0] != '\0' ||
+           (strcmp(row[ITEM], AST) == 0 && turn_is_ticked(t, "antibiotics"));
 }
 
 /* Write the rows, then take up again what waited for them. */
 void
 codes_post(struct turn *t)
 {
-    struct page errors = {0}, p = {0};
-    struct site_reply r = {0};
-    size_t written = 0;
-    for (size_t i = 0; i < ROWS_SHOWN && write_row(t, i, &errors, &written); i++) {
+    char texts[ROWS_SHOWN][CODEMAP_CELLS][CELL_CHARS];
+    const char *cells[ROWS_SHOWN * CODEMAP_CELLS];
+    const json_t *seen[ROWS_SHOWN];
+    json_auto_t *revisions = turn_revision(t);
+    size_t count = 0;
+    for (size_t i = 0; i < ROWS_SHOWN; i++) {
+        seen[count] = json_array_get(revisions, i);
+        count += read_row(t, i, texts[i], cells + count * CODEMAP_CELLS);
     }
-    bool exact = turn_is_ticked(t, "exact");
-    if (exact) {
+
+    struct page p = {0};
+    struct site_reply r = {0};
+    turn_begin(t, &p, _("Codes"));
+    if (turn_is_ticked(t, "exact")) {
         r = TURN_SERVICE(t, SITE_TEXT, map_exact(t->cli, false));
-        if (r.code > 1) {
-            page_html(&errors, "<p class=alert>%s</p>", turn_reason(r.why));
-        }
-    } else if (written > 0) {
+    } else if (count == 0) {
+        page_html(&p, "<p class=note>%s</p>", _("No row was ticked, so nothing was saved."));
+    } else if (codes_save(t, cells, seen, count, &p) > 0) {
         r = TURN_SERVICE(t, SITE_TEXT, import_apply_map(t->cli));
     }
-    turn_begin(t, &p, _("Codes"));
-    char *text = page_take(&errors);
-    page_markup(&p, text);
-    if (!exact) {
-        page_html(&p, "<p class=%s>", written > 0 ? "done" : "note");
-        page_html(&p, _("%zu rows written to codemap.csv"), written);
-        page_html(&p, "</p>");
+
+    if (r.code > 1) {
+        page_html(&p, "<p class=alert>%s</p>", turn_reason(advice_drop_commands(r.why)));
     }
-    page_html(&p, "<pre>%s</pre><p><a href=/codes>%s</a></p>", r.text, _("Back"));
+    page_html(&p, "<pre>%s</pre><p><a href=/codes>%s</a></p>", advice_drop_commands(r.text),
+              _("Back"));
     turn_page(t, &p);
-    free(text);
     site_reply_free(&r);
 }

@@ -12,9 +12,10 @@ put_choice(struct page *page, size_t index, const char *type, const char *value,
               value, label);
 }
 
-static void
-put_question(const struct desk *desk, struct page *page, const json_t *question, size_t index,
-             bool has_uses)
+/* Write a question, and return its revision. */
+static json_t *
+put_question(const struct turn *turn, const struct desk *desk, struct page *page,
+             const json_t *question, size_t index, bool has_uses)
 {
     const bool is_word = json_has_text(question, "word");
     const char *field = is_word ? "word" : "name", *text = json_text(question, field);
@@ -60,10 +61,13 @@ put_question(const struct desk *desk, struct page *page, const json_t *question,
     if (has_uses) {
         page_html(page, "<td class=r>%lld", json_number(question, "uses"));
     }
+    return codes_revision(
+        turn, (const char *const[]){"", is_word ? "word" : "order", text, "", "", ""});
 }
 
 static void
-put_questions(const struct desk *desk, struct page *page, const json_t *questions)
+put_questions(const struct turn *turn, const struct desk *desk, struct page *page,
+              const json_t *questions)
 {
     /* Check two questions for a usage count, because the first may be a correction, which has
      * none. */
@@ -77,9 +81,12 @@ put_questions(const struct desk *desk, struct page *page, const json_t *question
         page_html(page, "<th scope=col class=r>%s", _("Times ordered"));
     }
 
+    json_t *revisions = json_array();
     page_html(page, "<tbody>");
     for (size_t i = 0; i < json_array_size(questions) && i < DICTIONARY_QUESTIONS_SHOWN; i++) {
-        put_question(desk, page, json_array_get(questions, i), i, has_uses);
+        json_array_append_new(
+            revisions,
+            put_question(turn, desk, page, json_array_get(questions, i), i, has_uses));
     }
 
     page_html(page, "</table><p class=\"s empty\">%s",
@@ -89,6 +96,7 @@ put_questions(const struct desk *desk, struct page *page, const json_t *question
         page_html(page, " %s", _("Further questions appear as you answer these."));
     }
     page_html(page, "</p></div>");
+    html_revision(page, revisions);
 }
 
 static void
@@ -150,7 +158,7 @@ put_survey(struct turn *turn, struct page *page, const json_t *survey)
     if (json_array_size(questions) > 0) {
         page_html(page, "<button class=main>%s</button></div>", _("Save the answers"));
         put_categories(page, json_object_get(survey, "categories"));
-        put_questions(desk, page, questions);
+        put_questions(turn, desk, page, questions);
     } else {
         page_html(page, "</div>");
     }
@@ -181,12 +189,11 @@ static void
 show(struct turn *turn, struct page *news, const char *changed)
 {
     json_auto_t *survey = NULL, *sent = json_array();
-    struct site_reply status = turn_call(turn, "status", json_object());
-    JSON_EACH (name, json_object_get(json_array_get(status.answers, 0), "unknown_orders")) {
+    json_auto_t *status = turn_rows(turn_call(turn, "status", json_object()), NULL);
+    JSON_EACH (name, json_object_get(json_array_get(status, 0), "unknown_orders")) {
         json_array_append_new(sent, json_pack("{s:O}", "name", name));
     }
 
-    site_reply_free(&status);
     struct page page = {0};
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT, dictionary_show(turn->cli, changed, sent, &survey));
@@ -259,44 +266,26 @@ read_answer(const struct turn *turn, size_t index, char text[FIELD_CHARS],
         }
     }
 
-    snprintf(field, sizeof field, "word%zu", index);
-    const bool is_word = turn_field(turn, field, text, FIELD_CHARS)[0] != '\0';
-    snprintf(field, sizeof field, "%s%zu", is_word ? "word" : "name", index);
+    const bool is_word = turn_row_field(turn, "word", index, text, FIELD_CHARS)[0] != '\0';
     const char *const cells[CODEMAP_CELLS] = {
-        "", is_word ? "word" : "order", turn_field(turn, field, text, FIELD_CHARS), answer, "",
+        "",
+        is_word ? "word" : "order",
+        turn_row_field(turn, is_word ? "word" : "name", index, text, FIELD_CHARS),
+        answer,
+        "",
         ""};
     memcpy(row, cells, sizeof cells);
     return answer[0] != '\0' && text[0] != '\0';
 }
 
-/* Save rows to the code map, and return how many were saved.  Each save rewrites the whole map,
- * so all rows are sent together, and a refused batch is retried in halves. */
-static size_t
-save_rows(struct turn *turn, const char *const *cells, size_t count, struct page *news)
-{
-    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, map_add(turn->cli, cells, count));
-    size_t saved = 0;
-    if (reply.code == 0) {
-        saved = count;
-    } else if (count == 1) {
-        page_html(news, "<p class=alert>%s%s%s</p>", cells[2], _(": "), turn_reason(reply.why));
-    } else {
-        saved = save_rows(turn, cells, count / 2, news);
-        saved += save_rows(turn, cells + count / 2 * CODEMAP_CELLS, count - count / 2, news);
-    }
-    site_reply_free(&reply);
-    return saved;
-}
-
-/* Mark all open orders of the chosen category as "not a test", and return how many were
- * saved. */
-static size_t
+/* Mark all open orders of the chosen category as "not a test". */
+static void
 save_category(struct turn *turn, struct page *news)
 {
     char category[FIELD_CHARS];
     json_auto_t *survey = NULL;
     if (turn_field(turn, "category", category, sizeof category)[0] == '\0') {
-        return 0;
+        return;
     }
 
     struct site_reply reply =
@@ -313,9 +302,8 @@ save_category(struct turn *turn, struct page *news)
         memcpy(cells + CODEMAP_CELLS * count++, row, sizeof row);
     }
 
-    const size_t saved = count == 0 ? 0 : save_rows(turn, cells, count, news);
+    (void)codes_save(turn, cells, NULL, count, news);
     free(cells);
-    return saved;
 }
 
 void
@@ -324,19 +312,17 @@ dictionary_post(struct turn *turn)
     char changed[FIELD_CHARS];
     char(*texts)[2][FIELD_CHARS] = xcalloc(DICTIONARY_QUESTIONS_SHOWN, sizeof *texts);
     const char *cells[DICTIONARY_QUESTIONS_SHOWN * CODEMAP_CELLS];
+    const json_t *seen[DICTIONARY_QUESTIONS_SHOWN];
+    json_auto_t *revisions = turn_revision(turn);
     struct page news = {0};
     size_t count = 0;
     for (size_t i = 0; i < DICTIONARY_QUESTIONS_SHOWN; i++) {
+        seen[count] = json_array_get(revisions, i);
         count += read_answer(turn, i, texts[i][0], texts[i][1], cells + count * CODEMAP_CELLS);
     }
 
-    size_t saved = count == 0 ? 0 : save_rows(turn, cells, count, &news);
-    saved += save_category(turn, &news);
+    (void)codes_save(turn, cells, seen, count, &news);
+    save_category(turn, &news);
     free(texts);
-    if (saved > 0) {
-        page_html(&news, "<p class=done>");
-        page_html(&news, _("Answers saved and in effect: %zu"), saved);
-        page_html(&news, "</p>");
-    }
     show(turn, &news, turn_field(turn, "change", changed, sizeof changed));
 }

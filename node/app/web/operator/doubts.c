@@ -33,8 +33,7 @@ put_answer(const struct turn *turn, struct page *page, const json_t *doubt)
     if (json_flag(doubt, "before_restore")) {
         page_html(page, "<p class=\"ask hint\">%s</p>", doubt_restore_words());
     }
-    page_html(page, "<form class=reply method=post action=/doubts>");
-    html_proof(page, turn->session);
+    html_styled_form(page, turn->session, "/doubts", "reply", false);
     page_html(page,
               "<input type=hidden name=doubt value=\"%s\"><input name=note maxlength=500 "
               "autocomplete=off aria-label=\"%s\" placeholder=\"%s\"> <button "

@@ -55,7 +55,7 @@ put_counts(struct page *page, const json_t *erasure)
     page_html(page, "<ul>");
     put_count(page, erasure, "results", _("Reports of this hospital"));
     put_count(page, erasure, "copies", _("Other hospitals' reports that came by USB drive"));
-    put_count(page, erasure, "messages", _("Messages in quarantine"));
+    put_count(page, erasure, "messages", _("Drafts and messages that are not published yet"));
     put_count(page, erasure, "texts", _("Look-ups, notes and disputes"));
     put_count(page, erasure, "left",
               _("Deleted later, because of a dispute, a correction, an emergency review or a "
@@ -144,10 +144,11 @@ erase_post(struct turn *turn)
 
     json_auto_t *seen = turn_revision(turn);
     if (sure && seen != NULL) {
-        struct site_reply now = TURN_SERVICE(
-            turn, SITE_OBJECTS, erase_one_patient(turn->cli, patient, whom.reason, user, true));
-        sure = json_integer_value(seen) == count_reports(json_array_get(now.answers, 0));
-        site_reply_free(&now);
+        json_auto_t *now = turn_rows(
+            TURN_SERVICE(turn, SITE_OBJECTS,
+                         erase_one_patient(turn->cli, patient, whom.reason, user, true)),
+            NULL);
+        sure = json_integer_value(seen) == count_reports(json_array_get(now, 0));
     }
 
     json_auto_t *list =

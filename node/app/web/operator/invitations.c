@@ -41,9 +41,8 @@ void
 invitations_begin_form(struct page *page, const struct turn *turn, const char *style,
                        size_t seen)
 {
-    page_html(page, "<form class=\"%s\" method=post action=/tokens>", style);
+    html_styled_form(page, turn->session, "/tokens", style, false);
     html_revision(page, json_integer((json_int_t)seen));
-    html_proof(page, turn->session);
 }
 
 /* Return a new reference to the table of physicians that medical affairs uploaded, or NULL. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/app/web/advice.h"
 #include "node/app/web/govern/first_steps.h"
 #include "node/app/web/operator/readiness.h"
 #include "node/app/web/review/review.h"
@@ -19,9 +20,9 @@ show_text(struct turn *t, const char *title, struct site_reply r)
 {
     struct page p = {0};
     turn_begin(t, &p, title);
-    page_html(&p, "<pre>%s</pre>", r.text);
+    page_html(&p, "<pre>%s</pre>", advice_drop_commands(r.text));
     if (r.why != NULL && r.why[0] != '\0') {
-        html_why(&p, turn_reason(r.why));
+        html_why(&p, turn_reason(advice_drop_commands(r.why)));
     }
     if (t->back[0] != '\0') {
         page_html(&p, "<p><a href=\"%s\">%s</a></p>", t->back, _("Back"));
@@ -180,13 +181,17 @@ todo_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 /* ---- the quarantine ---- */
 
 static void
-put_record(struct page *p, const json_t *o, bool may)
+put_record(const struct turn *t, struct page *p, const json_t *o, bool may)
 {
     if (may) {
         page_html(p, "<li><label><input type=checkbox name=id value=\"%s\"> %s",
                   json_text(o, "id"), json_text(o, "file"));
         page_html(p, _(", record %lld"), json_number(o, "record"));
-        page_html(p, "</label><br><span class=no>%s</span>", json_text(o, "reason"));
+        /* A hosted clinic cannot run the commands that a reason advises. */
+        char *reason = xstrdup(json_text(o, "reason"));
+        page_html(p, "</label><br><span class=no>%s</span>",
+                  t->token.member[0] == '\0' ? reason : advice_drop_commands(reason));
+        free(reason);
     } else { /* A reason may quote a value, and a file may be named after its patient. */
         page_html(p, "<li>%s", _("The operator can see what is wrong with it."));
     }
@@ -211,7 +216,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
     page_html(p, _("Messages: %zu"), count);
     page_html(p, "</p><ul class=\"card lines\">");
     for (size_t i = 0; i < count && i < RECORDS_SHOWN; i++) {
-        put_record(p, json_array_get(list, i), may);
+        put_record(t, p, json_array_get(list, i), may);
     }
     page_html(p, "</ul>");
     if (count > 0 && may) {

@@ -49,6 +49,12 @@ void doubts_post(struct turn *t);
 void erase_post(struct turn *t);
 void network_post(struct turn *t);
 void recalls_post(struct turn *t);
+/* For the questions on /codes and /dictionary.  codes_revision returns what the form carries
+ * for a question whose answer will make `row`.  codes_save adds the rows whose revision in
+ * `seen` still holds, writes to `news` what became of them, and returns how many it saved. */
+json_t *codes_revision(const struct turn *turn, const char *const row[CODEMAP_CELLS]);
+size_t codes_save(struct turn *turn, const char *const *cells, const json_t *const *seen,
+                  size_t count, struct page *news);
 /* The order dictionary: its page, its answers, and a new table. */
 void dictionary_get(struct turn *t);
 void dictionary_post(struct turn *t);

@@ -240,9 +240,7 @@ put_question(struct page *p, const struct turn *t)
     if (t->session == NULL) {
         return;
     }
-    page_html(p, "<form class=\"card fields\" method=post action=/verify "
-                 "enctype=\"multipart/form-data\">");
-    html_proof(p, t->session);
+    html_styled_form(p, t->session, "/verify", "card fields", true);
     page_html(p,
               "<label>%s<input type=file name=file required></label><button "
               "class=main>%s</button></form>",

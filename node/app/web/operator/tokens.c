@@ -457,11 +457,7 @@ create(struct turn *turn, bool invites, const char *user)
 static json_t *
 list_changes(struct turn *turn)
 {
-    char *why;
-    json_t *changes =
-        turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, token_list_changes(turn->cli)), &why);
-    free(why);
-    return changes;
+    return turn_rows(TURN_SERVICE(turn, SITE_OBJECTS, token_list_changes(turn->cli)), NULL);
 }
 
 size_t

@@ -1,5 +1,6 @@
 #include "node/app/web/review/review.h"
 
+#include "node/app/web/advice.h"
 #include "node/results/documents/resources.h"
 
 enum { ROWS_SHOWN = 50, FIELD_CHARS = 3000 };
@@ -16,8 +17,7 @@ enum { LISTS = sizeof lists / sizeof *lists };
 static void
 put_form(struct turn *turn, struct page *page, const char *list, const char *class)
 {
-    page_html(page, "<form class=\"%s\" method=post action=/codes/list>", class);
-    html_proof(page, turn->session);
+    html_styled_form(page, turn->session, "/codes/list", class, false);
     page_html(page, "<input type=hidden name=list value=\"%s\">", list);
 }
 
@@ -25,8 +25,7 @@ static void
 put_search(struct turn *turn, struct page *page, const struct review_query *query,
            const json_t *shown)
 {
-    page_html(page, "<form class=do method=post action=/codes/list>");
-    html_proof(page, turn->session);
+    html_styled_form(page, turn->session, "/codes/list", "do", false);
     for (size_t i = 0; i < LISTS; i++) {
         const bool is_shown = strcmp(query->list, lists[i].name) == 0;
         if (i + 1 < LISTS || json_number(shown, "tasks") > 0) {
@@ -206,9 +205,7 @@ put_list(struct turn *turn, struct page *page, size_t gone, bool has_repaired)
     if (shown != NULL && turn->session != NULL) {
         put_search(turn, page, &query, shown);
         put_rows(turn, page, &query, shown);
-        page_html(page, "<form class=\"card fields\" method=post action=/codes/upload "
-                        "enctype=multipart/form-data>");
-        html_proof(page, turn->session);
+        html_styled_form(page, turn->session, "/codes/upload", "card fields", true);
         page_html(page,
                   "<a class=btn href=/codes/workbook>%s</a><label class=wide>%s<input "
                   "type=file name=file required></label><button>%s</button></form>",
@@ -240,20 +237,16 @@ decide(struct turn *turn, json_t *decisions, enum review_mode mode)
 
     turn->a->failed |= reply.code > 1;
     turn_begin(turn, &page, _("Codes"));
-    page_html(&page, "<pre role=status>%s</pre><pre class=no>%s</pre>", reply.text, reply.why);
+    page_html(&page, "<pre role=status>%s</pre><pre class=no>%s</pre>",
+              advice_drop_commands(reply.text), advice_drop_commands(reply.why));
     if (is_pending && turn->session != NULL) {
-        char *text = json_dumps(decisions, JSON_COMPACT);
-        page_html(
-            &page,
-            "<form class=do method=post action=/codes/agreed enctype=multipart/form-data>");
-        html_proof(&page, turn->session);
+        html_styled_form(&page, turn->session, "/codes/agreed", "do", true);
+        html_json_field(&page, "decisions", json_incref(decisions));
         page_html(&page,
-                  "<input type=hidden name=decisions value=\"%s\"><input type=hidden name=list "
-                  "value=\"%s\">"
-                  "<button class=main>%s</button> <a class=btn href=/codes>%s</a></form>",
-                  text, turn_field(turn, "list", list, sizeof list), _("Apply the changes"),
+                  "<input type=hidden name=list value=\"%s\"><button class=main>%s</button> <a "
+                  "class=btn href=/codes>%s</a></form>",
+                  turn_field(turn, "list", list, sizeof list), _("Apply the changes"),
                   _("Change nothing"));
-        free(text);
     } else {
         put_list(turn, &page, mode == REVIEW_CONFIRM ? json_array_size(decisions) : 0,
                  mode == REVIEW_APPLY);
@@ -263,28 +256,22 @@ decide(struct turn *turn, json_t *decisions, enum review_mode mode)
     site_reply_free(&reply);
 }
 
-static const char *
-field_of(const struct turn *turn, const char *name, size_t index, char out[FIELD_CHARS])
-{
-    char field[32];
-    snprintf(field, sizeof field, "%s%zu", name, index);
-    return turn_field(turn, field, out, FIELD_CHARS);
-}
-
 void
 review_post(struct turn *turn)
 {
     json_auto_t *decisions = json_array();
     for (size_t i = 0; i < ROWS_SHOWN; i++) {
         char key[FIELD_CHARS], title[FIELD_CHARS], items[FIELD_CHARS];
-        const bool is_ticked = field_of(turn, "ok", i, items)[0] != '\0';
-        const bool has_items = field_of(turn, "new", i, items)[0] != '\0' ||
-                               field_of(turn, "suggested", i, items)[0] != '\0';
+        const bool is_ticked = turn_row_field(turn, "ok", i, items, sizeof items)[0] != '\0';
+        const bool has_items =
+            turn_row_field(turn, "new", i, items, sizeof items)[0] != '\0' ||
+            turn_row_field(turn, "suggested", i, items, sizeof items)[0] != '\0';
         if (has_items || is_ticked) {
             json_array_append_new(
-                decisions, json_pack("{s:s,s:s,s:s*,s:b}", "key", field_of(turn, "key", i, key),
-                                     "title", field_of(turn, "title", i, title), "items",
-                                     has_items ? items : NULL, "confirm", true));
+                decisions, json_pack("{s:s,s:s,s:s*,s:b}", "key",
+                                     turn_row_field(turn, "key", i, key, sizeof key), "title",
+                                     turn_row_field(turn, "title", i, title, sizeof title),
+                                     "items", has_items ? items : NULL, "confirm", true));
         }
     }
     decide(turn, decisions, REVIEW_CONFIRM);

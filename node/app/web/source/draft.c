@@ -200,9 +200,7 @@ setup_sample(struct turn *turn)
 static bool
 chosen(const struct turn *turn, const char *list, size_t number, char choice[CHOICE_CHARS])
 {
-    char name[40];
-    snprintf(name, sizeof name, "%s%zu", list, number);
-    return turn_field(turn, name, choice, CHOICE_CHARS)[0] != '\0';
+    return turn_row_field(turn, list, number, choice, CHOICE_CHARS)[0] != '\0';
 }
 
 /* Save the changes to the table of meanings in the draft, and return whether there are any.  A

@@ -155,9 +155,10 @@ put_input(struct page *page, const char *label, const json_t *values, const char
 }
 
 static void
-put_hidden_fields(struct page *page, const struct live_session *session)
+begin_form(struct page *page, const struct live_session *session, const char *path,
+           const char *style, bool is_upload)
 {
-    html_proof(page, session);
+    html_styled_form(page, session, path, style, is_upload);
     html_revision(page, json_integer(json_number(session->source_draft, "revision")));
 }
 
@@ -193,9 +194,7 @@ put_origin(struct page *page, const struct live_session *session)
     const json_t *draft = session->source_draft;
     bool database = json_flag(draft, "database"),
          read = json_object_get(draft, "trial") != NULL;
-    page_html(
-        page,
-        "<form class=row method=post action=/sources/sample enctype=multipart/form-data>");
+    begin_form(page, session, "/sources/sample", "row", true);
     if (database) {
         bool has_driver = json_array_size(json_object_get(draft, "drivers")) > 0;
         begin_step(
@@ -233,7 +232,6 @@ put_origin(struct page *page, const struct live_session *session)
                   json_object_get(draft, "settings"), "folder", _("Full path"));
     }
 
-    put_hidden_fields(page, session);
     page_html(page, "<button class=%s>%s</button></div></section></form>", read ? "" : "main",
               _("Read a sample"));
 }
@@ -623,8 +621,7 @@ static void
 put_trial(struct page *page, const struct turn *turn, const json_t *draft, const json_t *trial)
 {
     const struct site_options *options = &turn->site->options;
-    page_html(page, "<form method=post action=/sources/draft>");
-    put_hidden_fields(page, turn->session);
+    begin_form(page, turn->session, "/sources/draft", "", false);
     put_wordings(page, json_object_get(trial, "wordings"));
     page_html(page, "<div class=row>");
     begin_step(page, 2, _("Preview"), _("What a physician at another hospital receives"));

@@ -11,9 +11,6 @@ extern const struct route source_routes[];
  * buttons. */
 void sources_get(struct turn *turn);
 void sources_act(struct turn *turn);
-/* Truncate the importer's advice before "huren source add", because the page has a button for
- * that. */
-const char *sources_without_command(char *text);
 
 /* The handlers in draft.c process the forms that set up a source. */
 void setup_new(struct turn *turn);

@@ -1,4 +1,5 @@
 /* web/source/preview.c: shows what a draft profile makes of its sample. */
+#include "node/app/web/advice.h"
 #include "node/app/web/source/pages.h"
 
 static void
@@ -87,7 +88,7 @@ setup_put_balance(struct page *page, const json_t *trial)
         JSON_EACH (reason, reasons) {
             char text[1000];
             text_show(text_view(json_text(reason, "text")), text, sizeof text);
-            page_html(page, "<li><p>%s</p><b>%s %lld</b>", sources_without_command(text),
+            page_html(page, "<li><p>%s</p><b>%s %lld</b>", advice_drop_commands(text),
                       json_flag(reason, "waiting") ? _("Waiting") : _("Refused"),
                       json_number(reason, "count"));
         }

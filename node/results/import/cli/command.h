@@ -43,9 +43,11 @@ bool import_survey_upload(struct cli *cli, struct view file);
  * printing an error. */
 bool map_before_import(struct cli *cli, const json_t *codes);
 
-/* Check rows and add them to the code map on behalf of the current member.  `is_unmapped` says
- * that all their codes were unmapped so far (see map_add); otherwise the published reports have
- * to be compared with the new rows. */
+/* Whoever changes the code map holds this lock (lock_or_say), from the moment that it reads
+ * what its rows depend on. */
+#define MAP_LOCK "codemap.csv"
+/* Check rows and add them like map_add, on behalf of the current member.  The caller holds
+ * MAP_LOCK. */
 int map_add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped);
 /* Add rows to the code map like map_add_checked, but without its checks and for any member. */
 int map_add_rows(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped);

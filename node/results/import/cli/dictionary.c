@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "node/core/commands/files.h"
-#include "node/core/home/change_lock_io.h"
 #include "node/core/table/open_io.h"
 #include "node/results/import/cli/command.h"
 #include "node/results/import/cli/orders.h"
@@ -78,15 +77,14 @@ store_locked(struct cli *cli, const char *name, struct view table)
 static int
 store(struct cli *cli, const char *name, struct view table)
 {
-    char error[FILE_ERROR_CHARS];
     if (cli->member[0] != '\0') {
         return cli_error(
             cli, CLI_TROUBLE,
             "only the host can change rows of this kind, because they hold for the whole node");
     }
-    const int lock = change_lock(cli->home, DICTIONARY_FILE, error);
+    const int lock = lock_or_say(cli, MAP_LOCK);
     if (lock < 0) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
+        return CLI_TROUBLE;
     }
     const int code = store_locked(cli, name, table);
     (void)close(lock);

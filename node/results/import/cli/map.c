@@ -3,6 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "node/core/commands/files.h"
+#include "node/core/commands/form_revision.h"
 #include "node/core/commands/own_members.h"
 #include "node/core/commands/short_form.h"
 #include "node/results/import/advice.h"
@@ -51,10 +53,32 @@ map_add_checked(struct cli *cli, const char *const *cells, size_t rows, bool is_
     return code;
 }
 
-int
-map_add(struct cli *cli, const char *const *cells, size_t rows)
+static bool
+is_as_seen(struct cli *cli, const char *const *row, const json_t *seen)
 {
-    return map_add_checked(cli, cells, rows, true);
+    const struct ordered_book *book = orders_kept(cli);
+    json_auto_t *now =
+        book == NULL ? NULL : codemap_revision(ordered_map(book), cli->member, row);
+    return form_revision_check(cli, seen, now) == CLI_YES;
+}
+
+int
+map_add(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped,
+        const json_t *const *seen)
+{
+    const int lock = lock_or_say(cli, MAP_LOCK);
+    if (lock < 0) {
+        return CLI_TROUBLE;
+    }
+
+    bool is_current = true;
+    for (size_t i = 0; seen != NULL && is_current && i < rows; i++) {
+        is_current = seen[i] == NULL || is_as_seen(cli, cells + i * CODEMAP_CELLS, seen[i]);
+    }
+
+    const int code = is_current ? map_add_checked(cli, cells, rows, is_unmapped) : CLI_NO;
+    (void)close(lock);
+    return code;
 }
 
 /* Only the operator may replace a "-", so an automatic run leaves such a code alone. */
@@ -108,6 +132,18 @@ stored_codes(struct cli *cli)
     return listing.answers;
 }
 
+static int
+add_for_any_member(struct cli *cli, const char *const *cells, size_t rows)
+{
+    const int lock = lock_or_say(cli, MAP_LOCK);
+    if (lock < 0) {
+        return CLI_TROUBLE;
+    }
+    const int code = map_add_rows(cli, cells, rows, true);
+    (void)close(lock);
+    return code;
+}
+
 /* Add the rows of the exact matches among `codes`. */
 static int
 add_exact_of(struct cli *cli, const json_t *codes, bool automatic, bool dry_run)
@@ -118,7 +154,7 @@ add_exact_of(struct cli *cli, const json_t *codes, bool automatic, bool dry_run)
     size_t count = m == NULL ? 0 : list_exact(cli, m, codes, automatic, cells);
     int code = m == NULL               ? CLI_TROUBLE
                : dry_run || count == 0 ? CLI_YES
-                                       : map_add_rows(cli, cells, count, true);
+                                       : add_for_any_member(cli, cells, count);
     if (code == CLI_YES && !cli->json && !automatic) {
         cli_print(cli, "%zu of %zu unmapped codes can be matched by name\n", count, all);
     }

@@ -66,7 +66,7 @@ or_any(const char *condition)
 static int
 add_row(struct cli *cli, const char *const cells[CODEMAP_CELLS], bool retry)
 {
-    const int code = map_add_checked(cli, cells, 1, false);
+    const int code = map_add(cli, cells, 1, false, NULL);
     if (code != CLI_YES) {
         return code;
     }

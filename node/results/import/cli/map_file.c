@@ -1,9 +1,7 @@
 /* import/cli/map_file.c: adds rows to the file of the code map. */
 #include "proto/base.h"
-#include <unistd.h>
 
 #include "node/core/commands/files.h"
-#include "node/core/home/change_lock_io.h"
 #include "node/core/home/codemap_io.h"
 #include "node/core/home/file_io.h"
 #include "node/results/import/cli/codemap.h"
@@ -37,9 +35,8 @@ keeps_meanings(const struct codemap *codemap, const char *const *row, bool is_un
     return is_unmapped && !codemap_is_none(codemap, &sender, &key);
 }
 
-/* Add `rows` rows to HOME/codemap.csv, provided that the result is a valid code map. */
-static int
-add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped)
+int
+map_add_rows(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped)
 {
     char path[FILE_PATH_CHARS_MAX], why[FILE_ERROR_CHARS], *text = NULL;
     uint8_t *old = NULL;
@@ -81,18 +78,5 @@ add_rows_locked(struct cli *cli, const char *const *cells, size_t rows, bool is_
     free(text);
     free(old);
     codemap_free(codemap);
-    return code;
-}
-
-int
-map_add_rows(struct cli *cli, const char *const *cells, size_t rows, bool is_unmapped)
-{
-    char error[FILE_ERROR_CHARS];
-    const int lock = change_lock(cli->home, "codemap.csv", error);
-    if (lock < 0) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    const int code = add_rows_locked(cli, cells, rows, is_unmapped);
-    (void)close(lock);
     return code;
 }

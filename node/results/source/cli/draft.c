@@ -3,8 +3,8 @@
 #include "proto/base.h"
 #include <unistd.h>
 
+#include "node/core/commands/files.h"
 #include "node/core/commands/form_revision.h"
-#include "node/core/home/change_lock_io.h"
 #include "node/core/home/config.h"
 #include "node/core/net/call.h"
 #include "node/results/import/cli/command.h"
@@ -14,13 +14,6 @@
 #include "node/results/source/meaning_table.h"
 #include "node/results/source/profiles_io.h"
 #include "node/results/source/services.h"
-
-/* The settings that the form shows, with their labels. */
-static const char *const shown[][2] = {
-    {"query", N_("View or query")},
-    {"changed", N_("Column with the time of the last change")},
-    {"patient_query", N_("Patient view")},
-    {"folder", N_("Watched folder")}};
 
 /* Apply the draft's login and password to `settings`.  A stored password is kept only for the
  * same server and account. */
@@ -119,30 +112,6 @@ apply_answers(struct cli *cli, struct profile *profile, const json_t *draft)
            apply_pairs(cli, profile, ANSWER_MEANS, json_object_get(draft, "codes"));
 }
 
-/* Return the revision of a stored source (commands/form_revision.h), or NULL if there is none.
- */
-static json_t *
-revision_of(const struct cli *cli, const char *name)
-{
-    char error[FILE_ERROR_CHARS];
-    struct profiles all;
-    (void)!profiles_read(cli->home, &all, error); /* source_settings reports that. */
-    const struct profile *profile = profiles_find(&all, text_view(name));
-    json_t *revision = NULL;
-    if (profile != NULL) {
-        json_t *layout = profile_encode(profile);
-        json_object_del(layout, "settings");
-        revision =
-            json_pack("{s:o,s:O?}", N_("The columns, codes or answers"), layout,
-                      N_("The database's login"), json_object_get(profile->settings, "login"));
-        for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
-            json_set_text(revision, shown[i][1], json_text(profile->settings, shown[i][0]));
-        }
-    }
-    profiles_free(&all);
-    return revision;
-}
-
 /* Refuse a draft whose source has changed since it was opened.  The draft then takes the
  * changes of the settings that the operator has left alone, so that she can check and confirm
  * it again. */
@@ -150,13 +119,14 @@ static int
 check_revision(struct cli *cli, json_t *draft)
 {
     json_auto_t *seen = json_incref(json_object_get(draft, "stored")),
-                *now = revision_of(cli, json_text(draft, "name"));
+                *now = source_revision(cli, json_text(draft, "name"));
     json_t *settings = json_object_get(draft, "settings");
-    for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
-        const char *before = json_text(seen, shown[i][1]);
-        if (seen != NULL && !json_says(now, shown[i][1], before) &&
-            json_says(settings, shown[i][0], before)) {
-            json_object_set(settings, shown[i][0], json_object_get(now, shown[i][1]));
+    for (size_t i = 0; i < SOURCE_SHOWN; i++) {
+        const char *before = json_text(seen, source_shown[i][1]);
+        if (seen != NULL && !json_says(now, source_shown[i][1], before) &&
+            json_says(settings, source_shown[i][0], before)) {
+            json_object_set(settings, source_shown[i][0],
+                            json_object_get(now, source_shown[i][1]));
         }
     }
 
@@ -187,7 +157,8 @@ try_draft(struct cli *cli, json_t *draft, bool confirm)
                 apply_answers(cli, profile, draft) && source_judge(cli, profile, &sample);
     if (done && confirm) {
         done = sample_flatten(cli, &sample, profile, CLI_TROUBLE) &&
-               source_confirm(cli, profile, &sample, json_object_get(draft, "trial"), true);
+               source_confirm(cli, profile, &sample, json_object_get(draft, "trial"), true,
+                              json_object_get(draft, "stored"));
     } else if (done) {
         /* Describe the columns even if flattening fails, so that the operator can correct
          * them. */
@@ -208,19 +179,10 @@ try_draft(struct cli *cli, json_t *draft, bool confirm)
 int
 source_try_draft(struct cli *cli, json_t *draft, bool confirm)
 {
-    char error[FILE_ERROR_CHARS];
-    if (!confirm) {
-        return try_draft(cli, draft, false);
+    if (confirm && check_revision(cli, draft) != CLI_YES) {
+        return CLI_NO;
     }
-
-    const int lock = change_lock(cli->home, "source setup", error);
-    if (lock < 0) {
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    const int code =
-        check_revision(cli, draft) == CLI_YES ? try_draft(cli, draft, true) : CLI_NO;
-    (void)close(lock);
-    return code;
+    return try_draft(cli, draft, confirm);
 }
 
 int
@@ -228,7 +190,7 @@ source_open_draft(struct cli *cli, json_t *draft)
 {
     json_auto_t *stored = NULL;
     if (json_flag(draft, "exists")) {
-        json_object_set_new(draft, "stored", revision_of(cli, json_text(draft, "name")));
+        json_object_set_new(draft, "stored", source_revision(cli, json_text(draft, "name")));
         if (!source_settings(cli, json_text(draft, "name"), &stored)) {
             return CLI_TROUBLE;
         }
@@ -238,9 +200,9 @@ source_open_draft(struct cli *cli, json_t *draft)
         }
         json_set_flag(draft, "database", json_has_text(stored, "database"));
         json_object_set(draft, "login", json_object_get(stored, "login"));
-        for (size_t i = 0; i < sizeof shown / sizeof *shown; i++) {
-            json_object_set(json_object_get(draft, "settings"), shown[i][0],
-                            json_object_get(stored, shown[i][0]));
+        for (size_t i = 0; i < SOURCE_SHOWN; i++) {
+            json_object_set(json_object_get(draft, "settings"), source_shown[i][0],
+                            json_object_get(stored, source_shown[i][0]));
         }
     }
     if (json_flag(draft, "database")) {
@@ -300,7 +262,12 @@ source_delete(struct cli *cli, const char *name)
     const struct profile *profile = profiles_find(&all, text_view(name));
     const bool is_database = profile != NULL && profile->kind == PROFILE_DATABASE;
     profiles_free(&all);
+    const int lock = lock_or_say(cli, PROFILES_FILE);
+    if (lock < 0) {
+        return CLI_TROUBLE;
+    }
     const enum status st = profiles_write(cli->home, name, NULL, error);
+    (void)close(lock);
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         return cli_error(cli, CLI_TROUBLE, "%s", error);
     }

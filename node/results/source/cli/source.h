@@ -41,6 +41,12 @@ void sample_free(struct sample *sample);
 /* Set *settings to a new reference to the stored source's settings, or to NULL if no source has
  * this name. */
 MUST_USE bool source_settings(struct cli *cli, const char *name, json_t **settings);
+/* The settings that the page of a setup shows, with their labels in a revision. */
+#define SOURCE_SHOWN 4
+extern const char *const source_shown[SOURCE_SHOWN][2];
+/* Return the revision of a stored source (commands/form_revision.h), or NULL if there is none.
+ */
+json_t *source_revision(const struct cli *cli, const char *name);
 /* Make the path of a watched folder absolute.  Polling moves its files, so it must lie outside
  * the data directory. */
 MUST_USE bool source_check_folder(struct cli *cli, json_t *settings);
@@ -112,8 +118,10 @@ MUST_USE json_t *source_backlog(struct cli *cli, const struct profile *profile,
 /* Save the profile after profile_close_columns, add the tests of `trial` to the code map unless
  * a doubt blocks the profile, and retry the source's waiting rows.  From the sample, only
  * reports that an earlier profile misread are published.  A mass withdrawal is held back unless
- * the operator has `seen` the trial's changes. */
+ * the operator has `seen` the trial's changes.  Nothing is saved unless the source still has
+ * the source_revision `stored`, with which its setup began. */
 MUST_USE bool source_confirm(struct cli *cli, struct profile *profile,
-                             const struct sample *sample, const json_t *trial, bool seen);
+                             const struct sample *sample, const json_t *trial, bool seen,
+                             const json_t *stored);
 
 #endif
