@@ -2,6 +2,7 @@
 
 #include "node/exchange/lookup/fit.h"
 #include "node/exchange/lookup/measurement.h"
+#include "node/results/clinical/stated.h"
 #include "node/results/clinical/subject.h"
 #include "node/results/import/codes/examination.h"
 #include "node/results/rules/assistance.h"
@@ -40,12 +41,6 @@ is_examined_within(struct result later, struct result earlier, int days)
 {
     const int64_t gap_ms = examined_ms(later) - examined_ms(earlier);
     return gap_ms > -DAY_MS && gap_ms <= (int64_t)days * DAY_MS;
-}
-
-static bool
-are_stated_alike(const char *a, const char *b)
-{
-    return a[0] != '\0' && strcmp(a, b) == 0;
 }
 
 bool
@@ -120,9 +115,8 @@ name_same_specimen(struct result a, struct result b)
 static bool
 share_number(const Hr__Report *a, const Hr__Report *b)
 {
-    return are_stated_alike(a->accession, b->accession) ||
-           are_stated_alike(a->accession, b->report_id) ||
-           are_stated_alike(a->report_id, b->accession);
+    return stated_alike(a->accession, b->accession) ||
+           stated_alike(a->accession, b->report_id) || stated_alike(a->report_id, b->accession);
 }
 
 static enum sequel
@@ -197,7 +191,7 @@ covers(const struct policy_set *policy, struct result later, struct result earli
     static const char *const side_words[] = {"", "left", "right", "both"};
     const struct hr_item *was = policy_set_item(policy, earlier.item->code);
     const struct hr_item *is = policy_set_item(policy, later.item->code);
-    const bool has_same_name = are_stated_alike(later.item->name, earlier.item->name);
+    const bool has_same_name = stated_alike(later.item->name, earlier.item->name);
     if (was == NULL || is == NULL) {
         return has_same_name && includes_stated_place(later, earlier) &&
                !lacks_vertebra(later, earlier);
@@ -254,7 +248,7 @@ relate_examinations(const struct policy_set *policy, struct result later, struct
     const bool may_be_reading =
         mentions_reading(later) &&
         assistance_can_reread(policy_set_item(policy, later.item->code));
-    if (are_stated_alike(later.report->study_uid, earlier.report->study_uid)) {
+    if (stated_alike(later.report->study_uid, earlier.report->study_uid)) {
         if (covers(policy, later, earlier) || (may_be_reading && later.item->code[0] == '\0')) {
             return SEQUEL_REREADS;
         }
@@ -285,7 +279,7 @@ relate_examinations(const struct policy_set *policy, struct result later, struct
 static bool
 are_of_one_report(const Hr__Report *a, const Hr__Report *b)
 {
-    return a == b || (are_stated_alike(a->report_id, b->report_id) &&
+    return a == b || (stated_alike(a->report_id, b->report_id) &&
                       strcmp(a->institution, b->institution) == 0 &&
                       strcmp(a->examined_at, b->examined_at) == 0 &&
                       strcmp(a->reported_at, b->reported_at) == 0);

@@ -6,6 +6,7 @@
 #include "node/exchange/order/alarms.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
+#include "node/results/clinical/stated.h"
 #include "node/results/publish/narrative.h"
 #include "proto/civil.h"
 #include "proto/memory.h"
@@ -42,19 +43,13 @@ row_belongs_with(const struct order_row *other, const struct order_row *row)
            sequel_is_reading(caveat_sequel(row->result, other->result));
 }
 
-static bool
-differ(const char *a, const char *b)
-{
-    return a[0] != '\0' && b[0] != '\0' && strcmp(a, b) != 0;
-}
-
 bool
 rows_same_germ(const struct order_row *a, const struct order_row *b)
 {
     return a->germ[0] != '\0' && strcmp(a->germ, b->germ) == 0 &&
-           !differ(a->specimen, b->specimen) &&
-           !differ(a->measured->specimen_id, b->measured->specimen_id) &&
-           !differ(a->measured->specimen_site, b->measured->specimen_site) &&
+           !stated_differently(a->specimen, b->specimen) &&
+           !stated_differently(a->measured->specimen_id, b->measured->specimen_id) &&
+           !stated_differently(a->measured->specimen_site, b->measured->specimen_site) &&
            strcmp(a->issuer, b->issuer) == 0 && strcmp(a->report_id, b->report_id) == 0;
 }
 

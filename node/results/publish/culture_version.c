@@ -3,6 +3,7 @@
 #include "node/core/vocabulary/vocabulary.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
+#include "node/results/clinical/stated.h"
 #include "node/results/publish/rereading.h"
 
 #define ROWS_EACH(row, version)                                                                \
@@ -10,12 +11,6 @@
          (row) < (version).rows + (version).count; (row)++)
 
 /* ---- the identity of a culture ---- */
-
-static bool
-both_stated_and_differ(const char *a, const char *b)
-{
-    return a[0] != '\0' && b[0] != '\0' && strcmp(a, b) != 0;
-}
 
 bool
 culture_is_derived(const Hr__Item *item)
@@ -31,7 +26,7 @@ share_bottle(const struct result *a, const struct result *b)
     any_organism.organism = b->item->organism;
     return !identity_other_origin(&(struct result){a->report, &any_organism}, b) &&
            identity_same_moment(a, b) &&
-           !both_stated_and_differ(culture_bottle(a->item), culture_bottle(b->item));
+           !stated_differently(culture_bottle(a->item), culture_bottle(b->item));
 }
 
 /* Whether the order's title helps to tell cultures apart.  It does not for a follow-up order of
@@ -55,7 +50,7 @@ has_telling_title(const struct result *result)
 static bool
 may_report(const Hr__Item *row, const Hr__Item *test)
 {
-    const bool items_agree = !both_stated_and_differ(row->code, test->code) ||
+    const bool items_agree = !stated_differently(row->code, test->code) ||
                              culture_role(row->code) == MICRO_ORGANISM ||
                              culture_bottle(row)[0] != '\0';
     const bool seek_alike =
@@ -83,7 +78,7 @@ culture_is_same(const struct result *a, const struct result *b)
     const bool same_code =
         one->local_code[0] != '\0' && strcmp(one->local_code, other->local_code) == 0;
     if (strcmp(one->name, other->name) == 0) {
-        return !both_stated_and_differ(one->local_code, other->local_code);
+        return !stated_differently(one->local_code, other->local_code);
     }
     return same_code || may_report(one, other) || may_report(other, one);
 }
@@ -129,8 +124,8 @@ bool
 culture_keeps_apart(const struct culture_row *a, const struct culture_row *b)
 {
     const struct culture_row *one = a->finding, *other = b->finding;
-    if (both_stated_and_differ(culture_bottle((one != NULL ? one : a)->r.item),
-                               culture_bottle((other != NULL ? other : b)->r.item))) {
+    if (stated_differently(culture_bottle((one != NULL ? one : a)->r.item),
+                           culture_bottle((other != NULL ? other : b)->r.item))) {
         return true;
     }
     if (one == NULL || other == NULL) {
@@ -276,8 +271,8 @@ is_same_detail(const struct culture_row *old, const struct culture_row *next,
                (how == SAME_PLACE || strcmp(one->value, other->value) == 0);
     }
     return strcmp(one->name, other->name) == 0 &&
-           !both_stated_and_differ(one->local_code, other->local_code) &&
-           !both_stated_and_differ(one->unit, other->unit) &&
+           !stated_differently(one->local_code, other->local_code) &&
+           !stated_differently(one->unit, other->unit) &&
            text_begins(text_view(one->method), other->method);
 }
 
@@ -295,7 +290,7 @@ find_partner(struct culture_version current, struct culture_version delivered,
             /* A higher sub-ID means a further strain, unless the sender has renumbered its
              * isolates. */
             const char *was = old->r.item->sub_id, *is = next->r.item->sub_id;
-            const bool is_further = both_stated_and_differ(was, is) && strcmp(is, was) > 0 &&
+            const bool is_further = stated_differently(was, is) && strcmp(is, was) > 0 &&
                                     !uses_sub_id(current, next) && !uses_sub_id(delivered, old);
             is_same = !is_further && is_same_finding(old, next, how);
         } else {

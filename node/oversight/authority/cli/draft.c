@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "node/core/charter/signed.h"
+#include "node/core/commands/adopt.h"
 #include "node/core/commands/caller.h"
 #include "node/oversight/authority/cli/draft_file.h"
 #include "node/oversight/authority/cli/local_listings.h"
@@ -737,34 +738,13 @@ draft_discard(struct drafts *drafts, enum charter_kind kind, const char *hash)
     return code;
 }
 
-static void
-show_refusal(struct cli *cli, const json_t *answer, void *ctx)
-{
-    (void)ctx;
-    if (json_says(answer, "result", "refused")) {
-        cli_error(cli, CLI_NO, "refused: %s", json_text(answer, "reason"));
-    }
-}
-
-/* Make a call that adopts files, and print only its refusals, even with --json. */
-static int
-call_quietly(struct cli *cli, const char *call, json_t *args, const struct view *files,
-             size_t count)
-{
-    struct cli quiet = *cli;
-    quiet.json = false;
-    const int code = call_run_files(&quiet, call, args, files, count, show_refusal, NULL);
-    cli->said = quiet.said;
-    return code;
-}
-
 static int
 adopt(struct drafts *drafts, const char *call, const char *name, struct view file,
       bool announced)
 {
-    return call_quietly(drafts->cli, call,
-                        json_pack("{s:[s],s:b}", "files", name, "announced", announced), &file,
-                        1);
+    return adopt_quietly(drafts->cli, call,
+                         json_pack("{s:[s],s:b}", "files", name, "announced", announced), &file,
+                         1);
 }
 
 static int
@@ -797,9 +777,9 @@ adopt_succession(struct succession *succession, struct view draft)
 
     int code = succession_hand_over(succession);
     if (code == CLI_YES) {
-        code = call_quietly(succession->drafts->cli, "charter-adopt",
-                            json_pack("{s:b,s:b}", "announced", true, "signed_again", true),
-                            files, 1 + succession->count);
+        code = adopt_quietly(succession->drafts->cli, "charter-adopt",
+                             json_pack("{s:b,s:b}", "announced", true, "signed_again", true),
+                             files, 1 + succession->count);
     }
     return code;
 }
