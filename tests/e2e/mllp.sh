@@ -39,16 +39,21 @@ sed 's/|2.5.1|*GB18030/|2.5.1|||AL|NE/' "$work/a.hl7" >"$work/commit.hl7"
 timeout 120 mllp_send --loose --file "$work/commit.hl7" --port "$port" 127.0.0.1 | tr '\r' '\n' >"$work/out"
 out_has "MSA|CA|A0"
 grep -q "MSA|AA" "$work/out" && fail "an answer that nobody wants"
-# A map is tried again even if its repair, like chown, leaves its time and size alone.
-answer_with() { # THE MAP'S LAST CELL
-    printf 'sender,system,local_code,item\n127.0.0.1,MSH-15,AL,%s\n' "$1" >"$A/h1/codemap.csv"
+# A faulty map may have made a test sensitive, so no message is taken by the old one.  The map is tried
+# again even if its repair leaves its time and size alone.
+messages 400 1 --tag S >"$work/sensitive.hl7"
+send_with() { # THE MAP'S LAST CELL
+    printf 'sender,system,local_code,item\n*,sensitive,2823-3,yes\n127.0.0.1,MSH-15,AL,%s\n' "$1" >"$A/h1/codemap.csv"
     touch -r "$work/commit.hl7" "$A/h1/codemap.csv"
-    timeout 120 mllp_send --loose --file "$work/commit.hl7" --port "$port" 127.0.0.1 | tr '\r' '\n' >"$work/out"
+    timeout 120 mllp_send --loose --file "$work/sensitive.hl7" --port "$port" 127.0.0.1 2>&1 | tr '\r' '\n' >"$work/out"
 }
-answer_with '"?'
-out_has "MSA|CA|A0"
-answer_with NE
-out_has "MSA|AA|A0"
+send_with '"?' || true
+out_has "Connection reset"
+send_with NE
+out_has "MSA|AA|S400"
+settle
+expect 1 --home "$A/h2" --json lookup --patient "RI:$(card 400)" --item LAB.K
+json "the other hospital sees a restricted report" "o['results'] and not any(r.get('value') for r in o['results'])" <"$work/out"
 rm "$A/h1/codemap.csv"
 grep -rlaF "$(card 1)" "$A"/h1/*.log && fail "a patient's number stands in a log"
 

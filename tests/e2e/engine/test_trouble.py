@@ -173,6 +173,16 @@ def test_a_port_that_stays_closed_becomes_a_gap(net, clock):
         until("the gap is announced", lambda: gaps() == ["h1"], 60)
     until("the gap ends", lambda: gaps() == [])
 
+    # So does a code map that stays faulty.
+    codemap = pathlib.Path(net.home("h1"), "codemap.csv")
+    codemap.write_text("local_code,item\nK,LAB.NOTHING\n")
+    until("the operator is told of the map", lambda: f"{codemap}" in str(net.todo("h1")))
+    assert gaps() == []
+    clock.advance(minutes=11)
+    until("the map's gap is announced", lambda: gaps() == ["h1"], 60)
+    codemap.unlink()
+    until("the map's gap ends", lambda: gaps() == [])
+
 
 def sessions(net, name):
     return net.run(name, "status", codes=(0, 1))[0]["wire"]["sessions"]

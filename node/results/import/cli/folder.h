@@ -21,6 +21,7 @@ struct folder_watch {
     bool retries;                    /* Read only the file that was passed over longest. */
     /* Counts of the files that were passed over, and of those that could not be imported. */
     size_t passed_over, staying;
+    bool is_listed; /* The scan got as far as the folder's files. */
     /* The scan succeeded, although individual files may have failed. */
     bool is_read;
 };

@@ -26,6 +26,8 @@ struct ingest_tables {
 static struct ingest_tables *current;
 static struct file_seen map_seen, confirmations_seen, config_seen, profiles_seen;
 static bool broken; /* the last attempt to load failed */
+/* The code map or the profiles, which decide what is restricted, differ from `current`. */
+static bool outdated;
 
 static void
 release(struct ingest_tables *tables)
@@ -59,13 +61,13 @@ files_changed(const struct cli *cli)
     const char *home = cli->home;
     const bool catalog = catalog_changed(cli);
     char path[HOME_IO_PATH_CHARS];
-    const bool map =
+    outdated |=
         home_io_path(home, "codemap.csv", path) != STATUS_OK || file_changed(path, &map_seen);
-    const bool profiles = home_io_path(home, PROFILES_FILE, path) != STATUS_OK ||
-                          file_changed(path, &profiles_seen);
+    outdated |= home_io_path(home, PROFILES_FILE, path) != STATUS_OK ||
+                file_changed(path, &profiles_seen);
     const bool confirmations = home_io_path(home, REVIEW_CONFIRMATIONS, path) != STATUS_OK ||
                                file_changed(path, &confirmations_seen);
-    return config_changed(home, &config_seen) || confirmations || profiles || map || catalog;
+    return config_changed(home, &config_seen) || confirmations || outdated || catalog;
 }
 
 /* Replace the current tables, unless a file is broken. */
@@ -82,6 +84,7 @@ reload(struct cli *cli)
         tables->map = codemap_load(cli, NULL, 0);
     }
     broken = tables->map == NULL;
+    outdated = outdated && broken;
     release(broken ? tables : current);
     current = broken ? current : tables;
 }
@@ -114,11 +117,8 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
 {
     const time_t now_s = time(NULL);
     *in = (struct ingest){0};
-    /* A new owner or mode can mend a file without changing it. */
-    if (mode == INGEST_STREAM && (files_changed(cli) || broken)) {
-        reload(cli);
-    }
-    if ((mode == INGEST_REQUEST && !ingest_load(cli)) || current == NULL) {
+    const bool is_loaded = ingest_load(cli);
+    if (current == NULL) {
         return false;
     }
 
@@ -127,6 +127,10 @@ ingest_begin(struct ingest *in, struct cli *cli, enum ingest_mode mode)
     in->options = options_of(tables, (int64_t)now_s);
     in->options.institution = cli->member;
     in->options.match_names = tables->config->map_exact;
+    if (outdated || (mode == INGEST_REQUEST && !is_loaded)) {
+        return false;
+    }
+
     struct importer *im = importer_open(cli, NULL);
     if ((mode == INGEST_REQUEST || tables->asked_s != now_s) &&
         !importer_update_sensitive(im, tables->map, &tables->sensitive)) {

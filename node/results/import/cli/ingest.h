@@ -2,7 +2,8 @@
  *
  * The process reads the catalog, the code map and config.yaml once, and again only when a file
  * changes.  An import keeps the tables with which it began, even if another request loads newer
- * ones while it waits for the daemon. */
+ * ones while it waits for the daemon.  No import begins while the code map or the profiles
+ * cannot be read, because they may have just made a test sensitive. */
 #ifndef NODE_IMPORT_CLI_INGEST_H
 #define NODE_IMPORT_CLI_INGEST_H
 
@@ -10,17 +11,18 @@
 #include "node/results/import/cli/importer.h"
 
 enum ingest_mode {
-    /* For a caller that reads the error: a broken file fails the import, and the daemon is
-     * asked each time which items are sensitive. */
+    /* For a caller that reads the error: a broken config.yaml fails the import too, and the
+     * daemon is asked each time which items are sensitive. */
     INGEST_REQUEST,
-    /* For a stream of messages: a broken file is reported once and the last good tables stay in
-     * force, and the daemon is asked at most once a second. */
+    /* For a stream of messages: the last good config.yaml stays in force, as in the daemon,
+     * which is asked at most once a second. */
     INGEST_STREAM
 };
 
 struct ingest {
-    struct importer *importer;     /* NULL if ingest_begin failed */
-    struct import_options options; /* .map is NULL if ingest_begin could not get the tables */
+    struct importer *importer; /* NULL if ingest_begin failed */
+    /* After a failure, these have the last good tables, if any, for answering the sender. */
+    struct import_options options;
     struct ingest_tables *tables;
 };
 

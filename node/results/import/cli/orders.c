@@ -4,22 +4,8 @@
 
 #include "node/core/home/embedded.h"
 #include "node/core/home/file_io.h"
-#include "node/core/table/open_io.h"
+#include "node/results/import/codes/codemap_io.h"
 #include "node/results/rules/cli/packs.h"
-
-static void
-add_code_map(struct ordered_book *book, const char *path)
-{
-    uint8_t *bytes = NULL;
-    size_t count = 0;
-    struct codemap_error error;
-    char why[FILE_ERROR_CHARS];
-    if (table_open(path, IMPORT_FILE_BYTES_MAX, codemap_is_heading, &bytes, &count, why) ==
-        STATUS_OK) {
-        (void)!codemap_add(ordered_map(book), (struct view){bytes, count}, &error);
-        free(bytes);
-    }
-}
 
 const struct ordered_book *
 orders_kept(const struct cli *cli)
@@ -29,7 +15,7 @@ orders_kept(const struct cli *cli)
 
     /* size of the item table, which grows when a charter adds items */
     static size_t table_bytes;
-    char path[FILE_PATH_CHARS_MAX];
+    char path[FILE_PATH_CHARS_MAX], error[CODEMAP_ERROR_CHARS];
 
     /* Only the first call reads the store.  A long-running process calls packs_tables
      * itself. */
@@ -45,7 +31,7 @@ orders_kept(const struct cli *cli)
     table_bytes = tables->items.count;
     if (ordered_open(tables->items, tables->names,
                      embedded_find("policy/catalog/orders.csv")->data, &book) == STATUS_OK) {
-        add_code_map(book, path);
+        (void)!codemap_add_file(ordered_map(book), path, error);
     }
     return book;
 }

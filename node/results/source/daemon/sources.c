@@ -19,6 +19,7 @@
 #include "node/core/home/home_io.h"
 #include "node/core/vocabulary/vocabulary.h"
 #include "node/results/import/advice.h"
+#include "node/results/import/codes/codemap_io.h"
 #include "node/results/import/sheets/annotations.h"
 #include "node/results/import/sheets/flag_columns.h"
 #include "node/results/import/sheets/heading_words.h"
@@ -27,6 +28,7 @@
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/daemon/targets.h"
 #include "node/results/publish/journal/settings.h"
+#include "node/results/rules/rules.h"
 #include "node/results/source/daemon/sources.h"
 #include "node/results/source/profiles_io.h"
 #include "node/results/source/register.h"
@@ -35,17 +37,24 @@
 #include "store/cursor.h"
 #include "store/index.h"
 
-enum { LOOK_MS = 1000, RECENT_AT_ONCE = 2000, DAY_S = 86400 };
+enum {
+    LOOK_MS = 1000,
+    RECHECK_MS = 10000,
+    MAP_GAP_S = 600, /* A typing mistake in the code map that is mended sooner is no gap. */
+    RECENT_AT_ONCE = 2000,
+    DAY_S = 86400
+};
 
 struct sources {
     struct profiles profiles;
     /* The profiles were loaded at least once.  This is needed because file_changed never
      * reports a file that is missing from the start. */
     bool was_read;
-    struct file_seen seen;
-    char error[FILE_ERROR_CHARS]; /* why the profiles cannot be read */
-    int64_t unreadable_s;         /* when the profiles became unreadable, if `error` is set */
-    int64_t looked_ms;
+    struct file_seen seen, map_seen;
+    char error[FILE_ERROR_CHARS];        /* why the profiles cannot be read */
+    char map_error[CODEMAP_ERROR_CHARS]; /* why the code map cannot be read */
+    int64_t unreadable_s; /* when one of the two became unreadable, if its error is set */
+    int64_t looked_ms, rechecked_ms;
     /* the wall clock at `looked_ms`, and the tick at which that clock last jumped ahead */
     int64_t looked_s, jumped_ms;
     bool any_polled;
@@ -393,6 +402,31 @@ current_profiles(const struct engine *engine)
     return &sources->profiles;
 }
 
+/* Read the code map as the importing processes do.  A faulty one is read again from time to
+ * time, because a charter may bring the item that it lacked. */
+static void
+check_code_map(const struct engine *engine, struct sources *sources, int64_t now_ms)
+{
+    char path[HOME_IO_PATH_CHARS];
+    const bool was_faulty = sources->map_error[0] != '\0';
+    if (home_io_path(engine->path, "codemap.csv", path) != STATUS_OK ||
+        (!file_changed(path, &sources->map_seen) &&
+         !(was_faulty && timer_every(&sources->rechecked_ms, now_ms, RECHECK_MS)))) {
+        return;
+    }
+
+    const struct catalog_texts *tables = policy_set_catalog_texts(engine->policy);
+    struct codemap *map;
+    enum status st = codemap_new(tables->items, tables->names, &map);
+    THEN(st, codemap_add_file(map, path, sources->map_error));
+    if (st == STATUS_OK || st == STATUS_NOT_FOUND) {
+        sources->map_error[0] = '\0';
+    } else if (!was_faulty) {
+        sources->unreadable_s = engine_now_ms() / 1000;
+    }
+    codemap_free(map);
+}
+
 static enum status
 load_current(const struct engine *engine, const struct profile *profile,
              struct source_register *sources)
@@ -431,7 +465,9 @@ sources_find_gaps(struct network *network, struct store_txn *txn, struct gaps *g
 {
     const struct profiles *all = current_profiles(network->engine);
     const struct sources *sources = engine_state(network->engine, &engine_sources_part);
-    if (sources->error[0] != '\0') {
+    const bool lacks_map = sources->map_error[0] != '\0' &&
+                           engine_now_ms() / 1000 - sources->unreadable_s >= MAP_GAP_S;
+    if (sources->error[0] != '\0' || lacks_map) {
         gaps_add(gaps, "", (struct gap){sources->unreadable_s, true});
     }
 
@@ -738,10 +774,18 @@ on_network_status(struct network *network, json_t *json)
     store_abort(txn);
     (void)json_object_set_new(json, "sources", list);
     json_set_flag(json, "fed", config_publishes_to(network->engine->config, network->name));
-    const char *error = st == STATUS_OK ? sources->error : status_text(st);
-    json_set_text(json, "sources_error", error);
-    if (error[0] != '\0') {
-        warning_unreadable(json, error);
+    json_set_text(json, "sources_error", st == STATUS_OK ? sources->error : status_text(st));
+    if (st != STATUS_OK) {
+        warning_unreadable(json, status_text(st));
+    }
+
+    const char *fault = sources->error[0] != '\0' ? sources->error : sources->map_error;
+    if (fault[0] != '\0') {
+        warning_raise(json,
+                      (struct warning){WARNING_NOW, "intake", .since_s = sources->unreadable_s},
+                      _("The node takes no results: %s. Correct that file, or use chown to "
+                        "let the node's user read it."),
+                      fault);
     }
 }
 
@@ -750,6 +794,7 @@ on_tick(struct engine *engine, int64_t now_ms)
 {
     struct sources *sources = engine_state(engine, &engine_sources_part);
     if (engine->daemon && timer_every(&sources->looked_ms, now_ms, LOOK_MS)) {
+        check_code_map(engine, sources, now_ms);
         const struct profiles *all = current_profiles(engine);
         const int64_t now_s = engine_now_ms() / 1000;
         sources->jumped_ms = now_s > sources->looked_s + 600 ? now_ms : sources->jumped_ms;

@@ -5,8 +5,8 @@
 #include "node/core/engine/core.h"
 #include "node/core/logs/gaps.h"
 
-/* Add to `gaps` the gap of each polled source that has one, and a gap if the profiles are
- * unreadable. */
+/* Add to `gaps` the gap of each polled source that has one, and a gap if the profiles or
+ * the code map are unreadable. */
 MUST_USE enum status sources_find_gaps(struct network *network, struct store_txn *txn,
                                        struct gaps *gaps);
 
