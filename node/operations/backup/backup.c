@@ -28,7 +28,8 @@ backup_takes(const char *name)
 {
     static const char signs[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
-    static const char never[] = "lock,control,last-signed," BACKUP_LIST "," BACKUP_MARKS;
+    static const char never[] =
+        "lock,control,last-signed," BACKUP_LIST "," BACKUP_MARKS "," BACKUP_UNREAD;
     static const char *const ends[] = {".new", ".log", ".pid"};
     size_t n = strlen(name);
     if (strcmp(name, BACKUP_STORE) == 0) {
@@ -106,6 +107,18 @@ backup_lists(const struct backup *b, const char *name)
         }
     }
     return false;
+}
+
+const struct backup_file *
+backup_find(const struct backup *backup, const char *home_name)
+{
+    unsigned number;
+    for (size_t i = 0; i < backup->file_count; i++) {
+        if (strcmp(backup_home_name(backup->files[i].name, &number), home_name) == 0) {
+            return &backup->files[i];
+        }
+    }
+    return NULL;
 }
 
 /* ---- writing ---- */

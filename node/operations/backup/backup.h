@@ -19,7 +19,9 @@
  * front says which backup into this folder brought the file: `7/seed`.  `7/store/changes` is
  * what the store got since the sixth (store/changes.h), and so on back to a store/data.mdb.
  * BACKUP.marks, beside the newest files, is in no list: it says what the next backup need not
- * bring, and without it that brings all.  Pure. */
+ * bring, and without it that brings all.  BACKUP.unread is in no list either, because earlier
+ * releases would restore it.  It names the files that the newest backup could not read.  Pure.
+ */
 #ifndef NODE_BACKUP_BACKUP_H
 #define NODE_BACKUP_BACKUP_H
 
@@ -49,6 +51,7 @@ enum {
 #define BACKUP_CHANGES "store/changes"
 #define BACKUP_BEGUN "BACKUP.begun" /* in a new folder, until its list is written */
 #define BACKUP_MARKS "BACKUP.marks"
+#define BACKUP_UNREAD "BACKUP.unread"
 #define BACKUP_SUBFOLDER                                                                       \
     "huren" /* the target that `join` makes on a disk that belongs to root */
 
@@ -100,6 +103,9 @@ void backup_list_name(unsigned number, const char *name, char out[BACKUP_NAME_CH
 unsigned backup_newest(const struct backup *b);
 /* Return whether the manifest has a file of this name. */
 bool backup_lists(const struct backup *b, const char *name);
+/* Find a file by the name that it has in the home, whichever backup brought it, or return NULL.
+ */
+const struct backup_file *backup_find(const struct backup *backup, const char *home_name);
 
 /* Compute the MAC of a sealed list: keyed BLAKE2b over its lines up to the MAC. */
 void backup_mac(const struct backup *b, const uint8_t key[KEY_BYTES], struct hash *out);

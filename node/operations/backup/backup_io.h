@@ -32,7 +32,8 @@ MUST_USE enum status backup_restore(const char *from, const char *home, struct v
                                     char error[BACKUP_ERROR_CHARS]);
 
 /* Compare all files with the list, and the list with the passphrase if there is one.  `say` is
- * told of each file that is missing or damaged; then STATUS_CORRUPT. */
+ * told of each file that is missing or damaged; then STATUS_CORRUPT.  So it is if the backup
+ * could not read a file, which `error` then names. */
 typedef void (*backup_say_fn)(void *context, const char *what);
 MUST_USE enum status backup_verify(const char *from, struct view passphrase, backup_say_fn say,
                                    void *context, struct backup *b,

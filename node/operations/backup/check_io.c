@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "node/core/home/file_io.h"
+#include "node/core/home/partfile_io.h"
 #include "node/core/home/process_io.h"
 #include "node/core/home/progress_io.h"
 #include "node/core/logs/candidates.h"
@@ -51,15 +52,13 @@ static enum status
 own_logs(struct store *store, struct said *s)
 {
     struct store_txn *txn;
-    struct store_log log;
-    struct view after = {NULL, 0};
+    struct store_log log = {0};
     enum status st = store_begin_read(store, &txn);
     if (st != STATUS_OK) {
         return st;
     }
-    while ((st = store_log_next(txn, after, &log)) == STATUS_OK &&
+    while ((st = store_log_next(txn, log.origin, &log)) == STATUS_OK &&
            s->log_count < BACKUP_LOGS_MAX) {
-        after = log.origin;
         if ((log.flags & STORE_LOG_OWN) != 0 && log.origin.count <= ORIGIN_CHARS_MAX) {
             struct backup_log *l = &s->logs[s->log_count++];
             memcpy(l->origin, log.origin.bytes, log.origin.count);
@@ -115,12 +114,10 @@ static uint64_t
 count_entries(struct store *store)
 {
     struct store_txn *txn;
-    struct store_log log;
-    struct view after = {NULL, 0};
+    struct store_log log = {0};
     uint64_t count = 0;
     if (store_begin_read(store, &txn) == STATUS_OK) {
-        while (store_log_next(txn, after, &log) == STATUS_OK) {
-            after = log.origin;
+        while (store_log_next(txn, log.origin, &log) == STATUS_OK) {
             count += log.size;
         }
         store_abort(txn);
@@ -149,24 +146,15 @@ wipe_deleted(struct store *store, const struct backup *added)
 {
     const struct timespec pause = {0, 10 * 1000000L};
     const struct view name = text_view(STORE_WIPE_NAME);
-    bool increments = false;
-    unsigned number;
-    for (size_t i = 0; i < added->file_count; i++) {
-        increments = increments || strcmp(backup_home_name(added->files[i].name, &number),
-                                          BACKUP_CHANGES) == 0;
-    }
+    const bool increments = backup_find(added, BACKUP_CHANGES) != NULL;
     enum status st = STATUS_OK;
     /* Pages that a commit frees can be wiped only after the next one. */
     for (int round = 0; st == STATUS_OK && increments && round < 2; round++) {
         struct store_txn *txn;
-        st = store_begin_write(store, STORE_EXCHANGE, 4096, &txn);
-        if (st == STATUS_OK) {
-            enum status put = round == 0
-                                  ? store_kv_put_u64(txn, SPACE_HOME, text_view(""), name, 2)
-                                  : store_kv_drop(txn, SPACE_HOME, text_view(""), name);
-            st = store_commit(txn);
-            st = put == STATUS_OK ? st : put;
-        }
+        TRY(store_begin_write(store, STORE_EXCHANGE, 4096, &txn));
+        st = store_finish(txn, round == 0
+                                   ? store_kv_put_u64(txn, SPACE_HOME, text_view(""), name, 2)
+                                   : store_kv_drop(txn, SPACE_HOME, text_view(""), name));
         if (st == STATUS_OK) {
             store_wipe(store);
         }
@@ -209,24 +197,6 @@ look(const char *path, const char *original, const struct backup *added, struct 
     store_close(store);
 }
 
-static bool
-read_whole(int fd, void *bytes, size_t count)
-{
-    uint8_t *at = bytes;
-    while (count > 0) {
-        ssize_t n = read(fd, at, count);
-        if (n < 0 && errno == EINTR) {
-            continue;
-        }
-        if (n <= 0) {
-            return false;
-        }
-        at += n;
-        count -= (size_t)n;
-    }
-    return true;
-}
-
 /* The child process: it writes no core file, and messages of LMDB do not reach the
  * terminal. */
 static _Noreturn void
@@ -259,12 +229,12 @@ backup_check(const char *path, const char *original, const struct backup *added,
     if (pid == 0) {
         child(path, original, added, fd);
     }
-    errno = 0;
-    bool told = read_whole(fd, s, sizeof *s);
-    bool unread = !told && errno != 0; /* reading the pipe failed */
+    const ssize_t got = partfile_read(&(struct partfile){.fd = fd, .part = 1, .parts_max = 1},
+                                      (uint8_t *)s, sizeof *s);
+    const bool told = got == sizeof *s;
     (void)close(fd);
     const int code = process_wait(pid);
-    if (unread || (!told && WIFEXITED(code))) { /* it gave up before the check */
+    if (got < 0 || (!told && WIFEXITED(code))) { /* it gave up before the check */
         st = backup_refuse(
             STATUS_IO, error,
             _("check %s: the process that looks at it could not do so; try again"), path);

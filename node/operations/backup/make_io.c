@@ -62,17 +62,27 @@ list_name(const struct making *making, const char *name)
     return STATUS_OK;
 }
 
-/* Count and name a file that this process may not read, so that the backup goes on without it.
- */
+/* Go on without the file at `path`, which this process may not read.  If an earlier backup into
+ * this folder has it as `name`, keep that copy, because it may be the only one. */
 static void
-note_unread(const struct making *making, const char *path)
+note_unread(const struct making *making, const char *name, const char *path)
 {
-    char *unread = making->backup->unread;
-    const size_t used = strlen(unread);
+    struct backup *backup = making->backup;
+    const size_t used = strlen(backup->unread);
     fprintf(stderr, _("%s may not be read, and is not backed up\n"), path);
-    making->backup->lost_files++;
-    if (used + 1 + strlen(path) < BACKUP_UNREAD_CHARS) {
-        snprintf(unread + used, BACKUP_UNREAD_CHARS - used, "%s%s", used > 0 ? " " : "", path);
+    backup->lost_files++;
+    if (used == 0 || used + 1 + strlen(path) < BACKUP_UNREAD_CHARS) {
+        snprintf(backup->unread + used, BACKUP_UNREAD_CHARS - used, "%s%s", used > 0 ? " " : "",
+                 path);
+    }
+
+    /* After a restore, the data directory may have supplied its own copy of an external file.
+     */
+    const struct backup_file *earlier =
+        making->old == NULL ? NULL : backup_find(making->old, name);
+    if (earlier != NULL && backup_find(backup, name) == NULL &&
+        backup->file_count < BACKUP_FILES_MAX) {
+        backup->files[backup->file_count++] = *earlier;
     }
 }
 
@@ -107,7 +117,7 @@ list_outside(const struct making *making, const struct stat *passphrase)
         const bool is_named = backup_outside_at(making->home, making->config,
                                                 making->backup->sealed, i, &outside);
         if (is_named && is_forbidden(outside.path)) {
-            note_unread(making, outside.path);
+            note_unread(making, outside.name, outside.path);
         } else if (is_named && find_outside(making, outside.name, &outside) &&
                    stat(outside.path, &sb) == 0 &&
                    (sb.st_dev != passphrase->st_dev || sb.st_ino != passphrase->st_ino)) {
@@ -137,7 +147,7 @@ list_file(const struct making *making, const char *name, const struct stat *pass
         return STATUS_OK;
     }
     if (is_forbidden(path) && !backup_needs(name)) {
-        note_unread(making, path);
+        note_unread(making, name, path);
         return STATUS_OK;
     }
     return list_name(making, name);
@@ -241,14 +251,15 @@ copy_rest(const struct making *making, const char *staging)
     const size_t first = backup->file_count;
 
     /* This may create the archive's key file, so it must precede list_files. */
-    enum status st = copy_blocks(making);
-    THEN(st, list_files(making));
-    for (size_t i = first; st == STATUS_OK && i < backup->file_count; i++) {
+    TRY(copy_blocks(making));
+    TRY(list_files(making));
+    for (size_t i = first; i < backup->file_count; i++) {
         const char *name = backup_home_name(backup->files[i].name, &number);
-        st = copy_in(making, making->home, name, name, &backup->files[i]);
+        if (number == making->number) { /* Otherwise note_unread has kept an earlier copy. */
+            TRY(copy_in(making, making->home, name, name, &backup->files[i]));
+        }
     }
 
-    TRY(st);
     TRY(keep_marks(making, staging));
     TRY(backup_path(making->folder, "store", store, making->error));
     return backup_sync_folder(store, making->error);
@@ -396,15 +407,13 @@ static enum status
 begin_added(struct making *making)
 {
     char name[32], store[HOME_IO_PATH_CHARS];
-    struct stat sb;
     making->number = backup_newest(making->old);
 
     /* Skip numbers whose folder exists: such a backup was interrupted just before it wrote the
      * manifest. */
     do {
         (void)snprintf(name, sizeof name, "%u", ++making->number);
-        TRY(backup_path(making->to, name, making->folder, making->error));
-    } while (lstat(making->folder, &sb) == 0);
+    } while (home_io_has(making->to, name));
     (void)snprintf(name, sizeof name, "%u.new", making->number);
     TRY(backup_path(making->to, name, making->folder, making->error));
     TRY(backup_path(making->folder, "store", store, making->error));
@@ -433,13 +442,12 @@ static enum status
 clear_begun(const struct making *making)
 {
     char path[HOME_IO_PATH_CHARS];
-    enum status st = list_files(making);
-    for (size_t i = 0; st == STATUS_OK && i < making->backup->file_count; i++) {
+    TRY(list_files(making));
+    for (size_t i = 0; i < making->backup->file_count; i++) {
         backup_unlink(making->to, making->backup->files[i].name);
     }
     making->backup->file_count = 0;
     backup_unlink(making->to, BACKUP_MARKS);
-    TRY(st);
     TRY(backup_path(making->to, "store", path, making->error));
     backup_remove(path);
     return STATUS_OK;
@@ -491,10 +499,7 @@ begin_first(struct making *making)
 static enum status
 read_old(struct making *making, struct backup *old)
 {
-    char path[HOME_IO_PATH_CHARS];
-    struct stat sb;
-    TRY(backup_path(making->to, BACKUP_LIST, path, making->error));
-    if (lstat(path, &sb) != 0) {
+    if (!home_io_has(making->to, BACKUP_LIST)) {
         return STATUS_OK;
     }
 

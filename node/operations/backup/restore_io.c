@@ -104,6 +104,13 @@ backup_verify(const char *from, struct view passphrase, backup_say_fn say, void 
         }
     }
     THEN(st, backup_blocks_verify(from, say, context, error));
+    if (st == STATUS_OK && backup->unread[0] != '\0') {
+        return backup_refuse(
+            STATUS_CORRUPT, error,
+            _("%s is INCOMPLETE: it has no current copy of files that could not "
+              "be read: %s"),
+            from, backup->unread);
+    }
     return st == STATUS_OK ? all : st;
 }
 
@@ -140,8 +147,7 @@ put_archive(const char *from, const char *home, const struct backup_file *config
 {
     char store[HOME_IO_PATH_CHARS], path[HOME_IO_PATH_CHARS], why[CONFIG_ERROR_CHARS];
     struct config *config = NULL;
-    TRY(backup_path(home, BACKUP_BLOCKS_KEY, path, error));
-    if (config_file == NULL || access(path, F_OK) != 0) {
+    if (config_file == NULL || !home_io_has(home, BACKUP_BLOCKS_KEY)) {
         return STATUS_OK;
     }
 
@@ -225,14 +231,12 @@ fill_home(const char *from, const char *home, bool partly, struct backup *backup
 {
     char store[HOME_IO_PATH_CHARS], place[BACKUP_NAME_CHARS + 16];
     struct backup *found = xcalloc(1, sizeof *found);
-    const struct backup_file *config = NULL;
+    const struct backup_file *config = backup_find(backup, "config.yaml");
     enum status st = backup_path(home, "store", store, error);
     for (size_t i = 0; st == STATUS_OK && i < backup->file_count; i++) {
-        const char *name = place_of(&backup->files[i], place);
-        if (strcmp(name, "config.yaml") == 0) {
-            config = &backup->files[i];
-        } else {
-            st = put_file(from, home, &backup->files[i], name, master, error);
+        const struct backup_file *file = &backup->files[i];
+        if (file != config) {
+            st = put_file(from, home, file, place_of(file, place), master, error);
         }
     }
 
@@ -279,7 +283,6 @@ backup_restore(const char *from, const char *home, struct view passphrase, bool 
 {
     uint8_t master[KEY_BYTES];
     char why[HOME_IO_ERROR_CHARS];
-    struct stat sb;
     if (home_io_is_home(home)) {
         return backup_refuse(STATUS_EXISTS, error,
                              _("%s is a data directory already, and is left alone: restore "
@@ -289,7 +292,7 @@ backup_restore(const char *from, const char *home, struct view passphrase, bool 
     }
 
     /* If the folder exists already, a failed restore must leave it in place. */
-    bool there = stat(home, &sb) == 0;
+    bool there = access(home, F_OK) == 0;
     enum status st = backup_read_list(from, backup, error);
     THEN(st, backup_open_list(from, passphrase, backup, master, error));
     const uint8_t *key = backup->sealed ? master : NULL;

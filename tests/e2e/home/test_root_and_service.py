@@ -16,6 +16,7 @@ import pytest
 
 from harness import needs_odbc
 from messages import card
+from mllp import Line, message
 from nodes import free_port, objects, run_command, until
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0 or "HR_OWN_NETWORK" not in os.environ, reason="SKIPPED HERE: it needs root, and mounts of its own")
@@ -120,12 +121,14 @@ def test_a_new_disk_and_a_restored_directory_belong_to_the_service():
 
     root("backup", DISK / "late", "--unencrypted")
     HOME.rename("/var/lib/huren.damaged")
-    assert "The code map is as in the backup" in root("restore", DISK / "late").stdout
+    restored = root("restore", DISK / "late")
+    assert "The code map is as in the backup" in restored.stdout and restored.stderr == ""
     assert files_of_root(HOME) == []
     with service():
         pass
 
-    assert "No code map was restored" in root("restore", DISK / "early", "--home", DISK / "trial").stdout
+    restored = root("restore", DISK / "early", "--home", DISK / "trial")
+    assert "No code map was restored" in restored.stdout and f"chown -R USER: {DISK}/trial" in restored.stderr
     assert (DISK / "trial").stat().st_uid == 0
 
 
@@ -147,6 +150,68 @@ def test_a_folder_is_promised_only_if_the_service_can_empty_it():
     with service(groups=f"--groups {LABORATORY}"):  # Only the running daemon has this group.
         added = add_folder(shared)
         assert "service" not in added.stderr and PROMISE in added.stdout
+
+
+def test_the_advice_names_the_user_of_the_data_directory():
+    found()
+    with open("/etc/passwd", "a") as users:
+        users.write(f"lab:x:{LABORATORY}:{LABORATORY}::/:/bin/false\n")
+    run_command(["chown", "-R", "lab", HOME], [0])
+    assert "u:lab:rwX,d:u:lab:rwX" in add_folder(make_folder(DISK / "lis")).stderr
+
+
+def send(port, number):
+    """The acknowledgement of a potassium, or None if the sender has to repeat it."""
+    with contextlib.suppress(ConnectionError):
+        line = Line(port)
+        with line.socket:
+            return line.ask(message(number))
+    return None
+
+
+def test_no_result_is_taken_by_an_outdated_code_map():
+    found()
+    watched = make_folder(DISK / "lis", SERVICE)
+    add_folder(watched)
+    port, codemap = free_port(), HOME / "codemap.csv"
+    with open(HOME / "config.yaml", "a") as config:
+        config.write(f"mllp: 127.0.0.1:{port}\n")
+    marked = "sender,system,local_code,item\n*,sensitive,2823-3,yes\n"
+
+    def stops_intake(name, number):
+        assert send(port, number) is None
+        until("a task names the file", lambda: f"{HOME}/{name}" in intake_task(), 60)
+
+    def intake_task():
+        return "".join(task["text"] for task in objects(root("--json", "todo", codes=(0, 1)).stdout) if task["kind"] == "intake")
+
+    with service(LANG="C", LC_ALL="C"):
+        assert b"MSA|AA|M1\r" in until("the service takes a message", lambda: send(port, 1), 60)
+
+        make_file(HOME / "codemap.new", marked, LABORATORY, 0o600).rename(codemap)
+        stops_intake("codemap.csv", 2)
+        table(watched / "3.csv", 3)
+        until("the folder's notice blames the map", lambda: str(codemap) in root("source", "list", codes=(0, 1)).stdout, 120)
+        assert (watched / "3.csv").exists()
+
+        os.chown(codemap, SERVICE, SERVICE)
+        assert b"MSA|AA|M2\r" in send(port, 2)
+        until("the task ends", lambda: intake_task() == "", 60)
+
+        make_file(HOME / "codemap.new", marked + "*,*,K,LAB.NOTHING\n", SERVICE).rename(codemap)
+        stops_intake("codemap.csv", 4)
+
+        codemap.unlink()
+        until("the task ends", lambda: intake_task() == "", 60)
+        make_file(HOME / "sources.new", (HOME / "sources.json").read_text(), LABORATORY, 0o600).rename(HOME / "sources.json")
+        stops_intake("sources.json", 4)
+
+        # A mistake in config.yaml stops no laboratory, and the last good settings stay in force.
+        os.chown(HOME / "sources.json", SERVICE, SERVICE)
+        assert b"MSA|AA|M4\r" in send(port, 4)
+        with open(HOME / "config.yaml", "a") as config:
+            config.write("no such setting\n")
+        assert b"MSA|AA|M5\r" in send(port, 5)
 
 
 def test_a_run_by_hand_leaves_the_folder_to_the_service():
@@ -207,6 +272,44 @@ def test_a_file_that_the_backups_lack_is_a_task_until_they_have_it():
     assert str(notes) in tasks()
     root("backup", "--scheduled")
     assert str(notes) not in tasks()
+
+
+def test_an_incomplete_backup_says_so_and_displaces_no_last_copy(old):
+    found()
+    target, codemap = make_folder(DISK / "backup", SERVICE), HOME / "codemap.csv"
+    with open(HOME / "config.yaml", "a") as config:
+        config.write(f'backup: {{target: {target}, keep: 2, schedule: "00:00", passphrase_file: ""}}\n')
+
+    def back_up_as_of(day):
+        root("backup", "--scheduled")
+        return max(target.glob("h1-2*")).rename(target / f"h1-202001{day:02}-020000")
+
+    def days_kept():
+        return sorted(int(folder.name[9:11]) for folder in target.glob("h1-2*"))
+
+    root("map", "K", "LAB.K")
+    back_up_as_of(1)
+    root("map", "NA", "LAB.NA")
+    root("backup", "--scheduled")
+    last_read = codemap.read_text()
+    make_file(codemap, last_read + "# unread\n", LABORATORY, 0o600)
+    assert "huren help backup" in root("backup", "--scheduled").stdout
+    second = back_up_as_of(2)
+    assert str(codemap) in root("verify", second, codes=[1]).stderr
+    assert str(codemap) in root("restore", second, "--home", DISK / "new").stderr
+    assert (DISK / "new/codemap.csv").read_text() == last_read
+    run_command([old, "verify", second], [0])
+
+    for day in (3, 4, 5):
+        newest = back_up_as_of(day)
+    assert days_kept() == [2, 4, 5]
+    [restored] = objects(root("--json", "restore", newest, "--home", DISK / "lacking").stdout)
+    assert restored["incomplete"] and not (DISK / "lacking/codemap.csv").exists()
+
+    assert "INCOMPLETE" in root("backup", "--scheduled").stdout
+    os.chown(codemap, SERVICE, SERVICE)
+    assert "is whole" in root("verify", back_up_as_of(6)).stdout
+    assert days_kept() == [5, 6]
 
 
 def test_a_backup_by_hand_does_not_end_the_services_failure():

@@ -8,6 +8,7 @@
 #include "node/core/charter/store.h"
 #include "node/core/commands/cli.h"
 #include "node/core/commands/files.h"
+#include "node/core/commands/service_trial.h"
 #include "node/core/home/backup_history_io.h"
 #include "node/core/home/config.h"
 #include "node/core/home/progress_io.h"
@@ -25,6 +26,7 @@
 #include "node/results/worklist/saved_io.h"
 #include "node/results/worklist/services.h"
 #include "proto/memory.h"
+#include "proto/shell_word.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -358,12 +360,28 @@ print_restored(struct cli *cli, const struct backup *b, struct roles roles)
                   "one is damaged\n"),
                 b->left_out);
     }
+    if (b->unread[0] != '\0') {
+        (void)cli_error(
+            cli, CLI_YES,
+            "warning: the backup is INCOMPLETE, so these files are missing or "
+            "outdated: %s. Check them before you start the node. An older backup may "
+            "have a missing one",
+            b->unread);
+    }
+    if (geteuid() == 0 && !service_differs(cli->home)) {
+        (void)cli_error(
+            cli, CLI_YES,
+            "note: the restored directory belongs to root. If the node is to run as "
+            "another user, first run: chown -R USER: %s",
+            shell_word(cli->home).text);
+    }
     if (cli->json) {
         fprintf(cli->out,
                 "{\"institution\":\"%s\",\"files\":%zu,\"logs\":%zu,\"lost_files\":%zu,"
-                "\"level\":%d}\n",
+                "\"level\":%d,\"incomplete\":%s}\n",
                 b->institution, home_files(b), b->log_count, b->lost_files,
-                accounts_current(cli->home)->level == LEVEL_3 ? 3 : 2);
+                accounts_current(cli->home)->level == LEVEL_3 ? 3 : 2,
+                b->unread[0] != '\0' ? "true" : "false");
     } else {
         print_advice(cli, b, roles);
         print_authority(cli, b);
