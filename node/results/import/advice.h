@@ -20,7 +20,7 @@ const char *advice_row(struct import_run *run, const char *reason, struct advise
 
 /* Return the saved source that knows all these `headings` and reads no others, or NULL.  A
  * second source for the same files would publish their reports twice.  An import that names its
- * sender gets none. */
+ * sender gets none, and nobody gets another institution's source. */
 const struct profile *advice_fitting_source(const struct import_options *options,
                                             enum profile_kind kind, const json_t *headings);
 

@@ -164,3 +164,28 @@ def test_a_source_counts_and_names_what_it_took(net, operator):
     for answer in (upload(file).text, upload(file).text):
         assert re.findall(r"(R\d+): one test has different values[^:]*: (\w+)", answer) == [(f"R{rivals.serial}", "钾")], answer
     assert re.search(f"report R{rivals.serial}: .*different values", at_setup(operator, file).text)
+
+
+def test_a_waiting_upload_goes_to_its_own_institutions_source(net, clerk, operator):
+    fields = ("report_id", "resident_card", "name", "examined_at", "item_name", "value", "unit")
+    headings = ",".join(f"G{n}" for n in range(len(fields)))
+    sample = net.file("sample.csv", table(*rows(net.patient(), 钾="4.0"), headings=headings).decode())
+
+    def add(source, *more):
+        net.run("h1", "source", "add", source, sample, *(f"--column=G{n}={field}" for n, field in enumerate(fields)), *more, "--yes", codes=(0, 1))
+
+    def issuers(patient):
+        net.settle()
+        return [result["issuer"] for result in net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1", codes=(0, 1, 2))[0]["results"]]
+
+    of_host, of_clinic = net.patient(), net.patient()
+    Page(clerk, "/sources").form("/setup/results").fill(file=table(*rows(of_clinic, 钾="4.6"), headings=headings)).send()
+    add("ward")
+    assert issuers(of_clinic) == [], "the host's source does not take the clinic's file"
+    at_setup(operator, table(*rows(of_host, 钾="4.7"), headings=headings))
+    add("town", "--member", "h3")
+    assert (issuers(of_clinic), issuers(of_host)) == (["h3"], []), "the clinic's source takes it, although the host's has the same columns"
+    add("town")
+    assert issuers(of_host) == [], "the clinic's source does not take the host's file, whoever saves it"
+    add("ward")
+    assert issuers(of_host) == ["h1"]

@@ -572,19 +572,19 @@ is_from_file(const char *file, const char *path)
            strchr("[", file[strlen(path)]) != NULL;
 }
 
-/* Was the record imported without a profile, although it belongs to the source?  That holds for
- * the source's sample.  An upload has no file name, so its columns must tell. */
-static bool
-belongs_to_source(const struct import *im, const char *file, struct view raw)
+/* Return the source that a record belongs to although it was imported without one, or NULL.
+ * That is the source which is being saved, or else the one that reads a clinic's new uploads.
+ * It takes its sample, and the uploads with its columns, which have no file name. */
+static const char *
+source_of_record(const struct import *im, const struct import_options *options,
+                 const char *file, struct view raw)
 {
-    const struct importer *importer = im->importer;
-    if (im->source == NULL || importer->sender != NULL ||
-        strcmp(importer->member, im->cli->member) != 0) {
-        return false;
-    }
-    return is_from_file(file, im->path) ||
-           (is_from_file(file, IMPORT_UPLOAD_NAME) &&
-            first_table_fits(im->options, file, raw, im->source));
+    const char *source = im->source != NULL ? im->source : import_clinic_source(options);
+    const bool is_sample =
+        is_from_file(file, im->path) && strcmp(options->institution, im->cli->member) == 0;
+    const bool is_upload = source != NULL && is_from_file(file, IMPORT_UPLOAD_NAME) &&
+                           first_table_fits(options, file, raw, source);
+    return is_sample || is_upload ? source : NULL;
 }
 
 /* Read a record from the quarantine again.  True when it now gives reports. */
@@ -596,12 +596,12 @@ retry_record(void *user, const char *file, struct view raw)
     const struct import_handler handler = {im, print_report, print_problem,
                                            im->collects == NULL ? NULL : collect_unmapped};
     struct import_options options = *im->options;
-    if (belongs_to_source(im, file, raw)) {
-        im->importer->sender = im->source;
+    options.institution = im->importer->member;
+    if (im->importer->sender == NULL) {
+        im->importer->sender = source_of_record(im, &options, file, raw);
     }
     const char *named = im->importer->sender;
     options.sender = named != NULL ? named : importer_sender(file);
-    options.institution = im->importer->member;
     options.live = importer_sender(file) != NULL;
     options.arrived_s = importer_arrived_s(im->importer->waited);
     const char *zone = im->importer->zone;
