@@ -422,6 +422,7 @@ a_page_reads_what_the_index_cannot_tell(void **state)
          "(32o).o"},
         {"a plain look-up requests none of them", "K | zinc=1", "."},
         {"it does request a stand-in", "K | zinc= stand-in", "o"},
+        {"a withdrawn stand-in was never a report", "K | K stand-in withdrawn", "."},
         {"no item could be compared with them", "page | zinc=1", "."},
     };
     assert_phrases(rows, selected);

@@ -284,6 +284,8 @@ one_name_is_a_repeat_only_of_the_same_place_and_technique(void **state)
          "repeats"},
         {"a lateral view follows a chest film",
          "胸部侧位= code:DR.CHEST.LAT; 胸片= code:DR.CHEST 3d", "unrelated"},
+        {"a film without a view follows a standing one",
+         "胸片= code:DR.CHEST; 胸部正位= code:DR.CHEST.PA 3d", "repeats"},
         {"some abdominal scan follows the upper abdomen",
          "US.ABD name:腹部彩超; US.ABD.UPPER name:上腹部彩超 3d", "unrelated"},
     };

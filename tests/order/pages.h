@@ -54,6 +54,7 @@ page_take_caveats(char *phrase, struct caveat_list *list)
                  {"haemolysed", CAVEAT_KIND_specimen, NULL},
                  {"used-and-withdrawn", CAVEAT_KIND_withdrawn_after_use, NULL},
                  {"too-old", CAVEAT_KIND_too_old, NULL},
+                 {"restricted", CAVEAT_KIND_not_opened, NULL},
                  {"published-late", CAVEAT_KIND_late, NULL},
                  {"marked-change", CAVEAT_KIND_changed, NULL},
                  {"groups-differ", CAVEAT_KIND_groups_differ, NULL},
@@ -68,6 +69,7 @@ page_take_caveats(char *phrase, struct caveat_list *list)
             c->severity = caveat_class(c->kind)->severity;
             c->against = caveat_class(c->kind)->against;
             c->network = words[i].network;
+            c->once = c->kind == CAVEAT_KIND_not_opened;
             memcpy(c->text, words[i].word, bytes);
             list->first = c;
         }
@@ -141,6 +143,9 @@ page_take_row(char *phrase)
     row->abnormal = phrase_take(phrase, "abnormal");
     row->in_words = phrase_take(phrase, "narrative");
     row->remeasured = phrase_take(phrase, "remeasured");
+    if (phrase_take(phrase, "maybe-outdated")) {
+        row->lookalike = page_message(&hr__answer__critical__descriptor);
+    }
     return row;
 }
 

@@ -192,6 +192,12 @@ a_closed_report_is_an_objection_if_it_is_new_and_may_follow(void **state)
          ACCEPTED "K | K=4; K closed 0d cancelled used-and-withdrawn", "none"},
         {"it is of an earlier day", ACCEPTED "K | K=4; K closed 3d", "none"},
         {"it is of another test", ACCEPTED "K | K=4; NA closed 0d", "none"},
+        {"it is restricted and may be newer",
+         ACCEPTED "K | K=4 maybe-outdated; NA closed 0d restricted", "K: closed unread"},
+        {"it is restricted and of the same draw", ACCEPTED "K | K=4; NA closed 0d restricted",
+         "none"},
+        {"another report is the one that may be newer",
+         ACCEPTED "K | K=4 maybe-outdated; NA closed 0d", "none"},
     };
     assert_phrases(rows, objection);
 }
