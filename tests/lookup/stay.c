@@ -238,11 +238,7 @@ static void
 standing(const char *given)
 {
     const struct visit_outcomes *v = &stage_stay(given)->visit;
-    const struct visit_outcome *next = stay_next_repeat(v, v->at);
     see_word(stay_stands(v, v->at) ? "stands" : "void");
-    if (next != NULL) {
-        SEE(" next:%td", next - v->at);
-    }
     SEE("%s%s", last_repeats(v, "D1") ? " D1" : "", last_repeats(v, "D2") ? " D2" : "");
 }
 
@@ -252,32 +248,28 @@ only_her_own_repeat_within_an_hour_takes_an_acceptance_back(void **state)
     (void)state;
     static const struct phrase_row rows[] = {
         {"nothing follows", "K | K=4 > K", "stands"},
-        {"she repeats it", "K | K=4 > K; K repeated", "void next:1 D1"},
+        {"she repeats it", "K | K=4 > K; K repeated", "void D1"},
         {"she accepts it again", "K | K=4 > K; K", "stands"},
         {"she mends a paper report", "K | K=4 > K paper; K paper 60min", "void"},
         {"later, it is a further report", "K | K=4 > K paper; K paper 61min", "stands"},
         {"a paper report of another test", "K | K=4 > K paper; NA paper", "stands"},
-        {"after an hour", "K | K=4 > K; K repeated 60min", "void next:1 D1"},
-        {"a minute later, it is a further order", "K | K=4 > K; K repeated 61min",
-         "stands next:1 D1"},
+        {"after an hour", "K | K=4 > K; K repeated 60min", "void D1"},
+        {"a minute later, it is a further order", "K | K=4 > K; K repeated 61min", "stands D1"},
         {"she repeats it on later days", "K | K=4 > K 2d; K 0d repeated; K 1d repeated",
-         "stands next:2 D1"},
-        {"the repeats are listed in order", "K | K=4 > K 2d; K 1d repeated; K 0d repeated",
-         "stands next:1 D1"},
-        {"both have the same time", "K | K=4 > K; K repeated at-once", "void next:1 D1"},
-        {"a colleague repeats it", "K | K=4 > K; K repeated D2", "stands next:1 D2"},
+         "stands D1"},
+        {"both have the same time", "K | K=4 > K; K repeated at-once", "void D1"},
+        {"a colleague repeats it", "K | K=4 > K; K repeated D2", "stands D2"},
         {"she repeats it on the ward", "1d-admitted K | K=4 > K emergency; K repeated",
-         "stands next:1 D1"},
+         "stands D1"},
         {"she does so urgently",
-         "1d-admitted K | K=4 > K emergency; K repeated emergency same-number",
-         "stands next:1 D1"},
+         "1d-admitted K | K=4 > K emergency; K repeated emergency same-number", "stands D1"},
         {"she takes it back after the admission",
-         "1d-admitted K | K=4 > K emergency; K repeated emergency", "void next:1 D1"},
+         "1d-admitted K | K=4 > K emergency; K repeated emergency", "void D1"},
         {"another emergency repeats it",
          "1d-admitted K | K=4 > K emergency; K 0d repeated emergency", "stands"},
         {"she repeats another test", "K | K=4 > K; NA repeated", "stands"},
         {"she had repeated it before", "K | K=4 > K; K 2d repeated", "stands"},
-        {"she accepts it once more", "K | K=4 > K; K repeated; K", "void next:1"},
+        {"she accepts it once more", "K | K=4 > K; K repeated; K", "void"},
     };
     assert_phrases(rows, standing);
 }

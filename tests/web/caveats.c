@@ -200,6 +200,67 @@ test_a_case_file_is_incomplete_after_a_loss(void **state)
     }
 }
 
+/* An acceptance of potassium has the time 10 minutes.  Each row has two further decisions, in
+ * its network and in another one, and the minute that the acceptance's remark must name. */
+static void
+test_a_case_file_names_the_next_decision_on_a_test(void **state)
+{
+    (void)state;
+    enum { MINUTE_MS = 60000 };
+    static const struct {
+        struct {
+            int minute;
+            const char *asked, *report; /* without a report, a repeat */
+        } later[2];
+        const char *remark;
+    } rows[] = {
+        {{{30, "LAB.K", NULL}, {20, "LAB.K", NULL}},
+         "repeat was ordered since: 1970-01-01 08:20"},
+        {{{20, "LAB.K", NULL}, {30, "LAB.K", NULL}},
+         "repeat was ordered since: 1970-01-01 08:20"},
+        {{{10, "LAB.K", NULL}, {30, "LAB.K", NULL}},
+         "repeat was ordered since: 1970-01-01 08:10"},
+        {{{20, "LAB.K", "B"}, {5, "LAB.K", NULL}}, "for this test since: 1970-01-01 08:20"},
+        {{{10, "LAB.K", "B"}, {20, "LAB.K", "A"}}, NULL},
+        {{{20, "LAB.NA", NULL}, {20, "LAB.NA", "B"}}, NULL}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        Hr__Answer__Acceptance all[3], *list[] = {all, all + 1, all + 2};
+        for (size_t k = 0; k < 3; k++) {
+            const char *report = k == 0 ? "A" : rows[i].later[k - 1].report;
+            hr__answer__acceptance__init(&all[k]);
+            all[k].at_ms = (int64_t)(k == 0 ? 10 : rows[i].later[k - 1].minute) * MINUTE_MS;
+            all[k].asked = T(k == 0 ? "LAB.K" : rows[i].later[k - 1].asked);
+            all[k].report_id = T(report == NULL ? "" : report);
+            all[k].is_repeat = report == NULL;
+        }
+
+        open_shape(LABORATORY);
+        Hr__Answer__CaseFile files[] = {{.n_accepted = 2, .accepted = list},
+                                        {.n_accepted = 1, .accepted = list + 2}};
+        Hr__Answer__Lookup answers[] = {typed.a, typed.a};
+        struct order_values values[2];
+        for (size_t k = 0; k < 2; k++) {
+            answers[k].case_file = &files[k];
+            values[k] = (struct order_values){
+                .lookup = &answers[k], .caveats = &typed.told.caveats, .reported_name = ""};
+        }
+
+        struct page page = {0};
+        (void)words_speak(true);
+        acceptance_list_put(&(struct desk){.p = &page, .a = values, .policy = policy}, 2, "",
+                            NULL, NULL);
+        char *first = strstr(page.bytes, "<th scope=row>"), *second = strstr(first, "<tr>");
+        if (second != NULL) {
+            *second = '\0';
+        }
+        assert_int_equal(strstr(first, rows[i].remark == NULL ? "since" : rows[i].remark) !=
+                             NULL,
+                         rows[i].remark != NULL);
+        free(page.bytes);
+        typed_close(&typed);
+    }
+}
+
 /* A printed report is no answer to a look-up: it has the caveats that a value has by itself. */
 static void
 test_the_printed_report_has_the_caveats_of_its_values(void **state)
@@ -240,6 +301,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_kind_reaches_every_interface),
         cmocka_unit_test(test_a_case_file_is_incomplete_after_a_loss),
+        cmocka_unit_test(test_a_case_file_names_the_next_decision_on_a_test),
         cmocka_unit_test(test_the_printed_report_has_the_caveats_of_its_values),
     };
     return cmocka_run_group_tests(tests, begin, end);

@@ -137,8 +137,6 @@ without_test(const Hr__Answer__Acceptance *whole)
     shown.issuer_name = whole->issuer_name;
     shown.report_id = whole->report_id;
     shown.examined_at = whole->examined_at;
-    shown.accepted_at = whole->accepted_at;
-    shown.repeated_at = whole->repeated_at;
     shown.precedes_admission = whole->precedes_admission;
     shown.person = whole->person;
     shown.fate = whole->fate;
@@ -153,15 +151,12 @@ describe(const struct lookup_run *run, struct store_txn *txn,
          const struct visit_outcome *outcome, Hr__Answer__Acceptance *to)
 {
     const struct lookup *lookup = run->lookup;
-    const struct visit_outcome *repeat = stay_next_repeat(&lookup->visit, outcome);
     to->item = (char *)(uintptr_t)outcome->item;
     to->value = outcome->kept->decided_value;
     to->examined_at = (char *)(uintptr_t)outcome->examined_on;
-    to->accepted_at = outcome->at_ms / 1000;
     to->side = outcome->kept->side;
     to->precedes_admission = outcome->precedes_admission;
     to->person = outcome->kept->person;
-    to->repeated_at = repeat == NULL ? 0 : repeat->at_ms / 1000;
 
     if (outcome->origin[0] == '\0') {
         to->issuer_name = outcome->kept->paper;
@@ -224,9 +219,17 @@ case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer)
     uint64_t first_ms = run->at_ms;
     OUTCOMES_EACH (outcome, &lookup->visit) {
         first_ms = (uint64_t)outcome->at_ms < first_ms ? (uint64_t)outcome->at_ms : first_ms;
-        if (is_listed(&lookup->visit, outcome)) {
-            describe(run, txn, outcome, list[file->n_accepted++]);
+        if (outcome->is_accepted && !is_listed(&lookup->visit, outcome)) {
+            continue;
         }
+
+        Hr__Answer__Acceptance *entry = list[file->n_accepted++];
+        if (outcome->is_accepted) {
+            describe(run, txn, outcome, entry);
+        }
+        entry->at_ms = outcome->at_ms;
+        entry->asked = (char *)(uintptr_t)outcome->asked;
+        entry->is_repeat = !outcome->is_accepted;
     }
 
     /* The visit's first day is unknown, so a restore counts unless it was long before. */

@@ -1,8 +1,8 @@
 /* lookup/daemon/case_file.h: the look-up for a visit's case file.
  *
  * It lists the visit's standing acceptances (stay.h) with the values that were kept beside
- * their decisions, and fetches the current version of each accepted report.  It is logged like
- * a look-up of all reports, and gives no verdict. */
+ * their decisions, and the times of its repeats.  It fetches the current version of each
+ * accepted report.  It is logged like a look-up of all reports, and gives no verdict. */
 #ifndef NODE_LOOKUP_DAEMON_CASE_FILE_H
 #define NODE_LOOKUP_DAEMON_CASE_FILE_H
 
