@@ -11,16 +11,18 @@
 struct carry {
     const struct order_model *now; /* the changed order, without any outcomes */
     /* The order's order_state.done, which receives the outcomes.  A line that offers a test
-     * which she wanted to repeat also gets the flag "repeated" in now->sent. */
+     * which she wanted to repeat also gets `turn` as its member "repeated" in now->sent. */
     json_t *done;
     json_t *open; /* the set of tests on which no page has spoken yet */
+    unsigned
+        turn; /* The caller may set it to when she last decided on the page that it passes. */
 };
 
 /* Begin to carry choices into `now`.  The caller releases the member `open`. */
 struct carry carry_begin(const struct order_model *now, json_t *done);
 /* Take what one page says about the open tests.  Pass the page of her latest choice first.  If
  * the page is of another network, its outcomes do not apply, and a repeat only removes the
- * preselection. */
+ * preselection.  But a different decision there overrules the earlier pages. */
 void carry_from(struct carry *carry, const struct order_model *earlier, bool same_network);
 
 /* Return whether any outcome of the order was carried. */

@@ -102,6 +102,19 @@ class Visit:
         self.said[test] = "accept" if what == "recognized" else "repeat"
         return test, what
 
+    def confirm_in_old_tab(self):
+        """She speaks elsewhere, and then confirms a tab that she had opened before, without touching it."""
+        old = tab(choices(self.page))
+        meanwhile = self.chance.choice([self.confirm, self.confirm, self.decide_elsewhere, self.dispute])
+        self.steps.append(("meanwhile " + meanwhile.__name__, meanwhile()))
+        if self.chance.random() < 0.5:
+            self.page.sign()
+        old.confirm()
+        answer = self.page.sign()
+        for test, line in zip(self.lines, answer["lines"]):
+            assert self.said.get(test, "accept") == "accept" or not answer["settled"] or line["action"] == "keep", self.tell("an old tab dropped it", test)
+        return self.confirm()
+
     def dispute(self):
         """She or a colleague disputes a whole report."""
         test = self.chance.choice(list(ONLINE))
@@ -149,11 +162,13 @@ class Visit:
             own = listed.get(test, [])
             if self.said.get(test) == "accept":
                 assert [self.source[test][0] in row[2] for row in own] == [True], self.tell("the case file lacks it", test, own)
+                assert test in ONLINE or own[0][1] == "见纸质报告", self.tell("no report is filed for a typed value", own)
             else:
                 assert not own or self.said.get(test) == "disputed" and all(row[-1] for row in own), self.tell("the case file has it", test, own)
 
     def run(self):
-        actions = [self.confirm, self.confirm, self.relaunch, self.decide_elsewhere, self.decide_elsewhere, self.dispute, self.paper, self.remove_paper]
+        actions = [self.confirm, self.confirm, self.relaunch, self.decide_elsewhere, self.decide_elsewhere, self.dispute, self.paper, self.remove_paper,
+                   self.confirm_in_old_tab]
         for action in [self.relaunch, *self.chance.choices(actions, k=7)]:
             self.steps.append((action.__name__, action()))
             if self.chance.random() < 0.5:  # Signing refreshes the page, so it must not always happen.

@@ -4,6 +4,7 @@
 """The law of the last word, which RESULTS.md states."""
 import base64
 import http.cookiejar
+import io
 import json
 import os
 import random
@@ -11,6 +12,7 @@ import re
 import urllib.error
 import urllib.parse
 import urllib.request
+import zipfile
 
 from attachments import pdf
 from last_word import REASON, Visit, case_file, choices, enter_paper, press, result_in_all_reports, rows, tab
@@ -58,6 +60,18 @@ def test_an_undo_elsewhere_reopens_a_carried_acceptance(net):
     assert actions(second) == ["keep"]
 
 
+def test_an_old_tab_asks_before_it_undoes_a_repeat(net):
+    for is_on_same_page in True, False:
+        old = net.order("h2", patient_with_results(net), ["钾", "钠"], encounter_id="V1")
+        if is_on_same_page:
+            tab(old).confirm(**REPEAT)
+        else:
+            press(result_in_all_reports(old, "钾"), "outcome", what="repeated", **REASON)
+        assert actions(old)[0] == "keep"
+        assert old.confirm().preselected() == ["choice1"] and "您此前选择了复查" in old.text and actions(old)[0] == "keep", old.text
+        assert actions(old.accept()) == ["drop", "drop"], "she may still change her mind"
+
+
 def test_tabs_keep_an_unconfirmed_repeat(net):
     page = net.order("h2", patient_with_results(net), ["钾"])
     for button in "noted", "zh":
@@ -76,6 +90,7 @@ def test_paper_reports_belong_to_their_tests_and_visit(net):
     page = net.order("h2", patient, ["镁", "钾", "尿酸"], encounter_id="V1")
     assert re.findall(r"【(.*?)】医院(P\d).*：(.*)。", page.sign()["record"]) == [("镁", "P2", "0.9"), ("尿酸", "P1", "301")]
     assert press(page, "unpaper", item="LAB.UA").accepts == ["choice0"] and list(case_file(page)) == ["镁"]
+    assert "纸质报告已被移除" in page.text and "已被更正" not in page.text, page.text
 
 
 def follow_card(net, patient, line, feedback=None):
@@ -114,6 +129,15 @@ def test_a_disputed_report_is_offered_for_no_second_dispute(net):
     assert "尚未发送" in press(result, "doubt", reason="other").text and tab(page).preselected() == ["choice0"]
     press(result, "doubt", note="单位不对")
     assert "/doubt" not in result_in_all_reports(page, "钠").html and "/doubt" in result_in_all_reports(page, "肌酐").html
+
+
+def test_a_dispute_marks_the_filed_report_and_claims_no_new_value(net):
+    page = net.order("h2", patient_with_results(net), ["钾", "肌酐"], encounter_id="V1").accept()
+    press(result_in_all_reports(page, "钾"), "doubt", reason="patient")
+    assert "报告未变：钾 4.2" in page.load(page.url).text and "最新报告" not in page.text, page.text
+    with zipfile.ZipFile(io.BytesIO(net.browser.open(urllib.request.Request(page.url + "/chart.zip", headers={"Accept-Language": "zh-CN"}), timeout=60).read())) as archive:
+        reports = [archive.read(name).decode() for name in archive.namelist() if name.startswith("report-")]
+    assert sorted(("肌酐" in report, "提出疑问" in report) for report in reports) == [(False, True), (True, False)]
 
 
 def test_an_accepted_emergency_row_is_not_ordered_as_usual(net, browser):

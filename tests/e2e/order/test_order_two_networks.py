@@ -3,11 +3,13 @@
 # Method: it orders at a county hospital.  Two issuers are in both of its networks, and one only in the second.
 """Orders and recalls at `county`, which shares both networks with `town` and `old`, and the second with `city`."""
 import io
+import itertools
 import os
 import zipfile
 
 import pytest
 
+import last_word
 from founded import Founded, words
 from harness import WORK
 from network import ago
@@ -155,6 +157,33 @@ def test_a_case_file_has_both_networks_and_each_report_once(net):
         net.call("county", "outcome", decision=result["decisions"][0]["decided"], what="recognized", person="D1")
     name, listed, reports = case_file(net, patient, **ward)
     assert (name, listed.count("141.5"), listed.count("4.27"), reports) == ("chart.zip", 1, 1, 2), listed
+
+
+def test_her_last_word_in_either_network_decides(net):
+    """The law of test_last_word.py.  She decides in the first network and then in the second.  Then she signs, relaunches, or confirms her first tab again."""
+    stories = [(net.patient(), *story) for story in itertools.product(["accept", "repeat"], ["accept", "repeat"], ["signs", "relaunches", "old tab"])]
+    for name, network, value, days in ("town", FIRST, "4.1", 2), ("city", SECOND, "4.4", 1):
+        net.publish(name, [story[0].row("钾", value, days, 单位="mmol/L", 参考区间="3.5-5.3") for story in stories], "--network", network, settle=False)
+        wanted = size(net, name, network, f"{name}/pub")
+        until("the reports arrive", lambda: size(net, "county", network, f"{name}/pub") == wanted)
+
+    for patient, first, last, then in stories:
+        page, reason = net.order("county", patient, ["钾"], encounter_id="V4"), dict(code0=last_word.REASON["code"], informed="patient")
+        old = last_word.tab(page)
+        page.confirm(choice0=first, **reason).switch(SECOND).confirm(choice0=last, **reason)
+        if then == "relaunches":
+            page = net.order("county", patient, ["钾"], encounter_id="V4")
+        elif then == "old tab" and last == "repeat":
+            old.confirm(choice0="accept")
+
+        signed, story = page.sign(), (first, last, then)
+        assert signed["settled"] or then != "signs", story
+        if signed["settled"] and not signed.get("interrupt"):
+            quoted = [value for value in ("4.1", "4.4") if value + " mmol/L" in signed["record"]]
+            assert (signed["lines"][0]["action"], quoted) == (("drop", ["4.4"]) if last == "accept" else ("keep", [])), story
+        remarks = {row[1]: row[-1].partition("：")[0] for row in last_word.case_file(page).get("钾", [])}
+        overruled = "此后该项目又采用了另一份报告" if last == "accept" else "采用后已开立复查"
+        assert remarks == dict([("4.1 mmol/L", overruled)] * (first == "accept") + [("4.4 mmol/L", "")] * (last == "accept")), story
 
 
 def test_the_page_of_disputes_lists_and_answers_both_networks(net):

@@ -9,16 +9,6 @@
 
 enum { DAY_CHARS = 10 };
 
-bool
-desk_first_time(json_t *seen, const char *text)
-{
-    bool first = json_object_get(seen, text) == NULL;
-    if (first && seen != NULL) {
-        json_object_set_new(seen, text, json_true());
-    }
-    return first;
-}
-
 void
 desk_qualifiers(const struct desk *desk, const struct order_row *row)
 {
@@ -186,7 +176,9 @@ desk_form(const struct desk *desk, const char *action)
 {
     page_html(desk->p, "<form method=post action=\"%s%s\">", desk->s->base, action);
     html_proof(desk->p, desk->s);
-    page_html(desk->p, "<input type=hidden name=view value=%s>", desk->v->id);
+    page_html(desk->p,
+              "<input type=hidden name=view value=%s><input type=hidden name=turn value=%u>",
+              desk->v->id, desk->turn);
 }
 
 void

@@ -59,6 +59,46 @@ choose_in_bulk(struct live_view *view, bool accepts, bool confirms, const char *
     order_model_free(&all);
 }
 
+/* Remove each Accept from the posted `lines` if she has chosen to repeat its test since the
+ * form's page was shown, such as in another tab.  That line then asks again. */
+static void
+yield_to_later_repeats(const struct turn *turn, const struct live_view *view, json_t *lines)
+{
+    char field[16];
+    uint32_t shown;
+    if (!text_to_u32(text_view(turn_field(turn, "turn", field, sizeof field)), &shown)) {
+        return;
+    }
+
+    /* Ask what a relaunch of the order would take from the visit's pages, including this one.
+     */
+    json_auto_t *marked = json_deep_copy(view->lines), *done = json_object();
+    doctor_carry_on(&turn->site->sessions, turn->session, turn->session->token,
+                    &(struct live_view){.question = view->question,
+                                        .answer = view->answer,
+                                        .noted = view->noted,
+                                        .lines = marked,
+                                        .done = done});
+
+    struct order_model all;
+    desk_model(view, &all);
+    LINES_EACH (line, &all) {
+        json_t *fields = json_array_get(lines, line->index);
+        const json_int_t repeated =
+            json_number(json_array_get(marked, line->index), "repeated");
+        if (repeated > shown && json_says(fields, "choice", "accept")) {
+            json_object_del(fields, "choice");
+            json_set_number(json_array_get(view->lines, line->index), "repeated", repeated);
+            LINE_ENTRIES (entry, line) {
+                if (entry->row->outcome == ROW_ACCEPTED) { /* The repeat is another page's. */
+                    json_object_del(view->done, entry->row->decision);
+                }
+            }
+        }
+    }
+    order_model_free(&all);
+}
+
 void
 doctor_keep_form(const struct turn *turn, struct live_view *view)
 {
@@ -78,6 +118,7 @@ doctor_keep_form(const struct turn *turn, struct live_view *view)
         return;
     }
 
+    yield_to_later_repeats(turn, newest, lines);
     json_decref(view->form);
     view->form = json_pack("{s:O}", "lines", lines);
     view->settled = false;
