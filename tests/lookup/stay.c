@@ -230,6 +230,10 @@ last_repeats(const struct visit_outcomes *visit, const char *person)
 {
     const struct lookup_result potassium = {.asked = "LAB.K", .code = "LAB.K"};
     const struct visit_outcome *last = stay_last_outcome(visit, person, &potassium);
+    const struct lookup_result other_answer = {.asked = "LAB.K", .code = "LAB.BG.K"},
+                               other_order = {.asked = "LAB.BG.K", .code = "LAB.K"};
+    assert_ptr_equal(stay_last_outcome(visit, person, &other_answer), last);
+    assert_ptr_equal(stay_last_outcome(visit, person, &other_order), last);
     return last != NULL && !last->is_accepted;
 }
 

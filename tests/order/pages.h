@@ -122,6 +122,7 @@ page_take_entry(char *phrase, Hr__Answer__Result *o)
     o->older = phrase_take(phrase, "older");
     o->repeated_in_visit = phrase_take(phrase, "repeated-in-log");
     o->monitoring = phrase_take(phrase, "monitoring");
+    o->last_outcome_ms = phrase_take(phrase, "decided-in-log");
     o->accepted_at = phrase_take(phrase, "accepted-in-log");
     o->identity_in_doubt = text_of(phrase_take(phrase, "other-name") ? "another name" : "");
     o->doubted = text_of(phrase_take(phrase, "doubted") ? "implausible" : "");

@@ -208,6 +208,7 @@ a_version_that_brings_a_critical_value_is_noted(void **state)
         {"only the second version never left",
          "K=4.1; K=4.2 corrected; K=6.9 corrected same-batch", "new 1>2"},
         {"the correction moves the time", "K=4.1; K=6.9 corrected 7h", "beside 0>1"},
+        {"a critical value contests the first", "K=4.1; K=6.9 1-resent", "beside 0>2"},
         {"a harmless one moves the time", "K=4.1; K=4.3 corrected 7h", ""},
         {"it doubts a version that never left", "K=4.1; K=6.9 corrected 7h same-batch", ""},
         {"a corrected name makes the value critical",
