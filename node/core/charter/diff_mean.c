@@ -336,11 +336,14 @@ mean_policy(struct diff *d, const char *name, const Hr__PolicyRow *a, const Hr__
     const char *from = b == NULL ? "" : b->in_force_from, *to = b == NULL ? "" : b->in_force_to;
     if ((a != NULL ? a : b)->pack[0] == '\0') {
         char changed[WORDS_MAX];
-        settings_diff(a == NULL ? NULL : a->settings, b == NULL ? NULL : b->settings, changed,
-                      sizeof changed);
+        const bool is_only_access =
+            settings_diff(a == NULL ? NULL : a->settings, b == NULL ? NULL : b->settings,
+                          changed, sizeof changed);
         if (changed[0] != '\0') {
             say(d, "settings", name, false, _("these settings of the network change: %s"),
                 changed);
+            json_set_flag(json_array_get(d->meaning, json_array_size(d->meaning) - 1),
+                          "only_access", is_only_access);
         }
         return;
     }

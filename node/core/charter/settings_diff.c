@@ -4,6 +4,8 @@
 
 enum { VALUE_CHARS = 60 }; /* If a value needs more room, only the setting's name is shown. */
 
+#define ACCESS_SETTINGS "bases|basis_required|user_required"
+
 /* A field as JSON, which can be compared and printed whatever its type. */
 static json_t *
 value_of(const Hr__NetworkSettings *settings, const ProtobufCFieldDescriptor *field)
@@ -42,11 +44,12 @@ format_value(const json_t *value, char out[VALUE_CHARS])
     return count > 0 && count < VALUE_CHARS;
 }
 
-void
+bool
 settings_diff(const Hr__NetworkSettings *before, const Hr__NetworkSettings *after, char *out,
               size_t cap)
 {
     const Hr__NetworkSettings defaults = HR__NETWORK_SETTINGS__INIT;
+    bool is_only_access = true;
     out[0] = '\0';
     for (unsigned i = 0; i < hr__network_settings__descriptor.n_fields; i++) {
         const ProtobufCFieldDescriptor *field = &hr__network_settings__descriptor.fields[i];
@@ -61,14 +64,15 @@ settings_diff(const Hr__NetworkSettings *before, const Hr__NetworkSettings *afte
                            format_value(other, to);
         snprintf(out + used, cap - used, shown ? "%s%s (%s → %s)" : "%s%s",
                  used == 0 ? "" : ", ", field->name, from, to);
+        is_only_access &= text_is_any(text_view(field->name), ACCESS_SETTINGS);
     }
+    return is_only_access;
 }
 
 static bool
 belong_together(const char *a, const char *b)
 {
-    static const char *const groups[] = {"bases|basis_required|user_required",
-                                         "format|open_summaries|replication"};
+    static const char *const groups[] = {ACCESS_SETTINGS, "format|open_summaries|replication"};
     for (size_t i = 0; i < sizeof groups / sizeof *groups; i++) {
         if (text_is_any(text_view(a), groups[i])) {
             return text_is_any(text_view(b), groups[i]);

@@ -6,8 +6,9 @@
 #include "proto/charter.pb-c.h"
 
 /* List the settings that differ between `before` and `after`, as in "copy_days (31 → 7),
- * prices".  Either may be NULL, which means the defaults. */
-void settings_diff(const Hr__NetworkSettings *before, const Hr__NetworkSettings *after,
+ * prices".  Either may be NULL, which means the defaults.  Return whether they differ only in
+ * the rules of access. */
+bool settings_diff(const Hr__NetworkSettings *before, const Hr__NetworkSettings *after,
                    char *out, size_t cap);
 
 /* Copy from `source` to `to` each setting that differs between `before` and `after`.  Settings

@@ -32,6 +32,8 @@ const char *field_name(size_t field);
 /* Return the field's usual Chinese heading if the user's language is Chinese, or else its
  * name. */
 const char *field_label(size_t field);
+/* Return what a page calls a field.  Unlike a label, that cannot be typed as an answer. */
+const char *field_title(size_t field);
 /* Return the field with this name or Chinese heading, or FIELD_OPEN if there is none. */
 size_t field_find(struct view name);
 /* FIELD_AGE or FIELD_AGE_UNIT if the heading names it, and otherwise FIELD_OPEN. */

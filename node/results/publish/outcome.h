@@ -42,6 +42,7 @@ struct record_result {
     const char *report_id, *reason; /* each is "" if there is none */
     enum record_outcome outcome;
     bool quarantined;
+    bool restricted; /* by the file, or for a sensitive test */
 };
 typedef void outcome_told(void *user, const struct record_result *result);
 

@@ -84,6 +84,9 @@ int64_t state_counted_until_s(const json_t *state);
 /* Drop the counts older than SOURCE_DAYS_KEPT, and update since when the source has had
  * unconfirmed reports or a backlog. */
 void state_age(json_t *state, int64_t now_s);
+/* Remove the counts and the notice of the reports that waited in the quarantine.  Use this only
+ * on a copy of the state that is not saved, because their sightings stay. */
+void state_forget_waiting(json_t *state);
 
 /* Return a source's status object (see the top of this file), without `name`, `way` and
  * `wordings`. */

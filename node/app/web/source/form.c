@@ -244,7 +244,7 @@ put_layout_options(struct page *page, const json_t *draft, const json_t *trial)
     json_object_foreach(json_object_get(trial, "constants"), field, text)
     {
         page_html(page, "<tr><th>%s<td>%s<td>%s", _("Constant"), json_string_value(text),
-                  field_label(field_find(text_view(field))));
+                  field_title(field_find(text_view(field))));
     }
 
     page_html(
@@ -253,10 +253,10 @@ put_layout_options(struct page *page, const json_t *draft, const json_t *trial)
         "class=set><select name=constant aria-label=\"%s\"><option value=\"\">—",
         _("Constant"), _("Constant"), _("Meaning"));
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        html_option(page, field_name(i), field_label(i), "");
+        html_option(page, field_name(i), field_title(i), "");
     }
 
-    html_option(page, field_name(FIELD_INSTITUTION), field_label(FIELD_INSTITUTION), "");
+    html_option(page, field_name(FIELD_INSTITUTION), field_title(FIELD_INSTITUTION), "");
     page_html(page, "</select>");
     if (json_flag(trial, "asks_numbers") || json_flag(trial, "hospital_numbers")) {
         page_html(page,
@@ -316,8 +316,8 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
                json_array_size(missing) == 0 ? _("All required columns were found") : "");
     const json_t *questions = json_object_get(trial, "questions");
     if (json_object_size(questions) > 0) {
-        page_html(page, "<p class=warn>%s %s</p>", json_text(questions, "name"),
-                  json_text(questions, "drugs"));
+        page_html(page, "<p class=warn>%s %s %s</p>", json_text(questions, "name"),
+                  json_text(questions, "drugs"), json_text(questions, "values"));
     }
 
     begin_table(page, _("Heading"), _("Values read"));
@@ -344,12 +344,12 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
                   column_at, heading);
         if (open) {
             put_prompt(page,
-                       field_label(field_find(text_view(json_text(column, "suggestion")))));
+                       field_title(field_find(text_view(json_text(column, "suggestion")))));
         }
         html_option(page, "-",
                     known || open ? _("Do not read") : _("Not recognized: do not read"), "");
         for (size_t i = 0; i <= FIELD_TEST; i++) {
-            html_option(page, field_name(i), field_label(i), json_text(column, "field"));
+            html_option(page, field_name(i), field_title(i), json_text(column, "field"));
         }
         page_html(page, "</select>");
         if (json_has_text(column, "why")) {
@@ -373,7 +373,7 @@ put_further_code(struct page *page)
         "class=set><select name=further_meaning aria-label=\"%s\"><option value=\"\">—",
         _("Another code"), _("Another code"), _("Meaning"));
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        page_html(page, "<optgroup label=\"%s\">", field_label(fields[i]));
+        page_html(page, "<optgroup label=\"%s\">", field_title(fields[i]));
         for (const char *const *one = offered_meanings(fields[i]); *one != NULL; one++) {
             page_html(page, "<option value=\"%s=%s\">%s", field_name(fields[i]), *one,
                       meaning_label(*one));
@@ -394,11 +394,11 @@ put_codes(struct page *page, const json_t *codes)
         const char *meaning = json_text(code, "meaning"), *text = json_text(code, "text");
         bool open = meaning[0] == '\0';
         page_html(page, "<tr class=\"%s\"><th>%s <code>= %s</code><td>%lld", open ? "low" : "",
-                  field_label(field), text[0] == '\0' ? _("(empty)") : text,
+                  field_title(field), text[0] == '\0' ? _("(empty)") : text,
                   json_number(code, "count"));
         put_question_tag(page, open);
         page_html(page, "<td class=set><select name=code%zu required aria-label=\"%s %s\">",
-                  code_at, field_label(field), text);
+                  code_at, field_title(field), text);
         if (open) {
             put_prompt(page, meaning_label(json_text(code, "suggestion")));
         } else {

@@ -129,13 +129,14 @@ collect_unmapped(void *user, const struct import_unmapped *u)
     unmapped_add(im->collects, u);
 }
 
-/* Programs may look for the English labels, so only a terminal's short form translates them. */
+/* Programs may look for the English labels, so only pages and a terminal's short form translate
+ * them. */
 static const char *
 label_of(const struct import *im, const struct problem *problem)
 {
     static const char *const labels[] = {"", N_("ignored: "), N_("warning: ")};
     const bool is_short = im->importer != NULL && im->importer->is_short;
-    if (is_short && problem->kind != PROBLEM_REFUSED) {
+    if ((is_short || im->cli->bare) && problem->kind != PROBLEM_REFUSED) {
         return _(labels[problem->kind]);
     }
     return labels[problem->kind];
@@ -162,7 +163,12 @@ print_problem(void *user, const struct problem *p)
     char line[1200], file[400];
     problem_describe(p, line, sizeof line);
     text_show(text_view(p->file), file, sizeof file);
-    (void)cli_error(im->cli, CLI_NO, "%s: %s%s", file, label_of(im, p), line);
+
+    /* An upload has no name that its user knows, so a page shows only its sheet. */
+    const char *place =
+        file + (im->cli->bare ? text_begins_any(text_view(file), IMPORT_UPLOAD_NAME) : 0);
+    (void)cli_error(im->cli, CLI_NO, place[0] != '\0' ? N_("%s: %s%s") : "%s%s%s", place,
+                    label_of(im, p), line);
     if (may_advise(im) && (p->missing_columns != NULL || is_new_document(im, p))) {
         first_table_advise(im->cli, im->options, im->path, p->raw);
         im->path = NULL; /* Its other sheets get no advice of their own. */

@@ -51,7 +51,7 @@ struct waiting_report {
     size_t tallied;
     char clinic[INSTITUTION_CHARS_MAX + 1];
     json_int_t obstacle; /* publish/obstacle.h */
-    bool undecided, unnamed;
+    bool undecided, unnamed, restricted;
     bool open_case;     /* it is a merge or has no patient, so only its outcome can settle it */
     bool kept;          /* its message waits in the quarantine */
     outcome_told *told; /* NULL: the outcome is printed */
@@ -282,8 +282,8 @@ print_outcome(struct importer *im, const struct waiting_report *w, enum record_o
     char source[400], id[200], why[600] = "";
     const bool quarantined = !im->atomic && (w->kept || w->undecided);
     if (w->told != NULL) {
-        w->told(w->user,
-                &(struct record_result){w->record, w->report_id, reason, outcome, quarantined});
+        w->told(w->user, &(struct record_result){w->record, w->report_id, reason, outcome,
+                                                 quarantined, w->restricted});
         return;
     }
     const bool is_routine =
@@ -534,6 +534,7 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
     w->told = im->told;
     w->user = im->user;
     w->unnamed = n->unnamed;
+    w->restricted = report->held;
     w->open_case = n->action == IMPORT_MERGE || n->unnamed;
     w->kept = n->waits || n->lacking;
     w->why = copy_text(n->unnamed || n->unsays ? n->action_reason : why);

@@ -49,6 +49,14 @@ flag_of_heading(const struct profile *profile, struct view heading)
 }
 
 bool
+flag_restricts_unread(const struct profile *profile, const struct profile_column *column)
+{
+    const enum column_flag flag = flag_of_heading(profile, text_view(column->heading));
+    return column->field >= FIELD_UNREAD && !column->declined && flag != FLAGS_NOTHING &&
+           flag != FLAGS_CRITICAL;
+}
+
+bool
 flag_is_raised(enum column_flag flag, struct view cell, struct view test)
 {
     cell = spreadsheet_number(spreadsheet_text(cell));

@@ -42,6 +42,7 @@ enum {
     RECHECK_MS = 10000,
     MAP_GAP_S = 600, /* A typing mistake in the code map that is mended sooner is no gap. */
     RECENT_AT_ONCE = 2000,
+    RECORDS_SEARCHED = 1000,
     DAY_S = 86400
 };
 
@@ -427,6 +428,23 @@ check_code_map(const struct engine *engine, struct sources *sources, int64_t now
     codemap_free(map);
 }
 
+/* May the quarantine hold a record of this source?  A message names its source only inside, so
+ * it may be that of any source of messages.  A long quarantine is not searched to its end. */
+static bool
+may_be_in_quarantine(struct store_txn *txn, const struct profile *profile)
+{
+    struct cursor cursor = cursor_under(txn, SPACE_QUARANTINE, "", text_view(""));
+    for (size_t searched = 0; cursor_next(&cursor); searched++) {
+        json_auto_t *record =
+            json_loadb((const char *)cursor.value.bytes, cursor.value.count, 0, NULL);
+        if (searched == RECORDS_SEARCHED || json_says(record, "sender", profile->name) ||
+            (profile->kind == PROFILE_MESSAGES && !json_has_text(record, "sender"))) {
+            return true;
+        }
+    }
+    return cursor.status != STATUS_OK;
+}
+
 static enum status
 load_current(const struct engine *engine, const struct profile *profile,
              struct source_register *sources)
@@ -578,7 +596,6 @@ ask_about_flag_columns(const struct profile *profile, json_t *status)
             continue;
         }
 
-        const enum column_flag flag = flag_of_heading(profile, text_view(column->heading));
         const bool may_be_critical = !profile_has_field(profile, COLUMN_CRITICAL) &&
                                      (column->doubt == DOUBT_CRITICAL ||
                                       heading_may_flag_critical(text_view(column->heading)));
@@ -590,7 +607,7 @@ ask_about_flag_columns(const struct profile *profile, json_t *status)
                   "--column %s=critical"),
                 column->heading, profile->name, shell_word(profile->name).text,
                 shell_word(column->heading).text);
-        } else if (flag != FLAGS_NOTHING && flag != FLAGS_CRITICAL) {
+        } else if (flag_restricts_unread(profile, column)) {
             warning_raise(status, question_about(profile->name, "source_secrecy"),
                           _("The column '%s' of the source %s restricts reports, but releases "
                             "before 0.16.0 ignored it. To restrict what they published, answer "
@@ -739,6 +756,11 @@ on_network_status(struct network *network, json_t *json)
                                 json_flag(feed, "silent"));
         }
         st = load_current(network->engine, all->at[i], &source_register);
+
+        /* A record that is dropped or erased, wholly or in part, is never counted off. */
+        if (all->at[i]->kind != PROFILE_DATABASE && !may_be_in_quarantine(txn, all->at[i])) {
+            state_forget_waiting(source_register.state);
+        }
         json_t *one = state_describe(source_register.state, silent, source_register.now_s);
         JSON_EACH (notice, json_object_get(one, "notices")) {
             warn_of_notice(json, source_register.source, notice, source_register.now_s);
