@@ -24,9 +24,10 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
     const struct quantity_text used = quantity_text(recalled->used_value);
 
     /* After the correction was acknowledged, rows without a new value omit the old value, so
-     * that they share one sentence. */
-    const bool names_value =
-        used.text[0] != '\0' && (result->row != NULL || recalled->read_at == 0);
+     * that they share one sentence.  So does a row that stands for several tests. */
+    const bool is_one_test = result->item[0] != '\0' || result->n_items <= 1;
+    const bool names_value = used.text[0] != '\0' &&
+                             (result->row != NULL || (recalled->read_at == 0 && is_one_test));
     const char *old = names_value ? used.text : _("the earlier result");
     char when[ALERT_TIME_CHARS];
     struct caveat *found;
