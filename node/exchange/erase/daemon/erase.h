@@ -145,8 +145,8 @@ MUST_USE enum status erase_other_holders(const struct network *network,
 MUST_USE enum status erase_find_linked(struct network *network, struct erase_who *who,
                                        struct store_txn *txn, json_t *linked);
 /* Add to `answer` the list "folders", where the import sources keep the files that they have
- * imported. */
-void erase_add_folders(const struct engine *engine, json_t *answer);
+ * imported.  A clinic `member` gets only those of the sources that serve it. */
+void erase_add_folders(const struct engine *engine, const char *member, json_t *answer);
 
 /* Start erasing the data that is older than keep_years (erase/daemon/erase.c).  Returns false
  * if the caller must try again later. */

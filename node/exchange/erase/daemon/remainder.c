@@ -111,7 +111,7 @@ erase_find_linked(struct network *network, struct erase_who *who, struct store_t
 }
 
 void
-erase_add_folders(const struct engine *engine, json_t *answer)
+erase_add_folders(const struct engine *engine, const char *member, json_t *answer)
 {
     struct profiles all;
     char why[FILE_ERROR_CHARS];
@@ -121,7 +121,7 @@ erase_add_folders(const struct engine *engine, json_t *answer)
     json_t *folders = json_array();
     for (size_t i = 0; i < all.count; i++) {
         const char *folder = json_text(all.at[i]->settings, "folder");
-        if (folder[0] != '\0') {
+        if (folder[0] != '\0' && (member[0] == '\0' || profile_serves(all.at[i], member))) {
             json_array_append_new(folders, json_sprintf("%s/done", folder));
         }
     }
