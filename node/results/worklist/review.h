@@ -64,7 +64,8 @@ enum entry_obstacle {
     ENTRY_WITHDRAWN,
     ENTRY_OTHER_NAME,
     ENTRY_EMPTIED,
-    ENTRY_HELD
+    ENTRY_HELD,
+    ENTRY_RIVALS
 };
 
 typedef enum status report_taker(void *user, const struct imported *imported);
@@ -77,6 +78,12 @@ MUST_USE enum status worklist_review(const struct import_options *options, json_
 /* Describe an item as one of a view's `results`, without cells. */
 json_t *worklist_result(const struct clinical_table *table, const Hr__Report *report,
                         const Hr__Item *item);
+
+/* Name a field's cell of result number `at`, or of the whole report if `at` is negative. */
+struct cell_name {
+    char text[WORKLIST_CELL_CHARS];
+};
+struct cell_name worklist_cell_name(const char *field, long long at);
 
 /* Return a cell's text as a report would have it.  A box that comes back from a browser with
  * other line ends then counts as unchanged. */

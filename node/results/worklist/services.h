@@ -8,16 +8,16 @@
 struct cli;
 
 /* These manage a clinic's reports (worklist/review.h). worklist_show sets the page's `entries`,
- * `disputes` (cli/disputes.h), `now_ms` and `zone_min`, and after a restore its time
- * `restored_s`, the backup's `backup_s`, and `saved_s` for saved entries. worklist_add adds a
- * file, or typed rows if `name` is "". worklist_act carries out {edits: {ID: {CELL: text}},
- * save: ID, remove: ID, misfiled: ID, publish: the page's `now_ms`}.  `misfiled` withdraws a
- * report as another patient's.  The request also has the entries' `revision` and the values
- * that were `seen`, by ID, and the set of IDs for which something was `typed`.  With
+ * `withdrawn`, `disputes` (cli/disputes.h), `now_ms` and `zone_min`, and after a restore its
+ * time `restored_s`, the backup's `backup_s`, and `saved_s` for saved entries. worklist_add
+ * adds a file, or typed rows if `name` is "". worklist_act carries out {edits: {ID: {CELL:
+ * text}}, save: ID, remove: ID, misfiled: ID, publish: the page's `now_ms`}.  `misfiled`
+ * withdraws a report as another patient's.  The request also has the entries' `revision` and
+ * the values that were `seen`, by ID, and as `typed` those edits that she has changed.  With
  * `any_report`, a page has results from the log too, and an ID may name a disputed report. */
 int worklist_show(struct cli *cli, json_t *page);
 int worklist_add(struct cli *cli, const char *name, struct view file);
-int worklist_act(struct cli *cli, const json_t *request);
+int worklist_act(struct cli *cli, json_t *request);
 
 /* Resend the reports that a restore has put back.  This is `huren restore --resend`. */
 int worklist_resend(struct cli *cli);

@@ -84,11 +84,87 @@ def test_a_report_of_several_tables_has_one_row(net, clerk):
 
     early = only_report(clerk)
     publish(only_report(clerk).retype("5.0", "5.1").press("save").send())
-    refusal = early.retype("5.0", "5.2").press("save").send().text
-    assert 'was "5.0", and is now "5.1"' in refusal and '"5.2"' in refusal, refusal
+    refusal = early.retype("5.0", "5.2").press("save").send()
+    assert 'was "5.0", and is now "5.1"' in refusal.text and '"5.2"' in refusal.text, refusal.text
+    publish(refusal.form("/today/act").press("save").send())
+    assert seen(net, patient) == ["100", "128", "2.3", "5.2"], "the refusal shows the report with what she typed"
 
     only_report(clerk).press("misfiled").send()
     assert seen(net, patient) == [] and not Page(clerk, "/today").links(r"/today/report/\w+")
+
+
+def add(clerk, *lines):
+    return Page(clerk, "/today").form("/today/upload").fill(file=table(*lines), title="day.csv").send()
+
+
+def withdraw(clerk):
+    return only_report(clerk).press("remove").send()
+
+
+@pytest.mark.parametrize("wrong, right", [("4.2", "5.0"), ("5.0", "4.2")])
+def test_two_values_of_a_test_wait_until_one_is_emptied(net, clerk, wrong, right):
+    patient = net.patient()
+    lines = [*rows(patient, 钾="4.2", 钠="140"), *rows(patient, 钾="5.0")]
+    day = publish(add(clerk, *lines))
+    assert "different values" in day.text and "empty the box" in day.text and seen(net, patient) == [], day.text
+
+    publish(only_report(clerk).retype(wrong, "").press("save").send())
+    assert seen(net, patient) == ["140", right]
+    assert len(net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1")[0]["results"]) == 2, "no empty result"
+    publish(add(clerk, *lines, *rows(patient, 氯="99")))
+    assert seen(net, patient) == ["140", right, "99"], "the next export does not bring it back"
+    publish(only_report(clerk).retype(right, "4.6").press("save").send())
+    assert seen(net, patient) == ["140", "4.6", "99"]
+
+    publish(add(clerk, *rows(patient, 钾="4.4", 钠="140"), *rows(patient, 钾="4.5")))
+    publish(add(clerk, *rows(patient, 钾="4.4", 钠="140", 氯="99")))
+    assert seen(net, patient) == ["140", "4.4", "99"], "a table with one value leaves no second one"
+    withdraw(clerk)
+
+
+def test_a_share_and_a_count_are_two_tests(net, clerk):
+    patient = net.patient()
+    share, count = (rows(patient, 中性粒细胞=value)[0].replace("mmol/L", unit) for value, unit in [("60", "%"), ("3.6", "10^9/L")])
+    assert "1 to publish" in add(clerk, share, count).text
+    withdraw(clerk)
+
+
+def test_a_correction_holds_until_the_table_changes_its_cell(net, clerk):
+    patient, neighbour = net.patient(), net.patient()
+
+    def export(**values):
+        return publish(add(clerk, *(line.replace(patient.card, neighbour.card) for line in rows(patient, **values))))
+
+    add(clerk, *(line.replace(patient.card, neighbour.card) for line in rows(patient, 钾="4.2", 钠="142", 钙="2.3")))
+    publish(only_report(clerk).retype(neighbour.card, patient.card).press("save").send())
+    day = only_report(clerk).retype("4.2", "3.0").retype("142", "139").press("save").send()
+    assert "earlier version stays published" in day.text
+    publish(day)
+
+    export(钾="4.2", 镁="0.9", 钠="142", 钙="2.3")
+    assert (seen(net, patient), seen(net, neighbour)) == (["0.9", "139", "2.3", "3.0"], []), "a row keeps its corrections when it moves"
+    export(钾="4.2", 镁="0.9", 钠="143", 钙="2.3")
+    assert seen(net, patient) == ["0.9", "143", "2.3", "3.0"], "the laboratory's new value counts"
+    export(钾="4.2")
+    assert seen(net, patient) == ["0.9", "143", "2.3", "3.0"], "a shorter table keeps them too"
+
+    early = Page(clerk, "/today").form("/today/print", "id").press("id")
+    assert f"Last withdrawn: the report R{patient.serial} " in withdraw(clerk).text
+    assert "has been withdrawn" in early.send().text
+    net.settle()
+    void = re.findall(r": ([^:]*) is void", net.text("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1", codes=(0, 1)))
+    assert void == ["the earlier result"], "a row of several tests does not name the value of one"
+
+
+def test_a_double_click_is_not_called_unsaved(net, clerk):
+    add(clerk, *rows(net.patient(), 钾="4.1"))
+    typing = only_report(clerk).retype("4.1", "44").press("save")
+    for day in typing.send(), typing.send():
+        assert day.status == 200 and "1 to correct" in day.text, day.text
+    confirming = day.form("/today/act", "44").press("save")
+    for day in confirming.send(), confirming.send():
+        assert day.status == 200 and "1 to publish" in day.text, day.text
+    withdraw(clerk)
 
 
 def test_a_confidential_draft_stays_restricted(net, clerk):
@@ -101,7 +177,7 @@ def test_a_confidential_draft_stays_restricted(net, clerk):
     upload(table(*rows(screened, 钾="3.9", HIV抗体="阴性")))
     day = upload(table(*rows(secret, 钾="4.3"), *rows(screened, 钾="4.0")))
     assert day.text.count("Will be restricted") == 1, "a sensitive test does not restrict the next draft"
-    publish(day)
+    assert re.search("can see them.*partly restricted.*Restricted, and not shown", publish(day).text)
     assert (seen(net, secret, codes=(2,)), seen(net, screened)) == ([], ["4.0"])
 
 
@@ -125,6 +201,15 @@ def test_an_erasure_takes_only_her_rows(net, operator):
     preview.form("/erase", "erase").press("do").send()
     waiting = "".join(net.text("h1", "quarantine", "show", record["id"]) for record in net.run("h1", "quarantine", "list", codes=(0, 1)))
     assert [text in waiting for text in ("4.11", "4.22", "151.7", patient.card, "4.33")] == [True, False, False, False, True]
+
+
+def test_a_preview_names_a_draft_and_only_her_own_folders(net, clerk, operator, folder):
+    patient, sample = net.patient(), net.file("sample.csv", table(*rows(net.patient(), 钾="4.1")).decode())
+    net.run("h1", "source", "add", "watched", sample, "--folder", str(folder), "--yes", codes=(0, 1))
+    add(clerk, *rows(patient, 钾="4.1"))
+    hers, hosts = (Page(user, "/erase").form("/erase").fill(number=patient.card).send().text for user in (clerk, operator))
+    assert patient.name in hers and str(folder) not in hers and f"{folder}/done" in hosts, (hers, hosts)
+    net.run("h1", "source", "remove", "watched")
 
 
 def test_a_source_counts_and_names_what_it_took(net, operator):

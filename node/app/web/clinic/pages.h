@@ -21,11 +21,15 @@ void today_put_disputes(struct page *page, const struct turn *turn, const json_t
 void today_put_value(struct page *page, const json_t *result);
 /* Write the input field of a cell, with a hint if the cell has a mistake.  Return false and
  * write nothing if the cell does not exist, or if it has no mistake and `always` is false.
- * `result` is NULL for a cell of the whole report. */
+ * `result` is NULL for a cell of the whole report.  A text that the entry has `kept` from a
+ * refused form takes the place of the stored one. */
 bool today_put_cell(struct page *page, const json_t *entry, const char *field,
                     const json_t *result, bool always);
 void today_end(struct turn *turn, struct page *page);
 void today_report(struct turn *turn);
+/* Show the report whose ID begins `path`.  `refused` is NULL, or a request of worklist_act with
+ * `why` it was refused and the texts to be `kept`, by label and cell. */
+void today_show_report(struct turn *turn, const char *path, const json_t *refused);
 
 /* The handlers in today.c show the table of reports and process its forms. */
 void today_get(struct turn *turn);

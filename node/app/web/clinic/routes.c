@@ -111,9 +111,13 @@ print_post(struct turn *turn)
         }
     }
 
+    if (view == NULL) { /* It was corrected or withdrawn in another tab. */
+        today_show_report(turn, id, NULL);
+        return;
+    }
+
     struct site_reply reply = {.code = TURN_TROUBLE};
-    for (int attempt = 0;
-         attempt < 2 && reply.code != 0 && view != NULL && turn->session != NULL; attempt++) {
+    for (int attempt = 0; attempt < 2 && reply.code != 0 && turn->session != NULL; attempt++) {
         site_reply_free(&reply);
         reply = send_report(turn, json_text(view, "type"), json_text(view, "number"),
                             json_text(view, "report_id"), attempt == 0, view);
