@@ -652,7 +652,7 @@ test_a_filled_column_is_read_or_named(void **state)
     (void)state;
     leaves("序号,单位名称,钾,联系人\n1,h1,90,\n", "");
     leaves("单位名称,钾,白蛋白成绩,总分,评价等级\nh1,90,60,75,良\n",
-           "columns not read: 白蛋白成绩, 总分, 评价等级");
+           "columns not read: 总分, 评价等级");
     leaves("单位名称,合格项目,结论\nh1,钾,合格\n", "columns not read: 结论");
     leaves("单位名称,项目,合格率,专业,计划\nh1,钾,100,化学,常规\n", "columns not read: 计划");
     refuses("单位名称,项目,检验项目,结果\nh1,钾,,合格\nh1,,钠,不合格\n", MAY,
@@ -668,6 +668,24 @@ test_a_filled_column_is_read_or_named(void **state)
           "h1 LAB.K national 2026-05-20 yes; h1 LAB.NA national 2026-05-20 no");
 }
 
+static void
+test_a_heading_may_name_an_item_and_its_result(void **state)
+{
+    static const char *const asked[] = {"白蛋白成绩", "总蛋白得分", "白蛋白是否合格",
+                                        "得分（PT）", "白蛋白等级"};
+    char table[200], expected[200];
+    (void)state;
+    for (size_t i = 0; i < sizeof asked / sizeof *asked; i++) {
+        snprintf(table, sizeof table, "单位名称,钾,%s,总评\nh1,合格,不合格,不合格\n", asked[i]);
+        snprintf(expected, sizeof expected, K_YES "; ? item %s", asked[i]);
+        reads(table, MAY, expected);
+    }
+    reads("单位名称,钾,结果（白蛋白）\nh1,合格,不合格\n", MAY,
+          K_YES "; h1 LAB.ALB national 2026-05-20 no");
+    reads("单位名称,钾,凝血酶原时间\nh1,合格,不合格\n", MAY,
+          K_YES "; h1 LAB.PT national 2026-05-20 no");
+}
+
 int
 main(void)
 {
@@ -681,6 +699,7 @@ main(void)
         cmocka_unit_test(test_a_column_for_each_item_or_hospital),
         cmocka_unit_test(test_lists_of_items),
         cmocka_unit_test(test_a_filled_column_is_read_or_named),
+        cmocka_unit_test(test_a_heading_may_name_an_item_and_its_result),
         cmocka_unit_test(test_a_heading_of_failures_lists_no_passed_items),
         cmocka_unit_test(test_a_second_table_in_a_sheet_is_refused),
         cmocka_unit_test(test_character_sets_of_excel_and_wps),

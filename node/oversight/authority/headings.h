@@ -31,6 +31,10 @@ bool headings_is_known(struct view heading);
 /* Find the headings.  False: there are none in the first rows. */
 MUST_USE bool headings_find(const struct sheet *s, struct columns *out);
 
+/* Whether the heading of a column of results says more than that it holds results or their
+ * total, as 白蛋白成绩 does. */
+bool headings_may_name_item(const struct columns *c, size_t column);
+
 /* How the scores of the table are meant: by their heading, or a text beside the table, which
  * *said gets. */
 enum scoring headings_scoring(const struct sheet *s, const struct columns *c,

@@ -290,15 +290,25 @@ answers_review(const struct names *names, const struct rounds *rounds, struct re
 
 bool
 answers_take(struct cli *cli, struct names *names, const char *map,
-             const struct review_answer *answers, size_t count)
+             const struct review_answer *answers, size_t count, bool has_draft)
 {
-    char code[NAME_CODE_BYTES];
+    char code[NAME_CODE_BYTES], before[NAME_CODE_BYTES];
     for (size_t i = 0; i < count; i++) {
         enum name_kind kind = NAME_INSTITUTION;
         while (kind < NAME_KINDS && strcmp(names_kind(kind), answers[i].subject) != 0) {
             kind++;
         }
-        if (kind == NAME_KINDS || !names_find(names, kind, answers[i].means, 0, code) ||
+        const bool is_known =
+            kind < NAME_KINDS && names_find(names, kind, answers[i].means, 0, code);
+        if (is_known && has_draft && names_find(names, kind, answers[i].text, 0, before) &&
+            strcmp(before, NAME_NONE) != 0 && strcmp(before, code) != 0) {
+            return cli_fail(cli,
+                            "The draft may have results that rest on the earlier answer about "
+                            "\"%s\". To change that answer, discard the draft, and upload its "
+                            "tables again.",
+                            answers[i].text);
+        }
+        if (!is_known ||
             names_answer(names, kind, answers[i].text, code, NAME_JUST_ANSWERED) != STATUS_OK) {
             cli_error(cli, CLI_YES,
                       "the answer \"%s\" is not a name or code that is known here",

@@ -29,8 +29,10 @@ void answers_tell(struct cli *cli, const struct names *names, const char *map,
  * adds none if the official has just confirmed them all. */
 bool answers_review(const struct names *names, const struct rounds *rounds,
                     struct review *review);
-/* Keep the answers that came from that page.  False: an error was written. */
+/* Keep the answers that came from that page.  With `has_draft`, refuse to change one under
+ * which results may have been drafted, because they would stay.  False: an error was written.
+ */
 MUST_USE bool answers_take(struct cli *cli, struct names *names, const char *map,
-                           const struct review_answer *answers, size_t count);
+                           const struct review_answer *answers, size_t count, bool has_draft);
 
 #endif

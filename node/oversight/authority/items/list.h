@@ -34,7 +34,7 @@ enum item_doubt {
     DOUBT_SHEET,
     DOUBT_CITATION,
     DOUBT_CLASS, /* The name may mean a whole modality, or be only a heading. */
-    DOUBT_SAME,  /* Two columns have the same heading, and different texts. */
+    DOUBT_SAME,  /* Two columns are for the same field, and have different texts. */
     ITEM_DOUBTS
 };
 
