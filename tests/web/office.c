@@ -140,6 +140,9 @@ load(struct cli *cli, const struct office_query *q, struct office_view *v)
     }
     v->total = v->whole =
         (struct office_row){.prompts = 10 * scale, .count = {8 * scale, scale, scale}};
+    if ((q->parts & OFFICE_FORM) != 0) {
+        v->form = json_pack("[{s:i,s:i,s:i}]", "prompts", 10, "heeded", 8, "repeated", 3);
+    }
     v->member_count = q->commission && scale > 0 ? sizes[OFFICE_HOSPITAL] : 1;
     v->members = calloc(v->member_count, sizeof *v->members);
     for (size_t i = 0; i < v->member_count; i++) {
@@ -285,6 +288,17 @@ test_old_figures_need_the_it_department_only_without_progress(void **state)
 }
 
 static void
+test_a_form_mixes_in_no_older_sums(void **state)
+{
+    (void)state;
+    expect(get("/affairs/form"), 200, "Adjusted rate", NULL);
+    expect(get("/affairs/form"), 200, " eligible)", NULL);
+    scale = 2;
+    expect(get("/affairs/form"), 200, "Recognition rate", "Adjusted rate");
+    expect(get("/affairs/form"), 200, "Repeated items", " eligible)");
+}
+
+static void
 test_a_rate_is_in_doubt_only_if_it_is_high_and_fails_a_cross_check(void **state)
 {
     static const char *const notice = "/h.h0069/html";
@@ -350,6 +364,7 @@ main(void)
         cmocka_unit_test_setup_teardown(test_marks_and_documents_go_by_the_adjusted_rate, begin,
                                         end),
         cmocka_unit_test_setup_teardown(test_a_month_without_cases_has_no_rate, begin, end),
+        cmocka_unit_test_setup_teardown(test_a_form_mixes_in_no_older_sums, begin, end),
         cmocka_unit_test_setup_teardown(
             test_old_figures_need_the_it_department_only_without_progress, begin, end),
         cmocka_unit_test_setup_teardown(

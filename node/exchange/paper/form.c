@@ -407,8 +407,8 @@ find_missing(const struct checking *c)
     for (size_t i = 0; i < count; i++) {
         if (c->has[count - 1] && !c->has[i]) {
             const char *name = json_text(json_array_get(c->rows, i), "institution");
-            c->differs(c->ctx,
-                       &(struct form_difference){name, _(columns[0].heading), "", name, true});
+            c->differs(c->ctx, &(struct form_difference){name, _(columns[0].heading), "", name,
+                                                         true, columns[0].name});
         }
     }
 }
@@ -472,7 +472,8 @@ check_row(struct checking *c, size_t at)
         row = c->own;
     }
     text_show(text_view(key), institution, sizeof institution);
-    struct form_difference d = {institution, _(columns[0].heading), institution, "", true};
+    struct form_difference d = {institution, _(columns[0].heading), institution, "",
+                                true,        columns[0].name};
     if (key[0] == '\0' ||
         (row == NULL &&
          columns_is_note(&(struct view){(const uint8_t *)key, strlen(key)}, 1))) {
@@ -490,7 +491,7 @@ check_row(struct checking *c, size_t at)
         write_cell(row, columns[k].name, computed);
         if (!is_same(reported, computed)) {
             d = (struct form_difference){institution, _(columns[k].heading), reported, computed,
-                                         false};
+                                         false,       columns[k].name};
             c->differs(c->ctx, &d);
         }
     }

@@ -75,6 +75,7 @@ struct form_difference {
     const char *institution, *column; /* printable; of the form's */
     const char *reported, *computed;  /* printable */
     bool is_unmatched;                /* Only one side has a row for this hospital. */
+    const char *name;                 /* the column's name in JSON, which is in no language */
 };
 bool form_is_heading(struct view heading);
 MUST_USE enum status form_check(const json_t *rows, struct view table,

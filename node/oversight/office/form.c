@@ -60,6 +60,12 @@ office_form_corrected(const json_t *row, const json_t *record)
         }
     }
 
+    /* The items that were recognized after a prompt are among all recognized ones. */
+    if (json_object_get(json_object_get(record, "corrections"), "recognized") == NULL &&
+        json_number(copy, "heeded") > json_number(copy, "recognized")) {
+        json_set_number(copy, "recognized", json_number(copy, "heeded"));
+    }
+
     form_finish(rows);
     return rows;
 }

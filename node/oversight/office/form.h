@@ -25,7 +25,8 @@ MUST_USE bool office_column_read(const struct office_column *column, const char 
                                  int64_t *out);
 
 /* Build the form to hand in, as an array of two rows: `row` with the corrections of `record`
- * (may be NULL) and recomputed rates, and the total.  Returns a new reference. */
+ * (may be NULL) and recomputed rates, and the total.  Unless "recognized" is corrected itself,
+ * it rises to a corrected "heeded".  Returns a new reference. */
 json_t *office_form_corrected(const json_t *row, const json_t *record);
 
 /* Write a form's corrections, each with the counted value and the reason, and its text fields

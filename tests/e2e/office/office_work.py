@@ -153,12 +153,16 @@ def documents(affairs, month, counted, money):
     form = f"form/{month}"
     assert "name=why_" not in affairs.get(form).html and "name=why_ct " in affairs.get(f"{form}/correct").html
     assert "give a reason" in affairs.post(form, 400, revision=0, ct="7", remark="typed by hand").text
-    assert "typed by hand" in affairs.post(form, 400, revision=0, ct="7.5", why_ct="x", remark="typed by hand").text
-    for impossible in dict(heeded=45, prompts=30), dict(prompts=counted["heeded"] - 1), dict(reports=counted["found"] + 1), dict(ct=7777), dict(lab_yuan=99999999):
+    refused = affairs.post(form, 400, revision=0, ct="7.5", why_ct="films", remark="typed by hand", submitted="yes").html
+    for kept_text in 'name=ct [^>]*value="7.5"', 'name=why_ct [^>]*value="films"', 'name=remark [^>]*value="typed by hand"', "value=yes checked":
+        assert re.search(kept_text, refused), "the refused form comes back as it was typed"
+    for impossible in dict(heeded=45, prompts=30), dict(prompts=counted["heeded"] - 1), dict(reports=counted["found"] + 1), dict(ct=7777), dict(lab_yuan=99999999), \
+            dict(heeded=7000, prompts=8000, recognized=6999):
         assert "of which it is a part" in affairs.post(form, 400, revision=0, **impossible, **{"why_" + name: "x" for name in impossible}).text
     correcting = affairs.post(form, revision=0, checked_by="typed before", then="correct").html
     assert "name=why_ct " in correcting and 'value="typed before"' in correcting
     affairs.post(form, revision=1, ct="7777", why_ct=FORMULA, recognized="8888", why_recognized="films", compiled_by=MARKUP, submitted="yes")
+    assert "name=why_ct " not in affairs.post(form, 400, revision=0, ct="1").html, "an outdated form does not come back as a current one"
     assert "Somebody else" in affairs.post(form, 409, revision=0, ct="1", why_ct="late").text
     first, second, last = affairs.book(f"{form}/xlsx").values()
     unpriced = re.search(r"Not included: ([\d,]+) items", affairs.get("").text)[1]

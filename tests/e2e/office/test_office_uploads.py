@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: an official's upload loses no failure and no column, a refused form keeps its text, and a hospital is counted by the verdict that it saw.
 # Method: two hospitals of one county.  Forms are sent with the fields that their page preselects.
+import datetime
 import html.parser
 import re
 
@@ -56,10 +57,10 @@ def asked(page):
     return {text: fields.get("choice" + name[4:]) for name, text in fields.items() if re.fullmatch(r"text\d+", name)}
 
 
-def answer(official, page, answers):
+def answer(official, page, answers, status=200):
     fields = Fields(page, "upload").values
     typed = {"typed" + name[4:]: answers[text] for name, text in fields.items() if name.startswith("text") and text in answers}
-    return send(official, "/govern/table", fields | typed)
+    return send(official, "/govern/table", fields | typed, status)
 
 
 def test_a_remembered_answer_is_shown_and_can_be_changed(net):
@@ -81,6 +82,27 @@ def test_a_remembered_answer_is_shown_and_can_be_changed(net):
     page = answer(official, page, {"人民医院": "h1", "中医院": "h2"})
     assert asked(page)["氯化物甲"] == "LAB.CL" and asked(page)["中医院"] == "h2", "an answer that the others have brought into use is shown too"
     assert "h2院 failed Chloride" in answer(official, page, {}).text
+    net.run("authority", "network", "discard", "quality")
+
+
+def test_a_change_of_mind_leaves_no_wrong_failure_in_the_draft(net):
+    official = offices.Office("authority", "official")
+
+    def upload(table):
+        return official.upload("/govern/table", table.encode(), page="quality", organiser="provincial", date=ago(2)[:10])
+
+    table = "单位名称,钾,白蛋白成绩\n二院,合格,不合格\n"
+    page = answer(official, upload(table), {"二院": "h1"})
+    assert "h1院 failed Albumin" in answer(official, page, {"白蛋白成绩": "LAB.ALB"}).text
+
+    page = answer(official, upload(table), {"二院": "h2"}, 422)
+    assert "discard the draft" in page.text and "h2院 failed" not in page.text
+    page = answer(official, upload(table.replace("钾", "钠")), {})
+    assert "also keeps the results of earlier tables" in page.text and "h2院 failed" not in page.text
+
+    net.run("authority", "network", "discard", "quality")
+    page = answer(official, upload(table), {"二院": "h2"})
+    assert "h2院 failed Albumin" in page.text and "h1院 failed" not in page.text and "earlier tables" not in page.text
     net.run("authority", "network", "discard", "quality")
 
 
@@ -122,6 +144,15 @@ def test_an_untitled_list_is_asked_for_its_citation_once(net):
     assert "The rows are right" in answer(official, page, {"": "某卫发1号"}).text
 
 
+def test_of_two_columns_of_limits_one_can_be_left_out(net):
+    official = offices.Office("authority", "official")
+    page = official.upload("/govern/table", "项目名称,互认时限,时限\n钾,3天,7天\n".encode(), page="items", citation="第1号")
+    assert "Two columns are for the same field" in page.text and re.findall(r'name=choice0 value="(.*?)"', page.html) == ["-"]
+    assert "3 days" in answer(official, page, {"时限": "-"}).text
+    page = official.upload("/govern/table", "时限,时限2,时限,项目名称\n3天,,7天,钾\n".encode(), page="items", citation="第1号")
+    assert "Two columns are for the same field" in page.text and "name=choice0" not in page.html, "leaving out both would lift the limit"
+
+
 def counted(net):
     """The row of h2, once the auditor has all of its log."""
     sizes = lambda name: {log["origin"]: log["size"] for log in net.network(name)["logs"] if "/h2/exch/" in log["origin"]}  # noqa: E731
@@ -158,6 +189,19 @@ def test_only_the_verdict_that_is_shown_counts(net):
     commission.upload("tables/x.prices", "项目名称,价格\n钾,5\n".encode())
     form = "机构代码,recognized,yuan,lab_yuan\nh2,2,9.00,9.00\n".encode()
     assert "agrees with the log" in commission.upload(f"form/{MONTH}", form, hospital="h2", do="received").text
+    commission.language = "zh"
+    commission.upload(f"form/{MONTH}", "机构代码,prompts\nh2,9\n".encode(), hospital="h2", do="received")
+    commission.language = "en"
+    page = commission.get(f"form/{MONTH}")
+    assert "Eligible: reported 9, counted 2" in page.text
+    assert re.search(r"counted up to ([-\d]+ [:\d]+)", page.text)[1] < f"{datetime.datetime.now(BEGUN.tzinfo):%Y-%m-%d %H:%M}", "the current minute is not counted to its end"
+
+    net.run("h2", "figures", "--update")
+    affairs = offices.Office("h2", "affairs")
+    page = affairs.post(f"form/{MONTH}", revision=0, heeded=20, why_heeded="paper", prompts=25, why_prompts="paper")
+    assert "With the corrections: 20" in page.text
+    headings, row, *_ = next(iter(affairs.book(f"form/{MONTH}/xlsx").values()))[1:]
+    assert row[headings.index("recognized")] == 20, "a whole is at least its corrected part"
 
 
 def test_a_second_member_of_one_name_is_noticed(net):

@@ -37,6 +37,8 @@ office_page mark_tasks, duty_tasks, reach_task, silent_tasks, answers_task, qual
     document_tasks, audit_task, ledger_task, form_tasks, forms_task, notice_task;
 /* Return the monthly form's deadline in words, such as "due by 2026-12-15, 5 d left". */
 struct markup form_deadline(struct office *office);
+/* Return the label of the form's line for a column, or `column` itself if there is none. */
+const char *form_label(const char *column);
 /* Has this hospital handed in the month's form? */
 bool forms_has(const struct office *office, const char *hospital);
 /* Whether a hospital still owes the month's form.  None is due from one that has left, or for a
