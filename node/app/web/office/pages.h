@@ -39,6 +39,9 @@ office_page mark_tasks, duty_tasks, reach_task, silent_tasks, answers_task, qual
 struct markup form_deadline(struct office *office);
 /* Return the label of the form's line for a column, or `column` itself if there is none. */
 const char *form_label(const char *column);
+/* Make the workbook's sheet for the finished rows of a form.  `what` is as in cases_sheet. */
+void form_sheet(struct office *office, const json_t *rows, const char *what,
+                struct office_sheet *out);
 /* Has this hospital handed in the month's form? */
 bool forms_has(const struct office *office, const char *hospital);
 /* Whether a hospital still owes the month's form.  None is due from one that has left, or for a
