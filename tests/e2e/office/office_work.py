@@ -178,7 +178,7 @@ def documents(affairs, month, counted, money):
     assert len(offered) > 1
     page = affairs.post(f"ledger/{month}/suggested", take=offered[:1])
     assert re.findall(r'name=take value="([^"]+)"', page.html) == offered[1:] and len(page.rows("Ledger of problems")) == 1
-    affairs.post(f"ledger/{month}/x.new", 400, state="new", text="")
+    assert f'/ledger/{month}/x.new">Back' in affairs.post(f"ledger/{month}/x.new", 400, state="new", text="").html
     assert "1 overdue" in affairs.post(f"ledger/{month}/x.new", state="new", who=MARKUP, text=FORMULA, due="2020-01-01").text
     for language in "zh", "en":
         affairs.language = language
@@ -225,7 +225,7 @@ def region(commission, month, form):
     assert "agrees with the log" in commission.upload(f"form/{month}", typed, hospital="h3", do="received").text
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
     commission.post(f"form/{month}", hospital="h4", do="received")
-    assert f"CT recognized: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
+    assert f"CT examinations: reported 7777, counted {counted['h4']['ct']}" in commission.get("form").text
     commission.language = "zh"  # the row of sums has another name
     commission.upload(f"form/{month}", form, hospital="h4", do="received")
     assert commission.get("form").text.count("上报 7777") == 1

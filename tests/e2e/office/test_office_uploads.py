@@ -59,8 +59,10 @@ def asked(page):
 
 def answer(official, page, answers, status=200):
     fields = Fields(page, "upload").values
-    typed = {"typed" + name[4:]: answers[text] for name, text in fields.items() if name.startswith("text") and text in answers}
-    return send(official, "/govern/table", fields | typed, status)
+    for number in [name[4:] for name, text in fields.items() if name.startswith("text") and text in answers]:
+        means = answers[fields["text" + number]]
+        fields[("choice" if f'name=choice{number} value="{means}"' in page.html else "typed") + number] = means
+    return send(official, "/govern/table", fields, status)
 
 
 def test_a_remembered_answer_is_shown_and_can_be_changed(net):
@@ -77,7 +79,7 @@ def test_a_remembered_answer_is_shown_and_can_be_changed(net):
     official = offices.Office("authority", "official")
     page = official.upload("/govern/table", table.encode(), page="quality", organiser="provincial", date=ago(3)[:10])
     assert list(asked(page).items()) == [("需改进", "yes"), ("中医院", "-"), ("人民医院", None), *((name, "-") for name in strangers)]
-    assert '<option value="h2">h2院' in page.html
+    assert 'name=choice2 value="h2"> h2院' in page.html and "<input name=typed2 " not in page.html, "one group of buttons has one answer"
 
     page = answer(official, page, {"人民医院": "h1", "中医院": "h2"})
     assert asked(page)["氯化物甲"] == "LAB.CL" and asked(page)["中医院"] == "h2", "an answer that the others have brought into use is shown too"
@@ -93,7 +95,12 @@ def test_a_change_of_mind_leaves_no_wrong_failure_in_the_draft(net):
 
     table = "单位名称,钾,白蛋白成绩\n二院,合格,不合格\n"
     page = answer(official, upload(table), {"二院": "h1"})
-    assert "h1院 failed Albumin" in answer(official, page, {"白蛋白成绩": "LAB.ALB"}).text
+    assert list(asked(page)) == ["二院", "白蛋白成绩"]
+    page = send(official, "/govern/table", Fields(page, "upload").values | dict(typed1="LAB.TP", choice1="-"))
+    assert "both a chosen and a typed answer" in page.text and asked(page)["白蛋白成绩"] is None
+    assert "h1院 failed Total protein" in answer(official, page, {"白蛋白成绩": "LAB.TP"}).text
+    net.run("authority", "network", "discard", "quality")
+    assert "h1院 failed Albumin" in answer(official, upload(table), {"白蛋白成绩": "LAB.ALB"}).text, "a typed answer replaces a preselected one"
 
     page = answer(official, upload(table), {"二院": "h2"}, 422)
     assert "discard the draft" in page.text and "h2院 failed" not in page.text
@@ -148,6 +155,9 @@ def test_of_two_columns_of_limits_one_can_be_left_out(net):
     official = offices.Office("authority", "official")
     page = official.upload("/govern/table", "项目名称,互认时限,时限\n钾,3天,7天\n".encode(), page="items", citation="第1号")
     assert "Two columns are for the same field" in page.text and re.findall(r'name=choice0 value="(.*?)"', page.html) == ["-"]
+    assert "did not settle" not in page.text and "new ones; questions" in page.text
+    page = answer(official, page, {"时限": "limit_days"})
+    assert "did not settle" in page.text
     assert "3 days" in answer(official, page, {"时限": "-"}).text
     page = official.upload("/govern/table", "时限,时限2,时限,项目名称\n3天,,7天,钾\n".encode(), page="items", citation="第1号")
     assert "Two columns are for the same field" in page.text and "name=choice0" not in page.html, "leaving out both would lift the limit"

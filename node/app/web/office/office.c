@@ -212,9 +212,13 @@ office_refuse(struct office *office, unsigned status, const char *why)
                   _("What you entered"), ((struct markup){typed.bytes}).html);
     }
 
+    /* Every form is sent to the address of its own page. */
     page_html(&office->out, "<p>%p</p></div>",
               office_link(office,
-                          TEXT(office->turn->back[0] != '\0' ? office->turn->back : "/"),
+                          office->turn->q->post
+                              ? office_html(office, "%s%s", office->turn->route->path,
+                                            office->turn->rest)
+                              : TEXT("/"),
                           _("Back"))
                   .html);
     turn_page(office->turn, &office->out);
