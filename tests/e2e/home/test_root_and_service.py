@@ -122,13 +122,13 @@ def test_a_new_disk_and_a_restored_directory_belong_to_the_service():
     root("backup", DISK / "late", "--unencrypted")
     HOME.rename("/var/lib/huren.damaged")
     restored = root("restore", DISK / "late")
-    assert "The code map is as in the backup" in restored.stdout and restored.stderr == ""
+    assert "The code map is as in the backup" in restored.stdout and "chown" not in restored.stdout
     assert files_of_root(HOME) == []
     with service():
         pass
 
     restored = root("restore", DISK / "early", "--home", DISK / "trial")
-    assert "No code map was restored" in restored.stdout and f"chown -R USER: {DISK}/trial" in restored.stderr
+    assert "No code map was restored" in restored.stdout and f"chown -R USER: {DISK}/trial" in restored.stdout
     assert (DISK / "trial").stat().st_uid == 0
 
 

@@ -65,7 +65,7 @@ MASKS = [(re.compile(a), b) for a, b in (
     (r"\d+ (logs|份日志)(, |，)\d+ .*tiles.*|\d+ 份日志，.*数据块.*", "N logs ..."),
     (r"(for regulator: |给 regulator：记录 )\d+", r"\1N"),
     (r" *(fewer witnesses than this hospital requires|见证家数少于本院的要求).*", ""),  # for a moment
-    (r"! .*(the restored directory belongs to root|恢复的目录属于 root).*", ""),  # only if root runs the test
+    (r"(The restored directory belongs to root|恢复的目录属于 root).*", ""),  # only if root runs the test
     (r"\d+ witness(es)? at \d+|\d+ 家见证，见证到 \d+", "N witnesses"),
     (r"\b\d+ ms\b|\d+ ?毫秒", "N ms"),
     (r"\d+( bytes| ?字节)", r"N\1"),

@@ -229,6 +229,12 @@ print_advice(struct cli *cli, const struct backup *b, struct roles roles)
             "huren bundle exchange, so that the other members return the later log entries.\n",
             cli->home, b->institution, start);
     }
+    if (geteuid() == 0 && !service_differs(cli->home)) {
+        cli_print(cli,
+                  "The restored directory belongs to root. If the node is to run as another "
+                  "user, first run: chown -R USER: %s\n",
+                  shell_word(cli->home).text);
+    }
     if (has_laboratory && b->left_out == 0) {
         charter_time_text(b->made_s, from);
         cli_print(cli,
@@ -367,13 +373,6 @@ print_restored(struct cli *cli, const struct backup *b, struct roles roles)
             "outdated: %s. Check them before you start the node. An older backup may "
             "have a missing one",
             b->unread);
-    }
-    if (geteuid() == 0 && !service_differs(cli->home)) {
-        (void)cli_error(
-            cli, CLI_YES,
-            "note: the restored directory belongs to root. If the node is to run as "
-            "another user, first run: chown -R USER: %s",
-            shell_word(cli->home).text);
     }
     if (cli->json) {
         fprintf(cli->out,
