@@ -157,6 +157,18 @@ def test_each_further_value_causes_a_notice_and_is_called_no_correction(net):
     until("the second is told too", lambda: unread("second") == [("now in doubt: 4.1 mmol/L; 6.9 mmol/L", True)], 60)
 
 
+def test_many_values_of_one_time_flood_no_log(net):
+    def newest_leaf():
+        return max(result["leaf"] for result in net.ask("h1", "lookup", patient, ["钾"])["results"])
+
+    patient = net.patient()
+    for hundredths in range(12):
+        send(net, message(patient, f"4.{hundredths:02}"))
+    before = newest_leaf()
+    send(net, message(patient, "4.99"))
+    assert newest_leaf() - before == 8 + 1
+
+
 def test_a_port_that_stays_closed_becomes_a_gap(net, clock):
     def gaps():
         return [one["institution"] for one in net.ask("h2", "lookup", patient, ["LAB.K"]).get("unseen", ()) if one.get("source_unreadable")]
