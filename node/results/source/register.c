@@ -216,6 +216,15 @@ key_of(const struct source_register *sources, const struct sighting *sighting,
     put_be64(key + HANDLE_BYTES, blind(key, get_be64(person)));
 }
 
+/* Read the stored sighting of a report, and its key. */
+static enum status
+find(struct source_register *sources, const struct sighting *report,
+     uint8_t key[SIGHTING_KEY_BYTES], struct sighting *out)
+{
+    key_of(sources, report, key);
+    return get(sources, key, out);
+}
+
 /* Advance `key` to the next sighting with the same report number and day, and read it.  Start
  * with the key's patient hash zeroed. */
 static enum status
@@ -548,8 +557,7 @@ find_earlier(struct source_register *sources, struct sighting sighting, struct c
         uint8_t key[SIGHTING_KEY_BYTES];
         struct sighting earlier;
         sighting.day--;
-        key_of(sources, &sighting, key);
-        TRY(get(sources, key, &earlier));
+        TRY(find(sources, &sighting, key, &earlier));
         if (earlier.last != VANISHED && earlier.shape.count > 0) {
             out->earlier = get_be64(key + HANDLE_BYTES);
             out->earlier_at = earlier.last;
@@ -654,8 +662,7 @@ register_settle(struct source_register *sources, const struct sighting *outcome)
 {
     uint8_t key[SIGHTING_KEY_BYTES];
     struct sighting old;
-    key_of(sources, outcome, key);
-    TRY(get(sources, key, &old));
+    TRY(find(sources, outcome, key, &old));
     struct sighting next = old;
     next.counted.fate = outcome->counted.fate;
     next.detail = outcome->detail;
@@ -684,8 +691,7 @@ register_count(struct source_register *sources, struct sighting next)
 {
     uint8_t key[SIGHTING_KEY_BYTES];
     struct sighting old;
-    key_of(sources, &next, key);
-    TRY(get(sources, key, &old));
+    TRY(find(sources, &next, key, &old));
     const bool counts = next.counted.fate != FATE_IN_TRANSIT;
     sources->has_news = sources->has_news || (counts && old.last == VANISHED);
     next.last = sources->now_s;
@@ -708,8 +714,7 @@ register_recount(struct source_register *sources, const struct sighting *mapped)
 {
     uint8_t key[SIGHTING_KEY_BYTES];
     struct sighting old;
-    key_of(sources, mapped, key);
-    TRY(get(sources, key, &old));
+    TRY(find(sources, mapped, key, &old));
     struct sighting next = old;
     next.counted.unmapped = mapped->counted.unmapped;
     const bool is_counted = old.counted.at_s != 0 && old.counted.fate == FATE_PUBLISHED;

@@ -63,6 +63,28 @@ rows_cell(const struct rows *rows, size_t row, size_t column)
     return rows->texts + rows->starts[(row + 1) * rows->width + column];
 }
 
+static const struct view *
+view_line(const struct rows *rows, size_t line, struct view *out)
+{
+    for (size_t i = 0; i < rows->width; i++) {
+        out[i] = text_view(rows->texts + rows->starts[line * rows->width + i]);
+    }
+    return out;
+}
+
+const struct view *
+rows_headings(const struct rows *rows, struct view *out)
+{
+    return view_line(rows, 0, out);
+}
+
+const struct view *
+rows_cells(const struct rows *rows, size_t row, struct view *out)
+{
+    assert(row < rows->count);
+    return view_line(rows, row + 1, out);
+}
+
 /* Write a cell in quotes, and return its end. */
 static uint8_t *
 put_cell(uint8_t *out, const char *text)

@@ -29,6 +29,9 @@ MUST_USE enum status rows_add(struct rows *rows, const struct view *cells);
 /* Return a heading or a cell.  The pointer is valid until the table changes. */
 const char *rows_heading(const struct rows *rows, size_t column);
 const char *rows_cell(const struct rows *rows, size_t row, size_t column);
+/* Fill `out` with all headings, or with all cells of a row, and return it. */
+const struct view *rows_headings(const struct rows *rows, struct view *out);
+const struct view *rows_cells(const struct rows *rows, size_t row, struct view *out);
 
 /* Write the table as CSV, which import_bytes reads.  Row i is record i + 2 of the import, even
  * if cells have line breaks.  The caller frees the text. */

@@ -40,11 +40,8 @@ undated_filter(const struct profile *profile, size_t changed, struct rows *rows,
                struct undated *counts)
 {
     struct view headings[CSV_COLUMNS_MAX] = {{0}};
-    for (size_t i = 0; i < rows->width; i++) {
-        headings[i] = text_view(rows_heading(rows, i));
-    }
-
-    struct layout *layout = layout_new(profile, NULL, headings, rows->width);
+    struct layout *layout =
+        layout_new(profile, NULL, rows_headings(rows, headings), rows->width);
     enum status st = STATUS_OK;
     bool is_void_flag[CSV_COLUMNS_MAX] = {false};
     for (size_t i = 0; i < rows->width; i++) {

@@ -1,6 +1,5 @@
 #include "node/results/source/cli/prompt.h"
 
-#include "node/core/commands/dialogue.h"
 #include "node/core/commands/short_form.h"
 #include "node/results/clinical/span.h"
 #include "node/results/source/meaning_table.h"
@@ -159,15 +158,6 @@ static bool
 is_yes(const char *reply)
 {
     return reply != NULL && text_is_any(text_view(reply), "y|yes|是");
-}
-
-bool
-prompt_agrees(struct cli *cli, const char *question)
-{
-    char *reply = dialogue_is_possible(cli) ? read_reply(cli, question) : NULL;
-    const bool agrees = is_yes(reply);
-    free(reply);
-    return agrees;
 }
 
 /* Add the columns that `list` names to `headings`.  Commas separate them, unless the rest of

@@ -12,9 +12,6 @@ typedef void prompt_printer(struct cli *cli, const json_t *trial);
 void prompt_print_changes(struct cli *cli, const char *title, prompt_printer *print,
                           const json_t *before, const json_t *trial);
 
-/* Ask a question of yes or no.  Without a terminal, the answer is no. */
-bool prompt_agrees(struct cli *cli, const char *question);
-
 enum prompt_reply { PROMPT_DECLINED, PROMPT_CONFIRMED, PROMPT_CHANGED };
 
 /* List what is open, and ask whether to save the profile that `trial` describes.  This needs a

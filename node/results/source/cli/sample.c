@@ -134,17 +134,11 @@ static bool
 raises_question(const struct profile *profile, const struct rows *rows)
 {
     struct view headings[CSV_COLUMNS_MAX] = {{0}}, cells[CSV_COLUMNS_MAX] = {{0}};
-    for (size_t i = 0; i < rows->width; i++) {
-        headings[i] = text_view(rows_heading(rows, i));
-    }
-
-    struct layout *layout = layout_new(profile, NULL, headings, rows->width);
+    struct layout *layout =
+        layout_new(profile, NULL, rows_headings(rows, headings), rows->width);
     bool asks = false;
     for (size_t row = 0; !asks && row < rows->count; row++) {
-        for (size_t i = 0; i < rows->width; i++) {
-            cells[i] = text_view(rows_cell(rows, row, i));
-        }
-        asks = layout_fields(layout, cells, rows->width) == NULL ||
+        asks = layout_fields(layout, rows_cells(rows, row, cells), rows->width) == NULL ||
                layout_row(layout)->uncovered != NULL;
     }
 

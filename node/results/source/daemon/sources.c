@@ -73,6 +73,50 @@ register_of(const struct network *network, struct store_txn *txn, const char *so
                                     .now_s = engine_now_ms() / 1000};
 }
 
+static const struct profiles *
+current_profiles(const struct engine *engine)
+{
+    struct sources *sources = engine_state(engine, &engine_sources_part);
+    char path[HOME_IO_PATH_CHARS];
+    if (home_io_path(engine->path, PROFILES_FILE, path) == STATUS_OK &&
+        (file_changed(path, &sources->seen) || sources->error[0] != '\0' ||
+         !sources->was_read)) {
+        sources->was_read = true;
+        sources->unreadable_s =
+            sources->error[0] == '\0' ? engine_now_ms() / 1000 : sources->unreadable_s;
+        profiles_free(&sources->profiles);
+        if (profiles_read(engine->path, &sources->profiles, sources->error) == STATUS_OK) {
+            sources->error[0] = '\0';
+        }
+    }
+    return &sources->profiles;
+}
+
+/* Read the code map as the importing processes do.  A faulty one is read again from time to
+ * time, because a charter may bring the item that it lacked. */
+static void
+check_code_map(const struct engine *engine, struct sources *sources, int64_t now_ms)
+{
+    char path[HOME_IO_PATH_CHARS];
+    const bool was_faulty = sources->map_error[0] != '\0';
+    if (home_io_path(engine->path, "codemap.csv", path) != STATUS_OK ||
+        (!file_changed(path, &sources->map_seen) &&
+         !(was_faulty && timer_every(&sources->rechecked_ms, now_ms, RECHECK_MS)))) {
+        return;
+    }
+
+    const struct catalog_texts *tables = policy_set_catalog_texts(engine->policy);
+    struct codemap *map;
+    enum status st = codemap_new(tables->items, tables->names, &map);
+    THEN(st, codemap_add_file(map, path, sources->map_error));
+    if (st == STATUS_OK || st == STATUS_NOT_FOUND) {
+        sources->map_error[0] = '\0';
+    } else if (!was_faulty) {
+        sources->unreadable_s = engine_now_ms() / 1000;
+    }
+    codemap_free(map);
+}
+
 /* ---- calls ---- */
 
 struct source_job {
@@ -204,18 +248,13 @@ names_source(const struct call *call, struct call_sink *sink)
 static bool
 is_clinic_at_hosts_source(const struct network *network, const json_t *args)
 {
-    char error[FILE_ERROR_CHARS];
-    struct profiles all;
     if (!json_has_text(args, "token") || !json_has_text(args, "member")) {
         return false;
     }
-    const bool read = profiles_read(network->engine->path, &all, error) == STATUS_OK;
     const struct profile *profile =
-        read ? profiles_find(&all, text_view(json_text(args, "source"))) : NULL;
+        profiles_find(current_profiles(network->engine), text_view(json_text(args, "source")));
     const char *owner = profile == NULL ? NULL : profile->constants[FIELD_INSTITUTION];
-    const bool own = owner != NULL && json_says(args, "member", owner);
-    profiles_free(&all);
-    return !own;
+    return owner == NULL || !json_says(args, "member", owner);
 }
 
 static void
@@ -383,50 +422,6 @@ on_recent(struct rpc *rpc, struct store_txn *txn)
 }
 
 /* ---- status and worker ---- */
-
-static const struct profiles *
-current_profiles(const struct engine *engine)
-{
-    struct sources *sources = engine_state(engine, &engine_sources_part);
-    char path[HOME_IO_PATH_CHARS];
-    if (home_io_path(engine->path, PROFILES_FILE, path) == STATUS_OK &&
-        (file_changed(path, &sources->seen) || sources->error[0] != '\0' ||
-         !sources->was_read)) {
-        sources->was_read = true;
-        sources->unreadable_s =
-            sources->error[0] == '\0' ? engine_now_ms() / 1000 : sources->unreadable_s;
-        profiles_free(&sources->profiles);
-        if (profiles_read(engine->path, &sources->profiles, sources->error) == STATUS_OK) {
-            sources->error[0] = '\0';
-        }
-    }
-    return &sources->profiles;
-}
-
-/* Read the code map as the importing processes do.  A faulty one is read again from time to
- * time, because a charter may bring the item that it lacked. */
-static void
-check_code_map(const struct engine *engine, struct sources *sources, int64_t now_ms)
-{
-    char path[HOME_IO_PATH_CHARS];
-    const bool was_faulty = sources->map_error[0] != '\0';
-    if (home_io_path(engine->path, "codemap.csv", path) != STATUS_OK ||
-        (!file_changed(path, &sources->map_seen) &&
-         !(was_faulty && timer_every(&sources->rechecked_ms, now_ms, RECHECK_MS)))) {
-        return;
-    }
-
-    const struct catalog_texts *tables = policy_set_catalog_texts(engine->policy);
-    struct codemap *map;
-    enum status st = codemap_new(tables->items, tables->names, &map);
-    THEN(st, codemap_add_file(map, path, sources->map_error));
-    if (st == STATUS_OK || st == STATUS_NOT_FOUND) {
-        sources->map_error[0] = '\0';
-    } else if (!was_faulty) {
-        sources->unreadable_s = engine_now_ms() / 1000;
-    }
-    codemap_free(map);
-}
 
 /* May the quarantine hold a record of this source?  A message names its source only inside, so
  * it may be that of any source of messages.  A long quarantine is not searched to its end. */
