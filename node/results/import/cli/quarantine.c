@@ -3,36 +3,31 @@
 #include <assert.h>
 #include <jansson.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "node/core/commands/caller.h"
-#include "node/core/commands/own_members.h"
-#include "node/results/import/cli/codemap.h"
-#include "node/results/import/cli/importer.h"
+#include "node/results/import/cli/importer_state.h"
+#include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/removed_sources.h"
 #include "node/results/import/import.h"
 #include "node/results/import/reader_io.h"
 #include "node/results/import/services.h"
 #include "node/results/publish/obstacle.h"
-#include "node/results/source/profiles_io.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
 cli_run cmd_quarantine;
 
-enum { ID_CHARS = 64, REASON_CHARS = 600, DAY_S = 86400 };
+enum { ID_CHARS = 64, REASON_CHARS = 600 };
 
 /* What is wanted of the records. */
 struct quarantine {
     struct cli *cli;
     char last[ID_CHARS + 1]; /* the page after this one comes next */
     size_t seen;
-    struct codemap *map; /* to list records; NULL = do not */
-    struct profiles profiles;
+    const struct import_options *options; /* to list records; NULL = do not */
     json_t *removals;
-    int32_t zone_min; /* of times without one */
     json_t *listed;   /* what is known of the record that comes next */
     const char *show; /* beginning of the id of the record to print; NULL = do not */
     bool found;
@@ -92,18 +87,17 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
             char out[REASON_CHARS])
 {
     const char *file = json_text(record, "file");
-    int64_t now_s = (int64_t)time(NULL);
-    const struct import_options options = {.map = q->map,
-                                           .profiles = &q->profiles,
+    const struct import_options options = {.map = q->options->map,
+                                           .profiles = q->options->profiles,
                                            .sender = json_has_text(record, "sender")
                                                          ? json_text(record, "sender")
                                                          : importer_sender(file),
                                            .institution = json_text(record, "member"),
                                            .live = importer_sender(file) != NULL,
-                                           .offset_min = q->zone_min,
-                                           .today = (int32_t)(now_s / DAY_S) + 1,
+                                           .offset_min = q->options->offset_min,
+                                           .today = q->options->today,
                                            .arrived_s = importer_arrived_s(record),
-                                           .now_s = now_s};
+                                           .now_s = q->options->now_s};
     if (removed_source_holds(q->cli->home, q->removals, &options, raw, out)) {
         return;
     }
@@ -183,7 +177,7 @@ static void
 take_blob(void *ctx, const char *name, struct view bytes)
 {
     struct quarantine *q = ctx;
-    if (q->map != NULL && q->listed != NULL) {
+    if (q->options != NULL && q->listed != NULL) {
         list_record(q, q->listed, bytes);
     }
     if (q->show != NULL && !q->found && text_begins(text_view(name), q->show)) {
@@ -206,10 +200,9 @@ read_all(struct quarantine *q, struct caller *caller)
     int exit_code = CLI_YES;
     for (size_t before = SIZE_MAX; exit_code == CLI_YES && before != q->seen && !q->found;) {
         before = q->seen;
-        json_t *args = json_pack("{s:s}", "after", q->last);
+        json_auto_t *args = json_pack("{s:s}", "after", q->last);
         struct call call = {.command = "quarantine-list", .args = args};
         exit_code = caller_run(caller, &call, &sink);
-        json_decref(args);
     }
     return exit_code;
 }
@@ -240,10 +233,9 @@ drop(struct quarantine *q, struct caller *caller)
 
 /* List, show or drop as `q` says, and release its members. */
 static int
-run(struct quarantine *q)
+run_with(struct quarantine *q, struct caller *caller)
 {
     q->clinics = json_object();
-    struct caller *caller = caller_open(q->cli);
     int exit_code = read_all(q, caller);
     /* A person means one record, while programs may rely on dropping every match. */
     const bool at_terminal = !q->cli->json && isatty(STDIN_FILENO) && isatty(STDOUT_FILENO);
@@ -260,8 +252,14 @@ run(struct quarantine *q)
     json_decref(q->drop);
     json_decref(q->clinics);
     json_decref(q->listed);
-    codemap_free(q->map);
-    profiles_free(&q->profiles);
+    return exit_code;
+}
+
+static int
+run(struct quarantine *q)
+{
+    struct caller *caller = caller_open(q->cli);
+    const int exit_code = run_with(q, caller);
     caller_close(caller);
     return exit_code;
 }
@@ -280,25 +278,14 @@ are_ids(struct cli *cli, const char *const *ids, size_t count)
 int
 quarantine_list(struct cli *cli)
 {
-    struct quarantine q = {
-        .cli = cli, .map = codemap_load(cli, NULL, 0), .zone_min = importer_zone(cli->home)};
-    char error[FILE_ERROR_CHARS];
-    if (profiles_read(cli->home, &q.profiles, error) != STATUS_OK) {
-        codemap_free(q.map);
-        return cli_error(cli, CLI_TROUBLE, "%s", error);
-    }
-    struct caller *caller = q.map == NULL ? NULL : caller_open(cli);
-    json_auto_t *removals = caller == NULL ? NULL : removed_sources_read(cli, caller);
-    caller_close(caller);
-    q.removals = removals;
-    json_t *members = removals == NULL ? NULL : own_members_ask(cli);
-    if (members == NULL) {
-        codemap_free(q.map);
-        profiles_free(&q.profiles);
-        return CLI_TROUBLE;
-    }
-    codemap_set_members(q.map, members);
-    return run(&q);
+    struct ingest in;
+    json_auto_t *removals = ingest_begin(&in, cli, INGEST_REQUEST)
+                                ? removed_sources_read(cli, in.importer->caller)
+                                : NULL;
+    struct quarantine q = {.cli = cli, .options = &in.options, .removals = removals};
+    const int code = removals == NULL ? CLI_TROUBLE : run_with(&q, in.importer->caller);
+    ingest_end(&in);
+    return code;
 }
 
 int

@@ -347,17 +347,16 @@ on_end(struct network *network, const struct call *call, struct call_sink *sink)
 static enum status
 list_orphans(struct rpc *rpc, struct store_txn *txn)
 {
-    char error[FILE_ERROR_CHARS];
-    struct profiles all = {0};
+    const struct profiles *all = current_profiles(rpc->engine);
+    const struct sources *sources = engine_state(rpc->engine, &engine_sources_part);
     json_t *orphans = json_object();
-    enum status st = profiles_read(rpc->engine->path, &all, error);
+    enum status st = sources->error[0] == '\0' ? STATUS_OK : STATUS_MALFORMED;
     for (size_t i = 0; i < rpc->engine->network_count; i++) {
         THEN(st, register_list_sources(txn, rpc->engine->networks[i].name, orphans));
     }
-    for (size_t i = 0; i < all.count; i++) {
-        (void)json_object_del(orphans, all.at[i]->name);
+    for (size_t i = 0; i < all->count; i++) {
+        (void)json_object_del(orphans, all->at[i]->name);
     }
-    profiles_free(&all);
     engine_answer(rpc->sink, orphans);
     return st;
 }
