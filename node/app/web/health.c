@@ -55,8 +55,8 @@ static void
 give_metrics(struct turn *turn, const json_t *status, struct page *page)
 {
     const bool openmetrics = strstr(turn->q->accept, "application/openmetrics-text") != NULL;
-    struct site_reply reply = turn_call(turn, "counters", json_object());
-    json_t *counters = json_array_get(reply.answers, 0);
+    json_auto_t *rows = turn_rows(turn_call(turn, "counters", json_object()), NULL);
+    json_t *counters = json_array_get(rows, 0);
     if (counters == NULL) {
         page_put(page, "the node does not answer\n");
     } else {
@@ -69,7 +69,6 @@ give_metrics(struct turn *turn, const json_t *status, struct page *page)
                          : "text/plain; version=0.0.4; charset=utf-8",
              page);
     }
-    site_reply_free(&reply);
 }
 
 void

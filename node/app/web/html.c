@@ -60,8 +60,7 @@ html_revision(struct page *p, json_t *revision)
 void
 html_form(struct page *p, const struct live_session *s, const char *path)
 {
-    page_html(p, "<form method=post action=%s>", path);
-    html_proof(p, s);
+    html_styled_form(p, s, path, "", false);
 }
 
 void

@@ -1,5 +1,6 @@
 #include "node/app/web/turn.h"
 
+#include "node/app/web/advice.h"
 #include "node/app/web/prefix.h"
 #include "node/core/home/embedded.h"
 #include "node/exchange/order/answer.h"
@@ -117,7 +118,7 @@ turn_go_back(struct turn *t, struct site_reply r)
     if (r.code == 0) {
         turn_go(t, t->back);
     } else {
-        turn_say(t, 422, turn_reason(r.why));
+        turn_say(t, 422, turn_reason(advice_drop_commands(r.why)));
     }
     site_reply_free(&r);
 }

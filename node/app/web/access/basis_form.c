@@ -18,15 +18,14 @@ basis_form_for(struct turn *turn, const json_t *question, const char *why)
     json_t *args = json_pack("{s:s,s:s,s:O*}", "basis", json_text(question, "basis"), "person",
                              json_text(question, "person"), "network",
                              json_object_get(question, "network"));
-    struct site_reply reply = turn_call(turn, "access-policy", args);
-    json_t *policy = json_array_get(reply.answers, 0);
+    json_auto_t *rows = turn_rows(turn_call(turn, "access-policy", args), NULL);
+    json_t *policy = json_array_get(rows, 0);
     struct order_answer *answer = NULL;
     if (json_flag(policy, "needs_basis") || json_flag(policy, "needs_user")) {
         answer = order_answer_new();
         answer->basis_form = json_pack("{s:O}", "policy", policy);
     }
 
-    site_reply_free(&reply);
     return answer;
 }
 

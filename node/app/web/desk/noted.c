@@ -79,8 +79,9 @@ is_banner_ticked(const struct turn *turn, const struct order_values *answer,
         return strcmp(turn->path, "/read") == 0 && strcmp(notice->acknowledge, field) == 0;
     }
 
-    snprintf(field, sizeof field, "noted%zu", desk_banner_of(answer, alarm));
-    return turn_is_ticked(turn, "notedall") || turn_is_ticked(turn, field);
+    return turn_is_ticked(turn, "notedall") ||
+           turn_row_field(turn, "noted", desk_banner_of(answer, alarm), field,
+                          sizeof field)[0] != '\0';
 }
 
 /* The log line identifies the report by its entry, and never names the patient. */

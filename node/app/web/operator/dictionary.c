@@ -212,11 +212,9 @@ show(struct turn *turn, struct page *news, const char *changed)
         put_survey(turn, &page, survey);
     }
     if (turn->session != NULL) {
-        page_html(&page, "<form id=table class=\"card fields\" method=post "
-                         "action=/dictionary/file enctype=multipart/form-data>");
-        html_proof(&page, turn->session);
+        html_styled_form(&page, turn->session, "/dictionary/file", "card fields", true);
         page_html(&page,
-                  "<label class=wide>%s<input type=file name=file "
+                  "<label id=table class=wide>%s<input type=file name=file "
                   "required></label><button>%s</button></form>",
                   _("Upload the HIS's order dictionary as a workbook or CSV file. It needs the "
                     "columns \"code\" and \"name\". The columns \"members\" (a panel's tests) "

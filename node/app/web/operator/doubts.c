@@ -129,9 +129,8 @@ doubts_post(struct turn *turn)
     char doubt[NAME_CHARS], note[NOTE_CHARS];
     turn_field(turn, "doubt", doubt, sizeof doubt);
     turn_field(turn, "note", note, sizeof note);
-    struct site_reply reply = turn_call(
-        turn, "doubt",
-        json_pack("{s:s,s:s,s:s}", "doubt", doubt, "reason", "confirmed", "note", note));
     snprintf(turn->back, sizeof turn->back, "/doubts");
-    turn_go_back(turn, reply);
+    turn_go_back(turn, turn_call(turn, "doubt",
+                                 json_pack("{s:s,s:s,s:s}", "doubt", doubt, "reason",
+                                           "confirmed", "note", note)));
 }

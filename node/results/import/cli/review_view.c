@@ -87,8 +87,9 @@ remark_of(const struct review_cache *cache, const struct review_line *row)
         remark =
             json_sprintf(_("Its results stay unmapped: %s."), _(row->cell[REVIEW_REFUSED]));
     } else if (has_results && has_item && review_says(row, REVIEW_PUBLISHED, "")) {
-        remark = json_string(_("Its results are still unmapped. If huren import --retry does "
-                               "not help, huren import --unmapped says why."));
+        remark = json_string(
+            _("Its results are still unmapped. Apply the mappings on the page of the "
+              "quarantine; if that does not help, check their unit and specimen."));
     } else if (review_has_lapsed(row)) {
         label = review_label(cache, row->cell[REVIEW_SEEN]);
         remark = json_sprintf(_("It was confirmed as %s."), label);
