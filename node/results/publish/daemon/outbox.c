@@ -1,18 +1,12 @@
 #include "node/results/publish/daemon/outbox.h"
 
-#include <sodium.h>
-
 #include "node/results/publish/daemon/snapshot.h"
 #include "node/results/publish/daemon/targets.h"
 #include "node/results/publish/journal/last_decision.h"
+#include "node/results/publish/sealed_io.h"
 #include "node/results/publish/standing.h"
 #include "proto/bigend.h"
 #include "store/cursor.h"
-
-enum {
-    NONCE_BYTES = crypto_secretbox_NONCEBYTES,
-    SEAL_BYTES = NONCE_BYTES + crypto_secretbox_MACBYTES
-};
 
 /* This bit is set in all serial numbers except those of opt-outs and opt-ins, which therefore
  * sort first. */
@@ -91,14 +85,10 @@ put_sealed(const struct network *network, struct store_txn *txn, uint64_t turn, 
 
     const size_t length = json_dumpb(args, NULL, 0, JSON_COMPACT),
                  count = length + 1 + blob.count;
-    uint8_t key[KEY_BYTES], *sealed = xcalloc(1, SEAL_BYTES + count),
-                            *plain = sealed + SEAL_BYTES;
+    uint8_t *sealed = xcalloc(1, SEAL_BYTES + count), *plain = sealed + SEAL_BYTES;
     (void)json_dumpb(args, (char *)plain, length, JSON_COMPACT);
     memcpy(plain + length + 1, blob.bytes, blob.count);
-    identity_subkey(network->ledger_key, key_label, key);
-    randombytes_buf(sealed, NONCE_BYTES);
-    (void)crypto_secretbox_easy(sealed + NONCE_BYTES, plain, count, sealed, key);
-    sodium_memzero(key, sizeof key);
+    sealed_close(network->ledger_key, key_label, sealed, SEAL_BYTES + count);
     const enum status st = put_rows(txn, text_view(network->name), turn,
                                     (struct view){sealed, SEAL_BYTES + count});
     free(sealed);
@@ -175,16 +165,12 @@ outbox_next(const struct network *network, struct store_txn *txn, struct queued_
     TRY(cursor.status);
     assert(report->bytes != NULL);
 
-    uint8_t key[KEY_BYTES], *plain = report->bytes + SEAL_BYTES;
-    identity_subkey(network->ledger_key, key_label, key);
-    if (crypto_secretbox_open_easy(plain, report->bytes + NONCE_BYTES, count - NONCE_BYTES,
-                                   report->bytes, key) == 0) {
+    const uint8_t *plain = report->bytes + SEAL_BYTES;
+    if (sealed_open(network->ledger_key, key_label, report->bytes, count)) {
         report->call.args = json_loads((const char *)plain, 0, NULL);
-        report->blob =
-            view_from((struct view){plain, count - SEAL_BYTES}, strlen((char *)plain) + 1);
+        report->blob = view_from((struct view){plain, count - SEAL_BYTES},
+                                 strlen((const char *)plain) + 1);
     }
-
-    sodium_memzero(key, sizeof key);
     return STATUS_OK;
 }
 
