@@ -149,7 +149,7 @@ def test_a_correction_holds_until_the_table_changes_its_cell(net, clerk):
     assert seen(net, patient) == ["0.9", "143", "2.3", "3.0"], "a shorter table keeps them too"
 
     early = Page(clerk, "/today").form("/today/print", "id").press("id")
-    assert f"Last withdrawn: the report R{patient.serial} " in withdraw(clerk).text
+    assert f"Withdrawn today: the report R{patient.serial}." in withdraw(clerk).text
     assert "has been withdrawn" in early.send().text
     net.settle()
     void = re.findall(r": ([^:]*) is void", net.text("h2", "lookup", "--patient", "RI:" + patient.card, "--all", "--person", "D1", codes=(0, 1)))
