@@ -286,10 +286,9 @@ save_category(struct turn *turn, struct page *news)
         return;
     }
 
-    struct site_reply reply =
-        TURN_SERVICE(turn, SITE_TEXT, dictionary_show(turn->cli, "", NULL, &survey));
-    site_reply_free(
-        &reply); /* Ignore any error here: show() repeats this call and reports it. */
+    /* Ignore any error here: show() repeats this call and reports it. */
+    json_decref(turn_rows(
+        TURN_SERVICE(turn, SITE_TEXT, dictionary_show(turn->cli, "", NULL, &survey)), NULL));
     json_t *orders = json_object_get(json_object_get(survey, "categories"), category), *unused;
     const char **cells = xcalloc(CODEMAP_CELLS * json_object_size(orders) + 1, sizeof *cells),
                *name;

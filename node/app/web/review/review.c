@@ -227,12 +227,12 @@ decide(struct turn *turn, json_t *decisions, enum review_mode mode)
 {
     struct page page = {0};
     struct site_reply reply = {0};
-    char person[LIVE_USER_CHARS], list[16];
+    char list[16];
     bool is_pending = false;
-    snprintf(person, sizeof person, "%s", turn->session->user);
     if (mode != REVIEW_CONFIRM || json_array_size(decisions) > 0) {
-        reply = TURN_SERVICE(turn, SITE_TEXT,
-                             review_decide(turn->cli, decisions, person, mode, &is_pending));
+        reply = TURN_SERVICE(
+            turn, SITE_TEXT,
+            review_decide(turn->cli, decisions, turn->session->user, mode, &is_pending));
     }
 
     turn->a->failed |= reply.code > 1;
