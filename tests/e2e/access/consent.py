@@ -201,6 +201,7 @@ def set_policy(hospitals, settings):
     said = must("authority", "network", "access", "--key", "li.key", *(f"--basis={b}" for b in settings.get("bases", [])),
                 *(required or ["--require-nothing"]))
     assert "Legal basis" in said or "Every look-up" in said, ("the official reads what changes", said)
+    assert "settings of the network change" not in said, ("and only in plain words", said)
     for home in hospitals:
         until(f"{home} adopts the policy", lambda: network(home)["charter"]["policy"]["version"], version)
 

@@ -223,11 +223,13 @@ def test_a_source_counts_and_names_what_it_took(net, operator):
     def remap(code, item):
         return Page(operator, "/codes").form("/codes/list", "search").fill(search=code).send().form("/codes/list", "key0").fill(new0=item).send()
 
-    upload(file)
+    answer = upload(file).text
+    assert "Reports accepted: 1." in answer and f"R{patient.serial}: has restricted results" in answer, answer
     assert net.network("h1")["sources"][0]["results"] == 3
     question = remap("X1", "离子钙")
     assert "usually means another test" in question.text
-    question.form("/codes/agreed").send()
+    answer = question.form("/codes/agreed").send().text
+    assert "are saved" in answer and "Agree only" not in answer, answer
     net.settle()
     assert net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--item", "LAB.CA.ION", "--person", "D1", codes=(0, 1))[0]["results"]
 
@@ -274,3 +276,40 @@ def test_a_waiting_upload_goes_to_its_own_institutions_source(net, clerk, operat
     assert issuers(of_host) == [], "the clinic's source does not take the host's file, whoever saves it"
     add("ward")
     assert issuers(of_host) == ["h1"]
+
+
+def test_a_source_waits_only_for_what_the_quarantine_holds(net, operator):
+    def add(headings, *columns):
+        sample = net.file("sample.csv", table(*rows(net.patient(), 钾="4.0"), headings=headings).decode())
+        net.run("h1", "source", "add", "export", sample, *columns, "--yes", codes=(0, 1))
+
+    def upload(*patients, headings):
+        file = table(*(rows(patient, 钾="4.4")[0] for patient in patients), headings=headings)
+        return Page(operator, "/sources/of/" + b"export".hex()).form("/sources/act", "results").fill(do="results", file=file).send().text
+
+    def counts():
+        source, = (source for source in net.network("h1")["sources"] if source["name"] == "export")
+        return source["published"], source["waiting"], [notice["kind"] for notice in source["notices"]]
+
+    add(HEADINGS)
+    fields = ("report_id", "resident_card", "name", "examined_at", "item_name", "value", "unit")
+    erased, other = net.patient(), net.patient()
+    assert "HTTP" not in upload(erased, other, headings="K0,K1,K2,K3,K4,K5,K6")
+    Page(operator, "/erase").form("/erase").fill(number=erased.card).send().form("/erase", "erase").press("do").send()
+    assert counts() == (0, 1, ["confirm"]), "the other patient still waits"
+    add("K0,K1,K2,K3,K4,K5,K6", *(f"--column=K{n}={field}" for n, field in enumerate(fields)))
+    assert (counts(), seen(net, other)) == ((1, 0, []), ["4.4"])
+
+    upload(net.patient(), headings="M0,M1,M2,M3,M4,M5,M6")
+    assert counts()[2] == ["confirm"]
+    net.run("h1", "quarantine", "drop", *(record["id"] for record in net.run("h1", "quarantine", "list") if record.get("sender") == "export"))
+    assert counts() == (1, 0, [])
+
+
+def test_the_setup_shows_rival_values_and_an_obeyed_column(net, operator):
+    patient = net.patient()
+    file = table(*rows(patient, ",0", 钾="4.2"), *rows(patient, ",0", 钾="5.0"), *rows(net.patient(), ",1", 钾="4.0"), headings=HEADINGS + ",保密标志")
+    operator.get("/sources/new/file")
+    setup = Page(operator, "/sources/draft").form("/sources/sample").fill(name="trial", file=file).send()
+    assert f"R{patient.serial}: one test has different values" in setup.text and "restricts the reports that it marks" in setup.text, setup.text
+    assert ">Resident ID number" in setup.html and ">resident_card" not in setup.html
