@@ -578,6 +578,23 @@ is_from_file(const char *file, const char *path)
            strchr("[", file[strlen(path)]) != NULL;
 }
 
+const char *
+import_clinic_source(const struct import_options *options)
+{
+    const char *name = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < options->profiles->count; i++) {
+        const struct profile *profile = options->profiles->at[i];
+        const char *owner = profile->constants[FIELD_INSTITUTION];
+        if (profile->kind != PROFILE_DATABASE && owner != NULL &&
+            strcmp(owner, options->institution) == 0) {
+            name = profile->name;
+            count++;
+        }
+    }
+    return count == 1 ? name : NULL;
+}
+
 /* Return the source that a record belongs to although it was imported without one, or NULL.
  * That is the source which is being saved, or else the one that reads a clinic's new uploads.
  * It takes its sample, and the uploads with its columns, which have no file name. */

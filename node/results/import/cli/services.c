@@ -17,23 +17,6 @@ import_read_upload(struct cli *cli, const struct import_options *options, const 
     return import_from_memory(&im, options, name, file) == CLI_YES;
 }
 
-const char *
-import_clinic_source(const struct import_options *options)
-{
-    const char *name = NULL;
-    size_t count = 0;
-    for (size_t i = 0; i < options->profiles->count; i++) {
-        const struct profile *profile = options->profiles->at[i];
-        const char *owner = profile->constants[FIELD_INSTITUTION];
-        if (profile->kind != PROFILE_DATABASE && owner != NULL &&
-            strcmp(owner, options->institution) == 0) {
-            name = profile->name;
-            count++;
-        }
-    }
-    return count == 1 ? name : NULL;
-}
-
 static int
 upload_from(struct import *im, const char *sender, struct view file)
 {
