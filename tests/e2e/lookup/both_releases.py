@@ -173,6 +173,8 @@ def differences(before, now):
     """Map each kind of difference between the facts of one order to an example.  A result that only one release has counts once."""
     if ("critical card",) in now:  # A lesser card that is gone has then become critical.
         now = {card: "critical" for card in (("info card",), ("warning card",)) if card in before} | now
+    elif ("warning card",) in now and ("info card",) in before:
+        now = {("info card",): "warning"} | now
 
     changed = {key for key in before | now if before.get(key) != now.get(key)}
     unpaired = {key[1:] for key in changed if key[0] == "result"}

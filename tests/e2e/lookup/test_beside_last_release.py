@@ -62,7 +62,7 @@ INTENDED = {
     "A later order finds it unaccepted": (follows_misfit, r"result's caveat accepted_in_visit: True > None"),
     "A closed report ends a preselection": (
         has_closed_report, r"result's caveat newer_value: None > True|result's preselected: True > False|page's preselection: True > None"
-                           r"|line's offer: .* > \('shown', 'unread'\)|info card: True > critical"),
+                           r"|line's offer: .* > \('shown', 'unread'\)|info card: True > (warning|critical)"),
     "A restricted report that opens announces its critical value": (
         has_our_own_restricted, r"(caveat unordered_critical|critical card|(critical|card's|page's|banner's) value): None > True"),
     "Two values of one time and status are both doubtful": (
@@ -79,7 +79,7 @@ def has_our_own_there(story, number):
 
 
 IN_TWO_NETWORKS = {
-    "No card says that the other network was not searched": (lambda story, number: True, r"info card: True > (None|critical)"),
+    "No card says that the other network was not searched": (lambda story, number: True, r"info card: True > (None|warning|critical)"),
     "Cards and programs are told what the other network has": (
         has_second_network, r"(caveat (unseen|unordered_critical)|result's caveat (newer_value|newer_assay|related_critical)|(warning|critical) card): None > True"
                             r"|warning card: True > critical|item's state: nothing_found > not_asked"),
