@@ -33,8 +33,8 @@ class Form:
         return self.fill(**{name: dict(self.buttons)[name]})
 
     def clicks(self):
-        """The action and the words of each button.  A form without one is sent by a script, or by Enter."""
-        return [(action or self.action, words) for _, action, words in self.labels] or [(self.action, "")]
+        """The pair, the action and the words of each button.  A form without one is sent by a script, or by Enter."""
+        return [(pair, action or self.action, words) for pair, action, words in self.labels] or [(None, self.action, "")]
 
     def click(self):
         """Those of the button that was pressed, or else of the first one without a name."""

@@ -20,8 +20,10 @@ import pytest
 import openpyxl
 import panels
 from harness import WORK
+from form_filling import Page
 from http_node import Node, wait_for
 from network import Network
+from nodes import run_at
 from session import Session
 
 pool = concurrent.futures.ThreadPoolExecutor(40)
@@ -144,6 +146,36 @@ def test_saving_at_once(node):
             assert clerks[0].post("/tokens", role="doctor", name="D2").status == 200, "another file can be changed"
         assert all(s.result().status in (200, 303) for s in saves), (f"{name} is saved", [s.result().text[-500:] for s in saves])
         assert all(mark in (home / name).read_text() for mark in ("MARK0", "MARK1")), f"{name} has both changes"
+
+
+def waiting_for(*paths):
+    """How many processes wait for a lock on these files."""
+    return sum("->" in line and f":{path.stat().st_ino} " in line for line in pathlib.Path("/proc/locks").read_text().splitlines() for path in paths)
+
+
+def test_two_setups_of_one_source(node, folder):
+    """Both commands have read the sources before either may save."""
+    home, sample = pathlib.Path(node.home), pathlib.Path(folder, "sample.csv")
+    sample.write_text(f"报告单号,身份证号,姓名,采样时间,项目名称,结果,单位\nR1,{panels.card(1)},林小禾,{panels.NOW:%Y-%m-%d} 00:00,钾,4.1,mmol/L\n")
+    with open(home / "lock", "r+") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(b"sources.json"))
+        setups = [pool.submit(run_at, home, "source", "add", "lis", sample, "--yes") for _ in range(2)]
+        wait_for("both wait", lambda: any(s.done() for s in setups) or waiting_for(home / "lock") == 2)
+    assert sorted("Somebody else has changed this" in s.result().stderr for s in setups) == [False, True], [s.result() for s in setups]
+
+
+def test_a_double_click_makes_one_token(node):
+    clerk, home = signed_in(node, "operator"), pathlib.Path(node.home)
+    form = Page(clerk, "/tokens").form("/tokens", "shared").fill(name="clicked twice", role="integration")
+    directory = os.open(home, os.O_RDONLY)
+    try:
+        fcntl.flock(directory, fcntl.LOCK_EX)  # This locks the tokens.
+        clicks = [pool.submit(form.send) for _ in range(2)]
+        wait_for("both wait", lambda: any(c.done() for c in clicks) or waiting_for(home, home / "lock") == 2)
+    finally:
+        os.close(directory)
+    assert sorted("already sent" in click.result().text for click in clicks) == [False, True]
+    assert [token["name"] for token in node.run("token", "list")].count("clicked twice") == 1
 
 
 def test_limit_on_patients(node):

@@ -1,7 +1,8 @@
 # Tier: change
 # Goal: the law of forms.  A form that is sent twice does nothing twice.  One that is sent after a colleague's change does not undo it:
-# either both hold, or the refusal keeps what was typed.
-# Method: every POST route in the sources needs a story or a reason here.  A story fills in the same form for two users, from the served pages.
+# either both hold, or the refusal keeps what was typed, and shows what has changed.
+# Method: every POST route in the sources, and every button on the pages that the users reach, needs a story or a reason here.
+# A story fills in the same form for two users, from the served pages.
 import collections
 import html
 import itertools
@@ -17,13 +18,25 @@ from network import Network, ago
 from nodes import run_at, until
 from session import Session
 
+# These routes only show or hand out something.  A print is logged as an access each time, as it should be.
+# /sources/open begins a setup in the session, and /codes/upload only leads to the preview of /codes/agreed.
 WRITES_NOTHING = """/today /today/print /reports /network /setup/test /events /verify /fork.proof /entry.proof /refused.note /photo /sources/open /codes/upload""".split()
-# These have no fields of a stored object.  They name one entry of a log, or carry a file that names itself by its hash.
-NAMES_WHAT_IT_ADDS = """/affairs/cases/ /corrections /drive/piece /drive/read /drive/write""".split()
+# These buttons share a route with one that writes.
+BUTTONS_THAT_WRITE_NOTHING = {
+    "/access/patient": {"Show"}, "/erase": {"Show what is stored"}, "/dictionary": {"change", "skipped"},
+    "/codes/list": {"list", "search", "Search the list"},
+    "/govern/table": {"start"},  # It leads to a preview.
+    "/today/act": {""}, "/govern/do": {""},  # The form of what cannot be changed has no button.
+    "/corrections": {"open"},  # It looks the patient up.
+    "/sources/act": {"do=read"},  # It asks the daemon to poll now, as it does every minute.
+}
+SOURCES = "".join(path.read_text() for path in pathlib.Path("node/app/web").rglob("*.c"))
+ROUTES = set(re.findall(r'\bROUTE_(?:POST|UPLOAD),\s*"(.*?)"', SOURCES))
 STORIES, SERIALS = [], itertools.count(1)
 
 # `late` is sent after `first`.  A mark is a text that its form stores, and `look` returns what a page shows of the object.
-Story = collections.namedtuple("Story", "late first late_mark first_mark look", defaults=[None, None, str])
+# With `says`, the late form must be refused in these words.
+Story = collections.namedtuple("Story", "late first late_mark first_mark look says", defaults=[None, None, str, None])
 
 
 def story(*routes):
@@ -41,23 +54,28 @@ class Staff:
         self.operators = [Session.of_new_token(self.host, "operator,affairs", "--name", f"IT{n}") for n in range(2)]
         self.clerks = [Session.of_new_token(self.host, "doctor,operator", "--member", "h3", "--name", f"C{n}") for n in range(2)]
         self.officials = [Session.of_new_token(authority, "official,commission", "--name", f"O{n}") for n in range(2)]
+        self.doctors = [Session.of_new_token(self.host, "doctor", "--name", "D1") for _ in range(2)]
+        self.sent = set()
+        for user in self.everybody():
+            user.pages = []
+
+    def everybody(self):
+        return self.operators + self.clerks + self.officials + self.doctors
 
     def office(self, route):
         return self.operators if route.startswith("/affairs") else self.officials
 
     def stored(self):
         """The files that forms write, without the times of writing, and the size of the log of reports."""
-        patterns = "codemap.csv *confirm* sources.json tokens affairs-*.json commission-*.json drafts/*.members drafts/*.policy drafts/*.quality".split()
+        patterns = "codemap.csv *confirm* sources.json tokens affairs-*.json commission-*.json drafts/*.members drafts/*.policy drafts/*.quality drafts/*.root invitations/*".split()
         files = [path for home in ("h1", "authority") for pattern in patterns for path in sorted(pathlib.Path(self.net.home(home)).glob(pattern))]
-        texts = {path: path.read_text(errors="replace") for path in files}
-        # A row that the code map already has may be appended again.
-        text = "".join("".join(dict.fromkeys(one.splitlines(True))) if path.name == "codemap.csv" else one for path, one in texts.items())
-        return re.sub(r'"(revision|received|changed)": ?\d+', "", text) + str([log["size"] for log in self.net.network("h1")["logs"] if "/h1/pub" in log["origin"]])
+        text = "".join(path.read_text(errors="replace") for path in files)
+        return re.sub(r'"(revision|received|changed)": ?\d+|issued_at \d+', "", text) + str([log["size"] for log in self.net.network("h1")["logs"] if "/h1/pub" in log["origin"]])
 
 
 @pytest.fixture(scope="module")
 def staff():
-    net = Network(WORK, HR_WITNESSES="2", HR_HOSTED="h1")
+    net = Network(WORK, HR_WITNESSES="2", HR_HOSTED="h1", HR_PACK="shanxi-2021", HR_TERRITORY="140201")
     net.map_exact_names("h1")
     net.stop("authority")
     net.configure("authority", "http: 127.0.0.1:0")
@@ -127,6 +145,27 @@ def table_of_the_day(staff, route):
     return Story(late.retype("14o", "128"), first.retype("4.o", "5.9"), "128", "5.9", values_of(staff, report_of(staff, patient.name)))
 
 
+def typed_report(staff):
+    patient = named_patient(staff)
+    Page(staff.clerks[0], "/today").form("/today/type").fill(patient=patient.name, number=patient.card, **{"LAB.K": "4.1"}).send()
+    return report_of(staff, patient.name)
+
+
+@story("/today/act")
+def publishing(staff, route):
+    typed_report(staff)
+    return Story(*(form.press("publish") for form in both(staff.clerks, "/today", route, "publish")))
+
+
+@story("/today/act")
+def withdrawal(staff, route):
+    """The colleague's report does not come back with the late form."""
+    path = typed_report(staff)
+    Page(staff.clerks[0], "/today").form(route, "publish").press("publish").send()
+    late, first = both(staff.clerks, path, route)
+    return Story(late.press("remove"), first.press("misfiled"), look=text_of(staff.clerks[0], "/today"), says="Somebody else has changed this")
+
+
 # ---- sources and codes ----
 
 
@@ -159,6 +198,20 @@ def two_tabs_of_one_setup(staff, route):
     return Story(late, first, None, names[1], lambda: Page(user, "/sources/draft").html)
 
 
+@story("/sources/draft")
+def two_tabs_of_one_preview(staff, route):
+    user = staff.operators[0]
+    reopened(user, new_source(staff)[1]).form("/sources/sample").fill(file=table(staff.net.patient(), 钾="4.1")).send()
+    late, first = both([user, user], route, route, "confirm")
+    return Story(late.fill(do="next"), first.fill(do=next(value for _, value in first.buttons if value not in ("next", "confirm"))),
+                 look=lambda: Page(user, route).form(route)["revision"], says="out of date")
+
+
+@story("/sources/act")
+def removed_sources(staff, route):
+    return Story(*(Page(user, new_source(staff)[1]).form(route, "remove").fill(do="remove") for user in staff.operators))
+
+
 @story("/sources/act")
 def token_of_a_source(staff, route):
     return Story(*(form.fill(do="token") for form in both(staff.operators, new_source(staff)[1], route, "token")))
@@ -171,10 +224,17 @@ def uploaded_results(staff, route):
     return Story(*(form.fill(do="results", file=table(staff.net.patient(), 钾="4.1")) for form in forms))
 
 
-@story("/setup/patients")
+@story("/setup/patients", "/sources/act")
 def uploaded_patients(staff, route):
-    patients = [staff.net.patient() for _ in range(2)]
-    staff.net.publish("h1", [one.row("钾", "4.1", 身份证号="", 病历号=f"P0000{one.serial}", 单位="mmol/L") for one in patients], codes=(0, 1), settle=False)
+    patients, options = [staff.net.patient() for _ in range(2)], []
+    rows = [one.row("钾", "4.1", 身份证号="", 病历号=f"P0000{one.serial}", 单位="mmol/L") for one in patients]
+    if route == "/sources/act":
+        name, sample = f"s{next(SERIALS)}", "\n".join(",".join(map(str, line)) for line in [rows[0], rows[0].values()])
+        staff.net.run("h1", "source", "add", name, staff.net.file("sample.csv", sample + "\n"), "--yes", codes=(0, 1))
+        options, forms = ["--sender", name], [form.fill(do="patients") for form in both(staff.operators, "/sources/of/" + name.encode().hex(), route, "patients")]
+    else:
+        forms = both(staff.operators, "/setup", route)
+    staff.net.publish("h1", rows, *options, codes=(0, 1), settle=False)
     files = [f"病历号,身份证号,姓名\nP0000{one.serial},{one.card},{one.name}\n".encode() for one in patients]
 
     def retried():
@@ -182,7 +242,7 @@ def uploaded_patients(staff, route):
         staff.net.run("h1", "import", "--retry", codes=(0, 1))
         return ""
 
-    return Story(*(form.fill(file=file) for form, file in zip(both(staff.operators, "/setup", route), files)), look=retried)
+    return Story(*(form.fill(file=file) for form, file in zip(forms, files)), look=retried)
 
 
 def unmapped_codes(staff):
@@ -191,11 +251,44 @@ def unmapped_codes(staff):
     return codes
 
 
+def asked_words(staff):
+    """Two words in the names of examinations that nobody knows, and the users' forms that ask about them."""
+    words = ["".join(chr(0x9f00 + next(SERIALS)) for _ in range(2)) for _ in range(2)]
+    staff.net.publish("h1", [staff.net.patient().examination(f"胸部CT{word}", "未见异常") for word in words], codes=(0, 1), settle=False)
+    return words, both(staff.operators, "/codes", "/codes", "item0")
+
+
+def explained(form, word, meaning):
+    row = next(field.removeprefix("local_code") for field, value in form.fields if value == word and field.startswith("local_code"))
+    return form.fill(**{"item" + row: meaning, "yes" + row: "1"})
+
+
 @story("/codes")
-def mapped_codes(staff, route):
-    codes = unmapped_codes(staff)
-    forms = both(staff.operators, "/codes", route, "exact")
-    return Story(*(form.fill(local_code0=code, item0="LAB.TC", yes0="1") for form, code in zip(forms, codes)), *codes)
+def two_words(staff, route):
+    words, forms = asked_words(staff)
+    return Story(*(explained(form, word, "平扫") for form, word in zip(forms, words)), *(f'"{word}","平扫"' for word in words))
+
+
+@story("/codes")
+def one_word(staff, route):
+    (word, _), (late, first) = asked_words(staff)
+    return Story(explained(late, word, "三维重建"), explained(first, word, "增强"), "三维重建", "增强", says='is now "增强"')
+
+
+@story("/codes")
+def exact_names(staff, route):
+    config = pathlib.Path(staff.net.home("h1"), "config.yaml")
+    automatic, code = config.read_text(), marks()[0]
+    config.write_text(automatic.replace("\nmap: exact", ""))
+    staff.net.publish("h1", [staff.net.patient().row("尿酸", "300", 项目代码=code, 单位="umol/L")], codes=(0, 1), settle=False)
+    config.write_text(automatic)
+    return Story(*(form.press("exact") for form in both(staff.operators, route, route, "exact")), None, code)
+
+
+@story("/quarantine")
+def applied_mappings(staff, route):
+    staff.net.run("h1", "map", unmapped_codes(staff)[0], "LAB.GLU")
+    return Story(*(form.fill(do="retry") for form in both(staff.operators, route, route, "retry")))
 
 
 def reviewed(user, code):
@@ -246,7 +339,14 @@ def two_orders(staff, route):
 @story("/dictionary")
 def one_order(staff, route):
     (name, _), (late, first) = open_orders(staff)
-    return Story(answered(late, name, "葡萄糖+尿素"), answered(first, name, "肌酐+钠"), "葡萄糖+尿素", "肌酐+钠")
+    return Story(answered(late, name, "葡萄糖+尿素"), answered(first, name, "肌酐+钠"), "葡萄糖+尿素", "肌酐+钠", says='is now "肌酐+钠"')
+
+
+@story("/dictionary")
+def category_of_orders(staff, route):
+    """The late answer would make a test of what the colleague has just ruled out."""
+    (name, _), (late, first) = open_orders(staff, "其他")
+    return Story(answered(late, name, "葡萄糖+尿素"), first.press("category"), "葡萄糖+尿素", '"-"', says='is now "-"')
 
 
 # ---- patients and people ----
@@ -279,25 +379,34 @@ def refused_sharing(staff, route):
     return Story(*(form.fill(number=patient.card).send().form(route, "out").fill(do="out") for form in both(staff.operators, route, route)))
 
 
+@story("/access/patient")
+def allowed_sharing(staff, route):
+    patient = staff.net.patient()
+    staff.net.publish("h1", [patient.row("钾", "4.1", 单位="mmol/L")], settle=False)
+    staff.net.run("h1", "optout", "out", "--patient", "RI:" + patient.card)
+    return Story(*(form.fill(number=patient.card).send().form(route, "in").fill(do="in") for form in both(staff.operators, route, route)))
+
+
 @story("/doubts")
 def confirmed_result(staff, route):
     net, patient = staff.net, staff.net.patient()
     net.publish("h1", [patient.row("钾", "4.1", 单位="mmol/L")])
-    decision = net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--item", "LAB.K", "--person", "D1")[0]["results"][0]["decisions"][0]["decided"]
+    decision = net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--item", "LAB.K", "--person", "D1", codes=(0, 1))[0]["results"][0]["decisions"][0]["decided"]
     net.run("h2", "doubt", decision, "value")
     until("the dispute arrives", lambda: "name=doubt" in Page(staff.operators[0], route).html)
     notes = marks()
     return Story(*(form.fill(note=note) for form, note in zip(both(staff.operators, route, route), notes)), None, notes[1], lambda: net.text("h1", "--json", "doubt", "list"))
 
 
-@story("/recalls")
+@story("/recalls", "/corrections")
 def read_notice(staff, route):
+    users = staff.operators if route == "/recalls" else staff.doctors
     net, patient = staff.net, staff.net.patient()
     net.publish("h2", [patient.row("钾", "4.1", 互认项目代码="LAB.K", 单位="mmol/L")])
     net.order("h1", patient, ["钾"]).accept()
     net.publish("h2", [patient.row("钾", "4.6", 互认项目代码="LAB.K", 单位="mmol/L", 状态="corrected")])
-    until("the notice arrives", lambda: "name=decision" in Page(staff.operators[0], route).html)
-    return Story(*both(staff.operators, route, route, "decision"), look=lambda: net.text("h1", "--json", "recall", "list"))
+    until("the notice arrives", lambda: "name=decision" in Page(users[0], route).html)
+    return Story(*both(users, route, route, "decision"), look=lambda: net.text("h1", "--json", "recall", "list"))
 
 
 @story("/access/emergencies")
@@ -324,7 +433,39 @@ def changed_roles(staff, route):
     staff.host.run("token", "invite", name, "--role", "doctor,affairs")
     late, first = (form.fill(name=name, role=roles, invite="1").send().form(route, name).press("invite")
                    for form, roles in zip(both(staff.operators, route, route, "invite"), [["doctor", "affairs", "operator"], ["doctor"]]))
-    return Story(late, first, None, "['doctor']", roles_of(staff, name))
+    return Story(late, first, None, "['doctor']", roles_of(staff, name), f"Change the roles of this person? {name} Role Expires Until now Physician")
+
+
+@story("/tokens")
+def invited_people(staff, route):
+    names = marks()
+    return Story(*(form.fill(name=name, role="doctor").press("invite") for form, name in zip(both(staff.operators, route, route, "invite"), names)), *names)
+
+
+def token_buttons(staff, late, first):
+    name = marks()[0]
+    Page(staff.operators[0], "/tokens").form("/tokens", "invite").fill(name=name, role="doctor", days="30").press("invite").send()
+    token, = [token["id"] for token in staff.host.run("token", "list") if token["name"] == name]
+    forms = both(staff.operators, "/tokens", "/tokens", token)
+    return Story(*(form.fill(**{button: token}) for form, button in zip(forms, [late, first])), says="nothing was changed")
+
+
+@story("/tokens")
+def revoked_token(staff, route):
+    return token_buttons(staff, "again", "revoke")
+
+
+@story("/tokens")
+def extended_token(staff, route):
+    return token_buttons(staff, "extend", "extend")
+
+
+@story("/tokens")
+def invited_physicians(staff, route):
+    names = marks()
+    upload = next(form for form in Page(staff.operators[0], "/affairs/tables").forms.values() if "physician" in form.action)
+    upload.fill(file=("工号,姓名\n" + "".join(f"{name},医师\n" for name in names)).encode()).send()
+    return Story(*(form.fill(staff=name).press("physicians") for form, name in zip(both(staff.operators, route, route, "physicians"), names)), *names)
 
 
 # ---- the offices and the authority ----
@@ -336,15 +477,43 @@ def notice(staff, route):
     return Story(*(form.fill(text=text) for form, text in zip(both(staff.office(route), route[:-1], route), texts)), *texts)
 
 
+@story("/affairs/cases/")
+def signed_repeat(staff, route):
+    net, patient, signers = staff.net, staff.net.patient(), marks()
+    net.publish("h2", [patient.row("钾", "4.1", 互认项目代码="LAB.K", 单位="mmol/L")])
+    net.order("h1", patient, ["钾"]).confirm(choice0="repeat", code0="NEG.EMERGENCY", title="")
+
+    def counted():
+        net.run("h1", "figures", "--update", codes=(0, 1))
+        return Page(staff.operators[0], "/affairs/form/" + ago(0)[:7]).links(route + r"\S*/u\.2")
+
+    def logged():
+        return str([log["size"] for log in net.network("h1")["logs"] if "/h1/exch" in log["origin"]])
+
+    net.settle()
+    forms = both(staff.operators, until("the repeat is counted", counted)[0], route, "signer")
+    return Story(*(form.fill(decision=form.boxes[0][1], signer=signer, title="chief") for form, signer in zip(forms, signers)),
+                 look=logged, says=f"A signature of {signers[0]} was not recorded: {signers[1]} has signed")
+
+
 @story("/affairs/form/")
 def monthly_form(staff, route):
     texts = marks()
-    return Story(*(form.fill(compiled_by=text) for form, text in zip(both(staff.operators, route[:-1], route), texts)), *texts)
+    late, first = (form.fill(compiled_by=text) for form, text in zip(both(staff.operators, route[:-1], route), texts))
+    return Story(late.press("then"), first, *texts, says=f'Compiled by was "", and is now "{texts[1]}"')
 
 
 @story("/commission/form/")
 def received_form(staff, route):
     return Story(*(form.fill(hospital=name, do="received") for form, name in zip(both(staff.officials, route[:-1], route), ["h1", "h2"])))
+
+
+@story("/commission/form/")
+def awaited_form(staff, route):
+    for name in "h1", "h2":
+        Page(staff.officials[0], route[:-1]).form(route).fill(hospital=name, do="received").send()
+    return Story(*(form.fill(hospital=name, do="undo") for form, name in zip(both(staff.officials, route[:-1], route), ["h1", "h2"])),
+                 look=text_of(staff.officials[0], route[:-1]))
 
 
 def new_problem_forms(users, route):
@@ -374,7 +543,7 @@ def uploaded_problem(staff, route):
 @story("/affairs/tables/", "/commission/tables/")
 def prices(staff, route):
     forms = [next(form for form in Page(user, route[:-1]).forms.values() if "price" in form.action) for user in staff.office(route)]
-    return Story(*(form.fill(file=f"项目名称,价格\n钾,{price}\n".encode()) for form, price in zip(forms, ["4.11", "7.77"])), None, "7.77")
+    return Story(*(form.fill(file=f"项目名称,价格\n钾,{price}\n".encode()) for form, price in zip(forms, ["4.11", "7.77"])), None, "7.77", says="Changed meanwhile: The table's rows")
 
 
 def shown_in(user, path, having):
@@ -409,17 +578,200 @@ def quality_round(staff, route):
     return Story(*(form.fill(file=file, organiser="provincial", date=ago(3)[:10]) for form, file in zip(forms, files)), look=text_of(staff.officials[0], "/govern/quality"))
 
 
+def discard_drafts(staff):
+    while drafts := [form for form in Page(staff.officials[0], "/govern/documents").forms.values() if ["do", "discard"] in form.buttons]:
+        drafts[0].fill(do="discard").send()
+
+
+def drafting(staff, path, action, **fields):
+    """Both officials press one button that begins a draft."""
+    discard_drafts(staff)
+    forms = [form.fill(do=action, **fields) for form in both(staff.officials, path, "/govern/do", action)]
+    return Story(*forms, look=text_of(staff.officials[0], "/govern/documents"))
+
+
+@story("/govern/do")
+def renewal(staff, route):
+    return drafting(staff, "/govern/documents", "renew")
+
+
+@story("/govern/do")
+def shared_key(staff, route):
+    return drafting(staff, "/govern/documents", "epoch")
+
+
+@story("/govern/do")
+def removed_member(staff, route):
+    return drafting(staff, "/govern/member/h2", "remove")
+
+
+@story("/govern/do")
+def new_clinic(staff, route):
+    return drafting(staff, "/govern/clinic", "add", subject="h9", name="第九卫生院", host="h1")
+
+
+@story("/govern/do")
+def restored_log(staff, route):
+    return drafting(staff, "/govern/members", "link", subject=staff.net.network("h1")["logs"][0]["origin"].split("/")[0] + "/h2/exch/0000002a")
+
+
+@story("/govern/do")
+def removed_official(staff, route):
+    new_official(staff, route).first.send()
+    return Story(*(form.fill(do="signers") for form in both(staff.officials, "/govern/signer/successor", route, "successor")), look=text_of(staff.officials[0], "/govern/documents"))
+
+
+@story("/govern/table")
+def list_of_the_consortium(staff, route):
+    discard_drafts(staff)
+    return Story(*(form.fill(territory="140201", mark="互认", citation="卫发〔2026〕1号", limit="7d").press("start").send().form(route, "new_items").press("new_items")
+                   for form in both(staff.officials, "/govern/items", route, "start")))
+
+
+@story("/govern/do")
+def new_official(staff, route):
+    return drafting(staff, "/govern/signer/li", "successor", subject="", successor="successor", passphrase="a long passphrase 42", repeated="a long passphrase 42")
+
+
+@story("/govern/do")
+def discarded_draft(staff, route):
+    """The late form names a draft that is gone."""
+    drafting(staff, "/govern/documents", "renew").first.send()
+    return Story(*(form.fill(do="discard") for form in both(staff.officials, "/govern/documents", route, "discard")))
+
+
+@story("/govern/do")
+def signed_draft(staff, route):
+    drafting(staff, "/govern/documents", "epoch").first.send()
+    key = pathlib.Path(staff.net.home("authority"), "li.key").read_bytes()
+    late, first = (Page(user, "/govern/documents").form(route, action).fill(do=action) for user, action in zip(staff.officials, ["merge", "sign"]))
+    return Story(late.fill(file=pathlib.Path(staff.net.home("authority"), "members-1.charter").read_bytes()), first.fill(key=key), look=text_of(staff.officials[0], "/govern/documents"))
+
+
+def admissions(staff, action, **fields):
+    """Both officials press the same button about one applicant."""
+    forms = both(staff.officials, "/govern", "/govern/do", action)
+    return Story(*(form.fill(do=action, **fields) for form in forms), look=text_of(staff.officials[0], "/govern"))
+
+
+@story("/govern/do")
+def invited_hospital(staff, route):
+    staff.applicant = f"h{next(SERIALS) + 10}"
+    return admissions(staff, "invite", name=staff.applicant + "医院", institution=staff.applicant, level="primary", telephone="0700-555 0172")
+
+
+@story("/govern/do")
+def withdrawn_invitation(staff, route):
+    invited_hospital(staff, route).first.send()
+    return admissions(staff, "refuse")
+
+
+@story("/govern/do")
+def received_request(staff, route):
+    invited_hospital(staff, route).first.send()
+    request, invitation = pathlib.Path(WORK, staff.applicant + ".request"), staff.net.file("invitation", staff.officials[0].get("/govern/invitation/" + staff.applicant).text)
+    staff.fingerprint = staff.net.run(staff.applicant, "join", invitation, "--offline", "--no-service", "--request", request, codes=(0, 1))[0]["fingerprint"]
+    return admissions(staff, "receive", file=request.read_bytes())
+
+
+@story("/govern/do")
+def approved_request(staff, route):
+    """This story and the next two continue the last one."""
+    told, notes = admissions(staff, "approve", heard=staff.fingerprint[-4:]), marks()
+    return Story(told.late.fill(note=notes[0]), told.first.fill(note=notes[1]), None, notes[1])
+
+
+@story("/govern/do")
+def admitted_hospital(staff, route):
+    discard_drafts(staff)
+    return admissions(staff, "admit", key=pathlib.Path(staff.net.home("authority"), "li.key").read_bytes())
+
+
+@story("/govern/do")
+def published_admission(staff, route):
+    return admissions(staff, "publish")
+
+
+# ---- the USB drive ----
+
+
+def piece(user, offset, content):
+    """What the page's script sends."""
+    form = Page(user, "/drive").form("/drive/read")
+    form.action, form.is_multipart = "/drive/piece", True
+    return form.fill(number="0", offset=str(offset), piece=content)
+
+
+def staged(staff, side):
+    return sorted(pathlib.Path(staff.net.home("h1")).glob(f"drive/*.{side}/*"))
+
+
+@story("/drive/piece")
+def pieces_of_two_drives(staff, route):
+    texts = marks()
+    for user in staff.operators:
+        piece(user, 0, b"head").send()
+    return Story(*(piece(user, 4, text.encode()) for user, text in zip(staff.operators, texts)), *texts, lambda: str([path.read_bytes() for path in staged(staff, "in")]))
+
+
+@story("/drive/write")
+def two_drives_written(staff, route):
+    late, first = (user.token_id for user in staff.operators)
+    return Story(*both(staff.operators, "/drive", route), late + ".out", first + ".out", lambda: str(staged(staff, "out")))
+
+
+def crawl(user):
+    """Fetch the pages that links lead to, and of those that differ only in what they name, one."""
+    def kind(path):
+        return re.sub(r"/(?:[a-z]\.[^/]*|[^/]*\d[^/]*)", "", path)
+
+    waiting, kinds = ["/"] + [path for page in user.pages for path in page.links(r"/[^\"# >]*")], set()
+    for path in waiting:
+        is_page = not re.search(r"^/(help|en$|zh$|exchange-log|root/|drive/file|govern/(draft|invitation)/)|\b(xlsx|csv|html|css|svg|crt|workbook|template|certificate)$", path)
+        if is_page and kind(path) not in kinds:
+            kinds.add(kind(path))
+            waiting += Page(user, path).links(r"/[^\"# >]*")
+
+
+@story("/drive/read")
+def one_drive_read_by_both(staff, route):
+    """Only the drive brings what h2 published while h1 was down.  This story comes last, because the other nodes stay down.
+    Before that, the users visit their other pages."""
+    net, file = staff.net, pathlib.Path(WORK, "h2.hrb")
+    for user in staff.operators[0], staff.clerks[0], staff.officials[0]:
+        crawl(user)
+    net.stop("h1")
+    net.publish("h2", [net.patient().row("钾", "4.1", 互认项目代码="LAB.K", 单位="mmol/L")], settle=False)
+    net.stop("h2", "authority", "regulator")
+    net.run("h2", "bundle", "create", "--for", "h1", "-o", file)
+    net.start("h1")
+    users = [Session(Node(net.home("h1")), user.token) for user in staff.operators]
+    for user in users:
+        piece(user, 0, file.read_bytes()).send()
+    return Story(*(form.fill(file=f"{file.stat().st_size} {file.name}") for form in both(users, "/drive", route)),
+                 look=lambda: str([log["size"] for log in net.network("h1")["logs"] if "/h2/pub" in log["origin"]]))
+
+
 def test_every_route_has_its_story():
-    sources = "".join(path.read_text() for path in pathlib.Path("node/app/web").rglob("*.c"))
-    routes = set(re.findall(r'\bROUTE_(?:POST|UPLOAD),\s*"(.*?)"', sources))
-    assert len(re.findall(r"[{(]ROUTE_(?:POST|UPLOAD),", sources)) == len(routes), "each row of the tables has been read"
-    assert routes == {*WRITES_NOTHING, *NAMES_WHAT_IT_ADDS, *(one.values[1] for one in STORIES)}
+    assert len(re.findall(r"[{(]ROUTE_(?:POST|UPLOAD),", SOURCES)) == len(ROUTES), "each row of the tables has been read"
+    assert ROUTES == {*WRITES_NOTHING, *(one.values[1] for one in STORIES)}
+
+
+def button(pair, action, words):
+    """A button is known by its route and its name, or else its words."""
+    path = action.split("#")[0]
+    route = next((route for route in ROUTES if route.endswith("/") and path.startswith(route)), path)
+    if pair is None:
+        return route, words
+    return route, "=".join(pair) if pair[0] == "do" else pair[0]
 
 
 @pytest.mark.parametrize("make, route", STORIES)
 def test_a_form_is_sent_twice_and_late(staff, make, route):
     told = make(staff, route)
     assert told.late.action.startswith(route) and told.first.action.startswith(route)
+
+    staff.sent |= {button(*form.click()) for form in (told.late, told.first)}
 
     def state():
         return told.look() + staff.stored()
@@ -434,7 +786,24 @@ def test_a_form_is_sent_twice_and_late(staff, make, route):
     answer = told.late.send()
     after = state()
     assert (told.first_mark or "") in after, "the colleague's change holds"
+    if told.says:
+        assert after == once and told.says in answer.text, ("the late form is refused", answer.text)
     if told.late_mark and told.late_mark not in after:
+        assert told.first_mark in html.unescape(answer.html), ("a refusal shows what has changed", answer.text)
         assert after == once and told.late_mark in html.unescape(answer.html), ("a refusal saves nothing, and keeps what was typed", answer.text)
     told.first.send()
     assert state() == after, "nor does the first form change anything when it is sent once more"
+
+
+def test_every_button_has_its_story(staff):
+    """This test and the next one read the pages that all stories have fetched."""
+    shown = {button(*click) for user in staff.everybody() for page in user.pages for form in page.forms.values() if form.action for click in form.clicks()}
+    writing = {(route, name) for route, name in shown if route not in WRITES_NOTHING and name not in BUTTONS_THAT_WRITE_NOTHING.get(route, ())}
+    assert writing - staff.sent == {("/lookup", "Look up"), ("/logout", "Sign out")}, "only the physician's desk and the session are in no table of routes"
+
+
+def test_no_clerk_is_shown_a_command(staff):
+    shared_with_it = re.compile(r"class=office|<title>(Codes|Order dictionary|Delete a patient|Please note|People and tokens)")
+    pages = [page for user in staff.everybody() for page in user.pages if user in staff.clerks or shared_with_it.search(page.html)]
+    assert len(pages) > 100
+    assert not [found for page in pages for found in re.findall(r".{0,80}(?:huren [a-z-]| --[a-z]| /api/|\.yaml|codemap\.csv).{0,40}", page.text)]
