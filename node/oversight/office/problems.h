@@ -18,6 +18,7 @@ enum problem_state {
 enum { PROBLEM_TEXT_BYTES_MAX = 3000, PROBLEM_DUE_DAYS = 14 };
 
 const char *problem_state_code(enum problem_state state);
+/* The name is not yet translated. */
 const char *problem_state_name(enum problem_state state);
 enum problem_state problem_state(const json_t *problem);
 /* Return the days by which an open problem is past its deadline, or 0 if it is not overdue. */

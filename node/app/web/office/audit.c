@@ -190,7 +190,7 @@ put_order(struct office *office, const json_t *order)
                   json_number(first, "limit"));
     }
 
-    page_html(&office->out, "<td class=w>%s <span class=s>", problem_state_name(state));
+    page_html(&office->out, "<td class=w>%s <span class=s>", _(problem_state_name(state)));
     put_distinct(office, order, "note");
     page_html(&office->out, "</span><td class=\"s w\">");
     JSON_EACH (finding, order) {
