@@ -1,4 +1,5 @@
-/* charter/basic.c: dates, and simple questions to a loaded charter. */
+/* charter/basic.c: reasons, dates, and simple questions to a loaded charter. */
+#include <stdarg.h>
 #include <stdio.h>
 
 #include "node/core/charter/impl.h"
@@ -6,6 +7,16 @@
 #include "proto/words.h"
 
 enum { UTC8_S = 8 * 3600, DAY_S = 86400 };
+
+enum status
+charter_say(char *reason, enum status st, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    vsnprintf(reason, CHARTER_REASON_CHARS, format, args);
+    va_end(args);
+    return st;
+}
 
 void
 charter_date(int64_t at_s, char out[CHARTER_DATE_CHARS])

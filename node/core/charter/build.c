@@ -30,14 +30,12 @@ pack_rows(enum charter_kind kind, ProtobufCMessage *const *rows, size_t count,
 {
     for (size_t i = 0; i < count; i++) {
         if (!charter_row_key_fits(kind, rows[i])) {
-            snprintf(reason, CHARTER_REASON_CHARS, _("row %zu: its name or code is too long"),
-                     i + 1);
-            return STATUS_TOO_BIG;
+            return charter_say(reason, STATUS_TOO_BIG,
+                               _("row %zu: its name or code is too long"), i + 1);
         }
         size_t bytes = protobuf_c_message_get_packed_size(rows[i]);
         if (bytes > CHARTER_ROW_BYTES_MAX) {
-            snprintf(reason, CHARTER_REASON_CHARS, _("row %zu is too big"), i + 1);
-            return STATUS_TOO_BIG;
+            return charter_say(reason, STATUS_TOO_BIG, _("row %zu is too big"), i + 1);
         }
         uint8_t *packed = xmalloc(bytes + 1);
         built[i].packed = (struct view){packed, protobuf_c_message_pack(rows[i], packed)};
@@ -55,8 +53,7 @@ encode_file(struct view note, const struct view *rows, size_t count, uint8_t **f
     struct charter_document d;
     size_t bytes = charter_file_bytes(note, rows, count);
     if (bytes > CHARTER_FILE_BYTES_MAX) {
-        snprintf(reason, CHARTER_REASON_CHARS, _("the document is too big"));
-        return STATUS_TOO_BIG;
+        return charter_say(reason, STATUS_TOO_BIG, _("the document is too big"));
     }
     uint8_t *out = xmalloc(bytes);
     charter_file_encode(note, rows, count, out);
@@ -84,8 +81,7 @@ charter_build(struct charter_header *header, ProtobufCMessage *const *rows, size
     *file_count = 0;
     reason[0] = '\0';
     if (row_count > CHARTER_ROWS_MAX) {
-        snprintf(reason, CHARTER_REASON_CHARS, _("over %d rows"), CHARTER_ROWS_MAX);
-        return STATUS_TOO_BIG;
+        return charter_say(reason, STATUS_TOO_BIG, _("over %d rows"), CHARTER_ROWS_MAX);
     }
     built = xcalloc(row_count + 1, sizeof *built);
     packed = xcalloc(row_count + 1, sizeof *packed);
@@ -125,8 +121,7 @@ charter_sign(struct view file, const struct note_signer *signer, uint8_t **out,
         return st;
     }
     if (charter_note_has(d.note, signer->key.id, text_view(signer->key.name))) {
-        snprintf(reason, CHARTER_REASON_CHARS, _("%s has signed already"), signer->key.name);
-        st = STATUS_EXISTS;
+        st = charter_say(reason, STATUS_EXISTS, _("%s has signed already"), signer->key.name);
         goto cleanup;
     }
     more = xmalloc(NOTE_BYTES_MAX);
@@ -149,4 +144,13 @@ cleanup:
     free(more);
     charter_document_free(&d);
     return st;
+}
+
+uint8_t *
+charter_file_make(struct view note, const struct view *rows, size_t row_count, size_t *count)
+{
+    *count = charter_file_bytes(note, rows, row_count);
+    uint8_t *file = xmalloc(*count);
+    charter_file_encode(note, rows, row_count, file);
+    return file;
 }

@@ -8,6 +8,10 @@
 
 #include "node/core/charter/document.h"
 
+/* Encode a note and its rows as a file of *count bytes, unchecked.  The caller frees it. */
+MUST_USE uint8_t *charter_file_make(struct view note, const struct view *rows, size_t row_count,
+                                    size_t *count);
+
 /* Make the unsigned file of a document.  `head` gives the network, kind, version and times;
  * this function fills in the number of rows, the root and the hash.  `rows` are messages of
  * that kind in any order.  The result is decoded once more, so it is known to be valid.

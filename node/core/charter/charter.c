@@ -144,11 +144,11 @@ find_next_root(const struct loader *l, const struct charter_document *last,
             continue;
         }
         if (*out != NULL) {
-            snprintf(l->reason, CHARTER_REASON_CHARS,
-                     _("two signed texts of root %" PRIu64 " of %s: the keys of the root are "
-                       "misused; call the authority"),
-                     d->header.version, d->header.network);
-            return STATUS_FORK;
+            return charter_say(l->reason, STATUS_FORK,
+                               _("two signed texts of root %" PRIu64
+                                 " of %s: the keys of the root are "
+                                 "misused; call the authority"),
+                               d->header.version, d->header.network);
         }
         *out = d;
     }
@@ -188,9 +188,8 @@ walk_roots(struct loader *l, const struct charter_document *trusted)
         d = l->docs[i];
         if (d->header.kind == CHARTER_ROOT && d->header.version == trusted->header.version &&
             !hash_equal(&d->header.hash, &trusted->header.hash)) {
-            snprintf(l->reason, CHARTER_REASON_CHARS,
-                     _("%s is not the one that is trusted here"), what);
-            return STATUS_FORK;
+            return charter_say(l->reason, STATUS_FORK,
+                               _("%s is not the one that is trusted here"), what);
         }
     }
     /* Fill the array from its end, so that the lowest version comes first. */
@@ -336,16 +335,15 @@ load(const struct charter_document *trusted, const struct charter_document *cons
     *out = NULL;
     reason[0] = 0;
     if (trusted->header.kind != CHARTER_ROOT || !trusted->whole) {
-        snprintf(reason, CHARTER_REASON_CHARS, _("what is to be trusted is not a whole root"));
-        return STATUS_REFUSED;
+        return charter_say(reason, STATUS_REFUSED,
+                           _("what is to be trusted is not a whole root"));
     }
     for (size_t i = 0; i < count; i++) {
         if (strcmp(others[i]->header.network, trusted->header.network) != 0) {
             char what[CHARTER_WHAT_CHARS];
             charter_what(&others[i]->header, what);
-            snprintf(reason, CHARTER_REASON_CHARS, _("%s: the network here is %s"), what,
-                     trusted->header.network);
-            return STATUS_REFUSED;
+            return charter_say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what,
+                               trusted->header.network);
         }
     }
     st = walk_roots(&l, trusted);

@@ -1,7 +1,6 @@
 /* charter/check.c: whether a document may be adopted.  See charter.h. */
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,16 +9,6 @@
 #include "node/core/charter/impl.h"
 #include "proto/text.h"
 #include "proto/words.h"
-
-__attribute__((format(printf, 3, 4))) static enum status
-say(char *reason, enum status st, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    vsnprintf(reason, CHARTER_REASON_CHARS, format, args);
-    va_end(args);
-    return st;
-}
 
 /* ---- what a root says ----------------------------------------------------- */
 
@@ -185,24 +174,24 @@ charter_check_signed(const struct charter_document *root, enum charter_kind role
         st = charter_note_read(note_bytes, &note);
     }
     if (st != STATUS_OK) {
-        return say(reason, st, "%s: %s", what, status_text(st));
+        return charter_say(reason, st, "%s: %s", what, status_text(st));
     }
     st = note_verify(&note, keys, key_count, 0, &verified);
     list_names(keys, key_count, NULL, all, sizeof all);
     if (st == STATUS_UNKNOWN_KEY) {
-        say(reason, st,
-            _("%s is signed by nobody whom root %" PRIu64 " allows (%" PRIu32
-              " needed of %s); get it signed, or adopt a newer root first"),
-            what, root->header.version, threshold, all);
+        charter_say(reason, st,
+                    _("%s is signed by nobody whom root %" PRIu64 " allows (%" PRIu32
+                      " needed of %s); get it signed, or adopt a newer root first"),
+                    what, root->header.version, threshold, all);
     } else if (st != STATUS_OK) {
-        say(reason, st, _("%s: %s; the file is damaged or forged, get it again"), what,
-            status_text(st));
+        charter_say(reason, st, _("%s: %s; the file is damaged or forged, get it again"), what,
+                    status_text(st));
     } else if (verified.count < threshold) {
         list_names(keys, key_count, &verified, some, sizeof some);
-        st = say(reason, STATUS_THRESHOLD,
-                 _("%s has %zu of the %" PRIu32 " signatures that root %" PRIu64
-                   " asks for (signed: %s; may sign: %s)"),
-                 what, verified.count, threshold, root->header.version, some, all);
+        st = charter_say(reason, STATUS_THRESHOLD,
+                         _("%s has %zu of the %" PRIu32 " signatures that root %" PRIu64
+                           " asks for (signed: %s; may sign: %s)"),
+                         what, verified.count, threshold, root->header.version, some, all);
     }
     return st;
 }
@@ -216,7 +205,7 @@ check_begun(const struct charter_header *h, const char *what, int64_t now_s, cha
     charter_time_text(now_s, now);
     if (h->issued_at_s > now_s + CHARTER_SKEW_S_MAX) {
         charter_time_text(h->issued_at_s, when);
-        return say(
+        return charter_say(
             reason, STATUS_NOT_YET,
             _("%s was issued at %s, but this clock says %s: one of them is wrong, set it "
               "right first"),
@@ -224,8 +213,8 @@ check_begun(const struct charter_header *h, const char *what, int64_t now_s, cha
     }
     if (h->valid_from_s > now_s + CHARTER_SKEW_S_MAX) {
         charter_time_text(h->valid_from_s, when);
-        return say(reason, STATUS_NOT_YET, _("%s is valid from %s (now %s): adopt it then"),
-                   what, when, now);
+        return charter_say(reason, STATUS_NOT_YET,
+                           _("%s is valid from %s (now %s): adopt it then"), what, when, now);
     }
     return STATUS_OK;
 }
@@ -241,13 +230,14 @@ charter_check_first(const struct charter_document *root, const char *network, in
     reason[0] = 0;
     charter_what(&root->header, what);
     if (root->header.kind != CHARTER_ROOT || !root->whole) {
-        return say(
+        return charter_say(
             reason, STATUS_REFUSED,
             _("%s: a network begins with its root; adopt that first, or together with it"),
             what);
     }
     if (network != NULL && strcmp(network, root->header.network) != 0) {
-        return say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what, network);
+        return charter_say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what,
+                           network);
     }
     if ((st = charter_check_signed(root, CHARTER_ROOT, root->note, what, reason)) !=
             STATUS_OK ||
@@ -256,7 +246,7 @@ charter_check_first(const struct charter_document *root, const char *network, in
     }
     if (root->header.stale_after_s < now_s) {
         charter_time_text(root->header.stale_after_s, when);
-        return say(
+        return charter_say(
             reason, STATUS_EXPIRED,
             _("%s has expired on %s: ask the authority for the root in force, and adopt all "
               "versions together"),
@@ -273,22 +263,23 @@ check_known_root(const struct charter *c, const struct charter_document *next, c
     uint64_t v = next->header.version, first = charter_first_root(c);
     uint64_t ours = c->docs[CHARTER_ROOT]->header.version;
     if (v > ours) {
-        return say(reason, STATUS_GAP,
-                   _("%s: root %" PRIu64
-                     " is the newest one here, and every version between must be adopted; "
-                     "adopt root %" PRIu64 " first"),
-                   what, ours, ours + 1);
+        return charter_say(
+            reason, STATUS_GAP,
+            _("%s: root %" PRIu64
+              " is the newest one here, and every version between must be adopted; "
+              "adopt root %" PRIu64 " first"),
+            what, ours, ours + 1);
     }
     if (v < first) {
-        return say(reason, STATUS_ROLLBACK,
-                   _("%s is older than root %" PRIu64
-                     ", the first one that this data directory trusted"),
-                   what, first);
+        return charter_say(reason, STATUS_ROLLBACK,
+                           _("%s is older than root %" PRIu64
+                             ", the first one that this data directory trusted"),
+                           what, first);
     }
     const struct charter_document *known = charter_root_version(c, v);
     assert(known != NULL);
     if (hash_equal(&known->header.hash, &next->header.hash)) {
-        return say(reason, STATUS_EXISTS, _("%s is adopted already"), what);
+        return charter_say(reason, STATUS_EXISTS, _("%s is adopted already"), what);
     }
     /* A second text counts as a fork only if it is properly signed: anybody can make an
      * unsigned one. */
@@ -298,7 +289,7 @@ check_known_root(const struct charter *c, const struct charter_document *next, c
     if (st != STATUS_OK) {
         return st;
     }
-    return say(
+    return charter_say(
         reason, STATUS_FORK,
         _("%s: another signed text of this version is adopted here; ask the authority by "
           "telephone for the hash of the right root, and take that with `huren charter "
@@ -322,7 +313,7 @@ check_next_root(const struct charter *c, const struct charter_document *next, co
         return st;
     }
     if (!charter_root_follows(next, &ours->header.hash)) {
-        return say(
+        return charter_say(
             reason, STATUS_FORK,
             _("%s follows another root %" PRIu64 " than the adopted one; ask the "
               "authority by telephone for the hash of the right root, and take that with "
@@ -339,22 +330,23 @@ check_next_other(const struct charter *c, const struct charter_document *next, c
     const struct charter_document *ours = c->docs[next->header.kind];
     const char *kind = charter_kind_text(next->header.kind);
     if (ours != NULL && hash_equal(&ours->header.hash, &next->header.hash)) {
-        return say(reason, STATUS_EXISTS, _("%s is adopted already"), what);
+        return charter_say(reason, STATUS_EXISTS, _("%s is adopted already"), what);
     }
     if (ours != NULL && next->header.version < ours->header.version) {
-        return say(reason, STATUS_ROLLBACK,
-                   _("%s is older than %s %" PRIu64 ", which is adopted; nothing to do"), what,
-                   kind, ours->header.version);
+        return charter_say(
+            reason, STATUS_ROLLBACK,
+            _("%s is older than %s %" PRIu64 ", which is adopted; nothing to do"), what, kind,
+            ours->header.version);
     }
     enum status st = charter_check_signed(c->docs[CHARTER_ROOT], next->header.kind, next->note,
                                           what, reason);
     if (st == STATUS_OK && ours != NULL && next->header.version == ours->header.version) {
-        st =
-            say(reason, STATUS_FORK,
-                _("%s: another text with this version is adopted already, and both are signed; "
-                  "keep both "
-                  "files and ask the authority to issue version %" PRIu64),
-                what, next->header.version + 1);
+        st = charter_say(
+            reason, STATUS_FORK,
+            _("%s: another text with this version is adopted already, and both are signed; "
+              "keep both "
+              "files and ask the authority to issue version %" PRIu64),
+            what, next->header.version + 1);
     }
     return st;
 }
@@ -380,26 +372,29 @@ charter_check_draft(const struct charter *c, const struct charter_document *draf
     charter_what(h, what);
     reason[0] = 0;
     if (strcmp(h->network, charter_network(c)) != 0) {
-        return say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what,
-                   charter_network(c));
+        return charter_say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what,
+                           charter_network(c));
     }
     if (ours != NULL && hash_equal(&ours->header.hash, &h->hash)) {
         return STATUS_EXISTS;
     }
     if (charter_is_void(c, h)) {
-        return say(reason, STATUS_REFUSED, _("%s: a root has declared this text void"), what);
+        return charter_say(reason, STATUS_REFUSED, _("%s: a root has declared this text void"),
+                           what);
     }
     if (ours != NULL && h->version <= ours->header.version) {
-        return say(reason, STATUS_ROLLBACK,
-                   _("%s: version %" PRIu64 " is in force already; build version %" PRIu64),
-                   what, ours->header.version, ours->header.version + 1);
+        return charter_say(
+            reason, STATUS_ROLLBACK,
+            _("%s: version %" PRIu64 " is in force already; build version %" PRIu64), what,
+            ours->header.version, ours->header.version + 1);
     }
     if (h->kind == CHARTER_ROOT && (!charter_root_follows(draft, &ours->header.hash) ||
                                     h->version != ours->header.version + 1)) {
-        return say(reason, STATUS_GAP,
-                   _("%s: root %" PRIu64 " is in force; the next one is version %" PRIu64
-                     " and names its file as previous"),
-                   what, ours->header.version, ours->header.version + 1);
+        return charter_say(reason, STATUS_GAP,
+                           _("%s: root %" PRIu64
+                             " is in force; the next one is version %" PRIu64
+                             " and names its file as previous"),
+                           what, ours->header.version, ours->header.version + 1);
     }
     return check_begun(h, what, now_s, reason);
 }
@@ -414,14 +409,15 @@ charter_check_next(const struct charter *c, const struct charter_document *next,
     reason[0] = 0;
     charter_what(h, what);
     if (strcmp(h->network, charter_network(c)) != 0) {
-        return say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what,
-                   charter_network(c));
+        return charter_say(reason, STATUS_REFUSED, _("%s: the network here is %s"), what,
+                           charter_network(c));
     }
     if (!next->whole) {
-        return say(reason, STATUS_REFUSED, _("%s: not all of its rows are here"), what);
+        return charter_say(reason, STATUS_REFUSED, _("%s: not all of its rows are here"), what);
     }
     if (charter_is_void(c, h)) {
-        return say(reason, STATUS_REFUSED, _("%s: a root has declared this text void"), what);
+        return charter_say(reason, STATUS_REFUSED, _("%s: a root has declared this text void"),
+                           what);
     }
     st = h->kind == CHARTER_ROOT ? check_next_root(c, next, what, reason)
                                  : check_next_other(c, next, what, reason);
@@ -430,7 +426,8 @@ charter_check_next(const struct charter *c, const struct charter_document *next,
     }
     if (st == STATUS_OK && h->stale_after_s < now_s) {
         charter_time_text(h->stale_after_s, when);
-        say(reason, st,
+        charter_say(
+            reason, st,
             _("%s has expired on %s: it is newer than what is here, but its facts count as "
               "unknown; ask the authority for a newer one"),
             what, when);

@@ -53,6 +53,10 @@ MUST_USE enum status charter_root_keys(const struct charter_document *root,
                                        struct note_key keys[CHARTER_KEYS_MAX],
                                        size_t *key_count, uint32_t *threshold);
 
+/* Write the reason for a status, at most CHARTER_REASON_CHARS bytes, and return `st`. */
+__attribute__((format(printf, 3, 4))) enum status charter_say(char *reason, enum status st,
+                                                              const char *format, ...);
+
 /* Unpack each row of `d` for `use`.  The statuses are those of charter_row_decode. */
 MUST_USE enum status charter_each_row(const struct charter_document *d,
                                       void (*use)(void *ctx, const ProtobufCMessage *row),

@@ -1,6 +1,7 @@
 /* charter/later.c: see charter/later.h.  A named value has the day and the hash of the file. */
 #include "node/core/charter/later.h"
 
+#include "node/core/charter/build.h"
 #include "proto/base.h"
 #include "proto/bigend.h"
 #include "proto/charter.pb-c.h"
@@ -31,16 +32,6 @@ read_entry(struct view name, struct view value, struct charter_later *out)
     return true;
 }
 
-/* The whole file of a document, malloced. */
-static uint8_t *
-file_of(const struct charter_document *d, size_t *count)
-{
-    *count = charter_file_bytes(d->note, d->rows, d->row_count);
-    uint8_t *file = xmalloc(*count);
-    charter_file_encode(d->note, d->rows, d->row_count, file);
-    return file;
-}
-
 /* Forget what is kept of this kind and version; if `only` is given, only that very file. */
 static enum status
 drop(struct store_txn *txn, const struct charter_header *h, const struct hash *only)
@@ -68,7 +59,7 @@ charter_later_put(struct store_txn *txn, const struct charter_document *d)
     uint8_t name[NAME_BYTES], value[VALUE_BYTES];
     struct hash hash;
     size_t count;
-    uint8_t *file = file_of(d, &count);
+    uint8_t *file = charter_file_make(d->note, d->rows, d->row_count, &count);
     enum status st = drop(txn, &d->header, NULL);
     st = st == STATUS_OK ? store_blob_put(txn, (struct view){file, count}, &hash) : st;
     free(file);
@@ -125,7 +116,7 @@ charter_later_drop(struct store_txn *txn, const struct charter_document *d)
 {
     struct hash hash;
     size_t count;
-    uint8_t *file = file_of(d, &count);
+    uint8_t *file = charter_file_make(d->note, d->rows, d->row_count, &count);
     sha256(file, count, &hash);
     free(file);
     return drop(txn, &d->header, &hash);

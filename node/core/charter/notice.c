@@ -65,13 +65,13 @@ check_row(const struct charter_header *header, const Hr__PolicyRow *row,
     }
     charter_date(now_s + CHARTER_NOTICE_S - 1 + DAY_S, ready);
     charter_what(header, what);
-    snprintf(reason, CHARTER_REASON_CHARS,
-             _("%s: the rules of %s are new or changed, and in force less than 48 hours from "
-               "now; set valid_from (for an additional pack, in_force_from) to %s or later and "
-               "have it signed again (or "
-               "--announced, if other members have had this version in time)"),
-             what, row->pack, ready);
-    return STATUS_REFUSED;
+    return charter_say(
+        reason, STATUS_REFUSED,
+        _("%s: the rules of %s are new or changed, and in force less than 48 hours from "
+          "now; set valid_from (for an additional pack, in_force_from) to %s or later and "
+          "have it signed again (or "
+          "--announced, if other members have had this version in time)"),
+        what, row->pack, ready);
 }
 
 enum status

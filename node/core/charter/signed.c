@@ -258,11 +258,11 @@ take_lines(const struct known *known, bool any, const struct charter_document *d
         enum status good = judge_line(known, any, &note, line);
         if (good == STATUS_BAD_SIGNATURE) {
             text_show(line->name, name, sizeof name);
-            snprintf(reason, CHARTER_REASON_CHARS,
-                     _("the signature of %s is not valid: the file is damaged or forged; ask "
-                       "that person for it again"),
-                     short_name(name));
-            return good;
+            return charter_say(
+                reason, good,
+                _("the signature of %s is not valid: the file is damaged or forged; ask "
+                  "that person for it again"),
+                short_name(name));
         }
         if (good != STATUS_OK ||
             charter_note_has((struct view){j->note, j->count}, line->id, line->name)) {
@@ -315,11 +315,11 @@ charter_join(const struct charter_document *root,
             char a[CHARTER_WHAT_CHARS], b[CHARTER_WHAT_CHARS];
             charter_what(&first->header, a);
             charter_what(&documents[i]->header, b);
-            snprintf(reason, CHARTER_REASON_CHARS,
-                     _("%.100s with another text than the first file (%.100s): only signatures "
-                       "under one text can be joined"),
-                     b, a);
-            st = STATUS_REFUSED;
+            st = charter_say(
+                reason, STATUS_REFUSED,
+                _("%.100s with another text than the first file (%.100s): only signatures "
+                  "under one text can be joined"),
+                b, a);
         } else {
             st = take_lines(known, any, documents[i], i, &j, added, reason);
         }

@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "node/core/charter/build.h"
 #include "node/core/charter/impl.h"
 #include "proto/list.h"
 #include "proto/memory.h"
@@ -338,9 +339,7 @@ charter_store_file(struct store_txn *txn, const char *network, enum charter_kind
     struct view *rows = xcalloc((size_t)count + 1, sizeof *rows);
     st = store_charter_rows(txn, &key, 0, rows, &got);
     if (st == STATUS_OK) {
-        *file_count = charter_file_bytes(note, rows, count);
-        *file = xmalloc(*file_count);
-        charter_file_encode(note, rows, count, *file);
+        *file = charter_file_make(note, rows, count, file_count);
     }
     free(rows);
     return st;

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "crypto/base64.h"
-#include "node/core/charter/impl.h"
 #include "node/core/logs/forkproof.h"
 #include "node/exchange/evidence/impl.h"
 #include "node/exchange/evidence/making.h"
@@ -210,19 +209,13 @@ check_log(struct checking *k, const Hr__ForkFile *f, json_t **json)
 static enum status
 check_signed(struct checking *k, const struct charter_document *d)
 {
-    char why[CHARTER_REASON_CHARS];
-    const struct charter_document *root;
-    enum status st = STATUS_THRESHOLD;
-    for (uint64_t v = charter_first_root(k->charter);
-         st != STATUS_OK && (root = charter_root_version(k->charter, v)) != NULL; v++) {
-        st = charter_check_signed(root, CHARTER_POLICY, d->note, "", why);
+    if (charter_was_signed(k->charter, d)) {
+        return STATUS_OK;
     }
-    return st == STATUS_OK
-               ? st
-               : evidence_no(k, STATUS_THRESHOLD,
-                             _("policy %llu in the file lacks the signatures that the trusted "
-                               "root requires"),
-                             (unsigned long long)d->header.version);
+    return evidence_no(k, STATUS_THRESHOLD,
+                       _("policy %llu in the file lacks the signatures that the trusted "
+                         "root requires"),
+                       (unsigned long long)d->header.version);
 }
 
 static bool

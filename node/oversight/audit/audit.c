@@ -81,9 +81,6 @@ audit_keys_of(const struct charter *c, struct view origin, const char *self,
         return;
     }
     out->log_count = charter_log_keys(c, origin, out->keys, AUDIT_KEYS_MAX / 2);
-    if (out->log_count > AUDIT_KEYS_MAX / 2) {
-        out->log_count = AUDIT_KEYS_MAX / 2;
-    }
     out->count = out->log_count;
     for (size_t i = 0; i < out->log_count; i++) {
         const Hr__PublicKeys *k =

@@ -10,6 +10,7 @@
 #include "crypto/tlog/origin.h"
 #include "crypto/tlog/tile.h"
 #include "crypto/tlog/tlogproof.h"
+#include "node/core/charter/build.h"
 #include "node/core/engine/engine.h"
 #include "node/core/engine/parts.h"
 #include "node/core/logs/receipted.h"
@@ -243,9 +244,8 @@ send_receipts(const struct network *n, struct store_txn *txn, struct call_sink *
 static void
 send_document(const struct charter_document *d, const char *name, struct call_sink *sink)
 {
-    const size_t count = charter_file_bytes(d->note, d->rows, d->row_count);
-    uint8_t *file = xmalloc(count);
-    charter_file_encode(d->note, d->rows, d->row_count, file);
+    size_t count;
+    uint8_t *file = charter_file_make(d->note, d->rows, d->row_count, &count);
     sink->blob(sink->ctx, name, (struct view){file, count});
     free(file);
 }

@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <sys/stat.h>
 
+#include "node/core/charter/build.h"
 #include "node/core/engine/parts.h"
 #include "node/core/engine/warnings.h"
 #include "node/oversight/enrol/record_io.h"
@@ -92,10 +93,9 @@ is_guest(struct network *network, const uint8_t session_public[KEY_BYTES],
 static void
 add_document(struct reply *reply, const struct charter_document *document)
 {
-    size_t count = charter_file_bytes(document->note, document->rows, document->row_count);
-    uint8_t *file = xmalloc(count);
-    charter_file_encode(document->note, document->rows, document->row_count, file);
-    reply->documents[reply->document_count++] = (struct view){file, count};
+    struct view *file = &reply->documents[reply->document_count++];
+    file->bytes =
+        charter_file_make(document->note, document->rows, document->row_count, &file->count);
 }
 
 /* Add the charter documents in force and the earlier roots to the reply, so that the hospital
