@@ -34,8 +34,7 @@ static bool
 home_path(struct cli *cli, const char *name, char out[HOME_IO_PATH_CHARS])
 {
     if (home_io_path(cli->home, name, out) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "the name of the data directory is too long");
-        return false;
+        return cli_fail(cli, "the name of the data directory is too long");
     }
     return true;
 }
@@ -320,8 +319,7 @@ take_passphrase(struct cli *cli, struct init *in)
                      absolute ? "" : "/", in->passphrase_file);
     good = good && n > 0 && (size_t)n < sizeof in->passphrase_path;
     if (!good) {
-        cli_error(cli, CLI_TROUBLE, "cannot read the passphrase file %s", in->passphrase_file);
-        return false;
+        return cli_fail(cli, "cannot read the passphrase file %s", in->passphrase_file);
     }
     return passphrase_read(cli, in->passphrase_path, &in->passphrase);
 }

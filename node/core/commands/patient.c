@@ -26,8 +26,7 @@ patient_argument(struct cli *cli, const char *option, const char *given, json_t 
     char line[256] = "";
     if (strcmp(given, "-") == 0) {
         if (fgets(line, sizeof line, stdin) == NULL) {
-            cli_error(cli, CLI_TROUBLE, "standard input holds no patient");
-            return false;
+            return cli_fail(cli, "standard input holds no patient");
         }
         line[strcspn(line, "\r\n")] = '\0';
         given = line;
@@ -50,9 +49,7 @@ patient_argument(struct cli *cli, const char *option, const char *given, json_t 
         return cli_fail(cli, "the ID number in %s %s", option, why);
     }
     if (!patient_split(given, args)) {
-        cli_error(cli, CLI_TROUBLE, "%s needs TYPE:VALUE, such as RI:11010519491231002X",
-                  option);
-        return false;
+        return cli_fail(cli, "%s needs TYPE:VALUE, such as RI:11010519491231002X", option);
     }
     return true;
 }

@@ -207,15 +207,13 @@ static bool
 set_limits(struct cli *cli, const char *expires, const char *patients, struct live_token *t)
 {
     if (expires != NULL && (t->expires_s = read_expiry(expires, (int64_t)time(NULL))) < 0) {
-        cli_error(
-            cli, CLI_TROUBLE,
+        return cli_fail(
+            cli,
             "--expires needs a future date such as 2030-12-31, days such as 90d, or never");
-        return false;
     }
     if (patients != NULL && (!text_to_u32(text_view(patients), &t->patients) ||
                              t->patients == 0 || t->patients > LIVE_PATIENTS_MAX)) {
-        cli_error(cli, CLI_TROUBLE, "--patients needs a number from 1 to 1000000");
-        return false;
+        return cli_fail(cli, "--patients needs a number from 1 to 1000000");
     }
     return true;
 }

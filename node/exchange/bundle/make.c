@@ -621,7 +621,6 @@ write_some_digests(struct part *p, char *origin, uint64_t after, uint64_t *end)
     if (tell->n_digests > 0 &&
         has_room(p, answer->message.count + answer->raw.count + ASK_BYTES)) {
         *end = bundle_digests_end(tell);
-        p->m->digests += tell->n_digests;
         p->any = true;
         return keep(p, answer, false);
     }

@@ -27,7 +27,7 @@ struct bundle_making {
     bool only_charter;        /* The recipients' keys are revoked. */
     uint64_t part_bytes;      /* of one part; BUNDLE_PART_BYTES_MIN or more */
     /* what was written so far */
-    uint64_t logs, entries, records, letters, digests;
+    uint64_t logs, entries, records, letters;
     uint64_t damaged; /* logs of which our own store cannot give all: run huren audit verify */
     /* private: where the next part goes on */
     bool begun;

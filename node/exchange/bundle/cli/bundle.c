@@ -35,9 +35,8 @@ read_size(struct cli *cli, const char *text, uint64_t *out)
     *out = text == NULL ? PART_BYTES : strtoull(text, &end, 10);
     if (text != NULL && (errno != 0 || *end != '\0' || text[0] < '0' || text[0] > '9' ||
                          *out < BUNDLE_PART_BYTES_MIN)) {
-        cli_error(cli, CLI_TROUBLE, "--max-size: name a number of bytes from %d on",
-                  BUNDLE_PART_BYTES_MIN);
-        return false;
+        return cli_fail(cli, "--max-size: name a number of bytes from %d on",
+                        BUNDLE_PART_BYTES_MIN);
     }
     return true;
 }
@@ -179,10 +178,7 @@ inspect_one(struct cli *cli, const char *path)
                               (json_int_t)in.bytes, "network", l->network, "maker", l->maker,
                               "day", l->day, "set", l->set, "part", (int)l->part, "for",
                               (const char *)l->for_whom.bytes, l->for_whom.count);
-        char *text = json_dumps(o, JSON_COMPACT);
-        fprintf(cli->out, "%s\n", text == NULL ? "" : text);
-        free(text);
-        json_decref(o);
+        cli_answer_new(cli, o);
     } else {
         char shown[FILE_PATH_CHARS_MAX];
         text_show(text_view(path), shown, sizeof shown);

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/core/charter/document.h"
+#include "node/core/charter/build.h"
 #include "node/core/home/pending_io.h"
 #include "node/exchange/bundle/cli/bundle.h"
 #include "proto/memory.h"
@@ -108,10 +108,7 @@ read_document(struct bundle_input *in, struct bundle_contents *contents, enum ch
         st = ask_rows(in, contents, kind, version, &w);
     }
     if (st == STATUS_OK) {
-        size_t count = charter_file_bytes(w.note, w.rows, w.row_count);
-        uint8_t *file = xmalloc(count + 1);
-        charter_file_encode(w.note, w.rows, w.row_count, file);
-        *out = (struct view){file, count};
+        out->bytes = charter_file_make(w.note, w.rows, w.row_count, &out->count);
     }
     free_whole(&w);
     return st;
@@ -150,15 +147,12 @@ read_trusted(struct cli *cli, const char *root, char out[HASH_CHARS])
     uint8_t *bytes;
     size_t count;
     if (file_read(root, CHARTER_FILE_BYTES_MAX, &bytes, &count, error) != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "--root: neither a hash of 64 digits nor a file: %s",
-                  error);
-        return false;
+        return cli_fail(cli, "--root: neither a hash of 64 digits nor a file: %s", error);
     }
     root_hash((struct view){bytes, count}, out);
     free(bytes);
     if (out[0] == '\0') {
-        cli_error(cli, CLI_TROUBLE, "--root %s: not a root document", root);
-        return false;
+        return cli_fail(cli, "--root %s: not a root document", root);
     }
     return true;
 }

@@ -94,8 +94,7 @@ slips_write(struct cli *cli, const struct slip_codes *codes, const char *prefix,
             free(png);
         }
         if (st != STATUS_OK) {
-            cli_error(cli, CLI_TROUBLE, "%s", error);
-            return false;
+            return cli_fail(cli, "%s", error);
         }
     }
     return true;

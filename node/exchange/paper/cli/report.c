@@ -295,9 +295,8 @@ read_fields(struct print_run *run, const char *const *given, size_t count)
             k++;
         }
         if (k == REPORT_FIELD_COUNT) {
-            cli_error(run->cli, CLI_TROUBLE,
-                      "--set needs KEY=TEXT with a key that huren help report lists");
-            return false;
+            return cli_fail(run->cli,
+                            "--set needs KEY=TEXT with a key that huren help report lists");
         }
         run->fields[k] = equal + 1;
     }

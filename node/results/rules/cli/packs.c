@@ -27,8 +27,7 @@ policy_home_load(struct cli *cli, struct policy_set **out)
     char error[ERROR_CHARS] = "";
     enum status st = policy_set_load_embedded(out, error, sizeof error);
     if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "packs of this binary: %s", error);
-        return false;
+        return cli_fail(cli, "packs of this binary: %s", error);
     }
     if (!home_io_is_home(cli->home)) {
         return true;
@@ -37,9 +36,7 @@ policy_home_load(struct cli *cli, struct policy_set **out)
     if (st == STATUS_NO_MEMORY) {
         policy_set_free(*out);
         *out = NULL;
-        cli_error(cli, CLI_TROUBLE, "packs of the data directory %s: %s", cli->home,
-                  status_text(st));
-        return false;
+        return cli_fail(cli, "packs of the data directory %s: %s", cli->home, status_text(st));
     }
     if (st != STATUS_OK && st != STATUS_NOT_FOUND) {
         cli_error(
