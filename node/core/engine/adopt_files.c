@@ -366,12 +366,11 @@ adopt_all(void *ctx, struct charter_intake *intake, bool closing)
 static void
 engine_charter_call(struct engine *e, const struct call *call, struct call_sink *sink)
 {
-    struct adopt_run *run = xcalloc(1, sizeof *run);
     if (call->blob_count == 0 || call->blob_count > DOCUMENTS_MAX) {
-        free(run);
         engine_fail(sink, CALL_FILE_COUNT, "{s:i}", "most", DOCUMENTS_MAX);
         return;
     }
+    struct adopt_run *run = xcalloc(1, sizeof *run);
     *run = (struct adopt_run){.engine = e,
                               .call = *call,
                               .sink = sink,

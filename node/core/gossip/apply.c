@@ -104,7 +104,6 @@ put_offered(struct store_txn *t, uint32_t id, struct view note, size_t quorum)
     size_t n = cosigned_lines(note, &size), n_old = 0, n_best = 0;
     enum status st = store_note_get(t, id, STORE_NOTE_OFFERED, &old);
     uint8_t *kept = NULL;
-    size_t kept_count = 0;
     if (st == STATUS_OK) {
         n_old = cosigned_lines(old, &old_size);
         if (old_size > size) { /* store_returned has found it better. */
@@ -112,7 +111,6 @@ put_offered(struct store_txn *t, uint32_t id, struct view note, size_t quorum)
         }
         if (old_size < size && n_old > 0 && n_old >= quorum) {
             kept = xmemdup(old.bytes, old.count); /* the next write makes views invalid */
-            kept_count = old.count;
         }
     } else if (st != STATUS_NOT_FOUND) {
         return st;
@@ -126,7 +124,7 @@ put_offered(struct store_txn *t, uint32_t id, struct view note, size_t quorum)
     if (st == STATUS_OK && n > 0 && n >= n_best) {
         st = store_note_put(t, id, STORE_NOTE_COSIGNED, note);
     } else if (st == STATUS_OK && kept != NULL && best_size < old_size) {
-        st = store_note_put(t, id, STORE_NOTE_COSIGNED, (struct view){kept, kept_count});
+        st = store_note_put(t, id, STORE_NOTE_COSIGNED, (struct view){kept, old.count});
     }
     if (st == STATUS_OK) {
         st = store_note_put(t, id, STORE_NOTE_OFFERED, note);

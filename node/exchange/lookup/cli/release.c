@@ -20,19 +20,16 @@ read_until(struct cli *cli, const char *days, const char *until, json_t *args)
     uint32_t n = DAYS_DEFAULT;
     int64_t at = 0;
     if (days != NULL && until != NULL) {
-        cli_error(cli, CLI_TROUBLE, "--days and --until are two ways to say one thing");
-        return false;
+        return cli_fail(cli, "--days and --until are two ways to say one thing");
     }
     if (until != NULL) {
         if (civil_parse_rfc3339(text_view(until), &c) != STATUS_OK || c.precision < CIVIL_DAY) {
-            cli_error(cli, CLI_TROUBLE, "--until needs a date like 2026-12-31");
-            return false;
+            return cli_fail(cli, "--until needs a date like 2026-12-31");
         }
         at = civil_unix_ms(&c, UTC8_MIN) / 1000 + (c.precision == CIVIL_DAY ? DAY_S : 0);
     } else {
         if (days != NULL && (!text_to_u32(text_view(days), &n) || n == 0 || n > DAYS_MAX)) {
-            cli_error(cli, CLI_TROUBLE, "--days is a number from 1 to %d", DAYS_MAX);
-            return false;
+            return cli_fail(cli, "--days is a number from 1 to %d", DAYS_MAX);
         }
         at = (int64_t)time(NULL) + (int64_t)n * DAY_S;
     }

@@ -11,6 +11,7 @@
 #include "node/core/logs/sealed_report.h"
 #include "node/results/publish/restricted_keys.h"
 #include "proto/json/json_read.h"
+#include "proto/list.h"
 #include "proto/patient/identifier.h"
 #include "proto/pbcheck.h"
 #include "proto/text.h"
@@ -48,8 +49,7 @@ report_home_open(struct cli *cli, const char *network, struct report_home *h)
     char error[CONFIG_ERROR_CHARS] = "", reason[CHARTER_REASON_CHARS] = "";
     enum status st = config_load(cli->home, &h->config, error, sizeof error);
     if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
-        return false;
+        return cli_fail(cli, "%s", error[0] != '\0' ? error : status_text(st));
     }
     h->institution = party_code(h->config->institution, cli->member);
     if (!choose_network(cli, network, h)) {
@@ -61,9 +61,8 @@ report_home_open(struct cli *cli, const char *network, struct report_home *h)
         st = st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "reading the store of %s: %s%s%s", cli->home,
-                  status_text(st), reason[0] != '\0' ? ": " : "", reason);
-        return false;
+        return cli_fail(cli, "reading the store of %s: %s%s%s", cli->home, status_text(st),
+                        reason[0] != '\0' ? ": " : "", reason);
     }
     return true;
 }
@@ -90,8 +89,9 @@ normalise(struct cli *cli, const struct charter *c, const json_t *patient,
         identifier_normalise(type, text_view(json_text(patient, "value")),
                              (struct view){NULL, 0}, IDENTIFIER_ANY_DAY, value, &why);
     charter_settings(c, &settings);
-    for (size_t i = 0; st == STATUS_UNSUPPORTED && i < settings.identifier_type_count; i++) {
-        st = strcmp(settings.identifier_types[i], type) == 0 ? STATUS_OK : st;
+    if (st == STATUS_UNSUPPORTED &&
+        list_has_text(settings.identifier_types, settings.identifier_type_count, type)) {
+        st = STATUS_OK;
     }
     if (st != STATUS_OK) {
         cli_error(cli, CLI_TROUBLE, "the patient's number %s",

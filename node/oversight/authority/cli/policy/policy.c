@@ -71,8 +71,7 @@ explain_one(struct cli *cli, const struct policy_set *set, const char *line, siz
     }
     json_decref(input);
     if (st != STATUS_OK) {
-        cli_error(cli, CLI_TROUBLE, "line %zu: %s", number, error);
-        return false;
+        return cli_fail(cli, "line %zu: %s", number, error);
     }
     fprintf(cli->out, "%s%s", number > 1 ? "\n" : "", page);
     free(page);
