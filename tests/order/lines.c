@@ -52,8 +52,8 @@ make_line(const char *written, const char *subject, struct order_model *out)
     }
     json_auto_t *found = json_pack("{s:O,s:O}", "results", results, "items", items);
     json_auto_t *lines =
-        json_pack("[{s:O,s:O,s:b}]", "parts", parts, "subject", stated, "repeated",
-                  json_flag(json_array_get(results, 0), "repeated"));
+        json_pack("[{s:O,s:O,s:O*}]", "parts", parts, "subject", stated, "repeated",
+                  json_object_get(json_array_get(results, 0), "repeated"));
     struct order_answer *answer = written_answer(found, policy);
     Hr__Answer__Lookup *lookup = (Hr__Answer__Lookup *)(uintptr_t)answer->told.answer;
     lookup->inpatient = json_flag(json_array_get(results, 0), "inpatient");
@@ -89,7 +89,7 @@ test_each_cause_leads_to_its_offer(void **state)
         {"[{'abnormal':true," CAVEAT("newer_assay") "}]", "newer", "shown", false},
         {"[{'preselected':false}]", "rules", "shown", false},
         {"[{'preselected':false,'decisions':[{'verdict':'may'}]}]", "rules", "shown", true},
-        {"[{'repeated':true}]", "repeated_before", "acceptable", false},
+        {"[{'repeated':1}]", "repeated_before", "acceptable", false},
         {"[{'accepted_at':1}]", "accepted_before", "acceptable", false},
         {"[{'accepted_at':1,'monitoring':true}]", "monitoring", "nothing", false},
         {"[{'accepted_at':1,'monitoring':true},{'item':'LAB.NA'}]", "none", "preselected",
