@@ -473,7 +473,9 @@ def invited_physicians(staff, route):
 
 @story("/affairs/notice/", "/commission/notice/")
 def notice(staff, route):
+    """The notice is saved before, because a form without a revision counts as one of an empty document."""
     texts = marks()
+    Page(staff.office(route)[0], route[:-1]).form(route).fill(text="初稿").send()
     return Story(*(form.fill(text=text) for form, text in zip(both(staff.office(route), route[:-1], route), texts)), *texts)
 
 
@@ -499,6 +501,7 @@ def signed_repeat(staff, route):
 @story("/affairs/form/")
 def monthly_form(staff, route):
     texts = marks()
+    Page(staff.operators[0], route[:-1]).form(route).fill(remark="初稿").send()
     late, first = (form.fill(compiled_by=text) for form, text in zip(both(staff.operators, route[:-1], route), texts))
     return Story(late.press("then"), first, *texts, says=f'Compiled by was "", and is now "{texts[1]}"')
 
