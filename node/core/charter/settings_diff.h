@@ -3,6 +3,7 @@
 #ifndef NODE_CHARTER_SETTINGS_DIFF_H
 #define NODE_CHARTER_SETTINGS_DIFF_H
 
+#include "proto/base.h"
 #include "proto/charter.pb-c.h"
 
 /* List the settings that differ between `before` and `after`, as in "copy_days (31 → 7),
