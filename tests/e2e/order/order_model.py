@@ -88,7 +88,7 @@ def one_order(his, patient):
         assert {line["action"] for line in call(his, "orders", {"page": link["page"]})["lines"]} == {"keep"}, "nothing is dropped before the click"
         if dice.random() < 0.3:
             page.post("/take", choose(dice, page))
-            page.post("/undo", {})
+            page.text = page.post("/undo", {})  # She goes on with the page that the browser now shows.
             before = outcomes(his)
         fields, shown = choose(dice, page), page.lines
         done = page.post("/take", fields)
