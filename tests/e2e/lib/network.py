@@ -19,6 +19,7 @@ from nodes import Nodes, until
 
 CHINA = datetime.timezone(datetime.timedelta(hours=8))
 BEGUN = datetime.datetime.now(CHINA)
+RECALLS_BANNER = "份已被更正或撤回"  # Any page may count the physician's open recalls in these words, some time after one has arrived.
 OLD_IS_0_8 = os.environ.get("HR_OLD") in ("0.8.0", "d863e2e9")  # The full tier chooses this release in place of the last one.
 
 

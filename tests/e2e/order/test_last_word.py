@@ -16,7 +16,7 @@ import zipfile
 
 from attachments import pdf
 from last_word import REASON, Visit, case_file, choices, enter_paper, press, result_in_all_reports, rows, tab
-from network import Order
+from network import RECALLS_BANNER, Order
 
 REPEAT = dict(choice0="repeat", code0=REASON["code"], informed="patient")
 
@@ -90,7 +90,7 @@ def test_paper_reports_belong_to_their_tests_and_visit(net):
     page = net.order("h2", patient, ["镁", "钾", "尿酸"], encounter_id="V1")
     assert re.findall(r"【(.*?)】医院(P\d).*：(.*)。", page.sign()["record"]) == [("镁", "P2", "0.9"), ("尿酸", "P1", "301")]
     assert press(page, "unpaper", item="LAB.UA").accepts == ["choice0"] and list(case_file(page)) == ["镁"]
-    assert "纸质报告已被移除" in page.text and "已被更正" not in page.text, page.text
+    assert "纸质报告已被移除" in page.text and "已被更正" not in page.text.replace(RECALLS_BANNER, ""), page.text
 
 
 def follow_card(net, patient, line, feedback=None):

@@ -10,7 +10,7 @@ import pytest
 
 from harness import WORK
 from messages import card
-from network import BEGUN, Network, ago
+from network import BEGUN, RECALLS_BANNER, Network, ago
 
 # A report, the orders that it answers, and those that it does not.
 PAIRS = [
@@ -206,7 +206,7 @@ def only_a_parts_own_words_give_it_contrast(net, patient):
 def a_corrected_film_is_not_withdrawn(net, patient):
     net.publish("h1", [patient.examination("胸部正位", "右侧气胸", 报告时间=ago(0.1), 报告状态="更正")])
     for hospital in "h2", "h3":
-        text = net.order(hospital, patient, ["胸部正位"]).text
+        text = net.order(hospital, patient, ["胸部正位"]).text.replace(RECALLS_BANNER, "")
         assert "已更正" in text and "右侧气胸" in text and "撤回" not in text, text
 
 
