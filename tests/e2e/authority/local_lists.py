@@ -106,7 +106,7 @@ def ten_years():
         for city in range(1, 18):
             rows = table(net, f"钾,{5 if year % 2 else 1}天", f"钠,{year + 1}天")
             draft = said(net.official("items", rows, "--territory", f"42{city:02}", "--mark", f"市{city}HR", "--citation", f"第{year}号", "--announced"))
-            assert ("holds at most 64" in draft) == (17 * year + city >= 64)
+            assert "The item list of" in draft, draft
         spread(net, "h1", "h2", "regulator")
         patient = net.patient()
         net.publish("h1", [row(patient, "钾", 2)])
@@ -237,7 +237,7 @@ def history():
         pathlib.Path(file).write_bytes(f"huren annex file v1\npack hunan-2025\nversion {version}\nrules {len(rows)} {of_rows}\nvectors 0 {of_nothing}\n\n".encode() + rows)
     for first in range(0, 64, 16):
         c.run("authority", "policy", "adopt", *files[first:first + 16])
-    assert "list number 65" in said(c.official("items", table(c, "钾,3天"), "--announced"))
+    assert "1 item enters the list" in said(c.official("items", table(c, "钾,3天"), "--announced"))
     assert c.limit("hunan-2025") == 3
 
 

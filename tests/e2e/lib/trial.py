@@ -509,7 +509,17 @@ class Erase(Published):
     def command(self, home, *how):
         return ["erase", "--patient", "RI:" + messages.card(1), *(how or ("--reason", "wish", "--yes"))]
 
+    def let_daemon_finish(self, home):
+        daemon = subprocess.Popen([o.huren, "--home", home, "serve"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        end = time.time() + LIMIT_S
+        while time.time() < end and not (os.path.exists(f"{home}/control") and run(home, *self.command(home, "--dry-run"))[0] == 1):
+            time.sleep(0.1)
+        daemon.terminate()
+        daemon.wait(LIMIT_S)
+
     def done(self, home, out):
+        if "the daemon erases them afterwards" in out:  # The index could not be written.
+            self.let_daemon_finish(home)
         held, _, err = run(home, *self.command(home, "--dry-run"))
         if self.whole and held != 1:
             raise Wrong(f"it was erased, and is still there: {held} {err}")
