@@ -116,6 +116,8 @@ test_a_doubt_reaches_the_issuer_and_its_answer_comes_back(void **state)
 static void
 test_loss_and_crashes_lose_no_doubt_and_double_no_entry(void **state)
 {
+    static const enum doubt_reason reasons[] = {DOUBT_PATIENT, DOUBT_IMAGES, DOUBT_VALUE,
+                                                DOUBT_OTHER};
     (void)state;
     for (uint64_t s = 0; s < 40; s++) {
         uint64_t leaf[8];
@@ -127,7 +129,7 @@ test_loss_and_crashes_lose_no_doubt_and_double_no_entry(void **state)
         }
         loss = 30;
         for (unsigned i = 0; i < 8; i++) {
-            OK(doubt(&nodes[1 + i % 2], h0, leaf[i], 1 + i % 4));
+            OK(doubt(&nodes[1 + i % 2], h0, leaf[i], reasons[i % 4]));
             run((int64_t)draw(4000), 200, true);
         }
         run(60000, 500, true);
@@ -158,6 +160,69 @@ test_loss_and_crashes_lose_no_doubt_and_double_no_entry(void **state)
     }
 }
 
+/* Each letter of `story` is one event: the doubt arrives (!), a correction (C), a withdrawal
+ * (W), or a withdrawal of a part (P).  `answer` is how both sides list the doubt in the end. */
+static void
+check_story(enum doubt_reason reason, const char *story, uint8_t answer, unsigned copies)
+{
+    open_world(9);
+    struct node *h0 = &nodes[0], *h1 = &nodes[1];
+    const uint64_t a = publish(h0, 1, 0, 0, copies);
+    uint64_t newest = a;
+    give(h0, h1, a);
+    use(h1, h0, a);
+    run(5000, 100, false);
+    loss = 100;
+    OK(doubt(h1, h0, a, reason));
+    for (const char *event = story; *event != '\0'; event++) {
+        if (*event == '!') {
+            loss = 0;
+        } else {
+            const uint64_t by = publish(h0, 1, *event == 'C' ? 1 : 2, newest, copies);
+            newest = *event == 'P' ? publish(h0, 1, 4, newest, copies) : by;
+        }
+        run(2 * RECALL_BACKOFF_MS_MAX, 20000, false);
+    }
+
+    assert_int_equal(said_of(h0, false, 2, "h1", a), 1);
+    if (answer == 0) {
+        assert_int_equal(in_doubt(h0, h0, newest), reason);
+        assert_int_equal(in_doubt(h1, h0, newest), reason);
+        OK(confirm(h0, h1, a));
+        run(5000, 100, false);
+    }
+    assert_int_equal(confirm(h0, h1, a), STATUS_NOT_FOUND);
+    assert_over(h0, h1, a, answer == 0 ? DOUBT_CONFIRMED : answer);
+    assert_int_equal(in_doubt(h0, h0, newest) + in_doubt(h1, h0, newest), 0);
+    close_world();
+}
+
+static void
+test_a_recall_ends_only_a_doubt_that_it_can_have_answered(void **state)
+{
+    enum { OPEN, CORRECTED, WITHDRAWN, ALL_COPIES = 7, NO_COPY = 1 };
+    static const struct {
+        enum doubt_reason reason;
+        const char *story;
+        uint8_t answer;
+    } cases[] = {{DOUBT_VALUE, "!C", CORRECTED},    {DOUBT_OTHER, "!CW", CORRECTED},
+                 {DOUBT_VALUE, "C!", OPEN},         {DOUBT_OTHER, "CC!C", OPEN},
+                 {DOUBT_VALUE, "W!", WITHDRAWN},    {DOUBT_VALUE, "C!W", WITHDRAWN},
+                 {DOUBT_PATIENT, "!C", OPEN},       {DOUBT_PATIENT, "C!CC", OPEN},
+                 {DOUBT_PATIENT, "!W", WITHDRAWN},  {DOUBT_PATIENT, "!CCW", WITHDRAWN},
+                 {DOUBT_PATIENT, "CW!", WITHDRAWN}, {DOUBT_IMAGES, "!C", OPEN}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        check_story(cases[i].reason, cases[i].story, cases[i].answer, ALL_COPIES);
+        check_story(cases[i].reason, cases[i].story, cases[i].answer, NO_COPY);
+    }
+
+    /* Only a copy of the log shows the doubter that the rest of the report stands. */
+    check_story(DOUBT_PATIENT, "!P", OPEN, ALL_COPIES);
+    check_story(DOUBT_VALUE, "P!", OPEN, ALL_COPIES);
+    check_story(DOUBT_PATIENT, "!PW", WITHDRAWN, ALL_COPIES);
+}
+
 static void
 test_who_has_not_seen_a_result_cannot_doubt_it(void **state)
 {
@@ -186,6 +251,12 @@ test_who_has_not_seen_a_result_cannot_doubt_it(void **state)
     run(RECALL_BACKOFF_MS_MAX, 1000, false);
     shown[1] = 0;
     assert_int_equal(in_doubt(h0, h0, b), DOUBT_PATIENT);
+
+    const uint64_t old = publish(h0, 3, 0, 0, 7), corrected = publish(h0, 3, 1, old, 7);
+    use(h1, h0, old); /* A notice of its correction does not show it the result. */
+    OK(doubt(h1, h0, old, DOUBT_PATIENT));
+    run(RECALL_BACKOFF_MS_MAX, 1000, false);
+    assert_int_equal(in_doubt(h0, h0, corrected), 0);
     close_world();
 }
 
@@ -354,6 +425,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_doubt_reaches_the_issuer_and_its_answer_comes_back),
         cmocka_unit_test(test_loss_and_crashes_lose_no_doubt_and_double_no_entry),
+        cmocka_unit_test(test_a_recall_ends_only_a_doubt_that_it_can_have_answered),
         cmocka_unit_test(test_a_new_doubt_ends_the_answer_to_the_one_before),
         cmocka_unit_test(test_an_old_doubt_that_comes_late_is_no_new_one),
         cmocka_unit_test(test_a_doubt_said_again_by_a_clock_that_was_set_back_is_a_new_one),

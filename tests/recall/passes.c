@@ -687,6 +687,52 @@ an_early_pass_keeps_the_pause_between_steps(void **state)
     assert_int_equal(recall_deadline_ms(user->machine), now_ms + RECALL_SWEEP_PACE_MS);
 }
 
+static void
+a_requested_pass_lasts_until_its_findings_are_committed(void **state)
+{
+    static const struct {
+        const char *situation;
+        size_t fillers, uses;
+        bool is_known, is_reviewing;
+    } rows[] = {{"a short copy", 1, 1, true, false},
+                {"a long backlog", 2 * RECALL_SCAN_ENTRIES, 1, true, false},
+                {"a long new copy is left to the review", RECALL_SCAN_ENTRIES, 1, false, false},
+                {"a long review is running", 2 * RECALL_SCAN_ENTRIES, 3 * MANY, true, true}};
+    (void)state;
+    FOR_ROWS (rows) {
+        open_world(1);
+        decide_often(issuer->pub, 0, row->uses, 1);
+        log_many(user, issuer->pub, "publish", row->is_known);
+        sweep();
+        if (row->is_reviewing) {
+            request_review(REVIEW_EVERYTHING);
+            step_after(RECALL_SWEEP_MS);
+            step_after(RECALL_SWEEP_PACE_MS);
+        }
+        log_many(user, issuer->pub, "publish", !row->is_known);
+        log_many(user, issuer->pub, "stranger publish", row->fillers);
+        copy("correct 0");
+        assert_row(recall_is_sweeping(user->machine, now_ms), false);
+
+        const unsigned reviews = did.writes_of[RECALL_STORE_REVIEWED];
+        recall_sweep_soon(user->machine, now_ms);
+        for (unsigned turn = 0; recall_is_sweeping(user->machine, now_ms); turn++) {
+            assert_row(turn < 100, true);
+            if (turn % 2 == 0) {
+                now_ms += RECALL_SWEEP_PACE_MS;
+                tick(user);
+            } else {
+                finish_writes(user, NOTHING_FAILS);
+            }
+        }
+        assert_row(has_heard(0), true);
+        if (row->is_reviewing) {
+            assert_row(did.writes_of[RECALL_STORE_REVIEWED], reviews);
+        }
+        close_world();
+    }
+}
+
 int
 main(void)
 {
@@ -716,6 +762,7 @@ main(void)
         WORLD_TEST(an_overdue_pass_waits_for_the_running_one_and_then_begins_at_once),
         cmocka_unit_test(a_replacement_without_a_notice_starts_a_pass_within_seconds),
         WORLD_TEST(an_early_pass_keeps_the_pause_between_steps),
+        cmocka_unit_test(a_requested_pass_lasts_until_its_findings_are_committed),
     };
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

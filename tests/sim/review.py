@@ -87,16 +87,18 @@ def check_logged_once(county):
 
 
 def doubt_waits(county):
-    """Return the issuer's node, the age and the state of each doubt that a member still lists."""
-    lists = [county.run(member, "doubt", "list", codes=(0, 1)).objects for member in county.members if county.doubted]
-    return [(doubt["origin"].split("/")[1], county.now_s - seconds(doubt["doubted_at"]), doubt["answer"] is None) for doubts in lists for doubt in doubts]
+    """Return the issuer's node and the age of each open doubt, and whether its result was recalled, which the audit takes for an answer."""
+    lists = [county.run(member, "doubt", "list", "--open", codes=(0, 1)).objects for member in county.members if county.doubted]
+    doubts = [doubt for doubts in lists for doubt in doubts]
+    recalled = {(row.get("origin"), row.get("leaf")) for member in county.members if doubts for row in county.run(member, "recall", "list", codes=(0, 1)).objects}
+    return [(doubt["origin"].split("/")[1], county.now_s - seconds(doubt["doubted_at"]), (doubt["origin"], doubt["leaf"]) in recalled) for doubt in doubts]
 
 
 def check_reconciliation(county):
     """Two findings are true of honest nodes: an open doubt that is a week old, and, after a day, a request that is missing at a node whose commit failed."""
-    open_doubts = [(node, age_s) for node, age_s, is_open in doubt_waits(county) if is_open]
-    allowed = {("doubted", node) for node, age_s in open_doubts if age_s > DOUBT_S} | {("unasked", node) for node in county.lost_commits if county.now_s - county.start_s > 86400}
-    required = {("doubted", node) for node, age_s in open_doubts if age_s > DOUBT_S + SKEW_S and not county.restored}  # A restore leaves a gap in the log.
+    open_doubts = doubt_waits(county)
+    allowed = {("doubted", node) for node, age_s, _ in open_doubts if age_s > DOUBT_S} | {("unasked", node) for node in county.lost_commits if county.now_s - county.start_s > 86400}
+    required = {("doubted", node) for node, age_s, is_recalled in open_doubts if age_s > DOUBT_S + SKEW_S and not is_recalled and not county.restored}  # A restore leaves a gap in the log.
     audit = county.insist(AUTHORITY, "audit", "reconcile", "--threads", "1", codes=(0, 1) if allowed else (0,))
     findings = {(row["finding"], row.get("other", {}).get("log", "/").split("/")[1]) for row in audit.objects if "finding" in row}
     if audit.code and findings - allowed:

@@ -79,51 +79,24 @@ append_recalled(struct store_txn *txn, const struct recall_place *p, const char 
 
 /* ---- the issuer ---- */
 
-/* Is there a row of this name? */
-static enum status
-has(struct store_txn *txn, const struct recall_place *p, struct recall_row key, bool *there)
-{
-    enum status st = recall_row_get(txn, p->network, &key);
-    *there = st == STATUS_OK;
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-}
-
-/* Has `who` been noted before as relying on this leaf, in whatever state? */
-static enum status
-is_noted(struct store_txn *txn, const struct recall_place *p, const char *who,
-         const char *origin, uint64_t leaf, bool *there)
-{
-    static const enum recall_kind kinds[] = {RECALL_RELYING, RECALL_TELLING, RECALL_TOLD};
-    enum status st = STATUS_OK;
-    *there = false;
-    for (size_t i = 0; st == STATUS_OK && !*there && i < sizeof kinds / sizeof *kinds; i++) {
-        st = has(txn, p, recall_row_of(kinds[i], who, origin, leaf), there);
-    }
-    return st;
-}
-
-/* `who` must be told that `by` replaced a leaf of our log.  That also answers its doubt. */
-static enum status
-must_be_told(struct store_txn *txn, const struct recall_place *p, uint32_t log,
-             const char *origin, uint64_t leaf, const char *who, uint64_t by)
-{
-    struct view bytes;
-    struct recall_entry e;
-    struct recall_row row = recall_row_of(RECALL_TELLING, who, origin, leaf);
-    row.by = by;
-    row.at_ms = p->at_ms;
-    enum status st = recall_row_put(txn, p->network, &row);
-    st = st == STATUS_OK ? append_recalled(txn, p, origin, leaf, by, who, SIDE_TOLD) : st;
-    st = st == STATUS_OK ? store_entry_get(txn, log, by, &bytes) : st;
-    return st == STATUS_OK && recall_entry_read(bytes, &e) == STATUS_OK
-               ? doubt_over(txn, p, origin, leaf, who, who, by, recall_entry_what(&e))
-               : st;
-}
-
 struct relied {
     uint64_t leaf;
     uint8_t how; /* 0, or RECALL_UNGIVEN */
 };
+
+/* `who` must be told that `by` replaced a leaf of our log.  That may answer its doubt. */
+static enum status
+must_be_told(struct store_txn *txn, const struct recall_place *p, const char *origin,
+             struct relied old, const char *who, uint64_t by)
+{
+    struct recall_row row = recall_row_of(RECALL_TELLING, who, origin, old.leaf);
+    row.by = by;
+    row.what = old.how;
+    row.at_ms = p->at_ms;
+    TRY(recall_row_put(txn, p->network, &row));
+    TRY(append_recalled(txn, p, origin, old.leaf, by, who, SIDE_TOLD));
+    return doubt_review(txn, p, origin, old.leaf, who, who);
+}
 
 /* `who` relies on a leaf of our log.  If the leaf is still valid, this is noted.  If it was
  * replaced, `who` must be told, and then relies on what took its place: the corrected result,
@@ -136,22 +109,22 @@ relies(struct store_txn *txn, const struct recall_place *p, uint32_t log, const 
     size_t count = 1;
     enum status st = STATUS_OK;
     for (size_t i = 0; st == STATUS_OK && i < count; i++) {
-        bool noted;
+        struct recall_row row;
         bool withdraw = false;
         uint64_t by = 0;
-        st = is_noted(txn, p, who, origin, next[i].leaf, &noted);
-        if (st != STATUS_OK || noted) {
+        st = recall_reliance(txn, p->network, who, origin, next[i].leaf, &row);
+        if (st != STATUS_NOT_FOUND) {
             continue;
         }
         st = recall_replaced(txn, log, next[i].leaf, &by, &withdraw);
         if (st == STATUS_NOT_FOUND) {
-            struct recall_row row = recall_row_of(RECALL_RELYING, who, origin, next[i].leaf);
+            row = recall_row_of(RECALL_RELYING, who, origin, next[i].leaf);
             row.at_ms = p->at_ms;
             row.what = next[i].how;
             st = recall_row_put(txn, p->network, &row);
             continue;
         }
-        st = st == STATUS_OK ? must_be_told(txn, p, log, origin, next[i].leaf, who, by) : st;
+        st = st == STATUS_OK ? must_be_told(txn, p, origin, next[i], who, by) : st;
         if (st == STATUS_OK && !withdraw && count < CHAIN_MAX) {
             /* it is told that there is a new value, not which */
             next[count++] = (struct relied){by, RECALL_UNGIVEN};
@@ -209,11 +182,9 @@ note_named(struct store_txn *txn, const struct recall_place *p, const char *who,
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     const struct recall_row named = named_row(who, p->peer_member, origin, leaf);
-    bool noted;
-    TRY(is_noted(txn, p, who, origin, leaf, &noted));
-    if (!noted) {
-        TRY(recall_row_put(txn, p->network, &only_hosted));
-    }
+    struct recall_row reliance;
+    const enum status noted = recall_reliance(txn, p->network, who, origin, leaf, &reliance);
+    TRY(noted == STATUS_NOT_FOUND ? recall_row_put(txn, p->network, &only_hosted) : noted);
     return recall_row_put(txn, p->network, &named);
 }
 
@@ -244,11 +215,12 @@ static enum status
 store_relying(struct store_txn *txn, const struct recall_place *p, const struct recall_store *s)
 {
     struct store_log log;
-    bool noted;
-    enum status st = own_log(txn, p, s->origin, &log);
-    st = st == STATUS_OK ? is_noted(txn, p, s->who, s->origin, s->leaf, &noted) : st;
-    if (st != STATUS_OK ||
-        (noted && !recall_is_unnamed(txn, p->network, s->who, s->relier, s->origin, s->leaf))) {
+    struct recall_row reliance;
+    TRY(own_log(txn, p, s->origin, &log));
+    enum status st = recall_reliance(txn, p->network, s->who, s->origin, s->leaf, &reliance);
+    if (st == STATUS_OK
+            ? !recall_is_unnamed(txn, p->network, s->who, s->relier, s->origin, s->leaf)
+            : st != STATUS_NOT_FOUND) {
         return st;
     }
     struct recall_place named = *p;
@@ -374,9 +346,14 @@ store_heard(struct store_txn *txn, const struct recall_place *p, const struct re
         THEN(st, recall_note_earlier(txn, p->network, s->origin, s->by, s->leaf, true));
     }
     st = st == STATUS_OK ? recall_row_put(txn, p->network, &row) : st;
-    st = st == STATUS_OK
-             ? doubt_over(txn, p, s->origin, s->leaf, p->institution, s->who, s->by, s->what)
-             : st;
+
+    /* The review reads earlier entries, so an unreadable archive would hold up any notice. */
+    bool has_open_doubt = false;
+    THEN(st, recall_row_any(txn, p->network, RECALL_ALL,
+                            recall_row_of(RECALL_DOUBT_OPEN, "", "", 0), &has_open_doubt));
+    if (has_open_doubt || e.reissues) {
+        THEN(st, doubt_review(txn, p, s->origin, s->leaf, p->institution, s->who));
+    }
     return st == STATUS_OK
                ? append_recalled(txn, p, s->origin, s->leaf, s->by, s->who, SIDE_WAS_TOLD)
                : st;
@@ -431,9 +408,10 @@ tell_of_reissue(struct store_txn *txn, const struct recall_place *p, uint32_t lo
     }
     TRY(st == STATUS_NOT_FOUND ? STATUS_OK : st);
     while ((st = recall_row_next_who(txn, p->network, RECALL_TELLING, who)) == STATUS_OK) {
-        bool waits;
-        TRY(has(txn, p, recall_row_of(RECALL_TELLING, who, origin, withdrawn), &waits));
-        TRY(waits ? relies(txn, p, log, origin, reissue, who, RECALL_UNGIVEN) : STATUS_OK);
+        row = recall_row_of(RECALL_TELLING, who, origin, withdrawn);
+        st = recall_row_get(txn, p->network, &row);
+        TRY(st == STATUS_OK ? relies(txn, p, log, origin, reissue, who, RECALL_UNGIVEN)
+                            : none_is_fine(st));
     }
     return st == STATUS_NOT_FOUND ? STATUS_OK : st;
 }
@@ -672,28 +650,6 @@ recall_apply(struct store_txn *txn, const struct recall_place *place,
 
 /* ---- questions ---- */
 
-enum status
-recall_known(struct store_txn *txn, const char *network, const char *origin, uint64_t leaf,
-             uint64_t *by, uint8_t *what, uint64_t *heard_ms)
-{
-    struct store_log log;
-    struct view bytes;
-    struct recall_entry e;
-    struct recall_row row = recall_row_of(RECALL_HEARD, "", origin, leaf);
-    enum status st = recall_row_get(txn, network, &row);
-    *heard_ms = row.at_ms;
-    *by = row.by;
-    *what = row.what;
-    if (st == STATUS_NOT_FOUND) {
-        st = store_log_find(txn, text_view(origin), &log);
-        st = st == STATUS_OK ? recall_replaced(txn, log.id, leaf, by, NULL) : st;
-        st = st == STATUS_OK ? store_entry_get(txn, log.id, *by, &bytes) : st;
-        st = st == STATUS_OK ? recall_entry_read(bytes, &e) : st;
-        *what = st == STATUS_OK ? recall_entry_what(&e) : 0;
-    }
-    return st;
-}
-
 bool
 recall_is_misfiled(struct store_txn *txn, const char *network, const char *origin,
                    uint64_t leaf, uint64_t by)
@@ -707,40 +663,4 @@ recall_is_misfiled(struct store_txn *txn, const char *network, const char *origi
     struct recall_store found = {.type = RECALL_STORE_FOUND, .by = by};
     strcpy(found.origin, origin);
     return replacing_entry(txn, &found).misfiled;
-}
-
-uint64_t
-recall_reissued(struct store_txn *txn, const char *network, const char *origin, uint64_t leaf)
-{
-    struct recall_row row = recall_row_of(RECALL_REISSUED, "", origin, leaf);
-    return recall_row_get(txn, network, &row) == STATUS_OK ? row.by : 0;
-}
-
-enum status
-recall_last_use(struct store_txn *txn, const char *network, const char *member,
-                const char *origin, uint64_t leaf, uint64_t *at_ms)
-{
-    struct recall_row row = recall_row_of(RECALL_USE, "", origin, leaf);
-    bool begun = false;
-    enum status st;
-    *at_ms = 0;
-    while ((st = recall_next_use_by(txn, network, member, &row, &begun)) == STATUS_OK) {
-        *at_ms = row.at_ms > *at_ms ? row.at_ms : *at_ms;
-    }
-    return st == STATUS_NOT_FOUND && *at_ms != 0 ? STATUS_OK : st;
-}
-
-void
-recall_issuer(struct store_txn *txn, const char *network, const char *origin, uint64_t leaf,
-              char out[INSTITUTION_CHARS_MAX + 1])
-{
-    struct recall_row use = recall_row_of(RECALL_USE, "", origin, leaf);
-    struct parties decision = {.peer_member = ""};
-    struct origin o;
-    bool begun = false, found = parties_publisher(txn, origin, leaf, decision.peer_member);
-    while (!found && recall_row_next(txn, network, RECALL_LEAF, &use, &begun) == STATUS_OK) {
-        found = use.exch != UINT64_MAX && parties_read(txn, use.exch_log, use.exch, &decision);
-    }
-    const bool named = origin_parse(text_view(origin), &o) == STATUS_OK;
-    strcpy(out, party_code(named ? o.institution : "", decision.peer_member));
 }

@@ -14,6 +14,7 @@
 #include "store/log.h"
 
 enum { OURS = 1, THEIRS = 2 }; /* `side` of both entries: who says it first */
+enum { WITHDRAWN = 2 };        /* `what` of a recall */
 
 /* ---- entries of the exch log ---- */
 
@@ -124,37 +125,40 @@ static enum status
 put_doubt(struct store_txn *txn, const struct recall_place *p, const struct recall_row *doubt,
           const char *other)
 {
-    struct recall_row answer =
-        recall_row_of(RECALL_CONFIRMED, doubt->who, doubt->origin, doubt->leaf);
-    enum status st = recall_row_drop(txn, p->network, &answer);
-    st =
-        st == STATUS_OK || st == STATUS_NOT_FOUND ? recall_row_put(txn, p->network, doubt) : st;
-    st = st == STATUS_OK ? mark(txn, p, RECALL_DOUBT_SEND, other, doubt, false) : st;
-    return st == STATUS_OK ? set_open(txn, p, other, doubt, true) : st;
+    TRY(mark(txn, p, RECALL_CONFIRMED, doubt->who, doubt, false));
+    TRY(recall_row_put(txn, p->network, doubt));
+    TRY(mark(txn, p, RECALL_DOUBT_SEND, other, doubt, false));
+    return set_open(txn, p, other, doubt, true);
 }
 
-/* Note how a doubt ended. */
+/* Note how a doubt ended, or with `what` 0 that it is open. */
 static enum status
-end_doubt(struct store_txn *txn, const struct recall_place *p, struct recall_row *doubt,
-          const char *other, uint64_t by, uint8_t what)
+put_answer(struct store_txn *txn, const struct recall_place *p, struct recall_row *doubt,
+           const char *other, uint8_t what)
 {
-    doubt->by = by;
     doubt->what = what;
-    doubt->then_ms = p->at_ms;
-    enum status st = recall_row_put(txn, p->network, doubt);
-    THEN(st, set_open(txn, p, other, doubt, false));
-    return st == STATUS_OK ? mark(txn, p, RECALL_DOUBT_SEND, other, doubt, false) : st;
+    doubt->then_ms = what == 0 ? 0 : p->at_ms;
+    TRY(recall_row_put(txn, p->network, doubt));
+    return set_open(txn, p, other, doubt, what == 0);
 }
 
 enum status
-doubt_over(struct store_txn *txn, const struct recall_place *p, const char *origin,
-           uint64_t leaf, const char *who, const char *other, uint64_t by, uint8_t what)
+doubt_review(struct store_txn *txn, const struct recall_place *p, const char *origin,
+             uint64_t leaf, const char *who, const char *other)
 {
-    struct recall_row row = recall_row_of(RECALL_DOUBTED, who, origin, leaf);
-    enum status st = recall_row_get(txn, p->network, &row);
-    return st == STATUS_OK          ? end_doubt(txn, p, &row, other, by, what)
-           : st == STATUS_NOT_FOUND ? STATUS_OK
-                                    : st;
+    enum status st = STATUS_OK;
+    for (int i = 0; st == STATUS_OK && i < RECALL_VERSIONS_MAX; i++) {
+        struct recall_row doubt = recall_row_of(RECALL_DOUBTED, who, origin, leaf);
+        st = recall_row_get(txn, p->network, &doubt);
+        const uint8_t what = st == STATUS_OK ? doubt_answer(txn, p->network, &doubt) : 0;
+
+        /* A doubt that stays open is written too, so that the new version gets its mark. */
+        if (st == STATUS_OK && (doubt.what == 0 || what == 0)) {
+            TRY(put_answer(txn, p, &doubt, other, what));
+        }
+        st = none_is_fine(st) == STATUS_OK ? recall_earlier(txn, origin, &leaf, NULL) : st;
+    }
+    return none_is_fine(st);
 }
 
 enum status
@@ -222,6 +226,7 @@ doubt_make(struct store_txn *txn, const struct recall_place *p, const char *orig
     now.at_ms = now.at_ms <= row.at_ms ? row.at_ms + 1 : now.at_ms;
     row = recall_row_of(RECALL_DOUBTED, p->institution, origin, leaf);
     row.count = reason;
+    row.by = strcmp(o.institution, p->institution) == 0 ? 0 : DOUBT_CROSSED;
     struct said said = {.side = OURS, .other = o.institution, .open = words};
     said.words = hash_of(words, &hash);
     st = log_doubted(txn, &now, &said, &row);
@@ -245,7 +250,7 @@ doubt_confirm(struct store_txn *txn, const struct recall_place *p, const char *o
     struct recall_row doubt = recall_row_of(RECALL_DOUBTED, who, origin, leaf);
     struct recall_row row = recall_row_of(RECALL_CONFIRMED, who, origin, leaf);
     enum status st = recall_row_get(txn, p->network, &doubt);
-    if (st != STATUS_OK || doubt.what != 0) {
+    if (st != STATUS_OK || doubt_answer(txn, p->network, &doubt) != 0) {
         return st == STATUS_OK ? STATUS_NOT_FOUND : st;
     }
     struct said said = {.side = OURS, .other = who, .open = words};
@@ -253,7 +258,7 @@ doubt_confirm(struct store_txn *txn, const struct recall_place *p, const char *o
     said.doubt = (ProtobufCBinaryData){HASH_BYTES, doubt.hash};
     st = log_confirmed(txn, p, &said, &row);
     st = st == STATUS_OK ? recall_row_put(txn, p->network, &row) : st;
-    st = st == STATUS_OK ? end_doubt(txn, p, &doubt, who, 0, DOUBT_CONFIRMED) : st;
+    st = st == STATUS_OK ? put_answer(txn, p, &doubt, who, DOUBT_CONFIRMED) : st;
     if (st == STATUS_OK && strcmp(who, p->institution) == 0) {
         const struct recall_place doubter = other_side(p);
         const struct said heard = {
@@ -295,23 +300,21 @@ store_doubted(struct store_txn *txn, const struct recall_place *p, const struct 
     struct hash hash;
     size_t open;
     struct recall_row row = recall_row_of(RECALL_DOUBTED, s->who, s->origin, s->leaf);
-    struct recall_row relying = recall_row_of(RECALL_RELYING, s->who, s->origin, s->leaf);
     tree_leaf_hash(m->entry.data, m->entry.len, &hash);
     enum status st = recall_row_get(txn, p->network, &row);
     if (st == STATUS_OK &&
         (memcmp(row.hash, hash.bytes, HASH_BYTES) == 0 || d->at_ms <= row.said_ms)) {
         return STATUS_OK;
     }
-    st = st == STATUS_OK || st == STATUS_NOT_FOUND ? recall_row_get(txn, p->network, &relying)
-                                                   : st;
-    if (st != STATUS_OK) { /* the result was replaced meanwhile, and `who` is told of that */
-        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-    }
-    st = doubt_count(txn, p->network, s->who, p->institution, &open);
+    st = none_is_fine(st) == STATUS_OK
+             ? doubt_count(txn, p->network, s->who, p->institution, &open)
+             : st;
     if (st != STATUS_OK || open >= DOUBT_OPEN_MAX) { /* many may have come at once */
         return st;
     }
     row = recall_row_of(RECALL_DOUBTED, s->who, s->origin, s->leaf);
+    /* The row has no reason yet, so any recall of its leaf counts as an answer. */
+    row.by = doubt_answer(txn, p->network, &row) != 0 ? DOUBT_CROSSED : 0;
     row.count = d->reason;
     row.said_ms = d->at_ms;
     struct said said = {.side = THEIRS, .other = s->who, .words = d->words};
@@ -319,7 +322,8 @@ store_doubted(struct store_txn *txn, const struct recall_place *p, const struct 
     said.open = open_words(p, m, d->words, words);
     st = log_doubted(txn, p, &said, &row);
     memcpy(row.hash, hash.bytes, HASH_BYTES);
-    return st == STATUS_OK ? put_doubt(txn, p, &row, s->who) : st;
+    THEN(st, put_doubt(txn, p, &row, s->who));
+    return st == STATUS_OK ? doubt_review(txn, p, s->origin, s->leaf, s->who, s->who) : st;
 }
 
 /* The issuer confirms a result that we doubt. */
@@ -347,7 +351,22 @@ store_confirmed(struct store_txn *txn, const struct recall_place *p,
     tree_leaf_hash(m->entry.data, m->entry.len, &hash);
     memcpy(row.hash, hash.bytes, HASH_BYTES);
     st = st == STATUS_OK ? recall_row_put(txn, p->network, &row) : st;
-    return st == STATUS_OK ? end_doubt(txn, p, &doubt, s->who, 0, DOUBT_CONFIRMED) : st;
+    THEN(st, mark(txn, p, RECALL_DOUBT_SEND, s->who, &doubt, false));
+    return st == STATUS_OK ? put_answer(txn, p, &doubt, s->who, DOUBT_CONFIRMED) : st;
+}
+
+/* `who` has our answer, or our doubt; s->by says whether that crossed a recall. */
+static enum status
+store_kept(struct store_txn *txn, const struct recall_place *p, const struct recall_store *s)
+{
+    struct recall_row doubt = recall_row_of(RECALL_DOUBTED, p->institution, s->origin, s->leaf);
+    TRY(mark(txn, p, RECALL_DOUBT_SEND, s->who, &doubt, false));
+    const enum status st = recall_row_get(txn, p->network, &doubt);
+    if (st != STATUS_OK || doubt.by == s->by) {
+        return none_is_fine(st);
+    }
+    doubt.by = s->by;
+    return put_answer(txn, p, &doubt, s->who, doubt_answer(txn, p->network, &doubt));
 }
 
 enum status
@@ -355,9 +374,7 @@ doubt_store(struct store_txn *txn, const struct recall_place *p, const struct re
 {
     struct pb_box message, entry;
     if (s->type == RECALL_STORE_DOUBT_KEPT) {
-        struct recall_row row = recall_row_of(RECALL_DOUBT_SEND, s->who, s->origin, s->leaf);
-        enum status st = recall_row_drop(txn, p->network, &row);
-        return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+        return store_kept(txn, p, s);
     }
     enum status st =
         pb_open(&message, &hr__doubt__descriptor, s->message, RECALL_MESSAGE_BYTES_MAX);
@@ -384,42 +401,44 @@ doubt_store(struct store_txn *txn, const struct recall_place *p, const struct re
 
 /* ---- questions ---- */
 
-/* The gravest reason for which somebody doubts exactly this leaf; it has the smallest number.
- */
-static enum status
-doubt_of_leaf(struct store_txn *txn, const char *network, const char *origin, uint64_t leaf,
-              uint32_t *reason)
+uint8_t
+doubt_answer(struct store_txn *txn, const char *network, const struct recall_row *doubt)
 {
-    struct recall_row row = recall_row_of(RECALL_DOUBTED, "", origin, leaf);
-    bool begun = false;
-    enum status st;
-    while ((st = recall_row_next(txn, network, RECALL_LEAF, &row, &begun)) == STATUS_OK) {
-        if (row.what == 0 && (*reason == 0 || row.count < *reason)) {
-            *reason = row.count;
-        }
+    if (doubt->what == DOUBT_CONFIRMED) {
+        return DOUBT_CONFIRMED;
     }
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
-}
+    const bool ends_by_any_recall = doubt->by != DOUBT_CROSSED &&
+                                    doubt->count != DOUBT_PATIENT &&
+                                    doubt->count != DOUBT_IMAGES;
 
-/* The leaf that this one only confirms.  STATUS_NOT_FOUND: none, or the log is not here. */
-static enum status
-confirmed_by(struct store_txn *txn, const char *origin, uint64_t *leaf)
-{
-    struct store_log log;
-    struct view bytes;
-    struct pb_box box;
-    enum status st = store_log_find(txn, text_view(origin), &log);
-    st = st == STATUS_OK ? store_entry_get(txn, log.id, *leaf, &bytes) : st;
-    if (st != STATUS_OK) {
-        return st;
+    /* Follow the results to all leaves that took them over.  The last round may add the
+     * next version and RECALL_VERSIONS_MAX parts. */
+    uint64_t heirs[2 * RECALL_VERSIONS_MAX + 1] = {doubt->leaf}, by, heard_ms;
+    size_t count = 1;
+    for (size_t i = 0; i < count; i++) {
+        struct store_log log;
+        size_t part_count = 0;
+        uint8_t what;
+        if (count > RECALL_VERSIONS_MAX || recall_known(txn, network, doubt->origin, heirs[i],
+                                                        &by, &what, &heard_ms) != STATUS_OK) {
+            return 0;
+        }
+        if (ends_by_any_recall) {
+            return what;
+        }
+
+        const uint64_t next =
+            what == WITHDRAWN ? recall_reissued(txn, network, doubt->origin, heirs[i]) : by;
+        if (next > heirs[i]) {
+            heirs[count++] = next;
+        }
+        if (store_log_find(txn, text_view(doubt->origin), &log) == STATUS_OK && by < log.size &&
+            recall_parts(txn, log.id, heirs[i], by, heirs + count, &part_count) != STATUS_OK) {
+            return 0;
+        }
+        count += part_count;
     }
-    st = pub_open(&box, bytes);
-    const Hr__PubEntry *e = box.message;
-    bool confirms = st == STATUS_OK && e->what_case == HR__PUB_ENTRY__WHAT_CORRECT &&
-                    e->correct->confirms && e->correct->replaces < *leaf;
-    *leaf = confirms ? e->correct->replaces : *leaf;
-    pb_close(&box);
-    return confirms ? STATUS_OK : STATUS_NOT_FOUND;
+    return WITHDRAWN;
 }
 
 enum status
@@ -430,9 +449,17 @@ doubt_of(struct store_txn *txn, const char *network, const char *origin, uint64_
     *reason = 0;
     enum status st = recall_row_any(txn, network, RECALL_ALL,
                                     recall_row_of(RECALL_DOUBT_OPEN, "", "", 0), &any);
-    for (int i = 0; st == STATUS_OK && any && i < RECALL_REPLACED_MAX; i++) {
-        st = doubt_of_leaf(txn, network, origin, leaf, reason);
-        st = st == STATUS_OK ? confirmed_by(txn, origin, &leaf) : st;
+    for (int i = 0; st == STATUS_OK && any && i < RECALL_VERSIONS_MAX; i++) {
+        struct recall_row row = recall_row_of(RECALL_DOUBTED, "", origin, leaf);
+        bool begun = false;
+        while ((st = recall_row_next(txn, network, RECALL_LEAF, &row, &begun)) == STATUS_OK) {
+            /* The gravest reason has the smallest number. */
+            if (row.what == 0 && (*reason == 0 || row.count < *reason) &&
+                doubt_answer(txn, network, &row) == 0) {
+                *reason = row.count;
+            }
+        }
+        st = st == STATUS_NOT_FOUND ? recall_earlier(txn, origin, &leaf, NULL) : st;
     }
-    return st == STATUS_NOT_FOUND ? STATUS_OK : st;
+    return none_is_fine(st);
 }

@@ -6,6 +6,11 @@
  *   words sealed for it, until the issuer has logged side 2.
  * - If the result was wrong, its issuer corrects or withdraws it.  Then the recall is the
  *   answer.  If it was right, the issuer logs `Confirmed`, which travels back in the same way.
+ * - A correction cannot answer a doubt about the patient or the images, nor one that crossed
+ *   it on the way.  Such a doubt passes to all later versions, parts and reissues of the
+ *   report, until the issuer confirms it or none of them stands (doubt_answer).
+ * - Only the issuer knows whether a doubt crossed a recall, and says so by filling the field
+ *   `seen` of its acknowledgement.  Until that arrives, the doubter assumes that it did.
  * - A result in doubt is shown as such to everybody whom its issuer gives it.
  *
  * Hostile peers: only who was given a result can doubt it, or who shows that a patient brought
@@ -19,6 +24,8 @@
 #include "store/kv.h"
 
 enum { DOUBT_CONFIRMED = 3 }; /* `what` of a row DOUBTED, besides 1 corrected and 2 withdrawn */
+/* `by` of a row DOUBTED, if the leaf was replaced before its issuer had the doubt. */
+static const uint64_t DOUBT_CROSSED = UINT64_MAX;
 enum {
     DOUBT_OPEN_MAX = 64,
     DOUBT_AGAIN_MS = 86400000,
@@ -45,17 +52,22 @@ MUST_USE enum status doubt_confirm(struct store_txn *txn, const struct recall_pl
                                    struct view words);
 
 /* Why this result is in doubt, as far as this home knows: the gravest reason for which anybody
- * doubts the leaf, or an earlier one that it only confirmed.  0: nobody does. */
+ * doubts the leaf, or an earlier version of its results.  0: nobody does. */
 MUST_USE enum status doubt_of(struct store_txn *txn, const char *network, const char *origin,
                               uint64_t leaf, uint32_t *reason);
 
+/* Return how the doubt in this row is answered, as far as this home knows: 1 corrected, 2
+ * withdrawn, DOUBT_CONFIRMED, or 0 not yet.  The row's `what` follows a moment later. */
+uint8_t doubt_answer(struct store_txn *txn, const char *network,
+                     const struct recall_row *doubt);
+
 /* ---- for the other files of this room ---- */
 
-/* The result was replaced by entry `by`, which answers the doubt of `who`.  `other` is the
- * hospital at the other side.  Does nothing if `who` has no doubt. */
-MUST_USE enum status doubt_over(struct store_txn *txn, const struct recall_place *place,
-                                const char *origin, uint64_t leaf, const char *who,
-                                const char *other, uint64_t by, uint8_t what);
+/* The leaf was replaced: end or reopen the doubts of `who` about it and its earlier versions,
+ * as doubt_answer says.  `other` is the hospital at the other side. */
+MUST_USE enum status doubt_review(struct store_txn *txn, const struct recall_place *place,
+                                  const char *origin, uint64_t leaf, const char *who,
+                                  const char *other);
 /* How many results of `issuer` are in doubt between us and `who`. */
 MUST_USE enum status doubt_count(struct store_txn *txn, const char *network, const char *who,
                                  const char *issuer, size_t *count);

@@ -43,27 +43,25 @@ shows(struct recall_context *s, ProtobufCBinaryData seen, const char *origin, ui
            sodium_memcmp(seen.data, ours, sizeof ours) == 0;
 }
 
-/* Does this hospital have the result, and does the result still stand? */
+/* Does this hospital have the result, which may have been replaced since? */
 static bool
 has_result(struct recall_context *s, struct peer *p, const Hr__Doubt *m, const char *origin,
            uint64_t leaf)
 {
     const struct recall_options *o = &s->r->options;
-    struct recall_row told[] = {recall_row_of(RECALL_TELLING, p->institution, origin, leaf),
-                                recall_row_of(RECALL_TOLD, p->institution, origin, leaf)};
-    struct recall_row row = recall_row_of(RECALL_RELYING, p->institution, origin, leaf);
-    if (recall_has_row(s, &row) &&
+    struct recall_row row;
+    if (recall_reliance(s->e->txn, o->network, p->institution, origin, leaf, &row) ==
+            STATUS_OK &&
         (row.what != RECALL_UNGIVEN || (o->shared != NULL && o->shared(o->ctx, s->e->txn)) ||
          shows(s, m->seen, origin, leaf))) {
         return true;
     }
 
     /* A restored node may still lack the reliance or the report.  The sender tries again. */
-    if (!restored_is_recent(s) && !recall_has_row(s, &told[0]) &&
-        !recall_has_row(s, &told[1])) {
+    if (!restored_is_recent(s)) {
         recall_complain(s, p, _("disputes a result that it was not given"));
     }
-    return false; /* who is told of its correction has its answer */
+    return false;
 }
 
 /* `p` doubts a result of ours. */
@@ -77,7 +75,7 @@ take_doubted(struct recall_context *s, struct peer *p, const Hr__Doubt *m, const
     size_t open = 0;
     if (recall_has_row(s, &row)) {
         if (memcmp(row.hash, hash->bytes, HASH_BYTES) == 0) {
-            recall_send_kept(s, s->e->session, origin, leaf, row.hash);
+            recall_send_kept(s, s->e->session, &row, row.hash);
             return;
         }
         if (d->at_ms <= row.said_ms) {
@@ -116,7 +114,7 @@ take_confirmed(struct recall_context *s, struct peer *p, const Hr__Confirmed *c,
         memcmp(c->doubt.data, doubt.hash, HASH_BYTES) != 0) {
         /* It is here already, or answers what this home does not ask (any more).  There is
          * nothing to write, and `p` need not say it again. */
-        recall_send_kept(s, s->e->session, origin, leaf, hash->bytes);
+        recall_send_kept(s, s->e->session, &doubt, hash->bytes);
         return;
     }
     struct recall_store store =
@@ -137,7 +135,8 @@ take_kept(struct recall_context *s, struct peer *p, const Hr__Doubt *m)
         recall_row_of(RECALL_DOUBT_SEND, p->institution, origin, m->leaf->index);
     struct recall_row row = recall_doubt_ours(s, p->institution, origin, m->leaf->index);
     struct recall_store store =
-        recall_store_of(RECALL_STORE_DOUBT_KEPT, p->institution, origin, m->leaf->index, 0);
+        recall_store_of(RECALL_STORE_DOUBT_KEPT, p->institution, origin, m->leaf->index,
+                        m->seen.len > 0 ? DOUBT_CROSSED : 0);
     if (m->kept.len == HASH_BYTES && recall_has_row(s, &send) && recall_has_row(s, &row) &&
         memcmp(row.hash, m->kept.data, HASH_BYTES) == 0 && !recall_under_way(s->r, &store)) {
         (void)recall_write(s, p, s->e->session, &store);

@@ -60,22 +60,26 @@ recall_send_doubt(struct recall_context *s, struct peer *p, const struct recall_
 }
 
 void
-recall_send_kept(struct recall_context *s, uint32_t session, const char *origin, uint64_t leaf,
+recall_send_kept(struct recall_context *s, uint32_t session, const struct recall_row *row,
                  const uint8_t hash[HASH_BYTES])
 {
     Hr__Doubt m = HR__DOUBT__INIT;
     Hr__WireLeaf l = HR__WIRE_LEAF__INIT;
-    l.origin = (char *)(uintptr_t)origin;
-    l.index = leaf;
+    l.origin = (char *)(uintptr_t)row->origin;
+    l.index = row->leaf;
     m.leaf = &l;
     m.kept = (ProtobufCBinaryData){HASH_BYTES, (uint8_t *)(uintptr_t)hash};
+    m.seen =
+        row->by == DOUBT_CROSSED && recall_is_log_of(s, row->origin, s->r->options.institution)
+            ? m.kept
+            : m.seen;
     (void)recall_send_message(s, session, FRAME_DOUBT, &m.base);
 }
 
 void
 recall_send_doubt_kept(struct recall_context *s, uint32_t session, struct recall_row row)
 {
-    if (recall_has_row(s, &row)) { /* else the result was replaced before it was written */
-        recall_send_kept(s, session, row.origin, row.leaf, row.hash);
+    if (recall_has_row(s, &row)) { /* else it found no room */
+        recall_send_kept(s, session, &row, row.hash);
     }
 }

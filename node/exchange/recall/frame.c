@@ -53,7 +53,6 @@ static void
 take_rely(struct recall_context *s, struct peer *p, const char *origin, uint64_t leaf,
           const char *relier)
 {
-    static const enum recall_kind kinds[] = {RECALL_RELYING, RECALL_TELLING, RECALL_TOLD};
     const bool is_ours = is_our_result(s, origin, leaf);
     if (s->status != STATUS_OK) {
         return; /* The peer is not to blame, and repeats its message. */
@@ -68,16 +67,15 @@ take_rely(struct recall_context *s, struct peer *p, const char *origin, uint64_t
     }
     const bool unnamed = recall_is_unnamed(s->e->txn, s->r->options.network, p->institution,
                                            relier, origin, leaf);
-    for (size_t i = 0; !unnamed && i < sizeof kinds / sizeof *kinds; i++) {
-        struct recall_row row = recall_row_of(kinds[i], p->institution, origin, leaf);
-        if (recall_has_row(s, &row)) {
-            recall_send_rely(s, s->e->session, origin, leaf, relier, true);
-            if (kinds[i] == RECALL_TELLING) {
-                /* the peer can be reached now: send the notice that waits for it */
-                recall_peer_hurry(s, p);
-            }
-            return;
+    struct recall_row row;
+    if (!unnamed && recall_reliance(s->e->txn, s->r->options.network, p->institution, origin,
+                                    leaf, &row) == STATUS_OK) {
+        recall_send_rely(s, s->e->session, origin, leaf, relier, true);
+        if (row.kind == RECALL_TELLING) {
+            /* the peer can be reached now: send the notice that waits for it */
+            recall_peer_hurry(s, p);
         }
+        return;
     }
     struct recall_store store =
         recall_store_of(RECALL_STORE_RELYING, p->institution, origin, leaf, 0);

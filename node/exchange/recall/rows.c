@@ -306,3 +306,16 @@ recall_row_next_who(struct store_txn *txn, const char *network, enum recall_kind
     memcpy(who, row.who, sizeof row.who);
     return STATUS_OK;
 }
+
+enum status
+recall_reliance(struct store_txn *txn, const char *network, const char *who, const char *origin,
+                uint64_t leaf, struct recall_row *out)
+{
+    static const enum recall_kind kinds[] = {RECALL_RELYING, RECALL_TELLING, RECALL_TOLD};
+    enum status st = STATUS_NOT_FOUND;
+    for (size_t i = 0; st == STATUS_NOT_FOUND && i < sizeof kinds / sizeof *kinds; i++) {
+        *out = recall_row_of(kinds[i], who, origin, leaf);
+        st = recall_row_get(txn, network, out);
+    }
+    return st;
+}

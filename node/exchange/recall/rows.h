@@ -164,6 +164,12 @@ MUST_USE enum status recall_next_use_by(struct store_txn *txn, const char *netwo
                                         const char *member, struct recall_row *use,
                                         bool *begun);
 
+/* Get the row which says that `who` relies or relied on a leaf of ours: RELYING, TELLING or
+ * TOLD.  Its `what` is 0 or RECALL_UNGIVEN.  STATUS_NOT_FOUND: there is none. */
+MUST_USE enum status recall_reliance(struct store_txn *txn, const char *network,
+                                     const char *who, const char *origin, uint64_t leaf,
+                                     struct recall_row *out);
+
 /* Is there any row in this scope? */
 MUST_USE enum status recall_row_any(struct store_txn *txn, const char *network,
                                     enum recall_scope scope, struct recall_row key, bool *any);

@@ -5,6 +5,7 @@
 
 #include "node/exchange/recall/recall.h"
 #include "node/exchange/recall/sweep.h"
+#include "node/exchange/recall/watch.h"
 #include "proto/wire.pb-c.h"
 
 enum { TICKETS_MAX = 4096, RECALL_SENT_KINDS = 4 };
@@ -123,9 +124,9 @@ struct recall_row recall_doubt_ours(const struct recall_context *s, const char *
 bool recall_send_doubt(struct recall_context *s, struct peer *p, const struct recall_row *row);
 /* Tell that our log has what this row, DOUBTED or CONFIRMED, says. */
 void recall_send_doubt_kept(struct recall_context *s, uint32_t session, struct recall_row row);
-/* The same of an entry with this leaf hash. */
-void recall_send_kept(struct recall_context *s, uint32_t session, const char *origin,
-                      uint64_t leaf, const uint8_t hash[HASH_BYTES]);
+/* The same of an entry with this leaf hash, about the row's result. */
+void recall_send_kept(struct recall_context *s, uint32_t session, const struct recall_row *row,
+                      const uint8_t hash[HASH_BYTES]);
 
 /* recall/recovery.c */
 bool restored_is_recent(const struct recall_context *s); /* as restored_lately, now */
@@ -133,10 +134,6 @@ bool restored_send_request(struct recall_context *s, struct peer *p,
                            const struct recall_row *row);
 void restored_send_answer(struct recall_context *s, uint32_t session, uint64_t restored_ms);
 void restored_take(struct recall_context *s, struct peer *p, const Hr__Rely *m);
-
-/* recall/sweep.c */
-/* Begin a sweep now, or as soon as the present one ends. */
-void recall_sweep_soon(struct recall *r, int64_t now_ms);
 
 /* recall/scan.c */
 enum status recall_scan_begin(struct recall *r, struct store_txn *txn);

@@ -464,6 +464,14 @@ recall_sweep_soon(struct recall *recall, int64_t now_ms)
 }
 
 bool
+recall_is_sweeping(const struct recall *recall, int64_t now_ms)
+{
+    return recall->sweep.pass_ms <= now_ms || recall->sweep.phase != SWEEP_IDLE ||
+           recall->sweep.writes > 0 ||
+           (recall->sweep.may_review && !recall->sweep.reviewed_begun);
+}
+
+bool
 recall_watch_copies(struct recall *recall, struct store_txn *txn, int64_t now_ms)
 {
     char at[ORIGIN_CHARS_MAX + 1] = "";

@@ -13,6 +13,12 @@ enum { RECALL_WATCH_MS = 1500 };
  * sweep.  Returns true if newer entries wait for the next call. */
 bool recall_watch_copies(struct recall *recall, struct store_txn *txn, int64_t now_ms);
 
+/* Begin a pass of the sweep now, or as soon as the present one ends. */
+void recall_sweep_soon(struct recall *recall, int64_t now_ms);
+/* Whether a pass is due or running, or its findings are not committed yet.  Of the review that
+ * follows a pass only the first step counts, because a review of all uses can take minutes. */
+bool recall_is_sweeping(const struct recall *recall, int64_t now_ms);
+
 /* Fail if the scan of our own log cannot read its next entries.  Recalls may then be due that
  * no row shows yet. */
 MUST_USE enum status recall_scan_check(struct recall *recall, struct store_txn *txn);

@@ -214,16 +214,16 @@ def test_issuer_away(network):
 def test_disputed(network):
     """With full replication, a third hospital reads only its own copy."""
     net = network(3, HR_REPLICATION="full")
-    right, wrong = net.patient(), net.patient()
+    right, wrong, other = [net.patient() for _ in range(3)]
 
     def is_offered(patient, item="LAB.K"):
         net.settle()
         return [r["preselected"] for r in results(net, "h3", patient, item) if r.get("value")] == [True]
 
-    for patient in right, wrong:
+    for patient, reason in (right, "patient"), (wrong, "value"), (other, "patient"):
         send(net, patient, "F", K="4.2", NA="140")
         assert is_offered(patient)
-        net.run("h2", "doubt", results(net, "h2", patient)[0]["decisions"][0]["decided"], "patient")
+        net.run("h2", "doubt", results(net, "h2", patient)[0]["decisions"][0]["decided"], reason)
         until("h3 stops preselecting it", lambda: not is_offered(patient))
     send(net, right, "F", K="4.2", NA="140")
     assert not is_offered(right), "a resend is no answer"
@@ -233,6 +233,58 @@ def test_disputed(network):
     assert is_offered(right) and not is_offered(wrong, "LAB.NA")
     send(net, wrong, "C", K="4.5")
     until("the correction ends the mark on the rest of the report", lambda: is_offered(wrong, "LAB.NA"))
+
+    def answers():
+        return [row["answer"] for name in ("h1", "h2") for row in net.run(name, "doubt", "list", codes=(0, 1)) if row["report"] == f"R{other.serial}"]
+
+    send(net, other, "C", K="4.5")
+    until("the correction is marked too", lambda: not is_offered(other))
+    assert not is_offered(other, "LAB.NA") and answers() == [None, None], "a correction says nothing about the patient"
+    send(net, other, "R", K="4.5", NA="140")
+    until("the withdrawal answers the dispute", lambda: answers() == ["withdrawn", "withdrawn"])
+    send(net, other, "F", K="4.4", NA="140")
+    until("the reissue opens it again", lambda: answers() == [None, None])
+    assert not is_offered(other) and not is_offered(other, "LAB.NA")
+
+
+@pytest.mark.parametrize("replication", ["full", "index"])
+def test_dispute_crosses_correction(network, replication):
+    """Each report is disputed at h2 and changed at h1 before the drive travels."""
+    net = network(HR_OFFLINE="1", HR_REPLICATION=replication)
+    os.makedirs(drive := net.work + "/a/drive")
+
+    def visit(*names):
+        for name in names:
+            net.run(name, "bundle", "exchange", drive, codes=(0, 1))
+
+    def offered():
+        return [r["preselected"] for patient in patients for r in results(net, "h2", patient, "LAB.NA") if r.get("value")]
+
+    def open_disputes(name):
+        return net.run(name, "doubt", "list", "--open", codes=(0, 1))
+
+    net.run("authority", "charter", "export", net.work + "/charter")
+    for name in "h1", "h2":
+        net.run(name, "charter", "adopt", net.work + "/charter")
+    whole, part, reissued = patients = [net.patient() for _ in range(3)]
+    for patient in patients:
+        send(net, patient, "F", K="4.1", NA="140")
+    until("h2 gets the reports", lambda: visit("h1", "h2") or offered() == [True] * 3)
+    for patient, reason in zip(patients, ["patient", "value", "patient"]):
+        net.run("h2", "doubt", results(net, "h2", patient, "LAB.NA")[0]["decisions"][0]["decided"], reason)
+    send(net, whole, "C", K="4.3", NA="140")
+    send(net, part, "C", K="4.3")
+    send(net, reissued, "R", K="4.1", NA="140")
+    send(net, reissued, "F", K="4.3", NA="140")
+    for _ in range(3):
+        visit("h1", "h2")
+        assert not any(offered())
+    assert offered() == [False] * 3 and len(open_disputes("h1")) == len(open_disputes("h2")) == 3
+
+    for dispute in open_disputes("h1"):
+        net.run("h1", "doubt", "answer", dispute["doubt"], "confirmed")
+    until("the confirmations end the warnings", lambda: visit("h1", "h2") or offered() == [True] * 3)
+    assert not open_disputes("h2")
 
 
 @pytest.mark.variant

@@ -116,8 +116,9 @@ doubts_put(struct turn *turn, struct page *page, const json_t *list, const char 
     if (json_array_size(list) > 0) {
         page_html(page, "<p class=note>%s</p>",
                   _("Find the report by its number. If it is wrong, correct or withdraw it in "
-                    "the system that it came from. That answers the dispute, and Huren tells "
-                    "everybody who used the result."));
+                    "the system that it came from, and Huren tells everybody who used the "
+                    "result. A dispute about the patient or the images, or one that arrived "
+                    "after a correction, stays until you confirm the report or withdraw it."));
     }
     put_side(&desk, turn, list, "received", _("Results that other hospitals dispute"));
     put_side(&desk, turn, list, "sent", _("Results that this hospital disputes"));

@@ -22,7 +22,12 @@ show_logged(struct cli *cli, const json_t *o, void *ctx)
                   json_text(o, "logged"));
         return;
     }
-    cli_print(cli, "logged as %s; the other hospital is told\n", json_text(o, "logged"));
+    cli_print(cli,
+              json_flag(o, "by_drive")
+                  ? N_("logged as %s; the other hospital learns of it only from the next USB "
+                       "drive, so telephone if it is urgent\n")
+                  : N_("logged as %s; the other hospital is told\n"),
+              json_text(o, "logged"));
 }
 
 /* ---- list ---- */

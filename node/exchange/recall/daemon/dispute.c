@@ -8,10 +8,10 @@
 #include "node/results/publish/steps.h"
 
 static enum status
-advance_to_newest(struct publisher *publisher, struct ledger_row *row)
+newest_row(struct publisher *publisher, uint64_t leaf, struct ledger_row *row)
 {
-    while (row->replaced_by != NO_LEAF) {
-        TRY(steps_row(publisher, row->replaced_by, row));
+    for (; leaf != NO_LEAF; leaf = row->replaced_by) {
+        TRY(steps_row(publisher, leaf, row));
     }
     return STATUS_OK;
 }
@@ -20,7 +20,7 @@ static enum status
 update_mark(struct network *network, struct store_txn *txn, uint64_t leaf)
 {
     struct ledger_entry entry;
-    struct ledger_row first, row;
+    struct ledger_row first;
     struct publisher *publisher;
     uint32_t reason;
     TRY(ledger_entry(txn, network->pub.id, leaf, &entry));
@@ -28,11 +28,19 @@ update_mark(struct network *network, struct store_txn *txn, uint64_t leaf)
     TRY(publisher_flush(publisher));
     publisher_forget(publisher);
     TRY(steps_row(publisher, leaf, &first));
-    row = first;
-    TRY(advance_to_newest(publisher, &row));
-    TRY(doubt_of(txn, network->name, network->pub.origin, row.leaf, &reason));
-    return reason != 0 ? rivals_mark(publisher, &row, DISPUTED_S)
-                       : rivals_end_dispute(publisher, &first);
+
+    /* A correction may have split the report into several entries. */
+    struct rows rows = {0};
+    bool is_disputed = false;
+    TRY(standing_rows(publisher, first.handle, &rows));
+    for (size_t i = 0; i < rows.count; i++) {
+        TRY(doubt_of(txn, network->name, network->pub.origin, rows.at[i].leaf, &reason));
+        if (reason != 0 && ledger_is_live(&rows.at[i])) {
+            is_disputed = true;
+            TRY(rivals_mark(publisher, &rows.at[i], DISPUTED_S));
+        }
+    }
+    return is_disputed ? STATUS_OK : rivals_end_dispute(publisher, &first);
 }
 
 bool
@@ -71,8 +79,7 @@ lacks_mark(struct network *network, struct store_txn *txn, uint64_t leaf)
     struct ledger_row row;
     struct reopened reopened;
     uint32_t reason = 0;
-    enum status st = steps_row(&publisher, leaf, &row);
-    THEN(st, advance_to_newest(&publisher, &row));
+    enum status st = newest_row(&publisher, leaf, &row);
     THEN(st, doubt_of(txn, network->name, network->pub.origin, row.leaf, &reason));
     const bool lacks = st == STATUS_OK && reason != 0 && ledger_is_live(&row) &&
                        persons_open(&publisher, &row, &reopened) == STATUS_OK &&
@@ -116,8 +123,7 @@ dispute_send_report(struct network *network, struct store_txn *txn, const char *
     struct reopened reopened;
     TRY(snapshot_publisher(network, member, txn, &publisher));
 
-    enum status st = steps_row(&publisher, leaf, &row);
-    THEN(st, advance_to_newest(&publisher, &row));
+    enum status st = newest_row(&publisher, leaf, &row);
     THEN(st, persons_reopen(&publisher, row.leaf, &reopened));
     if (st == STATUS_OK && strcmp(publisher.context->member, member) == 0) {
         Hr__Report report = *reopened.report;

@@ -86,16 +86,7 @@ log_doubt(const struct doubt_run *run, struct store_txn *txn)
     return st == STATUS_OK ? recall_rely_again(txn, &place, r->origin, r->leaf) : st;
 }
 
-/* Nothing is carried to a node that has left the network. */
-static bool
-issuer_has_left(const struct network *n, const struct recall_row *row)
-{
-    struct origin origin;
-    return origin_parse(text_view(row->origin), &origin) == STATUS_OK &&
-           recall_has_left(n, origin.institution);
-}
-
-/* The answer is the name of the entry. */
+/* The answer names the entry, and says what delays or prevents its delivery. */
 static enum status
 write_doubt(struct rpc *r, struct store_txn *txn)
 {
@@ -115,9 +106,15 @@ write_doubt(struct rpc *r, struct store_txn *txn)
     if (recall_row_get(txn, r->network->name, &row) == STATUS_OK) {
         engine_entry_name(txn, row.exch_log, row.exch, name);
     }
-    const bool issuer_left = !run->confirms && issuer_has_left(r->network, &row);
-    return rpc_answer(r, json_pack("{s:s,s:o*}", "logged", name, "issuer_left",
-                                   issuer_left ? json_true() : NULL));
+
+    struct origin issuer;
+    TRY(origin_parse(text_view(row.origin), &issuer));
+    const bool issuer_left = !run->confirms && recall_has_left(r->network, issuer.institution);
+    const bool by_drive =
+        engine_coverage(r->network, txn, run->confirms ? row.who : issuer.institution).by_drive;
+    return rpc_answer(r, json_pack("{s:s,s:o*,s:o*}", "logged", name, "issuer_left",
+                                   issuer_left ? json_true() : NULL, "by_drive",
+                                   by_drive ? json_true() : NULL));
 }
 
 static void
@@ -219,7 +216,8 @@ read_call(struct rpc *r, struct store_txn *txn)
     if (run->row.origin[0] == '\0') {
         return rpc_refuse(r, 1, CALL_DOUBT_NOTHING, NULL);
     }
-    if (is_recalled(r->network, txn, &run->row)) {
+    if ((!run->confirms || doubt_answer(txn, r->network->name, &run->row) != 0) &&
+        is_recalled(r->network, txn, &run->row)) {
         return rpc_refuse(r, 1, CALL_DOUBT_LATE, NULL);
     }
     run->row.count = code;
@@ -288,7 +286,7 @@ doubt_json(const struct network *n, struct store_txn *txn, const struct recall_r
         "answer", answers[row->what <= DOUBT_CONFIRMED ? row->what : 0], "answered_at",
         engine_recall_time(row->then_ms), "arrived",
         recall_row_get(txn, n->name, &send) == STATUS_NOT_FOUND);
-    if (side->sent && !json_flag(out, "arrived") && issuer_has_left(n, row)) {
+    if (side->sent && !json_flag(out, "arrived") && recall_has_left(n, side->node)) {
         json_set_flag(out, "issuer_left", true);
     }
     if (!side->sent && row->what == 0 && precedes_restore(n, row)) {
@@ -347,13 +345,8 @@ list_disputed_reports(struct rpc *r, struct store_txn *txn)
         enum status st;
         while ((st = recall_row_next(txn, n->name, RECALL_ALL, &row, &begun)) == STATUS_OK) {
             struct doubt_side side;
-            if (row.what != 0 || !side_of(n, txn, &row, r->member, &side) || side.sent) {
-                continue;
-            }
-
-            /* A correction or withdrawal answers a dispute, but its row learns that a moment
-             * later. */
-            if (is_recalled(n, txn, &row)) {
+            if (row.what != 0 || !side_of(n, txn, &row, r->member, &side) || side.sent ||
+                doubt_answer(txn, n->name, &row) != 0) {
                 continue;
             }
 

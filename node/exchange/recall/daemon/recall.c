@@ -203,6 +203,12 @@ on_close(struct engine *e)
     }
 }
 
+struct recall *
+engine_recall_machine(const struct network *n)
+{
+    return recall_in(n)->machine;
+}
+
 void
 engine_recall_changed(struct network *n)
 {

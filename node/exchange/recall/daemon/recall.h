@@ -53,6 +53,9 @@ bool engine_after_use(const struct network *n, struct store_txn *txn,
 /* Fail if recalls may be due that cannot be listed (recall_scan_check). */
 MUST_USE enum status engine_recall_check(const struct network *n, struct store_txn *txn);
 
+/* Return the network's recall machine, for the functions of recall/watch.h. */
+struct recall *engine_recall_machine(const struct network *n);
+
 /* Make the machine read its rows again at the next tick. */
 void engine_recall_changed(struct network *n);
 
