@@ -2,20 +2,27 @@
 # Goal: a county that shares by USB drive gets true pages, urgent corrections and no needless warning.
 # Method: each story has its own county.
 """Faults that an offline county once had.  The courier comes on days 1, 4, 8, 11 and so on (Tuesday and Friday)."""
+import itertools
 import json
 import os
+import pathlib
 import re
 import shutil
 import time
+import urllib.parse
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from drive_county import CODE, FIRST, NAME, dates, fingerprint, when
 from founded import words
+from http_node import Node
 from messages import card
 from nodes import free_port
+from session import Session
 
 TWO = "county", "t1", "t2"
+CRITICAL_TASK = r"【危急值】.*（2 项）|CRITICAL value.* used 2 results"
 
 
 def control_result_travels(c):
@@ -124,14 +131,79 @@ def critical_correction_is_a_task(c):
         "the issuer has no task; recall list says: " + c.text("county", "recall", "list").strip()
 
 
-def exchange_tells_of_correction(c):
-    """The clerk learns from the exchange itself that a value which was accepted here has become critical."""
-    corrected(c)()
+def read_on_page(c, home, tabs=2):
+    """The clerk chooses all files of the drive, in several tabs at once.  Return the text of each answer."""
+    files = sorted(pathlib.Path(c.stick).glob("*.hrb"))
+    node = Node(f"{c.work}/{home}", running=False)
+    node.address = urllib.parse.urlsplit(c.url(home))
+    clerks = [Session(node, c.must(home, "token", "new", "--role", "clerk")[0]["token"]) for _ in range(tabs)]
+    for clerk in clerks:
+        for number, file in enumerate(files):
+            assert clerk.post_multipart("/drive/piece", number=str(number), offset="0", piece=("blob", file.read_bytes())).status == 204
+    with ThreadPoolExecutor() as pool:
+        return list(pool.map(lambda clerk: words(clerk.post("/drive/read", file=[f"{f.stat().st_size} {f.name}" for f in files]).text), clerks))
+
+
+def corrected_without_notice(c, homes, rounds):
+    """Each home accepts two reports.  Their issuer corrects them, the second to a critical value, before it learns of that."""
+    c.at(0, 10)
+    c.load("county", c.rows("R1", 1) + c.rows("R2", 2))
+    for day in rounds:
+        c.courier(day)
+        c.at(day, 16)
+        for home, patient in itertools.product(homes, (1, 2)):
+            c.look(home, patient)
+            if day == rounds[-1]:
+                c.outcome(home, c.decided(), "recognized")
     c.at(8, 8)
+    c.load("county", [row for n, value in ((1, 4.4), (2, 6.9)) for row in c.rows(f"R{n}", n, examined=when(0, 9), status="corrected", K=value)])
     c.exchange("county")
     c.at(8, 9)
-    said = c.exchange("t1")
-    assert re.search("更正|危急", said), "the exchange prints only counts and file names"
+
+
+def exchange_tells_of_correction(c):
+    """The clerk learns from the exchange itself that a value which was accepted here has become critical."""
+    c.found()
+    corrected_without_notice(c, ("t1", "t2", "t3"), rounds=[1])
+    c.start("t1", "t2")
+    for said in *read_on_page(c, "t1"), c.exchange("t2"), c.exchange("t3"):
+        assert re.search(CRITICAL_TASK, said), said
+
+
+def index_copy_tells_of_correction(c):
+    """The drive brings only the summary of the new version.  The same drive takes the request for its values along."""
+    c.found(("county", "t1"), options=("--replication", "index"))
+    c.at(0, 10)
+    c.load("county", c.rows("R1", 1) + c.rows("R2", 2))
+    c.courier(1)
+    c.at(1, 16)
+    [c.look("t1", patient) for patient in (1, 2)]
+    c.courier(2)
+    corrected_without_notice(c, ("t1",), rounds=[4])
+    c.start("t1")
+    assert re.search(CRITICAL_TASK, c.exchange("t1")), c.said
+
+    c.http("t1", c.launch("t1", 2, "电解质"))
+    address = c.headers["Location"]
+    assert "6.9" not in words(c.http("t1", address)) and c.status == 200
+    c.exchange("county")
+    c.exchange("t1")
+    page = c.http("t1", address)
+    page = words(c.http("t1", c.headers["Location"]) if c.headers["Location"] else page)
+    assert "6.9" in page, "a reload does not show the value that the drive brought: " + page
+
+    c.http("t1", c.launch("t1", 2, "电解质"))
+    base, view = c.headers["Location"].split("/lookup/")
+    results = "".join(c.http("t1", f"{base}/lookup/{view}/{row}") for row in range(8))
+    form = re.search(r"(?s)/doubt\">.*?</form>", results)[0]
+    fields = dict(re.findall(r'type=hidden name=(\w+) value="?([^">]+)', form), reason="value")
+    assert "要等 U 盘送到" in c.http("t1", base + "/doubt", urllib.parse.urlencode(fields)), "the physician does not learn that the dispute waits"
+    c.look("t1", 1)
+    assert "要等 U 盘送到" in c.text("t1", "doubt", c.decided()[0], "value", codes=(0,)), "the dispute seems to have been delivered"
+    c.exchange("t1")
+    c.exchange("county")
+    doubt, _ = c.json("county", "doubt", "list", "--open")
+    assert "要等 U 盘送到" in c.text("county", "doubt", "answer", doubt["doubt"], "confirmed", codes=(0,)), "the answer seems to have been delivered"
 
 
 def page_knows_second_network(c):
@@ -253,8 +325,8 @@ def method_reaches_reader(c):
 
 
 STORIES = [control_result_travels, control_lost_drive, control_late_month, page_dates_its_copy, missed_drives_are_named,
-           busy_hospital_stays_witnessed, critical_correction_is_a_task, exchange_tells_of_correction, page_knows_second_network,
-           results_leave_after_county_gets_line, township_joins_online_county, offline_default_is_useful,
+           busy_hospital_stays_witnessed, critical_correction_is_a_task, exchange_tells_of_correction, index_copy_tells_of_correction,
+           page_knows_second_network, results_leave_after_county_gets_line, township_joins_online_county, offline_default_is_useful,
            punctual_county_is_not_interrupted, township_has_clinic_pages, method_reaches_reader]
 
 

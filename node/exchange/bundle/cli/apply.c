@@ -11,6 +11,7 @@
 
 #include "node/core/charter/later.h"
 #include "node/core/commands/reasons.h"
+#include "node/core/home/config.h"
 #include "node/core/home/home_io.h"
 #include "node/exchange/bundle/cli/apply.h"
 #include "node/exchange/bundle/output_io.h"
@@ -619,6 +620,29 @@ apply_all(struct run *r)
     }
 }
 
+/* Wait until the node has worked through what arrived.  There is a task only after it has found
+ * the correction, and the task says "critical" only after it has opened the report. */
+static void
+compare_corrections(struct cli *cli)
+{
+    struct config *config = NULL;
+    char error[CONFIG_ERROR_CHARS];
+    if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
+        return;
+    }
+    for (size_t i = 0; i < config->network_count;) {
+        json_auto_t *answer = NULL;
+        (void)call_run_read(cli, "recall-compare",
+                            json_pack("{s:s}", "network", config->networks[i].name), &answer);
+        if (json_flag(answer, "busy")) { /* Another drive is being read. */
+            (void)nanosleep(&(struct timespec){0, BUSY_WAIT_MS * 1000000L}, NULL);
+        } else {
+            i++;
+        }
+    }
+    config_free(config);
+}
+
 int
 bundle_apply(struct cli *cli, char *const *paths, size_t count, const char *root, bool *stop)
 {
@@ -643,6 +667,9 @@ bundle_apply(struct cli *cli, char *const *paths, size_t count, const char *root
     caller_close(r.caller);
     missing_find(&r);
     apply_tell(&r);
+    if (any_read(&r)) {
+        compare_corrections(cli);
+    }
     if (r.code == CLI_TROUBLE && any_read(&r)) {
         r.code = CLI_NO; /* trouble with some files, which are named */
     }

@@ -118,24 +118,6 @@ create(struct cli *cli, int argc, char **argv)
 
 /* ---- apply ---- */
 
-/* A task can say that a corrected value is critical only after the node has opened the report.
- * Without a daemon, nothing else opens it or asks for it. */
-static void
-compare_corrections(struct cli *cli)
-{
-    struct config *config = NULL;
-    char error[CONFIG_ERROR_CHARS];
-    if (config_load(cli->home, &config, error, sizeof error) != STATUS_OK) {
-        return;
-    }
-    for (size_t i = 0; i < config->network_count; i++) {
-        json_auto_t *answer = NULL;
-        (void)call_run_read(cli, "recall-compare",
-                            json_pack("{s:s}", "network", config->networks[i].name), &answer);
-    }
-    config_free(config);
-}
-
 static int
 apply(struct cli *cli, int argc, char **argv)
 {
@@ -150,9 +132,6 @@ apply(struct cli *cli, int argc, char **argv)
     for (int i = 1; i < argc && !stop; i++) {
         int images = images_take(cli, argv[i], false);
         code = images > code ? images : code;
-    }
-    if (!stop && code != CLI_TROUBLE) {
-        compare_corrections(cli);
     }
     return code;
 }
@@ -314,8 +293,8 @@ make_room(void *ctx)
     free(list);
 }
 
-static int
-list_tasks(struct cli *cli)
+int
+drive_tasks(struct cli *cli)
 {
     json_auto_t *status = NULL;
     int code = call_run_read(cli, "status", json_object(), &status);
@@ -337,13 +316,6 @@ list_tasks(struct cli *cli)
         }
     }
     return code;
-}
-
-int
-drive_tasks(struct cli *cli)
-{
-    compare_corrections(cli);
-    return list_tasks(cli);
 }
 
 /* The one network in which this node has no line, or NULL. */
@@ -393,7 +365,6 @@ exchange(struct cli *cli, int argc, char **argv)
     }
     int images = images_take(cli, argv[1], true);
     applied = images > applied ? images : applied;
-    compare_corrections(cli);
     if (order.for_whom == NULL && config->network_count == 1 &&
         (order.network == NULL || strcmp(order.network, config->networks[0].name) == 0)) {
         order.begins = make_room;
@@ -416,7 +387,7 @@ exchange(struct cli *cli, int argc, char **argv)
         }
     }
     if (!cli->json) {
-        (void)list_tasks(cli);
+        (void)drive_tasks(cli);
     }
     for (size_t i = 0; i < w.count; i++) {
         free(w.at[i].for_whom);

@@ -73,8 +73,8 @@ int bundle_create(struct cli *cli, const struct bundle_order *order);
 /* ---- reading (bundle/cli/apply.c) ---- */
 
 /* Apply files and folders, and say what came of each.  `root` is a hash, a file, or NULL.
- * Returns the exit code.  *stop: nothing else can be tried, since the clock is wrong or this
- * home has no charter. */
+ * Returns the exit code once `status` has the tasks that follow from the files.  *stop: nothing
+ * else can be tried, since the clock is wrong or this home has no charter. */
 int bundle_apply(struct cli *cli, char *const *paths, size_t count, const char *root,
                  bool *stop);
 

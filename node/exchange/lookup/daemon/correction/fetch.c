@@ -12,6 +12,7 @@
 #include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/recall/daemon/all_networks.h"
 #include "node/exchange/recall/proof.h"
+#include "node/exchange/recall/watch.h"
 #include "store/archive.h"
 
 enum {
@@ -263,7 +264,7 @@ prepare_lookup(struct correction_fetch *fetch, struct store_txn *txn, uint64_t n
     struct network *network = fetch->network;
     struct recall_row use =
         recall_row_of(RECALL_USE, "", fetch->heard.origin, fetch->heard.leaf);
-    const bool may_ask = fetch->waiting == NULL || !network->engine->daemon;
+    const bool may_retry = fetch->waiting == NULL || !network->engine->daemon;
     bool begun = false;
 
     /* Come back while the correcting entry is missing, because only that entry shows whether it
@@ -277,10 +278,10 @@ prepare_lookup(struct correction_fetch *fetch, struct store_txn *txn, uint64_t n
         if (correction.open && correction.kept->value[0] != '\0' && use.item[0] != '\0') {
             enum reach reach = new_version_reach(network, txn, &fetch->heard);
             fetch->open = true;
-            const bool is_time =
-                (reach != REACH_NOT && is_untried(&correction)) ||
-                (reach == REACH_ASKING && is_retry_due(correction.kept->followed, now_ms));
-            if (reach == REACH_HERE || (may_ask && is_time)) {
+            const bool is_time = (reach != REACH_NOT && is_untried(&correction)) ||
+                                 (may_retry && reach == REACH_ASKING &&
+                                  is_retry_due(correction.kept->followed, now_ms));
+            if (reach == REACH_HERE || is_time) {
                 add_item(fetch, correction.kept, use.who, use.item);
             }
         }
@@ -376,22 +377,28 @@ recall_call(struct network *network, const struct call *call, struct call_sink *
     }
 }
 
-/* The call `recall-compare` ends when the new versions that are already here have been compared
- * with the values that were used.  Without a daemon it also asks for the missing ones. */
+/* The call `recall-compare` ends when the logs have been swept for corrections that came
+ * without a notice, and each new version has been compared with the values that were used, or
+ * asked for once.  While another call waits, it answers {busy}. */
 static void
 compare_call(struct network *network, const struct call *call, struct call_sink *sink)
 {
     struct correction_fetch *fetch = fetch_state_of(network);
     (void)call;
+    if (fetch->waiting != NULL) {
+        engine_answer(sink, json_pack("{s:b}", "busy", true));
+    }
     if (fetch->network == NULL || fetch->waiting != NULL || network->charter == NULL) {
         sink->done(sink->ctx, 0);
         return;
     }
+
+    recall_sweep_soon(engine_recall_machine(network), net_time_ms());
     rewind_pass(fetch);
     fetch->waiting_args = NULL;
     fetch->waiting = sink;
     fetch->due_ms = 0;
-    /* Start the next pass soon, because it makes the requests that this pass skips. */
+    /* Start the next pass soon, because it makes the retries that this pass skips. */
     fetch->pause_ms = PAUSE_MIN_MS;
 }
 
@@ -403,7 +410,9 @@ due_ms(const struct network *network)
     const struct correction_fetch *fetch = fetch_state_of(network);
     bool runs = fetch->network != NULL && fetch->args == NULL && network->charter != NULL &&
                 (network->engine->daemon || fetch->waiting != NULL);
-    return runs ? fetch->due_ms : INT64_MAX;
+    const bool awaits_sweep = fetch->waiting != NULL &&
+                              recall_is_sweeping(engine_recall_machine(network), net_time_ms());
+    return runs && !awaits_sweep ? fetch->due_ms : INT64_MAX;
 }
 
 static enum status
