@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/exchange/lookup/fit.h"
+#include "node/results/clinical/subject.h"
 #include "node/results/import/specimen.h"
 
 static struct policy_set *policy;
@@ -58,6 +59,7 @@ fasting_contradicts_a_meal(void **state)
         {"LAB.GLU", "血糖(无需空腹)", "LAB.GLU", "随机血糖", "", "", false},
         {"LAB.GLU", "血糖", "LAB.GLU.PP2H", "餐后2小时血糖", "", "", false},
         {"LAB.GLU", "随机血糖", "LAB.GLU", "空腹血糖", "", "", false},
+        {"PETCT.BODY", "全身PET-CT(空腹)", "PETCT.BODY", "全身PET-CT", "2h", "", false},
         {"LAB.GLU.PP2H", "", "LAB.GLU", "空腹血糖", "", "", true},
         {"LAB.GLU.PP2H", "", "LAB.GLU", "葡萄糖", "空腹", "", true},
         {"LAB.GLU.PP2H", "", "LAB.GLU", "空腹血糖", "2h", "", false},
@@ -110,6 +112,7 @@ an_item_gives_a_part_no_contrast(void **state)
         {enhanced, "", enhanced, "CT平扫,CT增强", "", "胸部,上腹部", true},
         {enhanced, "", enhanced, "CT平扫,CT增强", "", "胸部平扫,上腹部增强", true},
         {enhanced, "", enhanced, "CT平扫,CT增强", "", "胸部增强,上腹部平扫", false},
+        {"PATH.HE", "", "PATH.HE", "CT平扫,CT增强定位后穿刺", "", "左肺,右肺", false},
         {enhanced, "", enhanced, "CT平扫+增强", "", "胸部,上腹部", false}};
     (void)state;
     assert_fits(rows, sizeof rows / sizeof *rows);
@@ -118,8 +121,8 @@ an_item_gives_a_part_no_contrast(void **state)
 /* An order, a result, and what the physician is told; nothing if the result fits. */
 struct subject_row {
     const char *asked, *held, *words;
-    const char *line, *side, *site, *specimen;                /* of the order */
-    const char *name, *examined, *drawn, *service, *organism; /* of the result */
+    const char *line, *side, *site, *specimen;                           /* of the order */
+    const char *name, *examined, *its_side, *drawn, *service, *organism; /* of the result */
 };
 
 static char *
@@ -139,6 +142,7 @@ assert_says(const struct subject_row *rows, size_t count)
         item.name = or_empty(row->name);
         item.organism = or_empty(row->organism);
         report.body_site = or_empty(row->examined);
+        report.side = or_empty(row->its_side);
         report.specimen = or_empty(row->drawn);
         report.service = or_empty(row->service);
 
@@ -176,6 +180,11 @@ the_side_must_be_the_ordered_one(void **state)
         {"US.THYROID", "US.THYROID", other, .name = "左侧甲状腺超声"},
         {"US.THYROID", "US.THYROID", "", .line = "左侧甲状腺超声", .name = "左侧甲状腺超声"},
         {left, left, "", .line = "双膝关节MR平扫"},
+        {left, left, "", .name = "膝关节MR平扫,右踝关节MR平扫"},
+        {"US.KIDNEY", "US.KIDNEY", "", .line = "左肾超声", .name = "左肾超声"},
+        {"US.KIDNEY", "US.KIDNEY", other, .name = "左肾超声"},
+        {"PATH.HE", "PATH.HE", other, .side = "左", .name = "右侧肿物", .its_side = "left"},
+        {"PATH.BIOPSY.KIDNEY", "PATH.BIOPSY.KIDNEY", "", .name = "左肾穿刺活检病理"},
         {"LAB.K", "LAB.K", "", .side = "左", .site = "上肢", .name = "右侧"}};
     (void)state;
     assert_says(rows, sizeof rows / sizeof *rows);
@@ -190,6 +199,10 @@ the_site_must_be_the_ordered_one(void **state)
     static const struct subject_row rows[] = {
         {foot, limb, other, .name = "左股骨CT平扫,左下肢CTA"},
         {foot, limb, open, .name = "CT"},
+        {"MR.LSPINE.PLAIN", "MR.SPINE.PLAIN", open, .name = "磁共振水成像"},
+        {"MR.LSPINE.PLAIN", "MR.SPINE.PLAIN", open, .name = "MR"},
+        {"MR.KNEE.L.PLAIN", "MR.KNEE.PLAIN", "", .name = "左膝关节MR平扫,左踝关节MR平扫"},
+        {"US.NODES.AXILLA", "US.BREAST_NODES", "", .name = "双侧乳腺彩超"},
         {limb, limb, open, .name = "CT"},
         {chest, chest, "", .examined = "上腹部"},
         {limb, foot, open, .line = "CT"},
@@ -240,6 +253,13 @@ the_specimen_must_be_the_ordered_one(void **state)
         {germ, germ, other, .specimen = "尿", .drawn = "体液"},
         {germ, germ, open, .specimen = "尿", .drawn = SPECIMEN_NOT_STATED},
         {germ, germ, "", .line = "细菌鉴定", .drawn = "痰"},
+        {germ, germ, open, .specimen = "阴道分泌物", .drawn = "分泌物"},
+        {germ, germ, "", .specimen = "组织", .drawn = "组织"},
+        {"LAB.BACT.CULT.BLOOD", germ, other, .line = "导管血培养", .drawn = "导管尖端"},
+        {"US.THYROID", "US.THYROID", "", .line = "甲状腺超声(含血流)", .name = "甲状腺超声"},
+        {"LAB.CREA", "LAB.CREA", "", .line = "尿毒症肌酐", .drawn = "血清"},
+        {"LAB.CMV.DNA", "LAB.CMV.DNA", open, .specimen = "尿"},
+        {"LAB.K", "LAB.K", "", .specimen = "血清", .drawn = "血清/尿液"},
         {"LAB.K", "LAB.K", other, .specimen = "尿", .service = "尿液检查"},
         {"LAB.U.K", "LAB.U.K", other, .specimen = "血清"},
         {"LAB.U.K", "LAB.U.K", "", .specimen = "尿"},
@@ -247,6 +267,34 @@ the_specimen_must_be_the_ordered_one(void **state)
         {"LAB.K", "LAB.NONE", "", .specimen = "尿"}};
     (void)state;
     assert_says(rows, sizeof rows / sizeof *rows);
+}
+
+static void
+a_report_states_a_side_or_a_specimen_only_by_its_words_or_code(void **state)
+{
+    static const struct {
+        const char *code, *name, *drawn, *service;
+        uint64_t sides;
+        const char *specimen;
+    } rows[] = {{"MR.KNEE.L.PLAIN", "MR", "", "", SUBJECT_LEFT, ""},
+                {"NET.MR.KNEE", "右膝关节MR平扫", "", "", SUBJECT_RIGHT, ""},
+                {"LAB.LEVETIRACETAM", "LEV", "血清", "", 0, "血清"},
+                {"LAB.K", "钾", SPECIMEN_NOT_STATED, "", 0, ""},
+                {"LAB.BACT.ID", "细菌鉴定", "", "痰培养", 0, "痰培养"},
+                {"LAB.BACT.ID", "细菌鉴定", "", "微生物", 0, ""}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        Hr__Report report = HR__REPORT__INIT;
+        Hr__Item item = HR__ITEM__INIT;
+        item.code = or_empty(rows[i].code);
+        item.name = or_empty(rows[i].name);
+        report.specimen = or_empty(rows[i].drawn);
+        report.service = or_empty(rows[i].service);
+
+        const struct result result = {&report, &item};
+        assert_int_equal(fit_sides(policy, result), rows[i].sides);
+        assert_string_equal(fit_specimen(result), rows[i].specimen);
+    }
 }
 
 static void
@@ -270,6 +318,7 @@ main(void)
         cmocka_unit_test(the_site_must_be_the_ordered_one),
         cmocka_unit_test(a_film_needs_the_ordered_views),
         cmocka_unit_test(the_specimen_must_be_the_ordered_one),
+        cmocka_unit_test(a_report_states_a_side_or_a_specimen_only_by_its_words_or_code),
         cmocka_unit_test(a_line_names_its_test_if_it_states_a_site)};
     char error[256];
     if (policy_set_load_embedded(&policy, error, sizeof error) != STATUS_OK) {

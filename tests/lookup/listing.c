@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "node/exchange/lookup/stay.h"
 #include "tests/lookup/asked.h"
 
 static struct asked *
@@ -33,6 +34,49 @@ without_keys_one_row_stands_for_all_reports(void **state)
     assert_int_equal(s->a.l->result_count, 1);
     assert_string_equal(s->a.l->results[0].asked, "");
     assert_int_equal(s->a.l->leaves[0].state, LOOKUP_SILENT);
+}
+
+/* Each row has the outcomes of one physician in their order, with A for an acceptance and R for
+ * a repeat.  It ends with the number of results that name their test. */
+static void
+a_page_gets_a_row_for_a_hidden_test_that_was_repeated(void **state)
+{
+    static const struct {
+        bool is_for_page, is_restricted;
+        const char *outcomes, *test;
+        size_t issuer, named;
+    } rows[] = {{true, false, "AR", "LAB.K", 0, 1}, {true, false, "RR", "LAB.K", 0, 1},
+                {true, false, "RA", "LAB.K", 0, 0}, {true, false, "AR", "LAB.NA", 0, 0},
+                {true, false, "AR", "LAB.K", 1, 0}, {false, false, "AR", "LAB.K", 0, 0},
+                {true, true, "AR", "LAB.K", 0, 0}};
+    struct asked *s = publish_privately(state);
+    const Hr__Kept kept = {.person = text_of("D1")};
+    s->a.question.history = HISTORY_DATED;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        s->a.question.critical = rows[i].is_for_page;
+        lookup_free(s->a.l);
+        (void)ask_with_listings(s, 0);
+        struct lookup *l = s->a.l;
+        if (rows[i].is_restricted) {
+            l->leaves[0].state = LOOKUP_HELD;
+            l->leaves[0].c.held = true;
+        }
+        l->visit = (struct visit_outcomes){.at = calloc(2, sizeof *l->visit.at), .count = 2};
+        for (int k = 0; k < 2; k++) {
+            l->visit.at[k] =
+                (struct visit_outcome){.origin = s->w.houses[rows[i].issuer].origin,
+                                       .asked = rows[i].test,
+                                       .item = rows[i].test,
+                                       .kept = &kept,
+                                       .at_ms = 1 + k,
+                                       .is_accepted = rows[i].outcomes[k] == 'A'};
+        }
+
+        world_decide(s->w.asker, &s->a);
+        assert_int_equal(l->result_count, 1 + rows[i].named);
+        assert_string_equal(l->results[rows[i].named].asked,
+                            rows[i].named == 0 ? "" : rows[i].test);
+    }
 }
 
 static void
@@ -121,6 +165,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(without_keys_one_row_stands_for_all_reports),
+        TEST(a_page_gets_a_row_for_a_hidden_test_that_was_repeated),
         TEST(a_wrong_key_hides_no_result),
         TEST(no_version_of_another_patients_report_has_a_key),
         TEST(a_corrected_report_that_replaces_nothing_has_the_critical_mark),

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "node/exchange/lookup/decided.h"
 #include "node/exchange/recall/rows.h"
 #include "node/results/rules/digest.h"
 #include "node/results/rules/facts.h"
@@ -556,6 +557,40 @@ a_decision_can_be_replayed_from_its_entry(void **state)
     hr__exch_entry__free_unpacked(e, NULL);
 }
 
+/* Each row has the shown verdict of the leading pack, and both verdicts of another pack. */
+static void
+a_duty_counts_only_if_it_is_shown(void **state)
+{
+    static const struct {
+        enum hr_verdict leading, verdict, shown;
+        bool is_overruled, is_offered;
+    } rows[] = {{HR_MUST, HR_SHOULD, HR_SHOULD, false, true},
+                {HR_MAY, HR_MAY, HR_MAY, false, true},
+                {HR_MAY, HR_SHOULD, HR_MAY, true, false},
+                {HR_BARRED, HR_MUST, HR_MUST, true, false},
+                {HR_SHOULD, HR_MUST, HR_MAY, true, true}};
+    struct asked *s = *state;
+    uint8_t entry[ENTRY_BYTES_MAX], hash[SHORT_HASH_BYTES] = {1};
+    size_t count;
+    publish(s, 0, "R1", "4.1");
+    struct lookup *l = decide(s);
+    struct lookup_result *r = &l->results[0];
+    struct lookup_decision other = r->decisions[0];
+    l->question.visit_hash = (struct view){hash, sizeof hash};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        r->decisions[0].decision.shown = rows[i].leading;
+        other.decision.verdict = rows[i].verdict;
+        other.decision.shown = rows[i].shown;
+        assert_int_equal(decided_is_overruled(r, &other.decision), rows[i].is_overruled);
+
+        OK(lookup_decided(l, r, &other, 1234, l->question.visit_hash, (struct view){NULL, 0},
+                          entry, sizeof entry, &count));
+        Hr__ExchEntry *e = hr__exch_entry__unpack(NULL, count, entry);
+        assert_int_equal(e->decided->offered, rows[i].is_offered);
+        hr__exch_entry__free_unpacked(e, NULL);
+    }
+}
+
 /* What a node keeps of each look-up for years.  Here both hospitals have names as long as usual
  * and are in two alliances, the result was assessed by two organisers twice in each of four
  * years, and all that can be stated of the look-up is stated. */
@@ -681,6 +716,7 @@ main(void)
         TEST(what_was_searched_is_found_out_again_when_a_log_grows),
         TEST(a_log_with_very_many_reports_leaves_room_for_the_others),
         TEST(a_decision_can_be_replayed_from_its_entry),
+        TEST(a_duty_counts_only_if_it_is_shown),
         TEST(a_decision_takes_at_most_500_bytes),
         cmocka_unit_test(a_decided_entry_always_fits),
     };

@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "node/exchange/lookup/paper_match.h"
 #include "node/oversight/audit/trail/replay.h"
 #include "proto/log.pb-c.h"
 #include "tests/lookup/asked.h"
@@ -130,6 +131,96 @@ of_an_unknown_hospital_the_rules_demand_nothing(void **state)
     pb_close(&read);
 }
 
+/* Each row publishes a result of 11 January as report R1, and recalls it. */
+static void
+a_paper_that_its_issuer_has_recalled_gets_no_decision(void **state)
+{
+    enum recall { NONE, CORRECTION, WITHDRAWAL };
+    static const struct {
+        enum recall recall;
+        const char *item, *hospital, *day, *number;
+        bool is_decided;
+    } rows[] = {
+        {NONE, "LAB.K", "Hospital 0", "2027-01-11", "R1", true},
+        {WITHDRAWAL, "LAB.K", "Hospital 0", "2027-01-11", "R1", false},
+        {WITHDRAWAL, "LAB.K", "h0 ", "2027-01-11", "any", false},
+        {WITHDRAWAL, "LAB.K", "Hospitl 0", "2027-01-11", "R1", false},
+        {WITHDRAWAL, "LAB.K", "Hospital 1", "2027-01-11", "R1", true},
+        {WITHDRAWAL, "LAB.K", "h1", "2027-01-11", "R1", true},
+        {WITHDRAWAL, "LAB.K", "Hospital 0", "2027-01-12", "R2", true},
+        {WITHDRAWAL, "LAB.NA", "Hospital 0", "2027-01-11", "R2", true},
+        {CORRECTION, "LAB.K", "Hospital 0", "2027-01-11", "R1", false},
+        {CORRECTION, "LAB.K", "Hospital 0", "2027-01-12", " r1", false},
+        {CORRECTION, "LAB.K", "Hospital 0", "2027-01-12", "RR1", true},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        char text[200];
+        assert_int_equal(begin(state), 0);
+        struct asked *s = *state;
+        s->r.items[0].code = text_of(rows[i].item);
+        publish(s, 0, "R1", "4.1");
+        if (rows[i].recall == CORRECTION) {
+            s->r.report.status = text_of("corrected");
+            publish(s, 0, "R1", "5.9");
+        } else if (rows[i].recall == WITHDRAWAL) {
+            OK(world_publish(&s->w, 0, &s->r, 1));
+        }
+
+        snprintf(text, sizeof text, "{'hospital':'%s','day':'%s','number':'%s'}",
+                 rows[i].hospital, rows[i].day, rows[i].number);
+        OK(read_paper(s, text));
+        s->a.question.papers = &paper;
+        s->a.question.paper_count = 1;
+        if ((on_paper(decide(s))->decision_count > 0) != rows[i].is_decided) {
+            fail_msg("row %zu", i);
+        }
+        assert_int_equal(end(state), 0);
+    }
+}
+
+/* Change one fact of the index or of the selected report, and ask about a paper of that day. */
+#define FATE_IF(change, fate)                                                                  \
+    do {                                                                                       \
+        (void)(change);                                                                        \
+        assert_int_equal(paper_fate(l, "h0\n2027-01-11\nR9", "LAB.K"),                         \
+                         HR__ANSWER__ACCEPTANCE__FATE__##fate);                                \
+        *entry = entry_before;                                                                 \
+        *leaf = leaf_before;                                                                   \
+    } while (0)
+
+static void
+only_a_recall_that_may_concern_the_paper_counts(void **state)
+{
+    struct asked *s = *state;
+    publish(s, 0, "R1", "4.1");
+    struct lookup *l = decide(s);
+    struct candidate *entry = l->candidates.at;
+    struct lookup_leaf *leaf = l->leaves;
+    const struct candidate entry_before = *entry;
+    const struct lookup_leaf leaf_before = *leaf;
+
+    FATE_IF(0, stands);
+    FATE_IF(entry->correct = true, corrected);
+    FATE_IF(entry->correct = entry->confirms = true, stands);
+    FATE_IF(entry->brief.status = BRIEF_CORRECTED, corrected);
+    FATE_IF(leaf->recalled = 1, corrected);
+    FATE_IF(leaf->recalled = 2, withdrawn);
+    FATE_IF(entry->state = CANDIDATE_WITHDRAWN, withdrawn);
+    FATE_IF((entry->state = CANDIDATE_WITHDRAWN, entry->waits_s = 1), stands);
+    FATE_IF((entry->state = CANDIDATE_IGNORED, entry->correct = true), stands);
+    FATE_IF(entry->correct = entry->held = true, stands);
+
+    /* The summary names another day, no day, or not all of the items. */
+    FATE_IF((entry->correct = true, entry->brief.day++), stands);
+    FATE_IF((entry->correct = true, entry->brief.day++, leaf->report = NULL), stands);
+    FATE_IF((entry->correct = true, entry->brief.day = 0), corrected);
+    FATE_IF((entry->correct = entry->brief.more = true, entry->brief.count = 0), corrected);
+
+    /* The look-up has not selected the report. */
+    FATE_IF(entry->leaf++, stands);
+    FATE_IF((entry->leaf++, entry->correct = true, entry->brief.day++), stands);
+}
+
 static void
 a_paper_that_lacks_something_is_refused(void **state)
 {
@@ -161,6 +252,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         PAPER(a_member_s_paper_is_decided_beside_its_log_and_not_suggested),
         PAPER(of_an_unknown_hospital_the_rules_demand_nothing),
+        cmocka_unit_test(a_paper_that_its_issuer_has_recalled_gets_no_decision),
+        PAPER(only_a_recall_that_may_concern_the_paper_counts),
         PAPER(a_paper_that_lacks_something_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

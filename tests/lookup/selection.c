@@ -389,6 +389,8 @@ a_critical_value_that_speaks_against_a_result_is_opened(void **state)
         {"one of the same day", "PT | PT 5d; INR marked 5d", "no"},
         {"an earlier one", "PT | PT 5d; INR marked 6d", "n."},
         {"it counts for 30 days", "PT | PT 40d; INR marked 30d 2daily", "no."},
+        {"another network's result may be of any day",
+         "second-network PT | INR marked 30d 2daily", "o."},
         {"an unrelated value", "PT | PT 5d; K marked", "n."},
         {"it has no mark", "PT | PT 5d; INR", "n."},
         {"it was withdrawn", "PT | PT 5d; INR marked withdrawn", "n."},

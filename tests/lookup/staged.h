@@ -292,7 +292,8 @@ stage_leaf(struct candidate *c, char *phrase)
     row.older = phrase_take(phrase, "history");
     row.only_corrected = phrase_take(phrase, "only-corrected");
     row.decision_count = !phrase_take(phrase, "undecided");
-    row.preselected = !row.older && !row.only_corrected;
+    row.misfits = phrase_take(phrase, "misfits");
+    row.preselected = !row.older && !row.only_corrected && !row.misfits;
     row.usability = phrase_take(phrase, "unwitnessed") ? LOOKUP_UNSURE : LOOKUP_USABLE;
     if (phrase_take(phrase, "superseded")) {
         row.place = TOGETHER_EARLIER;

@@ -28,7 +28,9 @@ parse(const char *quoted)
 }
 
 /* Each result is a normal potassium, except for what is written.  The line orders what they
- * answer.  The first caveat of a result with `followed` is about the next result. */
+ * answer.  The first caveat of a result with `followed` is about the next result.  The first
+ * result may state a `supplement` of the line, and the look-up's `unresolved` values.  The
+ * decision d/1 was accepted on its own page. */
 static void
 make_line(const char *written, const char *subject, struct order_model *out)
 {
@@ -50,7 +52,16 @@ make_line(const char *written, const char *subject, struct order_model *out)
             json_array_append_new(items, json_pack("{s:s}", "item", code));
         }
     }
-    json_auto_t *found = json_pack("{s:O,s:O}", "results", results, "items", items);
+
+    json_t *supplement = json_object_get(json_array_get(results, 0), "supplement");
+    if (supplement != NULL) {
+        json_array_append_new(parts,
+                              json_pack("{s:O,s:b}", "items", supplement, "supplement", true));
+    }
+    json_auto_t *done = parse("{'d/1':{'what':'recognized','alone':true}}");
+    json_auto_t *found =
+        json_pack("{s:O,s:O,s:O*}", "results", results, "items", items, "unresolved",
+                  json_object_get(json_array_get(results, 0), "unresolved"));
     json_auto_t *lines =
         json_pack("[{s:O,s:O,s:O*}]", "parts", parts, "subject", stated, "repeated",
                   json_object_get(json_array_get(results, 0), "repeated"));
@@ -61,13 +72,19 @@ make_line(const char *written, const char *subject, struct order_model *out)
     if (json_flag(json_array_get(results, 0), "followed")) {
         answer->told.results[0].caveats.first->newer = answer->told.answer->results[1];
     }
-    const struct order_state order = {
-        .lines = lines, .whole_lines = json_flag(json_array_get(results, 0), "whole")};
+    const struct order_state order = {.lines = lines,
+                                      .done = done,
+                                      .whole_lines =
+                                          json_flag(json_array_get(results, 0), "whole")};
     assert_int_equal(order_model_make(answer, &order, out), STATUS_OK);
     order_answer_release(answer);
 }
 
 #define CAVEAT(kind) "'caveats':[{'kind':'" kind "'}]"
+#define UNRESOLVED(item)                                                                       \
+    "'unresolved':[{'item':'" item                                                             \
+    "','opened':true,'critical':true,'examined_at':'2026-12-24'}]"
+#define OLD_BUT_ACCEPTED CAVEAT("too_old") ",'decisions':[{'verdict':'must','decided':'d/1'}]"
 
 static void
 test_each_cause_leads_to_its_offer(void **state)
@@ -82,6 +99,11 @@ test_each_cause_leads_to_its_offer(void **state)
         {"[{'critical':true}]", "critical", "shown", false},
         {"[{" CAVEAT("changed") "}]", "changed", "shown", false},
         {"[{" CAVEAT("specimen") "}]", "warning", "shown", false},
+        {"[{" OLD_BUT_ACCEPTED "}]", "warning", "shown", false},
+        {"[{},{'item':'LAB.NA'," OLD_BUT_ACCEPTED "},{'item':'LAB.CL'," CAVEAT("too_old") "}]",
+         "warning", "shown", false},
+        {"[{'item':'LAB.PT'," UNRESOLVED("LAB.INR") "}]", "newer", "shown", false},
+        {"[{'item':'LAB.TSH'," UNRESOLVED("LAB.INR") "}]", "none", "preselected", false},
         {"[{'followed':true," CAVEAT("newer_value") "},{'own':true}]", "newer", "shown", false},
         {"[{'followed':true," CAVEAT("newer_value") "},{'value':null}]", "unread", "shown",
          false},
@@ -90,6 +112,7 @@ test_each_cause_leads_to_its_offer(void **state)
         {"[{'preselected':false}]", "rules", "shown", false},
         {"[{'preselected':false,'decisions':[{'verdict':'may'}]}]", "rules", "shown", true},
         {"[{'repeated':1}]", "repeated_before", "acceptable", false},
+        {"[{'repeated_in_visit':true}]", "repeated_before", "acceptable", false},
         {"[{'accepted_at':1}]", "accepted_before", "acceptable", false},
         {"[{'accepted_at':1,'monitoring':true}]", "monitoring", "nothing", false},
         {"[{'accepted_at':1,'monitoring':true},{'item':'LAB.NA'}]", "none", "preselected",
@@ -118,6 +141,8 @@ test_each_cause_leads_to_its_offer(void **state)
         {"[{},{'item':'LAB.NA','report_id':'B','examined_at':'2026-12-22'}]", "two_draws",
          "acceptable", false},
         {"[{},{'item':'unknown','value':null}]", "unknown_name", "acceptable", false},
+        {"[{'supplement':[]}]", "unknown_name", "acceptable", false},
+        {"[{'item':'LAB.WBC','supplement':['LAB.NEUT.ABS']}]", "none", "preselected", false},
         {"[{'item':'LAB.BG.PH','asked':'LAB.ABG.PH','answers':'perhaps'}]", "not_stated",
          "acceptable", false},
         {"[{},{'item':'LAB.NA'," CAVEAT("too_old") "}]", "partly_old", "acceptable", false}};

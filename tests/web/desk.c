@@ -15,6 +15,8 @@
 #include "tests/web/written_answer.h"
 
 static json_t *answer, *order;
+static const char
+    *visit; /* its number, or NULL if the HIS names neither it nor the physician */
 static char logged[1000];   /* each call as "DECISIONS WHAT REASON;" */
 static const char *refused; /* the decision whose outcome is refused */
 static bool store_is_down;
@@ -72,6 +74,7 @@ begin(void **state)
     (void)state;
     logged[0] = '\0';
     refused = "none";
+    visit = NULL;
     json_decref(answer);
     json_decref(order);
     order = json_array();
@@ -146,7 +149,9 @@ static void
 launch(void)
 {
     char link[80];
-    json_auto_t *question = json_pack("{s:s,s:O}", "patient", "RI:1", "items", order);
+    json_auto_t *question =
+        json_pack("{s:s,s:O,s:s*,s:s*}", "patient", "RI:1", "items", order, "encounter_id",
+                  visit, "person", visit == NULL ? NULL : "D1");
     char *body = json_dumps(question, 0);
     struct live_answer a = call("/api/v1/launch", body);
     free(body);
@@ -772,6 +777,249 @@ test_an_advised_repeat_has_its_cause_and_no_verdict(void **state)
         400, NULL, NULL);
 }
 
+/* ---- her last word ---- */
+
+enum word { NO_WORD, ACCEPTS, REPEATS };
+
+#define ACCEPT "choice0=accept"
+#define REPEAT "choice0=repeat&code0=NEG.EMERGENCY"
+
+/* Let the log have her last outcome for a test, with the time `at_ms`. */
+static void
+log_says(const char *code, enum word word, int at_ms)
+{
+    JSON_EACH (one, json_object_get(answer, "results")) {
+        if (json_says(one, "item", code)) {
+            json_t *o = json_array_get(json_object_get(answer, "results"), one_at);
+            json_set_number(o, "last_outcome_ms", word == NO_WORD ? 0 : at_ms);
+            json_set_flag(o, "repeated_in_visit", word == REPEATS);
+        }
+    }
+    json_set_number(answer, "entries", json_number(answer, "entries") + 1);
+}
+
+/* Return the choice that the form has for its first line. */
+static enum word
+first_choice(void)
+{
+    char *body = page("");
+    const enum word word = strstr(body, "choice0 value=accept checked") != NULL   ? ACCEPTS
+                           : strstr(body, "choice0 value=repeat checked") != NULL ? REPEATS
+                                                                                  : NO_WORD;
+    free(body);
+    return word;
+}
+
+/* Fill in the page as it is now, to be sent later. */
+static void
+fill_tab(const char *fields, char tab[100])
+{
+    char *body = page("");
+    snprintf(tab, 100, "turn=%ld&%s",
+             strtol(strstr(body, "name=turn value=") + strlen("name=turn value="), NULL, 10),
+             fields);
+    free(body);
+}
+
+/* In each row the log has the word `before` when the page opens.  She then fills in the page,
+ * and the log gets the word `after`. */
+static void
+test_only_a_line_that_disagrees_with_her_last_word_asks_again(void **state)
+{
+    static const struct {
+        enum word before;
+        const char *form;
+        enum word after;
+        bool stays;
+    } rows[] = {{NO_WORD, ACCEPT, ACCEPTS, true},  {NO_WORD, ACCEPT, REPEATS, false},
+                {NO_WORD, REPEAT, ACCEPTS, false}, {NO_WORD, REPEAT, REPEATS, true},
+                {ACCEPTS, ACCEPT, NO_WORD, false}, {REPEATS, REPEAT, NO_WORD, false},
+                {REPEATS, ACCEPT, REPEATS, true},  {ACCEPTS, REPEAT, ACCEPTS, true}};
+    for (size_t i = 0; i < 2 * (sizeof rows / sizeof *rows); i++) {
+        const bool confirms = i % 2 == 1, stays = rows[i / 2].stays;
+        const enum word before = rows[i / 2].before, after = rows[i / 2].after;
+        const enum word chosen = strcmp(rows[i / 2].form, ACCEPT) == 0 ? ACCEPTS : REPEATS;
+        end(state);
+        begin(state);
+        item("LAB.K", NULL);
+        result("LAB.K", "{}");
+        log_says("LAB.K", before, 1);
+        launch();
+        post(confirms ? "/take" : "/noted", rows[i / 2].form, 303);
+        log_says("LAB.K", after, after == before ? 1 : 2);
+
+        is_settled(confirms && stays);
+        orders_have(confirms && stays && chosen == ACCEPTS ? "\"drop\"" : "\"keep\"");
+        if (!confirms) { /* An undo contradicts only what was recorded. */
+            assert_int_equal(first_choice(), stays || after == NO_WORD ? chosen : NO_WORD);
+        }
+    }
+}
+
+static void
+test_a_repeat_of_one_test_agrees_with_its_accepted_line(void **state)
+{
+    (void)state;
+    char tab[100];
+    three_results();
+    result("LAB.K", "{" EARLIER("2026-01-02") "}");
+    log_says("LAB.K", NO_WORD, 0);
+    launch();
+    post("/outcome", "decision=d/0&what=repeated&code=NEG.EMERGENCY", 303);
+    post("/take", "choice0=accept&choice1=accept", 303);
+    fill_tab("choice0=accept&choice1=accept", tab);
+    log_says("LAB.K", REPEATS, 1);
+    is_settled(true);
+    post("/take", tab, 303);
+    is_settled(true);
+    orders_have("\"parts\":[{\"item\":\"LAB.K\"");
+}
+
+static void
+test_a_repeat_of_a_test_that_is_not_offered_stops_no_tab(void **state)
+{
+    (void)state;
+    char tab[100];
+    item("LAB.K", "钾+钠");
+    item("LAB.NA", "钾+钠");
+    result("LAB.K", "{'own':true,'preselected':false}");
+    result("LAB.NA", "{}");
+    log_says("LAB.K", NO_WORD, 0);
+    launch();
+    fill_tab(ACCEPT, tab);
+    log_says("LAB.K", REPEATS, 1);
+    post("/take", tab, 303);
+    assert_string_equal(logged, "d/1 recognized ;");
+}
+
+/* A value can stay readable while its issuer is silent about another report. */
+static void
+test_an_acceptance_since_the_page_opened_is_no_earlier_order(void **state)
+{
+    (void)state;
+    item("LAB.K", NULL);
+    result("LAB.K", "{'preselected':false," EARLIER("2026-01-02") "}");
+    json_t *potassium = result("LAB.K", "{'issuer':'h1'}");
+    log_says("LAB.K", NO_WORD, 0);
+    launch();
+    json_object_set_new(answer, "silent", parse("['h1']"));
+    json_set_number(potassium, "accepted_at", 1);
+    log_says("LAB.K", ACCEPTS, 1);
+    shows("", "Already accepted", 0);
+    launch();
+    shows("", "Already accepted", 1);
+}
+
+/* In each row she confirms the page and opens a tab.  Then she speaks elsewhere, and confirms
+ * the tab. */
+static void
+test_only_a_later_repeat_stops_an_old_tab_that_accepts(void **state)
+{
+    static const struct {
+        const char *first;
+        enum word elsewhere;
+        const char *tab;
+        bool settles;
+    } rows[] = {{ACCEPT, REPEATS, ACCEPT, false},
+                {ACCEPT, REPEATS, REPEAT, true},
+                {REPEAT, ACCEPTS, ACCEPT, true}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        char tab[100];
+        end(state);
+        begin(state);
+        item("LAB.K", NULL);
+        result("LAB.K", "{}");
+        log_says("LAB.K", NO_WORD, 0);
+        launch();
+        post("/take", rows[i].first, 303);
+        fill_tab(rows[i].tab, tab);
+        log_says("LAB.K", rows[i].elsewhere, 1);
+        post("/take", tab, 303);
+        is_settled(rows[i].settles);
+    }
+}
+
+static void
+test_an_old_tab_leaves_the_repeat_of_its_own_page(void **state)
+{
+    (void)state;
+    char tab[100];
+    item("LAB.K", NULL);
+    result("LAB.K", "{}");
+    launch();
+    fill_tab(ACCEPT, tab);
+    post("/take", REPEAT, 303);
+    post("/take", tab, 303);
+    is_settled(false);
+    orders_have("\"repeated\":[{\"item\":\"LAB.K\"");
+    assert_string_equal(logged, "d/0 repeated NEG.EMERGENCY;");
+}
+
+/* The log does not tell of a repeat in another network, so only the pages know of it. */
+static void
+test_an_old_tab_loses_its_acceptance_to_a_repeat_on_another_page(void **state)
+{
+    (void)state;
+    char tab[100], old_view[sizeof view], old_orders[sizeof orders];
+    visit = "V1";
+    item("LAB.K", NULL);
+    result("LAB.K", "{}");
+    launch();
+    post("/take", ACCEPT, 303);
+    fill_tab(ACCEPT, tab);
+    strcpy(old_view, view);
+    strcpy(old_orders, orders);
+
+    launch();
+    post("/take", REPEAT, 303);
+
+    strcpy(view, old_view);
+    strcpy(orders, old_orders);
+    post("/take", tab, 303);
+    is_settled(false);
+    orders_have("\"recognized\":[]");
+}
+
+static void
+test_her_last_word_holds_while_the_issuer_is_silent(void **state)
+{
+    for (enum word word = ACCEPTS; word <= REPEATS; word++) {
+        end(state);
+        begin(state);
+        item("LAB.NA", NULL);
+        item("LAB.K", NULL);
+        json_t *both[] = {result("LAB.NA", "{'issuer':'h1'}"),
+                          result("LAB.K", "{'issuer':'h1'}")};
+        log_says("LAB.K", NO_WORD, 0);
+        launch();
+        post("/take", "choice0=accept&choice1=accept", 303);
+
+        json_auto_t *unread = parse("{'value':null,'status':'issuer silent','decisions':[]}");
+        json_object_update(both[0], unread);
+        json_object_update(both[1], unread);
+        json_object_set_new(answer, "silent", parse("['h1']"));
+        log_says("LAB.K", word, 1);
+        is_settled(word == ACCEPTS);
+        orders_have("\"recognized\":[{\"item\":\"LAB.NA\"");
+        expect(call("/api/v1/orders", orders), 200,
+               word == ACCEPTS ? "\"order\":[]" : "\"order\":[{\"given\":\"LAB.K\"", NULL);
+    }
+}
+
+static void
+test_a_value_that_replaces_an_accepted_one_is_told_whatever_she_said(void **state)
+{
+    (void)state;
+    item("LAB.K", NULL);
+    json_t *potassium = result("LAB.K", "{}");
+    log_says("LAB.K", NO_WORD, 0);
+    launch();
+    post("/take", ACCEPT, 303);
+    json_set_text(potassium, "value", "4.4");
+    log_says("LAB.K", REPEATS, 1);
+    orders_have("\"keep\",\"parts\":[],\"why\":");
+}
+
 static bool
 opens_page(const char *warning)
 {
@@ -829,6 +1077,15 @@ main(void)
         TEST(test_a_doubt_ends_a_kept_acceptance),
         TEST(test_a_page_records_only_its_own_decisions),
         TEST(test_a_value_corrected_meanwhile_is_shown_and_not_settled),
+        TEST(test_only_a_line_that_disagrees_with_her_last_word_asks_again),
+        TEST(test_a_repeat_of_one_test_agrees_with_its_accepted_line),
+        TEST(test_a_repeat_of_a_test_that_is_not_offered_stops_no_tab),
+        TEST(test_an_acceptance_since_the_page_opened_is_no_earlier_order),
+        TEST(test_only_a_later_repeat_stops_an_old_tab_that_accepts),
+        TEST(test_an_old_tab_leaves_the_repeat_of_its_own_page),
+        TEST(test_an_old_tab_loses_its_acceptance_to_a_repeat_on_another_page),
+        TEST(test_her_last_word_holds_while_the_issuer_is_silent),
+        TEST(test_a_value_that_replaces_an_accepted_one_is_told_whatever_she_said),
         TEST(test_only_a_gap_that_may_concern_the_patient_opens_the_page),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

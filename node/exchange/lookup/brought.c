@@ -158,9 +158,9 @@ lookup_bring(struct lookup *l, struct store_txn *txn, const struct lookup_proven
         return STATUS_TOO_BIG;
     }
     for (size_t i = 0; i < l->leaf_count && leaf == NULL; i++) {
-        bool is =
-            l->leaves[i].c.leaf == p->leaf && strcmp(l->leaves[i].c.origin, p->origin) == 0;
-        leaf = is ? &l->leaves[i] : NULL;
+        if (l->leaves[i].c.leaf == p->leaf && strcmp(l->leaves[i].c.origin, p->origin) == 0) {
+            leaf = &l->leaves[i];
+        }
     }
     struct hash sealed;
     record_sealed(p->record, &sealed);

@@ -6,8 +6,8 @@
 #include "proto/answer.pb-c.h"
 
 /* After lookup_find, compute a number from 1 to 2^62 that changes when an entry of the patient
- * arrives, or is corrected, withdrawn, erased, recalled or released to this hospital.  Return
- * the store's status. */
+ * or its record arrives, or is corrected, withdrawn, erased, recalled or released to this
+ * hospital.  Return the store's status. */
 MUST_USE enum status entries_version(const struct lookup *lookup, struct store_txn *txn,
                                      uint64_t *out);
 

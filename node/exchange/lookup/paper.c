@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/exchange/lookup/paper_match.h"
 #include "node/results/rules/facts.h"
 #include "proto/civil.h"
 #include "proto/imaging.h"
@@ -24,20 +25,6 @@ is_past_day(const char *day, int64_t at_s)
     charter_date(at_s, today);
     return civil_parse_rfc3339(text_view(day), &c) == STATUS_OK && c.precision == CIVIL_DAY &&
            strcmp(day, today) <= 0;
-}
-
-/* The member with this code or name, or NULL. */
-static const Hr__MemberRow *
-find_member(const struct charter *c, const char *hospital)
-{
-    struct view given = text_trim(text_view(hospital));
-    for (size_t i = 0; i < charter_member_count(c); i++) {
-        const Hr__MemberRow *m = charter_member_at(c, i);
-        if (text_is(given, m->institution) || text_is(given, m->name)) {
-            return m;
-        }
-    }
-    return NULL;
 }
 
 /* The marks that are printed on the paper. */
@@ -110,7 +97,7 @@ lookup_paper_read(const json_t *typed, const struct charter *charter, const char
         r->marks == NULL) {
         return STATUS_NO_MEMORY;
     }
-    const Hr__MemberRow *m = find_member(charter, hospital);
+    const Hr__MemberRow *m = paper_issuer(charter, words);
     *out = (struct lookup_paper){.institution = m == NULL ? "" : m->institution,
                                  .hospital = m == NULL ? hospital : m->name,
                                  .day = day,

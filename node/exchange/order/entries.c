@@ -1,5 +1,6 @@
 #include "node/exchange/order/entries.h"
 
+#include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/unjudged.h"
 #include "node/exchange/order/other_reports.h"
 #include "node/results/clinical/subject.h"
@@ -9,7 +10,9 @@
 static bool
 row_answers_part(const struct order_row *row, const struct line_part *part)
 {
-    if (row->silent) {
+    /* A recalled report says nothing of a value that its later version has unchanged. */
+    if (row->silent || (!row->opened && caveat_is_void(row->result) &&
+                        row->result->change == HR__ANSWER__RESULT__CHANGE__unchanged)) {
         return false;
     }
     if (part->supplement) {

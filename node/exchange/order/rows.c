@@ -281,7 +281,9 @@ standing_of(const struct order_row *row)
         (row->rules == NULL && row->result->older)) {
         return ROW_OLDER;
     }
-    if (row->rules == NULL || !row->opened) {
+    /* A paper report keeps the verdict that it had when its test was chosen for a repeat. */
+    if (row->rules == NULL || !row->opened ||
+        (row->result->paper && row->result->recalled != NULL)) {
         return ROW_UNREAD;
     }
     return row->verdict == HR_BARRED ? ROW_BARRED : ROW_OPEN;

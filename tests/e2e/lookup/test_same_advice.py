@@ -36,6 +36,17 @@ def get(net, path):
     return json.load(net.browser.open(urllib.request.Request(url + path, headers={"Authorization": "Bearer " + token}), timeout=60))
 
 
+def tasks(net):
+    return {task["kind"] for task in net.run("h2", "todo", codes=(0, 1))}
+
+
+def test_a_stated_visit_and_a_list_of_reports_raise_no_task(net, asker):
+    """This story comes first, because the task of a later one stays for a day."""
+    for lines, kind in (["LAB.K"], "outpatient"), ([], None):
+        assert not net.ask("h2", "lookup", asker.patient, lines, encounter=kind).get("visit_unstated")
+    assert "visit_unstated" not in tasks(net)
+
+
 def test_cards_believe_only_the_encounter_of_the_context(asker):
     def recommends(prefetched, key="encounter", **extension):
         return bool(asker.cards(["LAB.K"], {key: prefetched}, **extension).lines)
@@ -53,13 +64,10 @@ def test_cards_believe_only_the_encounter_of_the_context(asker):
 
 
 def test_an_unstated_visit_gets_no_preselection(net, asker):
-    def tasks():
-        return {task["kind"] for task in net.run("h2", "todo", codes=(0, 1))}
-
     answer = net.ask("h2", "lookup", asker.patient, ["LAB.K"], encounter=None)
     assert [(line["offer"], line["cause"]) for line in answer["lines"]] == [("acceptable", "visit_unstated")]
     assert answer["visit_unstated"] and not any(result["preselected"] for result in answer["results"])
-    assert "visit_unstated" in tasks()
+    assert "visit_unstated" in tasks(net)
 
     bundle = json.dumps(get(net, f"/fhir/DiagnosticReport?patient.identifier={asker.patient.card}&code=LAB.K"))
     assert "visit-kind" in bundle and '"valueBoolean": true' not in bundle

@@ -51,6 +51,28 @@ def test_agreeing_pages_leave_each_other_alone(net):
     assert actions(second.confirm(**REPEAT)) == actions(first) == ["keep", "drop"]
 
 
+def test_only_her_own_word_binds_her_pages(net):
+    patient = patient_with_results(net)
+    hers = net.order("h2", patient, ["钾", "钠"], encounter_id="V1")
+    net.order("h2", patient, ["钾", "钠"], encounter_id="V1", person="D2").confirm(**REPEAT)
+    before = count_lookups(net)
+    assert hers.load(hers.url).preselected() == ["choice0", "choice1"] and count_lookups(net) == before, "a colleague's choices are no news"
+
+    lines = net.ask("h2", "lookup", patient, ["钾", "钠"], encounter_id="V1", person="D2")["lines"]
+    assert [line["cause"] for line in lines] == ["none", "accepted_before"], "only pages and cards recall a repeat"
+
+    net.order("h2", patient, ["肌酐"], encounter_id="V1", person=None).confirm(**REPEAT)
+    assert net.order("h2", patient, ["肌酐"], encounter_id="V1", person=None).preselected(), "without a staff number, no choice is carried on"
+
+
+def test_a_repeat_elsewhere_holds_while_the_issuer_is_silent(network):
+    net = network()
+    page = net.order("h2", patient_with_results(net), ["钾", "钠"], encounter_id="V1").accept()
+    press(result_in_all_reports(page, "钾"), "outcome", what="repeated", **REASON)
+    net.stop("h1")
+    assert actions(page) == actions(page.load(page.url).confirm()) == ["keep", "drop"]
+
+
 def test_an_undo_elsewhere_reopens_a_carried_acceptance(net):
     patient = patient_with_results(net)
     first = net.order("h2", patient, ["钾"], encounter_id="V1").accept()
@@ -120,7 +142,7 @@ def test_a_cards_page_says_what_she_must_change(net):
     page = follow_card(net, patient_with_results(net), "钾", dict(outcome="overridden", overrideReason=dict(reason=dict(code=REASON["code"]))))
     assert not page.preselected() and "院内系统" not in page.confirm(**REPEAT).text
     launched = net.order("h2", patient_with_results(net), ["钾"]).accept()
-    assert "1 项不再开单" in launched.text and "stays-open" not in launched.html
+    assert "1 项不再开单" in launched.text and "请删除此项" not in launched.text and "stays-open" not in launched.html
 
 
 def test_a_disputed_report_is_offered_for_no_second_dispute(net):

@@ -1,13 +1,15 @@
 # Tier: change
-# Goal: a physician may accept an incomplete panel or a report on paper, and the record says exactly what she accepted.
+# Goal: a physician may accept an incomplete panel or a report on paper, unless it was recalled, and the record says exactly what she accepted.
 # Method: it posts the forms of launched pages, and reads what the hospital's system is told.
 # changed_orders.py adds orders that change afterwards, also in seeded visits; HR_PATIENTS sets their number.
 # recent_examinations.py reads the impressions below an order.
 """Choices that only the physician can make on an order's page."""
+import io
 import pathlib
 import re
 import urllib.parse
 import urllib.request
+import zipfile
 
 import changed_orders
 import recent_examinations
@@ -143,6 +145,62 @@ def test_changed_orders(net):
 
 def test_recent_examinations(net):
     recent_examinations.check(net)
+
+
+def accepted_list(net, patient, visit):
+    page = net.order("h2", patient, [], purpose="quality", encounter_id=visit)
+    link = urllib.parse.urljoin(page.url, re.search(r'href="([^"]*chart.zip)"', page.html)[1])
+    reply = net.browser.open(urllib.request.Request(link, headers={"Accept-Language": "en"}), timeout=60)
+    return zipfile.ZipFile(io.BytesIO(reply.read())).read("accepted.html").decode()
+
+
+def test_recalled_paper(net):
+    corrected, withdrawn = net.patient(), net.patient()
+    net.publish("h1", rows(corrected, "K NA") + rows(withdrawn, "K"))
+
+    def with_paper(patient):
+        page = net.order("h2", patient, ["钾"], encounter_id="V1")
+        return press(page, "paper", hospital="Hospital 1", day=ago(1)[:10], report=patient.report()["报告单号"], printed0="4.2")
+
+    repeated = with_paper(corrected).confirm(choice0="repeat", code0="NEG.EMERGENCY")
+    accepted = with_paper(withdrawn).accept()
+    assert actions(accepted) == ["drop"] and "纸质" in accepted.sign()["record"]
+    net.publish("h1", [row | {"结果状态": "作废"} for row in rows(withdrawn, "K")]
+                + [rows(corrected, "K")[0] | {"结果": "5.9", "结果状态": "更正"}])
+
+    assert actions(accepted) == ["keep"] and "不能采用这份纸质报告" in accepted.sign()["lines"][0]["why"]
+    assert "Withdrawn since: results that may be on this paper" in accepted_list(net, withdrawn, "V1")
+    page = with_paper(withdrawn)
+    assert not page.accepts and "出具机构已撤回部分结果" in page.text, page.text
+
+    for page in press(repeated.load(repeated.url), "undo"), with_paper(corrected):
+        assert "出具机构已更正部分结果" in page.text and "此后已复查" not in page.text, page.text
+        record = page.accept().sign()["record"]
+        assert "5.9" in record and "纸质" not in record, record
+
+
+def read_codes(page, picture):
+    """Let the node read a printed report's QR codes, as the page's script does."""
+    fields = "".join(f'--cut\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{value}\r\n' for name, value in page.fields.items())
+    body = (fields + '--cut\r\nContent-Disposition: form-data; name="photo"; filename="a.png"\r\n\r\n').encode() + picture.read_bytes() + b"\r\n--cut--\r\n"
+    request = urllib.request.Request(urllib.parse.urljoin(page.action, "photo"), body, {"Content-Type": "multipart/form-data; boundary=cut"})
+    return page.network.browser.open(request, timeout=60).read().decode().rstrip(",").split(",")
+
+
+def test_unchanged_value_of_a_scanned_report(net, folder):
+    patient = net.patient()
+    net.publish("h1", rows(patient, "K NA"))
+    net.run("h1", "report", "--html", "--patient", "RI:" + patient.card, patient.report()["报告单号"], "--slip", "--png", f"{folder}/qr", "-o", f"{folder}/qr.html")
+    codes = read_codes(net.order("h2", patient, ["钾", "钠"]), pathlib.Path(folder, "qr-1.png"))
+    page = net.order("h2", patient, ["钾", "钠"], qr_codes=codes).accept()
+    net.publish("h1", [row | {"结果": value, "结果状态": "更正"} for row, value in zip(rows(patient, "K NA"), ["5.0", "140"])])
+
+    assert actions(page) == ["keep", "drop"]
+    potassium, _, sodium = page.load(page.url + "/print").text.partition("钠 钠")
+    assert "更正" in potassium and "140" in sodium and "更正" not in sodium, page.text
+    answer = net.ask("h2", "lookup", patient, ["钠"], qr_codes=codes)
+    assert ["recalled" in row for row in answer["results"]] == [False, False] and answer["results"][1]["change"] == "unchanged"
+    assert not [caveat for row in answer["results"] for caveat in row["caveats"] if caveat["against"]]
 
 
 def test_paper(net):

@@ -128,6 +128,8 @@ a_recheck_ends_the_offer_of_a_laboratory_value(void **state)
         {"the later value lacks witnesses", "K | K=5.9 unwitnessed; K=4.2 3d", "stays"},
         {"it is preliminary", "K | K=5.9 preliminary; K=4.2 3d", "stays"},
         {"it is mapped wrongly", "K | K=2 unit:min; K=4.2 3d", "stays"},
+        {"it contradicts the order", "GLU | GLU=9.1 misfits; GLU=5.2 3d", "stays"},
+        {"both contradict it", "GLU | GLU=9.1 misfits; GLU=8.2 3d misfits", "ends"},
         {"it is of another specimen",
          "BG.PH | BG.PH=7.4 specimen:动脉血; BG.PH=7.3 specimen:静脉血 3d", "stays"},
         {"the earlier report is not open", "K | K=5.9; K 3d silent", "stays"},
@@ -424,7 +426,22 @@ a_closed_restricted_report_may_be_newer_unless_it_is_of_the_same_draw(void **sta
 static void
 unread_until(const char *given)
 {
-    const Hr__Answer__Lookup *a = answer(given);
+    static struct unseen unmapped;
+    struct lookup *l = stage(given, STAGE_ROWS);
+    unmapped = (struct unseen){0};
+    for (const struct candidate *c = l->candidates.at;
+         c < l->candidates.at + l->candidates.count; c++) {
+        if (c->brief.unmapped) {
+            unmapped.reports++;
+            unmapped.waiting += c->waits_s != 0;
+            unmapped.newest_day = c->brief.day;
+        }
+    }
+    l->unseen.at = &unmapped;
+    l->unseen.count = 1;
+
+    const Hr__Answer__Lookup *a = answer_of(l);
+    OK(l->memory.trouble);
     for (size_t i = 0; i < a->n_assays; i++) {
         const int64_t until_s = a->assays[i]->examined_ms / 1000 - 1;
         if (until_s > 0) {
@@ -445,7 +462,9 @@ a_second_network_says_how_many_days_ago_it_may_have_more(void **state)
          "any@15"},
         {"a stand-in", "second-network K | stand-in restricted 3d", "any@3"},
         {"an open stand-in", "second-network K | zinc= stand-in 3d", ""},
-        {"an unmapped value", "second-network K | k=6.9 2d lookalike", "LAB.K@2"},
+        {"a page reads an unmapped value", "second-network page K | k=6.9 2d lookalike",
+         "LAB.K@2"},
+        {"a plain look-up does not", "second-network K | k=6.9 2d unselected", "any@2"},
         {"the first network", "K | restricted closed 3d 2came", ""},
     };
     assert_phrases(rows, unread_until);
@@ -533,6 +552,17 @@ an_unordered_critical_value_of_seven_days_has_a_banner(void **state)
         {"the physician typed it from paper", "page TSH | K=6.9 paper", ""},
         {"it is sensitive", "page TSH | secret=9 flagged marked", ""},
         {"its report has a sensitive text", "page TSH | K=6.9 impression:secret", "K=6.9"},
+        {"so has that of an unmapped value", "page TSH | zinc=90 flagged impression:secret",
+         "zinc=90"},
+        {"a granted report with such a text", "page TSH | K=6.9 restricted impression:secret",
+         "K=6.9"},
+        {"the text may tell what its unmapped test is",
+         "page TSH | zinc=90 flagged restricted impression:secret", ""},
+        {"a granted report without such a text", "page TSH | zinc=90 flagged restricted",
+         "zinc=90"},
+        {"a granted value without an order", "--critical | K=6.9 restricted", ""},
+        {"a summary says that a granted value was repeated",
+         "page TSH | K=6.9 restricted 2d; K unselected", ""},
         {"an impression", "page TSH | scan= imaging impression:脑疝，危急值",
          "scan=脑疝，危急值"},
         {"a sensitive impression", "page TSH | scan= imaging impression:secret，危急值", ""},
@@ -597,6 +627,8 @@ equal_findings_share_the_banner_of_the_surest(void **state)
         {"another name", "page | AFB=阳性 id:1; AFB=阳性 name:弱抗酸 id:2 2d", "1 2"},
         {"the words name the organism",
          "page | AFB=诺卡菌 id:1; AFB=诺卡菌 name:弱抗酸 id:2 2d", "1"},
+        {"the newest is sensitive", "page | AFB=诺卡菌 name:secret id:1; AFB=诺卡菌 id:2 2d",
+         "2"},
         {"another test", "page | BACT.CULT.CSF=诺卡菌 id:1; AFB=诺卡菌 id:2 2d", "1 2"},
         {"another specimen", "page | AFB=阳性 specimen:痰 id:1; AFB=阳性 specimen:胸水 id:2 2d",
          "1 2"},
@@ -827,6 +859,12 @@ a_plain_lookup_gives_the_day_and_hospital_of_a_critical_value(void **state)
          ""},
         {"it has no mark", "TSH | K unselected", ""},
         {"it is restricted", "TSH | K marked restricted unselected", ""},
+        {"it is granted", "TSH | K=6.9 restricted time:2027-01-14", "h0@01-14"},
+        {"only the granted report tells its day", "TSH | K=6.9 restricted 99d time:2027-01-13",
+         "h0@01-13"},
+        {"the granted report is replaced", "TSH | K=6.9 restricted replaced", ""},
+        {"it has no rows that could be screened", "TSH | marked restricted", ""},
+        {"the asker has restricted it", "TSH | K=6.9 restricted own", ""},
         {"its summary does not open", "TSH | TSH=2 K=6.9 corrected bad-summary", ""},
         {"it is the asker's own", "TSH | K marked own unselected", ""},
         {"its issuer is silent", "TSH | TSH K marked silent", "h0@01-14"},
@@ -936,6 +974,9 @@ an_answer_is_whole_unless_it_notes_a_lack_of_memory(void **state)
          "--critical K | K=4.2 NA=130 " TEN_TIMES("a=1 b=1 c=1 "), "NA=130"},
         {"and that of other assays",
          "K | K=4.2 2d; BG.K=5.9 bad-summary " TEN_TIMES("a=1 b=1 c=1 d=1 e=1 "), "BG.K=5.9"},
+        {"a second network adds to that list",
+         "second-network K | K=4.2 2d; BG.K=5.9 bad-summary " TEN_TIMES("a=1 b=1 c=1 d=1 e=1 "),
+         "BG.K=5.9"},
     };
     assert_phrases(rows, first_answer_within_its_budget);
 }

@@ -58,7 +58,10 @@ make_answer(const char *given)
 
     abnormal_add(lookup, &answer);
     OK(lookup->memory.trouble);
-    for (size_t i = 0; i < answer.n_assays; i++) {
+
+    /* A second network ends the list with the times of its unread reports. */
+    const size_t times = lookup->question.for_comparison ? lookup->question.item_count + 1 : 0;
+    for (size_t i = 0; i + times < answer.n_assays; i++) {
         assert_ptr_equal(answer.assays[i]->value->base.descriptor,
                          &hr__answer__critical__descriptor);
     }
@@ -187,6 +190,7 @@ other_values_speak_against_nothing(void **state)
         {"a wrongly mapped one", "K | K=4.2 2d; BG.K=9 unit:min flag:H", ""},
         {"an unmapped one has its own caveat", "GLU | GLU=5.2 2d; 血糖=9 unit:mmol/L flag:H",
          ""},
+        {"also in a second network", "second-network K | K=4.2 2d; k=5.9 lookalike", ""},
     };
     assert_phrases(rows, caveat_of_first_row);
 }

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/answer/grouping.h"
 #include "proto/json/json_read.h"
 #include "proto/json/json_write.h"
@@ -119,6 +120,35 @@ test_a_newer_value_of_any_hospital_is_named(void **state)
 }
 
 static void
+check_follows(struct typed *t, bool follows)
+{
+    assert_int_equal(caveat_may_follow(&t->at[1].r, &t->at[0].r), follows);
+    typed_close(t);
+}
+
+/* The order rejects the later of two results, as one of a fasting glucose does after a meal. */
+static void
+test_a_normal_value_that_the_order_rejects_follows_no_harmless_one_that_it_takes(void **state)
+{
+    (void)state;
+    struct typed t;
+    struct typed_result *first = &t.at[0], *later = &t.at[1];
+#define REJECTED(change, follows)                                                              \
+    (typed_open(&t, set), typed_add(&t, set, "4.4")->r.misfits = true, (void)(change),         \
+     check_follows(&t, follows))
+    REJECTED(0, false);
+    REJECTED(later->row.abnormal = true, true);
+    REJECTED((later->row.abnormal = true, later->r.examined_ms = first->r.examined_ms), true);
+    REJECTED((later->row.abnormal = true, later->r.examined_ms -= 7200000), false);
+    REJECTED(first->r.misfits = true, true);
+    REJECTED(first->row.critical = true, true);
+    REJECTED(first->r.row = NULL, true);
+    REJECTED((first->report.kind = later->report.kind = T("imaging"),
+              first->item.code = later->item.code = T("CT.HEAD.PLAIN")),
+             true);
+}
+
+static void
 test_an_unread_critical_report_speaks_against_earlier_values(void **state)
 {
     (void)state;
@@ -143,6 +173,13 @@ test_a_correction_that_keeps_the_value_doubts_it(void **state)
     CASE(t.at[0].r.recalled = &used, "corrected_after_use", "4.10 mmol/L is in doubt", false);
     used.used_value = T("3.1 mmol/L");
     CASE(t.at[0].r.recalled = &used, "corrected_after_use", "3.1 mmol/L → 4.1", false);
+
+    /* Of an unopened report, only a comparison can tell that this value changed. */
+    CASE((t.at[0].r.recalled = &used, t.at[0].r.row = NULL), "corrected_after_use",
+         "3.1 mmol/L is in doubt", false);
+    CASE((t.at[0].r.recalled = &used, t.at[0].r.row = NULL,
+          t.at[0].r.change = HR__ANSWER__RESULT__CHANGE__changed),
+         "corrected_after_use", "3.1 mmol/L no longer counts", false);
 }
 
 static void
@@ -359,6 +396,8 @@ main(void)
         cmocka_unit_test(test_the_text_leaves_a_critical_value_to_the_physician),
         cmocka_unit_test(test_items_with_the_same_caveats_share_a_line),
         cmocka_unit_test(test_a_newer_value_of_any_hospital_is_named),
+        cmocka_unit_test(
+            test_a_normal_value_that_the_order_rejects_follows_no_harmless_one_that_it_takes),
         cmocka_unit_test(test_rows_of_one_report_keep_their_differences),
         cmocka_unit_test(test_only_harmless_history_is_left_out),
         cmocka_unit_test(test_history_that_a_caveat_names_reaches_the_client),

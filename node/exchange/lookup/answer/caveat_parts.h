@@ -96,10 +96,9 @@ void caveat_add_opposing(struct caveat_list *list, const Hr__Answer__Critical *o
 
 /* ---- caveat_recall.c ---- */
 
-/* Add at most one caveat that says how the issuer has corrected or withdrawn the result. */
+/* Say how the issuer has corrected or withdrawn the result, and when it was withdrawn. */
 void caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
                        const Hr__Answer__Result *result);
-void caveat_add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *recalled);
 
 /* ---- caveat_visit.c ---- */
 

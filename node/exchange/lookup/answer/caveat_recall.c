@@ -64,10 +64,13 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
             _("CORRECTED: this replaces the value that was used here on %s: %s → %s"), when,
             old, value_of(list, result));
     } else {
-        found = caveat_add(
-            list, CAVEAT_KIND_corrected_after_use,
-            _("CORRECTED by its issuer after it was used here, on %s: %s no longer counts"),
-            when, old);
+        found = caveat_add(list, CAVEAT_KIND_corrected_after_use,
+                           result->change == HR__ANSWER__RESULT__CHANGE__changed
+                               ? _("CORRECTED by its issuer after it was used here, on %s: %s "
+                                   "no longer counts")
+                               : _("Its report was CORRECTED after it was used here on %s: %s "
+                                   "is in doubt until you read the new version"),
+                           when, old);
     }
 
     found->acknowledge =
@@ -80,16 +83,6 @@ add_recall_after_use(struct caveat_list *list, const Hr__Answer__Lookup *answer,
         found->in_notice |=
             equals(told->decision, recalled->decision) ||
             (equals(told->origin, result->origin) && equals(told->item, result->item));
-    }
-}
-
-void
-caveat_add_withdrawal_time(struct caveat_list *list, const Hr__Answer__Recalled *recalled)
-{
-    char when[ALERT_TIME_CHARS];
-    if (recalled != NULL && recalled->withdrawn_at != 0) {
-        caveat_add(list, CAVEAT_KIND_withdrawn, "%s%s", _("taken back on "),
-                   alerts_moment(recalled->withdrawn_at, when));
     }
 }
 
@@ -113,12 +106,19 @@ caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
 
     if (recalled != NULL && recalled->used_at != 0) {
         add_recall_after_use(list, answer, result);
+    } else if (recalled != NULL && result->paper) {
+        caveat_add(list, is_withdrawn(result) ? CAVEAT_KIND_withdrawn : CAVEAT_KIND_replaced,
+                   "%s",
+                   is_withdrawn(result) ? _("The paper report cannot be accepted: results that "
+                                            "may be on it were WITHDRAWN by their issuer.")
+                                        : _("The paper report cannot be accepted: results that "
+                                            "may be on it were CORRECTED by their issuer."));
     } else if (is_withdrawn(result)) {
         caveat_add(list, CAVEAT_KIND_withdrawn, "%s",
                    _("Its issuer has withdrawn this result."));
     } else if (recalled != NULL && result->row == NULL) {
         caveat_add(list, CAVEAT_KIND_replaced, "%s",
-                   _("Its issuer has corrected this result."));
+                   _("Its issuer has corrected this report; see the new version."));
     } else if (is_contested(result) && !has_corrected_status(result)) {
         return;
     } else if (result->change == HR__ANSWER__RESULT__CHANGE__unknown) {
@@ -131,5 +131,11 @@ caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
         caveat_add(list, CAVEAT_KIND_corrected, "%s", _("This corrects an earlier value."));
     } else if (result->correction && result->row != NULL) {
         caveat_add(list, CAVEAT_KIND_report_corrected, "%s", _("Its report was corrected."));
+    }
+
+    char when[ALERT_TIME_CHARS];
+    if (recalled != NULL && recalled->withdrawn_at != 0) {
+        caveat_add(list, CAVEAT_KIND_withdrawn, "%s%s", _("taken back on "),
+                   alerts_moment(recalled->withdrawn_at, when));
     }
 }

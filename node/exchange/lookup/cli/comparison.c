@@ -85,8 +85,7 @@ weigh(struct cli *cli, const json_t *question, const Hr__Answer__Lookup *ours,
         if (danger != DANGER_NONE && other_networks_is_news(ours, row->result) &&
             !caveat_is_rechecked(ours, row->result)) {
             other->has_danger |= !row->known;
-            other->critical =
-                row->critical && danger == DANGER_GRAVE ? row->result : other->critical;
+            other->critical = row->critical ? row->result : other->critical;
         }
     }
     order_model_free(&order);

@@ -4,6 +4,7 @@
 #include "node/exchange/lookup/arena_text.h"
 #include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/lookup/entries.h"
+#include "node/exchange/lookup/paper_match.h"
 #include "node/exchange/lookup/stay.h"
 #include "node/exchange/recall/recovery.h"
 #include "node/exchange/recall/state_words.h"
@@ -161,6 +162,9 @@ describe(const struct lookup_run *run, struct store_txn *txn,
     if (outcome->origin[0] == '\0') {
         to->issuer_name = outcome->kept->paper;
         to->lack = HR__ANSWER__ACCEPTANCE__LACK__paper;
+        if (outcome->kept->paper[0] != '\0') {
+            to->fate = paper_fate(lookup, outcome->kept->paper, outcome->item);
+        }
     } else {
         char issuer[INSTITUTION_CHARS_MAX + 1];
         recall_issuer(txn, run->network->name, outcome->origin, outcome->leaf, issuer);

@@ -1,0 +1,74 @@
+#include "node/exchange/lookup/paper_match.h"
+
+#include "node/exchange/lookup/entries.h"
+#include "proto/base.h"
+
+const Hr__MemberRow *
+paper_issuer(const struct charter *charter, const char *words)
+{
+    const struct view given =
+        text_trim((struct view){(const uint8_t *)words, strcspn(words, "\n")});
+    for (size_t i = 0; i < charter_member_count(charter); i++) {
+        const Hr__MemberRow *member = charter_member_at(charter, i);
+        if (text_is(given, member->institution) || text_is(given, member->name)) {
+            return member;
+        }
+    }
+    return NULL;
+}
+
+static bool
+may_answer(const struct policy_set *policy, const struct brief *brief, const char *code)
+{
+    const struct hr_catalog *catalog = policy_set_catalog(policy);
+    for (uint32_t i = 0; i < brief->count; i++) {
+        if (hr_catalog_answer(catalog, policy_set_item(policy, code),
+                              hr_catalog_by_number(catalog, brief->numbers[i])) !=
+            HR_ANSWERS_NOT) {
+            return true;
+        }
+    }
+    return brief->more;
+}
+
+/* The day is 0 if the summary of a withdrawn report is known only from its use here.  `leaf`
+ * may be NULL. */
+static bool
+has_day_or_number(const struct candidate *report, const struct lookup_leaf *leaf,
+                  const char *words)
+{
+    char day[CHARTER_DATE_CHARS];
+    charter_date((int64_t)report->brief.day * 86400, day);
+    return report->brief.day == 0 || text_begins(text_view(strchr(words, '\n') + 1), day) ||
+           (leaf != NULL && leaf->report != NULL &&
+            text_is_nocase(text_trim(text_view(strrchr(words, '\n'))),
+                           leaf->report->report_id));
+}
+
+Hr__Answer__Acceptance__Fate
+paper_fate(const struct lookup *lookup, const char *words, const char *code)
+{
+    const Hr__MemberRow *issuer = paper_issuer(lookup->place.charter, words);
+    for (const struct candidate *report = lookup->candidates.at;
+         report < lookup->candidates.at + lookup->candidates.count; report++) {
+        const struct lookup_leaf *leaf = entries_leaf(lookup, report);
+        /* A stand-in is withdrawn when its report stops waiting, but nothing was published. */
+        if (!candidate_has_summary(report) || report->state == CANDIDATE_IGNORED ||
+            report->waits_s != 0 ||
+            (issuer != NULL && strcmp(issuer->institution, report->institution) != 0) ||
+            !may_answer(lookup->place.policy, &report->brief, code) ||
+            !has_day_or_number(report, leaf, words)) {
+            continue;
+        }
+
+        /* The leaf knows of a recall that is ahead of our copy of the log. */
+        if (report->state == CANDIDATE_WITHDRAWN || (leaf != NULL && leaf->recalled == 2)) {
+            return HR__ANSWER__ACCEPTANCE__FATE__withdrawn;
+        }
+        if ((report->correct && !report->confirms) || report->brief.status == BRIEF_CORRECTED ||
+            (leaf != NULL && leaf->recalled == 1)) {
+            return HR__ANSWER__ACCEPTANCE__FATE__corrected;
+        }
+    }
+    return HR__ANSWER__ACCEPTANCE__FATE__stands;
+}

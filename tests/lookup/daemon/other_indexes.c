@@ -1,0 +1,239 @@
+/* Goal: a look-up is repeated in exactly those other networks whose index has entries that
+ * count, or cannot be read (other_indexes.h).  Method: the hospital h3 asks in the county's
+ * network.  Its engine is made in memory, and its second network is that of world.h. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/core/engine/parts.h"
+#include "node/exchange/lookup/daemon/lookup.h"
+#include "node/exchange/lookup/places.h"
+#include "proto/memory.h"
+#include "store/internal.h"
+#include "tests/lookup/patients.h"
+
+static struct world world;
+
+static int
+open_world(void **state)
+{
+    (void)state;
+    world_open(&world, NULL);
+    return 0;
+}
+
+static int
+close_world(void **state)
+{
+    (void)state;
+    world_close(&world);
+    return 0;
+}
+
+/* Return the world's charter with a policy that accepts only look-ups that state a basis. */
+static struct charter *
+strict_charter(struct fixture_doc *policy)
+{
+    Hr__NetworkSettings settings = HR__NETWORK_SETTINGS__INIT;
+    Hr__PolicyRow row = HR__POLICY_ROW__INIT;
+    settings.basis_required = true;
+    row.settings = &settings;
+    *policy =
+        fixture_build(fixture_head(CHARTER_POLICY, 1), (ProtobufCMessage *[]){&row.base}, 1, 1);
+
+    const struct charter_document *others[] = {&world.documents[CHARTER_MEMBERS].doc,
+                                               &policy->doc};
+    char reason[CHARTER_REASON_CHARS];
+    struct charter *charter;
+    OK(charter_load(&world.documents[CHARTER_ROOT].doc, others, 2, &charter, reason));
+    return charter;
+}
+
+/* Give the store `asker` a digest of what a hospital has published from the leaf `from` on. */
+static void
+keep_digest(unsigned house, uint64_t from)
+{
+    struct digest_made made;
+    struct store_txn *txn = begin_read(world.issuer);
+    OK(digest_make(txn, world.houses[house].log, from, world_size(&world, house),
+                   FIXTURE_NOW - 7200, FIXTURE_NOW - 3600, &made));
+    store_abort(txn);
+
+    const struct view entry = {made.entry, made.entry_count};
+    const struct digest_item item = {.origin = text_view(world.houses[house].origin),
+                                     .leaf = world_append(&world, house, entry),
+                                     .entry = entry,
+                                     .set = {made.set, made.set_count}};
+    txn = begin_write(world.asker);
+    OK(digest_keep(txn, FIXTURE_NETWORK, &item, FIXTURE_NOW));
+    OK(store_commit(txn));
+    digest_made_free(&made);
+}
+
+/* Both networks have the same keys and members, unless the phrase changes the second one. */
+static struct engine *
+make_engine(char *phrase, struct charter *charter)
+{
+    struct engine *engine = xcalloc(1, sizeof *engine);
+    parts_allocate(engine, engine_parts);
+    strcpy(engine->institution, world.houses[ASKING_HOUSE].institution);
+    engine->store = phrase_take(phrase, "by-digest") ? world.asker : world.issuer;
+    engine->policy = world.policy;
+    engine->network_count = 2;
+    for (struct network *n = engine->networks; n < engine->networks + 2; n++) {
+        n->engine = engine;
+        n->charter = charter;
+        n->epochs[0] = world.epochs[0];
+        n->epoch_count = 1;
+        n->current_key = n->epochs;
+    }
+
+    struct network *second = &engine->networks[1];
+    strcpy(engine->networks[0].name, "county");
+    strcpy(second->name, FIXTURE_NETWORK);
+    second->left = phrase_take(phrase, "left");
+    if (phrase_take(phrase, "keyless")) {
+        second->current_key = NULL;
+        second->epoch_count = 0;
+    }
+    return engine;
+}
+
+/* The phrase has the question, "|", and the patient's reports in the second network. */
+static void
+second_network(const char *given)
+{
+    char *question = phrase_copy(given), *reports = strchr(question, '|');
+    *reports++ = '\0';
+    struct fixture_doc policy = {0};
+    struct charter *strict = phrase_take(question, "strict") ? strict_charter(&policy) : NULL;
+    struct engine *engine = make_engine(question, strict != NULL ? strict : world.charter);
+
+    const char *card = new_patient();
+    const unsigned house = strstr(reports, "own") != NULL ? ASKING_HOUSE : 0;
+    const uint64_t size = world_size(&world, house);
+    publish_reports(&world, card, reports);
+    if (engine->store == world.asker) {
+        keep_digest(house, size);
+    }
+
+    Hr__Basis consent = HR__BASIS__INIT;
+    consent.kind = BASIS_CONSENT;
+    struct lookup_run *run = xcalloc(1, sizeof *run);
+    run->network = engine->networks;
+    run->stated.member = phrase_take(question, "clinic") ? "c1" : "";
+    run->question =
+        (struct lookup_question){.type = "RI",
+                                 .value = card,
+                                 .items = run->items,
+                                 .at_s = FIXTURE_NOW,
+                                 .case_file = phrase_take(question, "case-file"),
+                                 .basis = phrase_take(question, "consent") ? &consent : NULL};
+    FOR_PARTS (name, question, " ") {
+        assert_true(isupper((unsigned char)name[0]));
+        run->items[run->question.item_count++] = phrase_code(name);
+    }
+
+    other_indexes_read(run);
+    const struct other_indexes *others = &run->others;
+    assert_true(others->count <= 1 && others->with_entries_count <= others->count);
+    assert_int_equal(others->version != 0, others->with_entries_count);
+    see_word(others->count == 0 ? "unlisted" : others->version == 0 ? "skipped" : "asked");
+
+    free(run);
+    parts_free(engine);
+    free(engine);
+    charter_free(strict);
+    fixture_doc_free(&policy);
+}
+
+static void
+our_own_entries_count_only_if_they_bear_on_the_question(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"no entries", "K |", "skipped"},
+        {"another hospital has any test", "K | NA=140", "asked"},
+        {"we have another test", "K | NA=140 own", "skipped"},
+        {"ours is beside another hospital's", "K | NA=140; NA=141 own", "asked"},
+        {"we have the test", "K | K=4.1 own; NA=140 own", "asked"},
+        {"we have the second test", "CL K | K=4.1 own", "asked"},
+        {"we have it by a blood gas", "K | BG.K=4.1 own", "asked"},
+        {"we have an alternative assay", "TNI | TNT=0.01 own", "asked"},
+        {"we have a wider test", "CRP.HS | CRP=2 own", "asked"},
+        {"we have a critical value", "K | NA=112 flagged own", "asked"},
+        {"we have an unmapped test", "K | 自建酶=20 own", "asked"},
+        {"we have a restricted report", "K | NA=140 restricted own", "asked"},
+        {"a case file takes any report", "case-file | NA=140 own", "asked"},
+    };
+    assert_phrases(rows, second_network);
+}
+
+static void
+a_network_that_would_refuse_is_not_asked_for_our_own_entries(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"ours, without a basis", "strict K | K=4.1 own", "skipped"},
+        {"ours, with a basis", "strict consent K | K=4.1 own", "asked"},
+        {"another hospital's, without a basis", "strict K | K=4.1", "asked"},
+    };
+    assert_phrases(rows, second_network);
+}
+
+static void
+another_hospitals_digest_counts_as_an_entry(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"another hospital's", "by-digest K | NA=140", "asked"},
+        {"our own", "by-digest K | NA=140 own", "skipped"},
+    };
+    assert_phrases(rows, second_network);
+}
+
+static void
+only_a_network_of_which_the_asker_is_a_member_is_read(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"it is not approved yet", "keyless K | K=4.1", "unlisted"},
+        {"it has left", "left K | K=4.1", "unlisted"},
+        {"its hosted clinic is no member there", "clinic K | K=4.1", "unlisted"},
+    };
+    assert_phrases(rows, second_network);
+}
+
+/* The search passes over a damaged head of an empty log, and ends without an error. */
+static void
+a_damaged_index_is_not_taken_for_an_empty_one(void **state)
+{
+    (void)state;
+    uint8_t name[5] = {[4] = STORE_NOTE_HEAD}, damaged[32] = {0};
+    put_be32(name, world.houses[1].log);
+    MDB_val key = {sizeof name, name}, value = {sizeof damaged, damaged};
+    struct store_txn *txn = begin_write(world.issuer);
+    assert_int_equal(mdb_put(txn->mdb, txn->s->dbi[DB_NOTES], &key, &value, 0), 0);
+    OK(store_commit(txn));
+
+    static const struct phrase_row rows[] = {{"no entries are seen", "K |", "asked"}};
+    assert_phrases(rows, second_network);
+}
+
+#define TEST(f) cmocka_unit_test_setup_teardown(f, open_world, close_world)
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(our_own_entries_count_only_if_they_bear_on_the_question),
+        TEST(a_network_that_would_refuse_is_not_asked_for_our_own_entries),
+        TEST(another_hospitals_digest_counts_as_an_entry),
+        TEST(only_a_network_of_which_the_asker_is_a_member_is_read),
+        TEST(a_damaged_index_is_not_taken_for_an_empty_one),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
