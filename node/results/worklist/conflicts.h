@@ -15,9 +15,14 @@ bool conflicts_repeats(const json_t *entry, const json_t *withdrawn);
  * `entry`, or NULL. */
 const json_t *conflicts_predecessor(const json_t *entry, const json_t *withdrawn);
 
+/* Whether a first version has the report number and a test of a published `other`, and its
+ * patient's name or ID number.  It may be a second sample, or a correction that cannot replace
+ * that report. */
+bool conflicts_reuses_number(const json_t *draft, const json_t *other);
+
 /* Set the obstacle of a reviewed draft that a restore holds, that repeats a withdrawn entry, or
- * whose patient has another name in one of the `others`; or of a correction that empties a
- * published part. */
+ * that clashes with one of the `others` by its patient's name or its number; or of a correction
+ * that empties a published part. */
 void conflicts_mark(json_t *entry, const json_t *others, const json_t *withdrawn);
 
 #endif

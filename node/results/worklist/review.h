@@ -5,7 +5,7 @@
  *   rows, file, source   its header and rows as they came, and the profile that reads them
  *   edits                {CELL: text}; a cell is a field, followed by " N" for result number N
  *   published, issued    this version is published; some version has been
- *   confirmed            the doctor has confirmed its unlikely values
+ *   confirmed            the doctor has confirmed its unlikely values, or its reused number
  *   key, sent            how it is known again; the time of its last correction
  *   first, outcome       it was last sent as a first version; what the node answered
  *   previous             the published version, without its view, while a correction waits
@@ -23,7 +23,8 @@
  *   stood                the `filled` of its published version
  *   view                 what worklist_review made of it:
  *     report_id, name, type, number, examined_at, service, findings, impression
- *     program, specimen, is_examination
+ *     program, specimen, is_examination, reported_at
+ *     identifier         the patient's first number, which may be wrong or the clinic's own
  *     restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
  *     confidential       a cell restricts the whole report, and not only its sensitive tests
  *     filled             {findings, impression or a result's name: whether it has a text}
@@ -32,6 +33,7 @@
  *     cells              {CELL: text}, for the cells that can be corrected
  *     mistakes           {CELL: enum entry_mistake}
  *     results            [{at (its N, or -1), item, name, value, unit, units, reference,
+ *                          collected_at, specimen, container,
  *                          rating (enum value_rating), side (enum value_side), critical}] */
 #ifndef NODE_WORKLIST_REVIEW_H
 #define NODE_WORKLIST_REVIEW_H
@@ -65,7 +67,8 @@ enum entry_obstacle {
     ENTRY_OTHER_NAME,
     ENTRY_EMPTIED,
     ENTRY_HELD,
-    ENTRY_RIVALS
+    ENTRY_RIVALS,
+    ENTRY_NUMBER_TAKEN
 };
 
 typedef enum status report_taker(void *user, const struct imported *imported);

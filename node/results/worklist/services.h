@@ -12,8 +12,9 @@ struct cli;
  * time `restored_s`, the backup's `backup_s`, and `saved_s` for saved entries. worklist_add
  * adds a file, or typed rows if `name` is "". worklist_act carries out {edits: {ID: {CELL:
  * text}}, save: ID, remove: ID, misfiled: ID, publish: the page's `now_ms`}.  `misfiled`
- * withdraws a report as another patient's.  The request also has the entries' `revision` and
- * the values that were `seen`, by ID, and as `typed` those edits that she has changed.  With
+ * withdraws a report as another patient's.  `skipped` is set in the request if `publish` has
+ * left out a draft that is newer than the page.  The request also has the entries' `revision`
+ * and the values that were `seen`, by ID, and as `typed` those edits that she has changed. With
  * `any_report`, a page has results from the log too, and an ID may name a disputed report. */
 int worklist_show(struct cli *cli, json_t *page);
 int worklist_add(struct cli *cli, const char *name, struct view file);

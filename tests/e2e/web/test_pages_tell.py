@@ -156,6 +156,75 @@ def test_a_correction_holds_until_the_table_changes_its_cell(net, clerk):
     assert void == ["the earlier result"], "a row of several tests does not name the value of one"
 
 
+def sampled(patient, **changes):
+    """A table with every cell that identifies a report.  A name that begins with last_ changes only its last row."""
+    cells = dict(card=patient.card, taken=ago(1), specimen="血清", tube="T1", last_tube="T2", panel="电解质", reported=ago(0.5), potassium="3.6") | changes
+    last = cells | {name.removeprefix("last_"): text for name, text in cells.items() if name.startswith("last_")}
+    line = "R{},{card},{},{taken},{},{},mmol/L,{specimen},{tube},{panel},{reported}"
+    return table(line.format(patient.serial, patient.name, "钾", cells["potassium"], **cells), line.format(patient.serial, patient.name, "钠", "140", **last),
+                 headings=HEADINGS + ",标本类型,标本号,service,报告时间")
+
+
+def upload(clerk, content):
+    return Page(clerk, "/today").form("/today/upload").fill(file=content, title="day.csv").send()
+
+
+def reports(clerk):
+    """The forms of the day's reports, drafts first."""
+    return [Page(clerk, path).form("/today/act") for path in Page(clerk, "/today").links(r"/today/report/\w+")]
+
+
+@pytest.mark.parametrize("cell, text", [("taken", ago(1.02)), ("last_taken", ago(1.02)), ("last_specimen", "血浆"),
+                                        ("tube", "T3"), ("reported", ago(0.6)), ("card", None)],
+                         ids=["time", "one time", "one specimen", "tube", "earlier report", "patient"])
+def test_a_table_that_cannot_replace_its_report_waits(net, clerk, cell, text):
+    patient, neighbour = net.patient(), net.patient()
+    publish(upload(clerk, sampled(patient)))
+    day = publish(upload(clerk, sampled(patient, potassium="4.9", **{cell: text or neighbour.card})))
+    assert "1 published , 0 to publish" in day.text and "cannot replace it" in day.text, day.text
+    assert seen(net, patient) == ["140", "3.6"]
+
+    reports(clerk)[1].press("misfiled").send()
+    assert seen(net, patient) == []
+    if cell == "card":
+        publish(Page(clerk, "/today"))
+        assert seen(net, neighbour) == ["140", "4.9"], "the right patient's draft stays"
+        withdraw(clerk)
+    assert not reports(clerk)
+
+
+def test_another_time_follows_a_withdrawal_or_is_confirmed(net, clerk):
+    patient = net.patient()
+    publish(upload(clerk, sampled(patient)))
+    upload(clerk, sampled(patient, potassium="4.9", taken=ago(1.02)))
+    publish(reports(clerk)[1].press("remove").send())
+    assert seen(net, patient) == ["140", "4.9"]
+
+    publish(upload(clerk, sampled(patient, potassium="4.4", taken=ago(0.9))).form("/today/act", "save").press("save").send())
+    assert seen(net, patient) == ["140", "140", "4.4", "4.9"], "a second sample may have the same number"
+    reports(clerk)[0].press("remove").send()
+    assert seen(net, patient) == ["140", "4.4"]
+    withdraw(clerk)
+    assert seen(net, patient) == []
+
+
+def test_a_draft_is_printed_as_one_and_not_published_unseen(net, clerk):
+    def printed():
+        return Page(clerk, *Page(clerk, "/today").links(r"/today/report/\w+/print")).text
+
+    patient = net.patient()
+    early = add(clerk, *rows(patient, 钾="4.0"))
+    assert "Draft: this version has not been published" in printed() and "earlier version" not in printed()
+    add(clerk, *rows(patient, 钾="4.1"))
+    assert "they were not published" in publish(early).text and seen(net, patient) == []
+
+    publish(Page(clerk, "/today"))
+    add(clerk, *rows(patient, 钾="5.o"))
+    assert re.search("Draft: this version needs a correction.*Other hospitals have an earlier version", printed())
+    withdraw(clerk)
+    assert seen(net, patient) == []
+
+
 def test_a_double_click_is_not_called_unsaved(net, clerk):
     add(clerk, *rows(net.patient(), 钾="4.1"))
     typing = only_report(clerk).retype("4.1", "44").press("save")
@@ -170,12 +239,9 @@ def test_a_double_click_is_not_called_unsaved(net, clerk):
 def test_a_confidential_draft_stays_restricted(net, clerk):
     secret, screened, headings = net.patient(), net.patient(), HEADINGS + ",保密标志"
 
-    def upload(content):
-        return Page(clerk, "/today").form("/today/upload").fill(file=content, title="day.csv").send()
-
-    assert upload(table(*rows(secret, ",1", 钾="4.2"), *rows(screened, ",0", 钾="3.8"), headings=headings)).text.count("Will be restricted") == 1
-    upload(table(*rows(screened, 钾="3.9", HIV抗体="阴性")))
-    day = upload(table(*rows(secret, 钾="4.3"), *rows(screened, 钾="4.0")))
+    assert upload(clerk, table(*rows(secret, ",1", 钾="4.2"), *rows(screened, ",0", 钾="3.8"), headings=headings)).text.count("Will be restricted") == 1
+    upload(clerk, table(*rows(screened, 钾="3.9", HIV抗体="阴性")))
+    day = upload(clerk, table(*rows(secret, 钾="4.3"), *rows(screened, 钾="4.0")))
     assert day.text.count("Will be restricted") == 1, "a sensitive test does not restrict the next draft"
     assert re.search("can see them.*partly restricted.*Restricted, and not shown", publish(day).text)
     assert (seen(net, secret, codes=(2,)), seen(net, screened)) == ([], ["4.0"])
@@ -194,11 +260,13 @@ def test_an_erasure_takes_only_her_rows(net, operator):
     lines = [*rows(before, 钾="4.11"), *rows(patient, 钾="4.22"), ",,,,钠,151.7,mmol/L", *rows(after, 钾="4.33")]
     refusal = at_setup(operator, *workbooks(table(*lines, headings="F1,F2,F3,F4,F5,F6,F7"))).text
     assert "line 1 " in refusal, refusal
+    early = Page(operator, "/erase").form("/erase").fill(number=patient.card).send()
     at_setup(operator, table(*rows(patient, 氯="101")))
+    assert "This click deleted nothing" in early.form("/erase", "erase").press("do").send().text
 
     preview = Page(operator, "/erase").form("/erase").fill(number=patient.card).send()
     assert all(words in preview.text for words in (patient.name, patient.card, "Reports of this hospital: 1", "Send it again")), preview.text
-    preview.form("/erase", "erase").press("do").send()
+    assert "deleted nothing" not in preview.text + preview.form("/erase", "erase").press("do").send().text
     waiting = "".join(net.text("h1", "quarantine", "show", record["id"]) for record in net.run("h1", "quarantine", "list", codes=(0, 1)))
     assert [text in waiting for text in ("4.11", "4.22", "151.7", patient.card, "4.33")] == [True, False, False, False, True]
 
@@ -311,5 +379,6 @@ def test_the_setup_shows_rival_values_and_an_obeyed_column(net, operator):
     file = table(*rows(patient, ",0", 钾="4.2"), *rows(patient, ",0", 钾="5.0"), *rows(net.patient(), ",1", 钾="4.0"), headings=HEADINGS + ",保密标志")
     operator.get("/sources/new/file")
     setup = Page(operator, "/sources/draft").form("/sources/sample").fill(name="trial", file=file).send()
-    assert f"R{patient.serial}: one test has different values" in setup.text and "restricts the reports that it marks" in setup.text, setup.text
+    assert f"R{patient.serial}: one test has different values" in setup.text and "This column counts because of its heading" in setup.text, setup.text
+    assert ">Restricts the reports that it marks" in setup.html
     assert ">Resident ID number" in setup.html and ">resident_card" not in setup.html

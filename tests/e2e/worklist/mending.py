@@ -211,6 +211,9 @@ def mend_typed_and_uploaded_reports(net, host, browser):
     mended = [blood("M270001", value2, 153), ecg("M270002", words2, "ST段压低"), blood("M270003", renamed(name2, "郑七斤"), 137), blood("M270004", right2, 138)]
     upload(browser, HEAD, *mended)
     assert "姓名不同" in row_text(browser, "郑七斤"), ("a second name waits, and says why", text(browser))
+    assert "不能替换" in row_text(browser, f"…{right2.card[-4:]}"), ("so does a second ID number", text(browser))
+    look(browser, "number")
+    click(browser, "[name=save]", f"…{right2.card[-4:]}")
     publish(net, browser)
     assert text(browser).count("存疑") == 2, ("both patients' rows are doubtful", text(browser))
     withdraw(browser, name2)
@@ -255,6 +258,7 @@ def map_a_test(net, host, browser):
     assert "血色素甲" in follow(net, task), ("the host's command lists the code", task)
     net.run("h1", "map", "--member", "h4", "血色素甲", "LAB.HGB", codes=(0, 1))
     browser.open(host.url + "/today")
+    assert row_text(browser, who.name).count("血色素甲") == 2, ("only the title and the result name the mapped test", text(browser))
     assert "查不到" in row_text(browser, who.name), ("a row of the code map alone is not enough", text(browser))
     net.run("h1", "import", "--retry", codes=(0, 1))
     browser.open(host.url + "/today")

@@ -168,7 +168,11 @@ erase_post(struct turn *turn)
                   html_card_name(whom.type), whom.number);
         html_other_hosts(&page, erasure);
         if (any || !json_has_text(erasure, "other_hosts")) {
-            page_html(&page, "<p class=%s role=status>%s</p>", sure ? "done" : "note", message);
+            page_html(&page, "<p class=%s role=status>%s%s</p>", sure ? "done" : "note",
+                      seen != NULL && !sure ? _("This click deleted nothing, because what is "
+                                                "stored has changed since the preview. ")
+                                            : "",
+                      message);
         }
         if (!any) {
             page_html(
