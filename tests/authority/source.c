@@ -324,6 +324,41 @@ test_a_renewal_begins_a_new_epoch_once_somebody_has_left(void **state)
     fixture_doc_free(&after);
 }
 
+static void
+test_the_key_of_an_unpublished_version_begins_with_the_next_one(void **state)
+{
+    (void)state;
+    const int64_t later_s = FIXTURE_NOW + 90 * 86400;
+    const Hr__NetworkEpoch *const *epochs;
+    unlink(in_folder("network-keys-yx.cn"));
+    put_join("h1.join", "h1", "yx.cn", 1);
+    put("m1.yaml", HEAD "members:\n" MEMBER("h1.join"));
+    put("m2.yaml", "network: yx.cn\nversion: 2\nvalid_days: 30\nprevious: m1.charter\n"
+                   "members:\n" MEMBER("h1.join"));
+    struct fixture_doc v1 = build(CHARTER_MEMBERS, "m1.yaml", FIXTURE_NOW, false);
+    put_bytes("m1.charter", v1.file, v1.file_count);
+    struct fixture_doc discarded = build(CHARTER_MEMBERS, "m2.yaml", FIXTURE_NOW + 10, true);
+
+    struct fixture_doc v2 = renew_members(later_s);
+    struct charter *c = charter_of(&v2);
+    assert_int_equal(charter_epochs(c, &epochs), 2);
+    assert_int_equal(epochs[0]->from, FIXTURE_NOW);
+    assert_int_equal(epochs[0]->ended, later_s);
+    assert_int_equal(epochs[1]->from, later_s);
+    charter_free(c);
+
+    /* The key's year counts from its publication. */
+    put_bytes("m2.charter", v2.file, v2.file_count);
+    put("m3.yaml", "network: yx.cn\nversion: 3\nvalid_days: 30\nprevious: m2.charter\n"
+                   "members:\n" MEMBER("h1.join"));
+    struct fixture_doc v3 = build(CHARTER_MEMBERS, "m3.yaml", later_s + 300 * 86400, false);
+    assert_true(same_row(&v2, &v3, ""));
+    fixture_doc_free(&v1);
+    fixture_doc_free(&discarded);
+    fixture_doc_free(&v2);
+    fixture_doc_free(&v3);
+}
+
 /* Who writes 2062 for 2026 would keep a hospital that has left. */
 static void
 test_a_day_of_leaving_that_is_years_ahead_is_a_slip(void **state)
@@ -583,6 +618,7 @@ main(void)
         cmocka_unit_test(test_mistakes_are_named_with_file_and_line),
         cmocka_unit_test(test_versions_of_members_carry_keys_on),
         cmocka_unit_test(test_a_renewal_begins_a_new_epoch_once_somebody_has_left),
+        cmocka_unit_test(test_the_key_of_an_unpublished_version_begins_with_the_next_one),
         cmocka_unit_test(test_a_day_of_leaving_that_is_years_ahead_is_a_slip),
         cmocka_unit_test(test_a_member_with_new_keys_keeps_all_its_epochs),
         cmocka_unit_test(test_new_keys_need_the_old_ones_or_a_word_of_the_authority),

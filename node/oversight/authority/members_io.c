@@ -433,36 +433,49 @@ read_network_keys(struct member_build *b)
     return st;
 }
 
-/* The row of the previous version that lists the epochs, or NULL.  It also lists epochs
- * whose keys are missing from our key file; they stay in the new version. */
+/* The row of the previous version that lists the epochs, or NULL. */
 static const Hr__MemberRow *
 epochs_before(const struct member_build *b)
 {
     return b->before_count > 0 && b->before[0]->institution[0] == 0 ? b->before[0] : NULL;
 }
 
+/* The epoch with this number in the previous version, or NULL. */
+static const Hr__NetworkEpoch *
+epoch_before(const Hr__MemberRow *old, uint32_t number)
+{
+    size_t at;
+    LIST_PLACE(at, old->n_epochs, old->epochs[at]->epoch < number);
+    return at < old->n_epochs && old->epochs[at]->epoch == number ? old->epochs[at] : NULL;
+}
+
 /* Check that the key file has the same keys as the previous version, not other keys with
- * the same epoch numbers. */
+ * the same epoch numbers, and take that version's times.  Any other time in the file is that of
+ * a draft that was never published, and becomes the present: the members have used the old key
+ * until now, and an earlier end would make their results late or void. */
 static enum status
-check_epoch_keys(struct member_build *b)
+match_epochs(struct member_build *b)
 {
     const Hr__MemberRow *old = epochs_before(b);
-    for (size_t i = 0; old != NULL && i < old->n_epochs; i++) {
-        for (size_t j = 0; j < b->file->keys.count; j++) {
-            uint8_t check[NETWORK_KEY_CHECK_BYTES];
-            if (b->file->keys.epochs[j].key.epoch != old->epochs[i]->epoch) {
-                continue;
-            }
-            network_keys_check(b->file, j, check);
-            if (memcmp(check, old->epochs[i]->check.data, sizeof check) != 0) {
-                snprintf(b->s->error, CHARTER_SOURCE_ERROR_CHARS,
-                         _("%.300s: its key of epoch %" PRIu32 " is not the one that version "
-                           "%" PRIu64
-                           " gave to the members (the check differs): bring back the "
-                           "right file"),
-                         b->file->path, old->epochs[i]->epoch, b->s->previous.header.version);
-                return STATUS_BAD_KEY;
-            }
+    const int64_t now_s = b->s->header.issued_at_s;
+    for (size_t i = 0; old != NULL && i < b->file->keys.count; i++) {
+        struct charter_epoch_key *epoch = &b->file->keys.epochs[i];
+        const Hr__NetworkEpoch *listed = epoch_before(old, epoch->key.epoch);
+        uint8_t check[NETWORK_KEY_CHECK_BYTES];
+        network_keys_check(b->file, i, check);
+        if (listed != NULL && memcmp(check, listed->check.data, sizeof check) != 0) {
+            snprintf(b->s->error, CHARTER_SOURCE_ERROR_CHARS,
+                     _("%.300s: its key of epoch %" PRIu32 " is not the one that version "
+                       "%" PRIu64 " gave to the members (the check differs): bring back the "
+                       "right file"),
+                     b->file->path, listed->epoch, b->s->previous.header.version);
+            return STATUS_BAD_KEY;
+        }
+
+        epoch->from_s = listed != NULL ? (int64_t)listed->from : now_s;
+        if (epoch->ended_s != 0) {
+            epoch->ended_s =
+                listed != NULL && listed->ended != 0 ? (int64_t)listed->ended : now_s;
         }
     }
     return STATUS_OK;
@@ -520,8 +533,8 @@ advance_epoch(struct member_build *b)
         last = NULL;
     }
     /* If the last epoch in the key file is not in the previous version, an earlier attempt
-     * to build this document began it.  That epoch is used; a member that left does not
-     * need another one. */
+     * to build this document began it.  That epoch is used, even after a discarded draft,
+     * whose copy may still be published; a member that left does not need another one. */
     bool leaves = last != NULL && last->key.epoch == published && is_outside(b, published);
     if (last != NULL && !s->o->new_epoch && !leaves && !s->revokes &&
         now - last->from_s <= (int64_t)CHARTER_EPOCH_DAYS * DAY_S) {
@@ -540,41 +553,34 @@ advance_epoch(struct member_build *b)
                  NETWORK_KEY_EPOCHS_MAX);
         return STATUS_TOO_BIG;
     }
-    char error[FILE_ERROR_CHARS];
     const struct charter_document *root =
         b->file->encrypted ? source_in_force(s, CHARTER_ROOT) : NULL;
     network_keys_add(b->file, ++highest, now);
-    enum status st = network_keys_write(b->file, root, error);
-    if (st != STATUS_OK) {
-        snprintf(s->error, CHARTER_SOURCE_ERROR_CHARS, "%s", error);
-    }
-    return st;
+    return network_keys_write(b->file, root, s->error);
 }
 
+/* List the epochs of the previous version, also those whose keys the key file lacks, and then
+ * the new ones.  Each epoch ends when the next one begins. */
 static enum status
 add_epochs_row(struct member_build *b)
 {
     struct charter_source *s = b->s;
     const Hr__MemberRow *old = epochs_before(b);
-    size_t most = b->file->keys.count + (old == NULL ? 0 : old->n_epochs);
+    size_t count = old == NULL ? 0 : old->n_epochs;
     Hr__MemberRow *row = source_alloc(s, sizeof *row);
-    Hr__NetworkEpoch **epochs = source_alloc(s, (most + 1) * sizeof *epochs);
-    size_t count = 0;
-    for (size_t i = 0; old != NULL && i < old->n_epochs; i++) {
-        uint32_t number = old->epochs[i]->epoch;
-        bool ours = false;
-        for (size_t j = 0; j < b->file->keys.count; j++) {
-            ours = ours || b->file->keys.epochs[j].key.epoch == number;
-        }
-        if (!ours) { /* the key file lacks this key: the epoch ends, its entry stays */
-            epochs[count] = old->epochs[i];
-            epochs[count]->ended = epochs[count]->ended == 0 ? (uint64_t)s->header.issued_at_s
-                                                             : epochs[count]->ended;
-            count++;
-        }
+    Hr__NetworkEpoch **epochs =
+        source_alloc(s, (count + b->file->keys.count + 1) * sizeof *epochs);
+    for (size_t i = 0; i < count; i++) {
+        epochs[i] = old->epochs[i];
     }
+
     for (size_t i = 0; i < b->file->keys.count; i++) {
         const struct charter_epoch_key *e = &b->file->keys.epochs[i];
+        Hr__NetworkEpoch *last = count == 0 ? NULL : epochs[count - 1];
+        if (last != NULL && e->key.epoch <= last->epoch) {
+            continue;
+        }
+
         Hr__NetworkEpoch *n = source_alloc(s, sizeof *n);
         uint8_t *check = source_alloc(s, NETWORK_KEY_CHECK_BYTES);
         hr__network_epoch__init(n);
@@ -582,12 +588,10 @@ add_epochs_row(struct member_build *b)
         n->epoch = e->key.epoch;
         n->check = (ProtobufCBinaryData){NETWORK_KEY_CHECK_BYTES, check};
         n->from = (uint64_t)e->from_s;
-        n->ended = (uint64_t)e->ended_s;
-        size_t at = count++;
-        for (; at > 0 && epochs[at - 1]->epoch > n->epoch; at--) {
-            epochs[at] = epochs[at - 1];
+        if (last != NULL) {
+            last->ended = n->from > last->from ? n->from : last->from;
         }
-        epochs[at] = n;
+        epochs[count++] = n;
     }
     hr__member_row__init(row);
     row->epochs = epochs;
@@ -752,7 +756,7 @@ charter_source_members(struct charter_source *s)
     b->hosts = source_alloc(s, (MEMBER_ROWS_MAX + 1) * sizeof *b->hosts);
     if ((st = load_before(b)) == STATUS_OK && (st = read_members(b)) == STATUS_OK &&
         (st = keep_others(b)) == STATUS_OK && (st = set_hosts(b)) == STATUS_OK &&
-        (st = read_network_keys(b)) == STATUS_OK && (st = check_epoch_keys(b)) == STATUS_OK &&
+        (st = read_network_keys(b)) == STATUS_OK && (st = match_epochs(b)) == STATUS_OK &&
         (st = advance_epoch(b)) == STATUS_OK) {
         st = add_epochs_row(b);
         for (size_t i = 0; st == STATUS_OK && i < b->count; i++) {

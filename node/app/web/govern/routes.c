@@ -235,8 +235,11 @@ post_action(struct turn *turn)
         turn_go(turn, next);
     } else {
         /* Offer a retry if the action needs an official's key.  That can happen if a discarded
-         * draft created a network key, which has since been encrypted. */
-        bool retry = request.key.count == 0 && strstr(turn_reason(reply.why), "--key") != NULL;
+         * draft created a network key, which has since been encrypted.  The offer stays after a
+         * wrong key file or passphrase. */
+        bool retry =
+            turn_is_ticked(turn, "retry") ||
+            (request.key.count == 0 && strstr(turn_reason(reply.why), "--key") != NULL);
         turn->a->status = 422;
         show(turn, page,
              (struct govern_notice){.trouble = turn_reason(reply.why),

@@ -51,13 +51,15 @@ signer_form(struct screen *screen, const char *leaving)
     page_html(
         page,
         "<div class=in><div class=fields><label class=wide>%s<input type=text name=successor "
-        "required maxlength=64 spellcheck=false placeholder=xu.wenhui></label></div>"
+        "value=\"%s\" required maxlength=64 spellcheck=false "
+        "placeholder=xu.wenhui></label></div>"
         "<div class=fields><label>%s<input type=password name=passphrase required "
         "autocomplete=new-password></label>"
         "<label>%s<input type=password name=repeated required "
         "autocomplete=new-password></label></div><p class=s>%s</p>",
         _("The new official's name, in lower-case pinyin"),
-        _("A passphrase of that person's own choice"), _("Repeat the passphrase"),
+        screen_entered(screen, "successor", ""), _("A passphrase of that person's own choice"),
+        _("Repeat the passphrase"),
         _("When you publish this change, the officials also sign all current and upcoming "
           "documents again. Each new official receives the network's keys. A departing "
           "official need not sign, as long as enough other officials do."));

@@ -1,0 +1,55 @@
+# Tier: change
+# Goal: a change that needs an official's key is offered again under its name, until it is drafted or stale.  A discarded draft leaves only its network key.
+# Method: it sends the official's forms in a network whose keys are encrypted.
+import pathlib
+
+import pytest
+
+from form_filling import Page
+from founded import Founded
+from harness import WORK
+from http_node import Node
+from session import Session
+
+RETRY = "Prepare it with my key"
+
+
+@pytest.fixture(scope="module")
+def official():
+    net = Founded(WORK)
+    for name in "h1", "h2":
+        net.invite(name, "420202")
+        net.admit(name)
+    return Session.of_new_token(Node(net.home("authority")), "official")
+
+
+def press(official, path, action, **fields):
+    return Page(official, path).form("/govern/do", action).fill(do=action, **fields).send()
+
+
+def retry(page, key=None):
+    return page.form("/govern/do", "retry").press("do").fill(key=key or pathlib.Path(WORK, "official.key").read_bytes()).send()
+
+
+def test_changes_after_a_discarded_removal(official):
+    assert "A new network key begins" in press(official, "/govern/member/h2", "remove").text
+    press(official, "/govern/members", "discard")
+
+    removal = press(official, "/govern/member/h1", "remove")
+    removal = retry(removal, b"no key")
+    assert "not an official's key file" in removal.text and "Remove from the list h1院 h1" in removal.text and RETRY in removal.text
+
+    draft = retry(press(official, "/govern/member/h1", "edit", telephone="0700-555 0199"))
+    assert "0700-555 0199" in draft.text and "left on" not in draft.text and RETRY not in draft.text
+
+    stale = retry(removal)
+    assert "Somebody else has changed this" in stale.text and "left on" not in stale.text and RETRY not in stale.text
+
+    press(official, "/govern/members", "discard")
+    assert "left on" in retry(removal).text, "the form was refused only because it was stale"
+
+
+def test_a_refused_name_keeps_the_form_open(official):
+    page = press(official, "/govern/signer/official", "successor", successor="徐文慧", passphrase="a long passphrase 42", repeated="a long passphrase 42")
+    form = page.form("/govern/do", "successor")
+    assert "lower-case pinyin without blanks" in page.text and (form["subject"], form["successor"]) == ("official", "徐文慧")
