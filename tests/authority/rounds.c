@@ -655,6 +655,13 @@ test_a_filled_column_is_read_or_named(void **state)
            "columns not read: 总分, 评价等级");
     leaves("单位名称,合格项目,结论\nh1,钾,合格\n", "columns not read: 结论");
     leaves("单位名称,项目,合格率,专业,计划\nh1,钾,100,化学,常规\n", "columns not read: 计划");
+    leaves("单位名称,合格项目,复查\nh1,钾,合格\n", "columns not read: 复查");
+    leaves("单位名称,项目,结果,复查\nh1,钾,合格,合格\n", "columns not read: 复查");
+    leaves("单位名称,合格项目,结论,结论\nh1,钾,合格,合格\n", "columns not read: 结论, 结论");
+    reads("单位名称,,钾\nh1,,合格\n", MAY, K_YES);
+    reads("单位名称,参评项目,不合格项目\nh1,钾、钠,钠\n", MAY,
+          "h1 LAB.NA national 2026-05-20 no");
+    refuses("单位名称,项目,结果,结果\nh1,钾,合格,不合格\n", MAY, "for the same field");
     refuses("单位名称,项目,检验项目,结果\nh1,钾,,合格\nh1,,钠,不合格\n", MAY,
             "'项目' (column 2) and '检验项目' (column 3)");
     refuses("医院,参评单位,钾\nh1,h2,不合格\n", MAY, "for the same field");
@@ -686,6 +693,51 @@ test_a_heading_may_name_an_item_and_its_result(void **state)
           K_YES "; h1 LAB.PT national 2026-05-20 no");
 }
 
+static void
+test_the_cells_tell_a_timed_item_from_a_date(void **state)
+{
+    static const struct rounds_fixed undated = {.organiser = "national", .limit = "80"};
+    (void)state;
+    reads("单位名称,钾,PT时间\nh1,合格,不合格\n", MAY,
+          K_YES "; h1 LAB.PT national 2026-05-20 no");
+    reads("单位名称,钾,某某反应时间\nh1,合格,不合格\n", MAY, K_YES "; ? item 某某反应时间");
+    reads("单位名称,PT时间,钾,检测时间\nh1,60,100,2026-05-20\n", undated,
+          "h1 LAB.PT national 2026-05-20 no; " K_YES);
+    reads("单位名称,钾,检测时间\nh1,合格,5/20/2026\n", undated, K_YES);
+    reads("单位名称,钾,质评时间\nh1,合格,2026H1\n", FIXED(.organiser = "half_year"),
+          "h1  half_year 2026H1 yes");
+    refuses("单位名称,项目,结果,检测时间\nh1,钾,合格,五月\n", undated, "the date '五月'");
+    refuses("单位名称,钾,日期\nh1,合格,五月\n", undated, "the date '五月'");
+}
+
+static void
+test_only_an_answer_that_decides_is_noted_as_used(void **state)
+{
+    /* A code means itself, whatever has been answered. */
+    static const char *const uses[] = {"合格", "yes", "尚可", "尚可"};
+    struct names *shared = names;
+    size_t used = 0;
+    make_names(state);
+    assert_int_equal(names_answer(names, NAME_RESULT, "尚可", "yes", NAME_REMEMBERED),
+                     STATUS_OK);
+    assert_int_equal(names_answer(names, NAME_RESULT, "yes", "no", NAME_REMEMBERED), STATUS_OK);
+    for (uint32_t i = 0; i < sizeof uses / sizeof *uses; i++) {
+        names_note_use(names, NAME_RESULT, uses[i], 1 + i, false);
+    }
+
+    const struct name *one;
+    for (size_t i = 0; (one = names_at(names, i)) != NULL; i++) {
+        if (one->used_at != 0) {
+            assert_string_equal(one->text, "尚可");
+            assert_int_equal(one->used_at, 3);
+            used++;
+        }
+    }
+    assert_int_equal(used, 1);
+    names_free(names);
+    names = shared;
+}
+
 int
 main(void)
 {
@@ -697,9 +749,11 @@ main(void)
         cmocka_unit_test(test_whose_round_it_is),
         cmocka_unit_test(test_what_speaks_against_a_pass_stops_it),
         cmocka_unit_test(test_a_column_for_each_item_or_hospital),
+        cmocka_unit_test(test_the_cells_tell_a_timed_item_from_a_date),
         cmocka_unit_test(test_lists_of_items),
         cmocka_unit_test(test_a_filled_column_is_read_or_named),
         cmocka_unit_test(test_a_heading_may_name_an_item_and_its_result),
+        cmocka_unit_test(test_only_an_answer_that_decides_is_noted_as_used),
         cmocka_unit_test(test_a_heading_of_failures_lists_no_passed_items),
         cmocka_unit_test(test_a_second_table_in_a_sheet_is_refused),
         cmocka_unit_test(test_character_sets_of_excel_and_wps),

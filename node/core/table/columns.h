@@ -100,6 +100,9 @@ bool columns_is_plain(struct view remark);
 size_t columns_read(const struct columns_wanted *wanted, const struct view *cells, size_t count,
                     struct columns *columns);
 
+/* Set `at` and `other` anew, after the caller has changed `of`. */
+void columns_choose(struct columns *columns);
+
 /* Whether `cells` is a second row of the headings in `columns`, as 结果 is below 检验结果. */
 bool columns_go_on(const struct columns_wanted *wanted, const struct columns *columns,
                    const struct view *cells, size_t count);
