@@ -1,12 +1,16 @@
 # Tier: change
 # Goal: a column that speaks of secrecy, refused sharing or critical values counts until the operator declines it, and no other does.
-# Method: dry runs of tables with one more column, and a source that the last release saved and fed.
+# Method: dry runs of tables with one more column, the operator's page, and a source that the last release saved and fed.
 import os
+import pathlib
 
 import pytest
 
+from form_filling import Page
 from harness import mixed_program
+from http_node import Node
 from network import Network, Patient
+from session import Session
 
 HEADINGS = "报告单号,身份证号,姓名,项目名称,结果,单位,参考区间,采样时间"
 RESTRICTING = [("保密标志", "1", "0"), ("BMBZ", "1.0", ""), ("SECRET_FLAG", "Y", "N"), ("IsConfidential", "true", "false"), ("是否敏感", "是", "否"),
@@ -58,8 +62,36 @@ def test_a_similar_heading_changes_nothing(net):
 def test_only_declining_ends_the_rule(net, name, answer, restricted):
     file = table(net, "是否共享", "否", "是")
     net.run("h1", "source", "add", name, file, *answer, "--yes")
+    assert ('If it means something else, answer \\"Do not read\\"' in net.last.stdout) == (not answer)
     assert [held for held, _ in tried(net, file, "--sender", name)] == restricted
-    assert any(f"source {name} " in text for text in tasks(net, "source_secrecy")) == (not answer)
+    assert not tasks(net, "source_secrecy"), "no earlier release has read this source"
+
+
+@pytest.mark.parametrize("heading, cells, effect", [("BMBZ", "10", "Restricts the reports that it marks"), ("是否共享", "否是", "Restricts the reports where it says no")])
+def test_the_page_shows_the_rule_and_can_decline_it(net, heading, cells, effect):
+    operator, file = Session.of_new_token(Node(net.home("h1")), "operator"), table(net, heading, *cells)
+    for choice in "effect", "-":
+        name = heading + choice
+        page = Page(operator, "/sources/new/file").form("/sources/sample").fill(name=name, file=pathlib.Path(file).read_bytes()).send()
+        assert page.form("/sources/draft")["column8"] == "effect" and f'<option value="effect">{effect}' in page.html
+
+        page = page.form("/sources/draft").fill(column8=choice, do="refresh").send()
+        assert page.form("/sources/draft")["column8"] == choice and ("because of its heading" in page.text) == (choice == "effect")
+        page.form("/sources/draft").fill(do="confirm").send()
+        assert tried(net, file, "--sender", name) == [(choice == "effect", False), (False, False)]
+    assert not tasks(net, "source_secrecy")
+
+
+def test_the_page_asks_about_a_critical_flag(net):
+    operator, file = Session.of_new_token(Node(net.home("h1")), "operator"), table(net, "WJZBZ", 1, 0)
+    for choice in "critical", "-":
+        page = Page(operator, "/sources/new/file").form("/sources/sample").fill(name="alarm" + choice, file=pathlib.Path(file).read_bytes()).send()
+        assert page.form("/sources/draft")["column8"] == ""
+        page = page.form("/sources/draft").fill(column8=choice, do="confirm").send()
+        assert "Your answers changed the preview" in page.text
+        page.form("/sources/draft").fill(do="confirm").send()
+        assert tried(net, file, "--sender", "alarm" + choice) == [(False, choice == "critical"), (False, False)]
+    assert not tasks(net, "source_critical")
 
 
 def test_an_unclear_refusal_waits_for_an_answer(net):
@@ -103,6 +135,7 @@ def test_the_task_restricts_what_the_last_release_published(network, folder, old
     net.stop("h1")
     monkeypatch.setenv("HUREN", new)
     net.start("h1")
+    net.run("h1", "source", "add", "lis", file, "--yes")
     task, = tasks(net, "source_secrecy")
     assert "huren source add lis --column 保密标志=held" in task
 

@@ -87,12 +87,35 @@ any_word_but_a_denial_restricts_under_the_field_held(void **state)
     assert_false(cell_restricts(text_view("公开")));
 }
 
+static void
+a_column_without_a_field_counts_until_it_is_declined(void **state)
+{
+    static const struct {
+        struct profile_column column;
+        enum column_flag flag;
+    } rows[] = {
+        {{.heading = "保密标志", .field = FIELD_OPEN}, FLAGS_SECRET},
+        {{.heading = "是否上传", .field = FIELD_UNREAD}, FLAGS_UNCLEAR},
+        {{.heading = "保密标志", .field = FIELD_UNREAD, .declined = true}, FLAGS_NOTHING},
+        {{.heading = "保密标志", .field = FIELD_TEST}, FLAGS_NOTHING},
+        {{.heading = "备注", .field = FIELD_OPEN}, FLAGS_NOTHING},
+        {{.heading = "危急值标志", .field = FIELD_OPEN}, FLAGS_CRITICAL}};
+    const struct profile table = {.kind = PROFILE_TABLE};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        if (flag_of_unread(&table, &rows[i].column) != rows[i].flag) {
+            fail_msg("row %zu: %s", i, rows[i].column.heading);
+        }
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_heading_says_what_its_column_flags),
         cmocka_unit_test(a_cell_raises_its_columns_flag),
+        cmocka_unit_test(a_column_without_a_field_counts_until_it_is_declined),
         cmocka_unit_test(any_word_but_a_denial_restricts_under_the_field_held)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -235,6 +235,18 @@ take_table(const struct turn *turn, json_t *draft)
     return json_object_size(changes) > 0;
 }
 
+/* Does this choice leave the column as the trial read it?  A column that counts because of its
+ * heading has the choice "effect", so that "-" declines it. */
+static bool
+is_as_before(const json_t *column, const char *choice)
+{
+    if (json_has_text(column, "effect")) {
+        return strcmp(choice, "effect") == 0;
+    }
+    return strcmp(choice, json_has_text(column, "field") ? json_text(column, "field") : "-") ==
+           0;
+}
+
 /* Save the answers about the columns in the draft.  Return whether they set a constant, or
  * changed a column's field or `fill_down`. */
 static bool
@@ -247,15 +259,11 @@ take_layout(const struct turn *turn, json_t *draft)
     json_set_flag(draft, "fill_down", fill_down);
     json_set_flag(draft, "hospital_numbers", turn_is_ticked(turn, "hospital_numbers"));
     JSON_EACH (column, json_object_get(trial, "columns")) {
-        if (chosen(turn, "column", column_at, choice)) {
-            const char *before =
-                json_has_text(column, "field") ? json_text(column, "field") : "-";
-            changed = changed || strcmp(choice, before) != 0;
-            /* The form sends every column, so do not store an unchanged one as the operator's
-             * answer. */
-            if (strcmp(choice, before) == 0 && !json_has_text(column, "suggestion")) {
-                continue;
-            }
+        /* The form sends every column, so do not store an unchanged one as the operator's
+         * answer. */
+        if (chosen(turn, "column", column_at, choice) &&
+            (!is_as_before(column, choice) || json_has_text(column, "suggestion"))) {
+            changed = changed || !is_as_before(column, choice);
             json_set_text(json_object_get(draft, "columns"), json_text(column, "heading"),
                           choice);
         }

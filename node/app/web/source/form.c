@@ -334,7 +334,9 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
     JSON_EACH (column, json_object_get(trial, "columns")) {
         const char *heading = json_text(column, "heading"), *slash = strrchr(heading, '/');
         bool is_path = slash != NULL && json_says(trial, "kind", "document");
-        bool known = json_has_text(column, "field"), open = json_has_text(column, "suggestion");
+        bool open = json_has_text(column, "suggestion"),
+             has_effect = !open && json_has_text(column, "effect"),
+             known = has_effect || json_has_text(column, "field");
         page_html(page, "<tr class=\"%s\"><th><code title=\"%s\">%s</code>", known ? "" : "low",
                   heading, is_path ? slash + 1 : heading);
         put_question_tag(page, open);
@@ -345,6 +347,9 @@ put_columns(struct page *page, const json_t *draft, const json_t *trial)
         if (open) {
             put_prompt(page,
                        field_title(field_find(text_view(json_text(column, "suggestion")))));
+        }
+        if (has_effect) {
+            html_option(page, "effect", json_text(column, "effect"), "");
         }
         html_option(page, "-",
                     known || open ? _("Do not read") : _("Not recognized: do not read"), "");

@@ -48,12 +48,11 @@ flag_of_heading(const struct profile *profile, struct view heading)
     return text_has_any(heading, vocabulary_sensitivity) ? FLAGS_SENSITIVE : FLAGS_NOTHING;
 }
 
-bool
-flag_restricts_unread(const struct profile *profile, const struct profile_column *column)
+enum column_flag
+flag_of_unread(const struct profile *profile, const struct profile_column *column)
 {
-    const enum column_flag flag = flag_of_heading(profile, text_view(column->heading));
-    return column->field >= FIELD_UNREAD && !column->declined && flag != FLAGS_NOTHING &&
-           flag != FLAGS_CRITICAL;
+    const bool counts = column->field >= FIELD_UNREAD && !column->declined;
+    return counts ? flag_of_heading(profile, text_view(column->heading)) : FLAGS_NOTHING;
 }
 
 bool

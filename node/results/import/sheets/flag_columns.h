@@ -19,8 +19,9 @@ enum column_flag {
 /* Judge a heading of a source.  This is slow, so do it once for each table. */
 enum column_flag flag_of_heading(const struct profile *profile, struct view heading);
 
-/* Does this column restrict or delay reports although the profile gives it no field? */
-bool flag_restricts_unread(const struct profile *profile, const struct profile_column *column);
+/* Return what this column flags although the profile gives it no field. */
+enum column_flag flag_of_unread(const struct profile *profile,
+                                const struct profile_column *column);
 
 /* Does this cell restrict or delay its report, or mark its result as critical?  `test` is the
  * name of the row's test. */
