@@ -262,11 +262,50 @@ a_limb_and_its_side_are_read_only_where_they_are_certain(void **state)
     outcome_free(&o);
 }
 
+static void
+only_a_frontal_chest_film_without_another_position_is_the_standing_one(void **state)
+{
+    static const char adult[] = "11010519491231002X", infant[] = "110105202303010029";
+    static const struct {
+        const char *name, *site, *method, *findings;
+        bool is_standing;
+        const char *card;
+    } films[] = {{"胸部正位", "", "", "", true, adult},
+                 {"胸部正位", "", "", "", false, infant},
+                 {"胸片", "", "", "", false, adult},
+                 {"胸片+骨盆正位", "", "", "", false, adult},
+                 {"胸片;胸部正位某某", "", "", "", false, adult},
+                 {"胸部卧位正位", "", "", "", false, adult},
+                 {"胸部前后位", "", "", "", false, adult},
+                 {"数字化摄影(DR)", "胸部前后位", "", "", false, adult},
+                 {"胸部正位", "", "患者半卧位投照", "", false, adult},
+                 {"胸部正位", "", "", "床旁片示两肺纹理清晰。", false, adult}};
+    (void)state;
+    for (size_t i = 0; i < sizeof films / sizeof *films; i++) {
+        char text[600];
+        snprintf(text, sizeof text,
+                 "检查号,身份证号,检查项目,检查部位,检查方法,检查所见,检查结论,检查时间\n"
+                 "X1,%s,%s,%s,%s,%s,正常,2024-03-01 08:00\n",
+                 films[i].card, films[i].name, films[i].site, films[i].method,
+                 films[i].findings);
+        struct outcome o = run(text);
+        EXPECT(&o, "0.items.0.code", "DR.CHEST");
+        char *items = json_dumps(json_object_get(json_array_get(o.reports, 0), "items"), 0);
+        if ((strstr(items, "DR.CHEST.PA") != NULL) != films[i].is_standing) {
+            fail_msg("film %zu has the items %s", i, items);
+        }
+        free(items);
+        outcome_free(&o);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_limb_and_its_side_are_read_only_where_they_are_certain),
+        cmocka_unit_test(
+            only_a_frontal_chest_film_without_another_position_is_the_standing_one),
         cmocka_unit_test(what_nobody_says_is_unknown),
         cmocka_unit_test(a_table_states_the_facts),
         cmocka_unit_test(of_two_statements_the_lesser_stays),

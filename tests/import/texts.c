@@ -1,5 +1,6 @@
 /* Goal: findings and impression of an examination are whole, wherever and however they stand.
  * Method: one report in the forms in which imaging systems send it. */
+#include "node/results/import/rtf.h"
 #include "tests/import/fixture.h"
 #include "tests/import/segments.h"
 
@@ -134,6 +135,12 @@ test_markup_of_templates_becomes_text(void **state)
         {"1<span style='vertical-align:sub'>2</span>3", "1 2 3"},
         {"<p><s class=x>未<span>曾</span><br>有</s>见</p>", "见"},
         {"<font face=Symbol>3&nbsp;&#61620;4 结节</font>", "3 ×4 结节"},
+        {"<font face=Symbol>3&#160;4</font>", "3\u00A04"},
+        {"<del>未<img src=x>有</del>见<b style='display:none'>未<br>有</b>结节", "见结节"},
+        {"<b style='display:none'>未</b >见<s>大</s><s>小</s,结节", "见,结节"},
+        {"10<span style='vertical-align:super'><span>1</span>2</span>3", "10^12 3"},
+        {"10<SUP>2</sup >3, 10<sup>{{BY}}9</sup>", "10^2 3, 10^9"},
+        {"10<sup>-</sup><sup>3</sup>, 3<sup>+</sup>5", "10^-3, 3+5"},
     };
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         char row[900];
@@ -186,6 +193,11 @@ test_rtf_keeps_every_character(void **state)
         {"1\\up6 2\\up0 3, 1\\dn6 2\\dn0 3", "1^2 3, 1 2 3"},
         {"10\\super 1\\b 2\\nosupersub 3", "10^12 3"},
         {"a\\{b\\}c\\\\d", "a{b}c\\d"},
+        {"\\f4\\'bd\\'e1\\'d7mm", "结\uFFFDmm"},
+        {"\\u-10174?\\'bd\\'e1\\u-8265?", "\uFFFD结\uFFFD"},
+        {"10{\\super -}{\\super\\f1 3}, 10\\super -\\b 3", "10^-3, 10^-3"},
+        {"2\\_ 3, 3\\结节", "2- 3, 3结节"},
+        {"a}}{\\v b}c", "ac"},
     };
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         char table[900];
@@ -264,6 +276,33 @@ test_a_laboratory_report_in_words_keeps_the_flag_of_any_part(void **state)
     }
 }
 
+static void
+expect_rtf(const char *document, const char *want)
+{
+    char *text = malloc(4 * strlen(document) + 1);
+    rtf_to_text(document, text);
+    assert_string_equal(text, want);
+    free(text);
+}
+
+static void
+test_damaged_rtf_is_read_within_its_bounds(void **state)
+{
+    enum { DEPTH = 100000 };
+    static char nested[2 * DEPTH + 2], marked[DEPTH + 2];
+    (void)state;
+    expect_rtf("1\r\n2\\b 3", "123");
+    expect_rtf("1\xFF.", "1\uFFFD.");
+    expect_rtf("1\\\0behind the end", "1");
+
+    /* The end of each group leaves a mark. */
+    memset(nested, '{', DEPTH);
+    memset(nested + DEPTH + 1, '}', DEPTH);
+    memset(marked + 1, MARK_BASELINE, DEPTH);
+    nested[DEPTH] = marked[0] = '1';
+    expect_rtf(nested, marked);
+}
+
 int
 main(void)
 {
@@ -274,6 +313,7 @@ main(void)
         cmocka_unit_test(test_what_was_added_later_ends_the_impression),
         cmocka_unit_test(test_markup_of_templates_becomes_text),
         cmocka_unit_test(test_rtf_keeps_every_character),
+        cmocka_unit_test(test_damaged_rtf_is_read_within_its_bounds),
         cmocka_unit_test(test_a_text_in_a_file_is_text),
         cmocka_unit_test(test_the_suffix_of_a_code_names_the_part),
         cmocka_unit_test(test_a_laboratory_report_in_words_keeps_the_flag_of_any_part),

@@ -179,30 +179,6 @@ placeholder_length(const char *at)
     return text_begins_any(text, "[b]|[/b]|[i]|[/i]|[u]|[/u]|[br]|[p]|[/p]");
 }
 
-/* Return the mark that the tag from `at` to `end` leaves, or 0.  *raiser keeps the name of the
- * element that raises or lowers the text, so that its end is known. */
-static char
-mark_of_tag(const char *at, const char *end, struct view *raiser)
-{
-    const bool closes = at[1] == '/';
-    const struct view tag = part(at, end),
-                      name = part(at + 1 + closes, at + strcspn(at, " \t\n>"));
-    if (closes) {
-        const bool ends_raiser = view_equal(name, *raiser);
-        raiser->count = ends_raiser ? 0 : raiser->count;
-        return ends_raiser ? MARK_BASELINE : 0;
-    }
-
-    const bool raises =
-        text_is_any(name, "sup") || text_has_any(tag, "align:super|align: super");
-    const bool lowers = text_is_any(name, "sub") || text_has_any(tag, "align:sub|align: sub");
-    if (!raises && !lowers) {
-        return 0;
-    }
-    *raiser = name;
-    return raises ? MARK_RAISED : MARK_LOWERED;
-}
-
 /* Return the place behind the closing tag of the element that opens at `at`, or else NULL. */
 static const char *
 element_end(const char *at)
@@ -216,10 +192,31 @@ element_end(const char *at)
             depth = closes ? depth - 1 : depth + 1;
         }
         if (depth == 0) {
-            return name + length + (name[length] == '>');
+            const char *bracket = name + length + strspn(name + length, " \t\n");
+            return bracket + (*bracket == '>');
         }
     }
     return NULL;
+}
+
+/* Return the mark that the tag from `at` to `end` leaves, or 0.  *level_end keeps the end of
+ * the element that raises or lowers the text. */
+static char
+mark_of_tag(const char *at, const char *end, const char **level_end)
+{
+    if (end == *level_end) {
+        return MARK_BASELINE;
+    }
+
+    const struct view tag = part(at, end), name = part(at + 1, at + strcspn(at, " \t\n>"));
+    const bool raises =
+        text_is_any(name, "sup") || text_has_any(tag, "align:super|align: super");
+    const bool lowers = text_is_any(name, "sub") || text_has_any(tag, "align:sub|align: sub");
+    if (!raises && !lowers) {
+        return 0;
+    }
+    *level_end = element_end(at);
+    return raises ? MARK_RAISED : MARK_LOWERED;
 }
 
 /* Whether the tag strikes out or hides its content.  <S> is rather the field of a template. */
@@ -246,8 +243,7 @@ symbol_at(const char *at, uint32_t point, const char **end)
     if (point == 0) {
         *end = at + text_next((struct view){(const uint8_t *)at, strnlen(at, 4)}, 0, &point);
     }
-    const bool is_of_font =
-        point > ' ' && point != 0xA0 && (point < 0x100 || point >> 8 == 0xF0);
+    const bool is_of_font = point != 0xA0 && (point < 0x100 || point >> 8 == 0xF0);
     return is_of_font ? rtf_symbol((uint8_t)point) : point;
 }
 
@@ -257,8 +253,7 @@ static void
 without_tags(const char *text, char *out, bool *changed)
 {
     size_t used = 0;
-    struct view raiser = text_view("");
-    const char *symbols_end = NULL;
+    const char *level_end = NULL, *symbols_end = NULL;
     for (const char *at = text, *end = text; *at != '\0';) {
         enum tag tag = *at == '<' ? tag_at(text, at, &end) : NO_TAG;
         uint32_t point = *at == '&' ? entity_at(at, &end) : 0;
@@ -299,7 +294,7 @@ without_tags(const char *text, char *out, bool *changed)
         } else if (tag == CELL_TAG) {
             out[used++] = at[1] == '/' ? ' ' : MARK_GAP;
         } else if (tag == INLINE_TAG) {
-            out[used] = mark_of_tag(at, end, &raiser);
+            out[used] = mark_of_tag(at, end, &level_end);
             used += out[used] != 0;
         }
         memcpy(out + used, bytes, length);
@@ -311,11 +306,15 @@ without_tags(const char *text, char *out, bool *changed)
 
 /* ---- the plain text ---- */
 
+/* Whether a number begins in raised text.  An editor may raise a sign and its digits
+ * separately. */
 static bool
 begins_number(const char *at)
 {
     const struct view start = {(const uint8_t *)at, strnlen(at, 3)};
-    return isdigit((uint8_t)at[text_begins_any(start, "-|+|−|–")]);
+    const char *rest = at + text_begins_any(start, "-|+|−|–");
+    const size_t marks = strspn(rest, (char[]){MARK_BASELINE, MARK_RAISED, '\0'});
+    return isdigit((uint8_t)rest[marks]) && (marks == 0 || rest[marks - 1] == MARK_RAISED);
 }
 
 /* Remove the marks, but keep the numbers on their sides apart: a raised 9 behind 10 becomes
@@ -325,7 +324,7 @@ resolve_marks(char *text)
 {
     size_t used = 0;
     char level = MARK_BASELINE, next_level = MARK_BASELINE;
-    bool has_gap = false;
+    bool has_gap = false, follows_digit = false;
     for (const char *at = text; *at != '\0'; at++) {
         if (*at >= MARK_BASELINE && *at <= MARK_GAP) {
             has_gap |= *at == MARK_GAP;
@@ -333,7 +332,6 @@ resolve_marks(char *text)
             continue;
         }
 
-        const bool follows_digit = used > 0 && isdigit((uint8_t)text[used - 1]);
         const bool rises = next_level == MARK_RAISED && level != MARK_RAISED;
         if (follows_digit && rises && begins_number(at)) {
             text[used++] = '^';
@@ -341,6 +339,7 @@ resolve_marks(char *text)
             text[used++] = ' ';
         }
         text[used++] = *at;
+        follows_digit = isdigit((uint8_t)*at) != 0;
         level = next_level;
         has_gap = false;
     }

@@ -122,8 +122,7 @@ put_byte(struct rtf *rtf, uint8_t byte, bool is_escape)
         put_point(rtf, rtf_symbol(byte));
     } else if (byte < ' ') {
         put_point(rtf, byte == '\r' || byte == '\n' ? '\n' : ' ');
-    } else if (byte < 0x80 && (rtf->byte_count == 0 || current_page(rtf) == PAGE_UNSTATED) &&
-               !is_escape) {
+    } else if (!is_escape && (rtf->byte_count == 0 || current_page(rtf) == PAGE_UNSTATED)) {
         put_point(rtf, byte);
     } else {
         rtf->bytes[rtf->byte_count++] = byte;

@@ -248,6 +248,7 @@ test_columns_fill_in_what_the_name_leaves_open(void **state)
         {"CT平扫,CT增强", "左肺", "", "", "", "CT.CHEST.PLAIN_CE"},
         {"CT平扫,CT增强", "右肺", "", "", "", "CT.CHEST.PLAIN_CE"},
         {"CT增强,平扫", "胸部,上腹部", "", "", "", "?"},
+        {"CT平扫+三维重建,增强", "胸部,上腹部", "", "", "", "?"},
         {"CT平扫,", "胸部,上腹部", "", "", "", "CT.CHEST.PLAIN CT.ABD_UPPER.PLAIN"},
         {"CT增强;", "胸部", "", "", "", "CT.CHEST.PLAIN_CE"},
         {"CT增强,", "胸部,上腹部", "", "", "", "CT.CHEST.PLAIN_CE CT.ABD_UPPER.PLAIN_CE"},
