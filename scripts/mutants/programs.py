@@ -28,7 +28,7 @@ ON, REACHED = 1, 2
 
 @dataclasses.dataclass(eq=False)
 class Case:
-    """One cmocka case of a test, or the whole test if `name` is None."""
+    """One cmocka case of a unit test or one story of a scenario, or the whole test if `name` is None."""
     test: str
     command: list[str]
     name: str | None = None
@@ -40,6 +40,12 @@ class Case:
 def cpu_seconds_of_children() -> float:
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime
+
+
+def stories_of(test: str) -> list[str]:
+    """Return the stories of a scenario in Python.  Any other test has none."""
+    files = pathlib.Path("tests/e2e").glob(f"*/test_{test.removeprefix('e2e_')}.py")
+    return [story for file in files for story in re.findall(r"^def (test_\w+)", file.read_text(encoding="utf-8"), re.M)]
 
 
 class Build:
@@ -142,9 +148,10 @@ class Build:
         self.set_switches(mutant)
         limits = ["timeout", "--signal=KILL", str(60 + 40 * case.seconds),
                   "prlimit", "--core=0", f"--data={4 << 30}", f"--cpu={int(2 + 4 * case.seconds)}"]
-        environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8"}
+        environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", "PYTEST_ADDOPTS": "--exitfirst"}
         if case.name is not None:
             environment["HR_CASE"] = case.name
+            environment["PYTEST_ADDOPTS"] += f" -k {case.name}"
 
         with tempfile.TemporaryDirectory() as scratch, open(self.work / "last.log", "w") as log:
             child = subprocess.Popen([*limits, *case.command], env={**environment, "TMPDIR": scratch},
@@ -173,7 +180,7 @@ class Build:
     def traced_cases(self, test: str) -> list[Case]:
         """Build a test, and split it into its cases.  If a case cannot run alone, the whole test stands in for it."""
         command = self.command_of(test)
-        names = []
+        names = stories_of(test)
         if test.startswith("test_") and self.passes(Case(test, command, name="")):
             names = sorted(set(re.findall(r"^case: (.+)$", self.output(), re.M)))
 

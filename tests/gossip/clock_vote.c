@@ -81,11 +81,32 @@ a_later_own_entry_lets_only_a_majority_set_the_clock_ahead(void **state)
     check((struct clock_vote){0}, false, &without_entry, 1);
 }
 
+static void
+a_peer_supports_every_clock_within_ten_minutes(void **state)
+{
+    const int64_t skew_ms = 600000;
+    (void)state;
+
+    /* Our clock is still near the agreed time, although that has more supporters. */
+    struct clock_vote vote = {CLOCK_CONFIRMED, true, 0};
+    struct peer_clock behind[] = {{0, true}, {-skew_ms, false}};
+    clock_vote_count(&vote, skew_ms, -day_ms, false, behind, 2);
+    assert_int_equal(vote.verdict, CLOCK_CONFIRMED);
+
+    /* Each time has three supporters, and after an agreement a witness breaks no tie. */
+    vote = (struct clock_vote){CLOCK_CONFIRMED, true, 0};
+    struct peer_clock spread[] = {
+        {0, true}, {skew_ms, false}, {skew_ms, false}, {2 * skew_ms, false}};
+    clock_vote_count(&vote, 2 * skew_ms, -day_ms, false, spread, 4);
+    assert_int_equal(vote.verdict, CLOCK_CONFIRMED);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(peers_keep_a_node_at_the_agreed_time_but_cannot_move_it),
+        cmocka_unit_test(a_peer_supports_every_clock_within_ten_minutes),
         cmocka_unit_test(at_a_start_only_a_majority_with_a_witness_sets_a_credible_time),
         cmocka_unit_test(a_later_own_entry_lets_only_a_majority_set_the_clock_ahead)};
     return cmocka_run_group_tests(tests, NULL, NULL);

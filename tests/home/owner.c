@@ -199,7 +199,9 @@ test_root_gives_what_only_root_could_read(void **state)
         assert_int_equal(chown(path, 0, files[i].group), 0);
     }
     put("of-another-user", 0600, USER + 1);
+    assert_int_equal(mkdir(in_home("private"), 0700), 0);
     assert_true(owner_io_keep(home));
+    assert_int_equal(owner_of("private"), USER);
     assert_int_equal(owner_of("of-another-user"), USER + 1);
     for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
         assert_int_equal(owner_of(files[i].name), files[i].owner);
@@ -214,10 +216,15 @@ test_root_refuses_a_link_of_the_user_that_leads_to_root(void **state)
         const char *name, *target;
         uid_t owner;
         int error;
-    } links[] = {{"polling", "..", USER, ELOOP},  {"archive", "..", USER, ELOOP},
-                 {"a/b/cache", "/", USER, ELOOP}, {"notes", "../secret", USER, ELOOP},
-                 {"polling", "..", 0, 0},         {"polling", "store", USER, 0},
-                 {"key", "shared-key", USER, 0},  {"store/archive", "/", USER, 0}};
+    } links[] = {{"polling", "..", USER, ELOOP},
+                 {"archive", "..", USER, ELOOP},
+                 {"a/b/cache", "/", USER, ELOOP},
+                 {"notes", "../secret", USER, ELOOP},
+                 {"polling", "..", 0, 0},
+                 {"polling", "store", USER, 0},
+                 {"key", "shared-key", USER, 0},
+                 {"store/archive", "/", USER, 0},
+                 {"backups", "../unmounted", USER, 0}};
     (void)state;
 
     for (size_t i = 0; i < sizeof links / sizeof *links; i++) {

@@ -88,11 +88,16 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
     (void)state;
     static const struct phrase_row rows[] = {
         {"it comes alone", "K=6.8" NEXT "K=4.2 seen-before" UNDATED, BOTH_STAND},
+        {"its other value is unchanged", "K=6.8 NA=140" NEXT "K=4.2 NA=140 seen-before" UNDATED,
+         "correct 1: 6.8? 140; new: 4.2?; contradicts"},
         {"it has only waited before",
          "K=6.8 0waited 6turn" NEXT "K=4.2 0waited 5turn copy" UNDATED, BOTH_STAND},
         {"it waits when it comes again", "K=6.8" NEXT "K=4.2 seen-before 2waited" UNDATED,
          BOTH_STAND},
         {"more files may follow", "K=6.8" NEXT "K=4.2 seen-before among-files" UNDATED,
+         "doubt 1: 6.8?; outdated; contradicts; comes again"},
+        {"they may follow one that has only waited before",
+         "K=6.8 0waited 6turn" NEXT "K=4.2 0waited 5turn copy among-files" UNDATED,
          "doubt 1: 6.8?; outdated; contradicts; comes again"},
         {"they may follow a doubtful value",
          "K=6.8 doubtful" NEXT "K=4.2 seen-before among-files" UNDATED,
@@ -127,6 +132,8 @@ a_replaced_value_that_comes_again_stands_beside_its_correction(void **state)
          "correct 1: 4.2"},
         {"a database holds one of them", "K=6.8" NEXT "K=4.2" NEXT "K=6.8 polled" UNDATED,
          "retire 2"},
+        {"a dated value that is in no contest arrives last",
+         "K=6.8" NEXT "K=4.2 | K=4.2" SAME_TIME, "retire 1"},
         {"the value that never waited comes again",
          "K=6.8" NEXT "K=4.2 0waited" NEXT "K=6.8" UNDATED, "nothing"},
         {"the one that waited comes again",
@@ -153,6 +160,43 @@ a_value_that_contests_two_others_gets_the_note_once(void **state)
                             "同一报告有两个不同的数值，无法判断哪个正确");
     }
     report_arena_free(phrase_memory);
+}
+
+/* See the entries that are renewed, and the one to which the new value links. */
+static void
+renewals_planned(const char *given)
+{
+    struct story story;
+    struct plan plan;
+    story_read(&story, given);
+    assert_int_equal(plan_make(&story.in, phrase_memory, &plan), STATUS_OK);
+    for (const struct plan_step *step = plan.steps; step < plan.steps + plan.count; step++) {
+        if (step->what == PUBLISH_NEW) {
+            SEE("follows %d", (int)step->follows);
+        } else {
+            assert_true(step->is_contested);
+            SEE("%d ", (int)step->replaces);
+        }
+    }
+}
+
+#define FOUR_CONTESTED(whole)                                                                  \
+    "K=" whole ".1" CONTESTED " | K=" whole ".2" CONTESTED " | K=" whole ".3" CONTESTED        \
+    " | K=" whole ".4" CONTESTED " | "
+#define EIGHT_CONTESTED FOUR_CONTESTED("4") FOUR_CONTESTED("5")
+
+static void
+a_further_value_renews_eight_contested_ones_and_links_to_the_first(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"a second value", "K=4.1 | K=6.8" SAME_TIME, "1 follows 1"},
+        {"a tenth value", EIGHT_CONTESTED "K=6.1" CONTESTED " | K=6.8" SAME_TIME,
+         "1 2 3 4 5 6 7 8 follows 1"},
+        {"the ninth lacks the note", EIGHT_CONTESTED "K=6.1 | K=6.8" SAME_TIME,
+         "1 2 3 4 5 6 7 8 9 follows 1"},
+    };
+    assert_phrases(rows, renewals_planned);
 }
 
 /* The arena has one block, of which less is left in each round. */
@@ -530,6 +574,7 @@ main(void)
         cmocka_unit_test(a_version_that_waited_removes_none_that_came_later),
         cmocka_unit_test(a_replaced_value_that_comes_again_stands_beside_its_correction),
         cmocka_unit_test(a_value_that_contests_two_others_gets_the_note_once),
+        cmocka_unit_test(a_further_value_renews_eight_contested_ones_and_links_to_the_first),
         cmocka_unit_test(a_full_arena_gives_an_error_and_no_partial_contest),
         cmocka_unit_test(a_value_beside_a_restricted_one_is_restricted),
         cmocka_unit_test(a_culture_that_waited_ends_no_later_finding),

@@ -201,6 +201,8 @@ only_a_message_newer_than_its_cause_clears_a_doubt(void **state)
          "correct 1: 4.2; rest: 140?"},
         {"it concerns one of two entries", "K=4.1 doubtful 12doubted | K=4.0 | K=4.2",
          "correct 1: 4.2?; retire 2"},
+        {"it concerns an entry that stays", "K=4.1 11at doubtful 12doubted | K=4.0 | K=4.2",
+         "correct 2: 4.2"},
         {"the awaited table arrives", "K=4.1 being-corrected 12doubted | K=4.2 0sent",
          "correct 1: 4.2"},
         {"a message precedes the awaited one", "K=4.1 being-corrected 12doubted | K=4.2",

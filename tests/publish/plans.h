@@ -21,7 +21,7 @@
 #define UNDATED " 0at"
 #define OTHER_PROGRAM " program:HIS"
 
-enum { PLAN_PARTS_MAX = 6, PLAN_ITEMS_MAX = 8 };
+enum { PLAN_PARTS_MAX = 9, PLAN_ITEMS_MAX = 8 };
 
 struct story {
     struct standing entries[PLAN_PARTS_MAX], replaced[PLAN_PARTS_MAX];

@@ -20,6 +20,10 @@ foreach(name test_door test_broken)
     target_compile_definitions(${name} PRIVATE ${name})
     add_test(NAME ${name} COMMAND ${name})
 endforeach()
+add_custom_target(measure)
+add_executable(huren main.c)
+target_link_libraries(huren door)
+add_test(NAME e2e_door COMMAND sh -c "HUREN=$0 /usr/bin/python3 -m pytest tests/e2e/house/test_door.py" $<TARGET_FILE:huren>)
 """
 DOOR = """int opens(int has_key, int is_banned) { return has_key && !is_banned; }
 int fee(int age) { return age < 18 ? 0 : 5; }
@@ -44,6 +48,17 @@ int main(void) {
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
 """
+MAIN = "int opens(int, int);\nint main(int count, char **words) { return opens(count > 1, count > 2); }\n"
+# Each story notes that it ran.  Only the second one has a banned visitor.
+SCENARIO = """import os, subprocess
+def opens(*words):
+    print(len(words), file=open("visits", "a"))
+    return subprocess.run([os.environ["HUREN"], *words]).returncode
+def test_key():
+    assert opens("key")
+def test_ban():
+    assert not opens("key", "ban")
+"""
 EXCUSES = "opens: !is_banned => true\n    A reason.\nfee: age < 18 => false\n    Another reason.\n"
 
 
@@ -61,6 +76,11 @@ class Mutate(unittest.TestCase):
                                                     "house: 3 killed, 0 excused, 2 open"], done.stderr)
         self.assertEqual(done.returncode, 1)
         self.assertIn("0 killed, 0 excused, 2 open", mutate("--open").stdout)
+
+    def test_a_mutant_meets_only_the_stories_that_reach_it(self):
+        done = mutate("--tests", "e2e_door", excuses="functions = opens\n")
+        self.assertEqual(done.stdout.splitlines(), ["door.c:1: unreached: opens: has_key => true", "house: 2 killed, 0 excused, 1 open"], done.stderr)
+        self.assertEqual(pathlib.Path("visits").read_text().count("1"), 2, "test_key is traced, and reaches only one of the two")
 
     def test_excuses_outlast_new_lines_and_comments(self):
         done = mutate("door.c", excuses=EXCUSES, source="/* 门 */\n\n" + DOOR.replace("age < 18", "age /* years */\n < 18"))
@@ -105,7 +125,8 @@ class Mutate(unittest.TestCase):
 with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)
     os.makedirs("scripts/mutants/areas")
-    for name, text in {"CMakeLists.txt": PROJECT, "door.c": DOOR, "test.c": TEST}.items():
+    os.makedirs("tests/e2e/house")
+    for name, text in {"CMakeLists.txt": PROJECT, "door.c": DOOR, "test.c": TEST, "main.c": MAIN, "tests/e2e/house/test_door.py": SCENARIO}.items():
         pathlib.Path(name).write_text(text)
     subprocess.run(["cmake", "-B", "build", "-G", "Ninja"], check=True, stdout=subprocess.DEVNULL)
     unittest.main()

@@ -422,9 +422,9 @@ test_a_session_ends_with_its_token_and_its_time(void **state)
 
 static char page_id[LIVE_ID_CHARS]; /* of the last launch */
 
-/* Let the hospital's system ask for a page; returns where the link leads. */
-static struct live_answer
-launch(const char *question, char link[80])
+/* Let the hospital's system ask for a page. */
+static void
+make_link(const char *question, char link[80])
 {
     char bearer[80];
     snprintf(bearer, sizeof bearer, "Bearer %s", tokens_of[LIVE_INTEGRATION]);
@@ -435,6 +435,13 @@ launch(const char *question, char link[80])
     snprintf(page_id, sizeof page_id, "%.32s",
              strstr(a.body, "\"page\":") + strlen("\"page\":\""));
     free(a.body);
+}
+
+/* Like make_link; returns where the link leads. */
+static struct live_answer
+launch(const char *question, char link[80])
+{
+    make_link(question, link);
     return ask(link, "", "", NULL);
 }
 
@@ -503,6 +510,59 @@ test_a_page_belongs_to_one_patient_for_good(void **state)
     now_s += LIVE_LAUNCH_S + 1;
     expect(ask(link, "", "", NULL), 404, "Open it again from the order", NULL);
     expect(ask(a.location, "", "", NULL), 200, "张晋", NULL);
+}
+
+/* Each row has the cookies of a page's successive requests, and the status of each. */
+static void
+test_a_page_belongs_to_the_first_browser_that_returns_its_cookie(void **state)
+{
+    (void)state;
+    enum { NONE, HERS, FALLBACK, FOREIGN };
+    static const struct {
+        bool proxied;
+        unsigned cookies[3], statuses[3];
+    } rows[] = {{false, {HERS, NONE, HERS}, {200, 404, 200}},
+                {false, {HERS, FOREIGN, FALLBACK}, {200, 404, 200}},
+                {false, {NONE, HERS, NONE}, {200, 200, 200}},
+                {true, {NONE, FOREIGN, HERS}, {404, 404, 200}}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        char link[80], cookies[4][80] = {""};
+        site->options.proxied = false;
+        const struct live_answer a =
+            launch("{\"patient\":\"RI:" CARD "\",\"items\":[\"K\"]}", link);
+        const char *secret = strchr(a.cookie, '=') + 1;
+        snprintf(cookies[HERS], sizeof *cookies, "huren_page=%.32s", secret);
+        snprintf(cookies[FALLBACK], sizeof *cookies, "huren_old=%.32s", secret);
+        snprintf(cookies[FOREIGN], sizeof *cookies, "huren_page=%.32s", page_id);
+
+        site->options.proxied = rows[i].proxied;
+        for (size_t k = 0; k < 3; k++) {
+            expect(ask(a.location, cookies[rows[i].cookies[k]], "", NULL), rows[i].statuses[k],
+                   NULL, NULL);
+        }
+    }
+}
+
+static void
+test_a_link_needs_its_secret_its_token_and_its_member(void **state)
+{
+    (void)state;
+    struct live_token *token = &tokens.at[LIVE_INTEGRATION - LIVE_DOCTOR];
+    char link[80], by_id[80];
+    make_link("{\"patient\":\"RI:" CARD "\",\"items\":[\"K\"]}", link);
+    snprintf(by_id, sizeof by_id, "/open/%s", page_id);
+    expect(ask(by_id, "", "", NULL), 404, "has expired", NULL);
+
+    token->revoked_s = now_s;
+    expect(ask(link, "", "", NULL), 404, "has expired", NULL);
+    token->revoked_s = 0;
+
+    strcpy(token->member, "c1");
+    site->members = json_pack("[{s:s,s:b}]", "institution", "c1", "left", true);
+    site->members_s = now_s;
+    expect(ask(link, "", "", NULL), 404, "has expired", NULL);
+    json_set_flag(json_array_get(site->members, 0), "left", false);
+    expect(ask(link, "", "", NULL), 303, NULL, NULL);
 }
 
 /* A page that is over says how to go on, and gives back what was typed. */
@@ -704,6 +764,8 @@ main(void)
         TEST(test_a_sheet_for_the_chart_names_its_patient),
         TEST(test_a_session_ends_with_its_token_and_its_time),
         TEST(test_a_page_belongs_to_one_patient_for_good),
+        TEST(test_a_page_belongs_to_the_first_browser_that_returns_its_cookie),
+        TEST(test_a_link_needs_its_secret_its_token_and_its_member),
         TEST(test_a_page_that_ended_keeps_what_was_typed),
         TEST(test_one_click_recognizes_and_the_rest_is_ordered),
         TEST(test_the_first_request_through_a_proxy_waits_in_its_lane),

@@ -156,6 +156,27 @@ def test_each_further_value_causes_a_notice_and_is_called_no_correction(net):
     until("the first physician is told again", lambda: unread("first") == [("now in doubt: 4.1 mmol/L; 4.6 mmol/L; 6.9 mmol/L", True)], 60)
     until("the second is told too", lambda: unread("second") == [("now in doubt: 4.1 mmol/L; 6.9 mmol/L", True)], 60)
 
+    # Five values are too long for a notice, which then names none rather than some.
+    send(net, message(patient, "4.7"))
+    until("four values are named", lambda: unread("first") == [("now in doubt: 4.1 mmol/L; 4.6 mmol/L; 6.9 mmol/L; 4.7 mmol/L", True)], 60)
+    send(net, message(patient, "4.8"))
+    until("the list is left out", lambda: unread("first") == [("now in doubt: …", True)], 60)
+
+
+def test_a_value_in_doubt_is_not_named_as_its_own_rival(net):
+    """A further value is linked only to the first one, so the user of the second cannot read it."""
+    def notice():
+        return [use["new_value"] for use in notices(net, "alone") if use["outcome"] == "recognized" and use["state"] == "changed"]
+
+    patient = net.patient()
+    for value in "4.1", "4.6":
+        send(net, message(patient, value))
+    net.settle()
+    second, = [one for one in net.ask("h2", "lookup", patient, ["钾"], encounter_id="alone")["results"] if one.get("value") == "4.6"]
+    net.call("h2", "outcome", decision=second["decisions"][0]["decided"], what="recognized", person="D1")
+    send(net, message(patient, "4.8"))
+    assert until("the notice arrives", notice, 60) == ["now in doubt: …"]
+
 
 def test_many_values_of_one_time_flood_no_log(net):
     def newest_leaf():

@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: a report waits for the network's policy, which says whether its summary is private, and is then published.
 import os
+import pathlib
 
 from network import Patient
 from nodes import Nodes
@@ -34,3 +35,11 @@ def test_a_report_waits_for_the_policy(work):
     assert listed["results"] and "LAB.K" not in str(listed)
     assert values() == ["4.1"] and not waiting_tasks()
     assert "signing" not in [task["kind"] for task in net.run("h1", "todo", codes=(0, 1))]
+
+    # A second network that has no charter yet lacks more than its policy.
+    config = pathlib.Path(net.home("h1"), "config.yaml")
+    config.write_text(config.read_text().replace("\nnetworks:", "\npublish_to: [yx-county.hb.cn, city.cn]\nnetworks:\n  - name: city.cn"))
+    row = Patient(2).row("钾", "4.2", 互认项目代码="LAB.K", 单位="mmol/L")
+    net.run("h1", "import", net.file("row.csv", ",".join(row) + "\n" + ",".join(row.values()) + "\n"))
+    task, = waiting_tasks()
+    assert "cannot publish in city.cn" in task
