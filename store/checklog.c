@@ -78,14 +78,6 @@ check_handles(struct check *c, struct store_txn *t, const struct store_log *log,
 
 /* ---- entries and tiles ---- */
 
-static enum status
-report_block(struct check *c, uint64_t entry)
-{
-    check_report(c, "archive", entry,
-                 _("a file of the archive is missing or damaged; see huren help archive"));
-    return STATUS_OK;
-}
-
 /* Compare the leaf hashes of a level-0 tile with the entries. */
 static enum status
 check_entries(struct check *c, struct store_txn **txn, const struct store_log *log,
@@ -100,7 +92,9 @@ check_entries(struct check *c, struct store_txn **txn, const struct store_log *l
     uintptr_t page = 0;
 
     if (st == STATUS_IO && from < c->archived_to) {
-        return report_block(c, from);
+        check_report(c, "archive", from,
+                     _("a file of the archive is missing or damaged; see huren help archive"));
+        return STATUS_OK;
     }
     for (size_t i = 0; i < got && st == STATUS_OK; i++) {
         if (from + i < c->archived_to) {

@@ -533,7 +533,6 @@ walk_table(struct walk *w, const struct page_tree *t, unsigned flags)
         walk_page(w, t->root, 0, t->depth, (struct bounds){none, none});
     }
     w->totals->pages += pages_of(&w->counted);
-    w->totals->rows += w->counted.rows;
     if (w->status == STATUS_OK && w->totals->findings == before &&
         (w->counted.branch != t->branch || w->counted.leaf != t->leaf ||
          w->counted.overflow != t->overflow || w->counted.rows != t->rows)) {

@@ -23,7 +23,6 @@ typedef void (*store_page_fn)(void *context, const struct store_page_finding *fi
 
 struct store_pages_totals {
     uint64_t pages; /* in use, free ones left out */
-    uint64_t rows;
     uint64_t findings;
 };
 

@@ -321,7 +321,6 @@ test_several_logs_are_one_list_and_what_a_recovery_lost_is_known(void **state)
     assert_int_equal(rows[0].entry, 0);
     assert_int_equal(rows[0].outcome, IMPACT_NO_OUTCOME);
     impact_totals(m, &t);
-    assert_int_equal(t.logs, 2);
     assert_int_equal(t.entries, 5);
     const struct impact_before *logs = impact_before(m, &count);
     assert_int_equal(count, 2);

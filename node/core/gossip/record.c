@@ -78,8 +78,8 @@ record_ask(struct step *s, struct glog *log, struct gpeer *p, uint64_t from, uin
 static bool
 missing_ask(struct step *s, struct glog *log, struct gpeer *p, size_t first)
 {
-    uint64_t from = log->missing[first].leaf;
-    return record_ask(s, log, p, from, log->missing[log->missing_count - 1].leaf - from + 1);
+    uint64_t from = log->missing[first];
+    return record_ask(s, log, p, from, log->missing[log->missing_count - 1] - from + 1);
 }
 
 /* Ask the bundle that is being read for the next missing records.  False: there is no bundle,
@@ -88,13 +88,13 @@ static bool
 ask_file(struct step *s, struct glog *log)
 {
     size_t i = 0;
-    while (i < log->missing_count && log->missing[i].leaf < log->file_asked_to) {
+    while (i < log->missing_count && log->missing[i] < log->file_asked_to) {
         i++;
     }
     if (i == log->missing_count || !missing_ask(s, log, other_source(s, log, true), i)) {
         return false;
     }
-    log->file_asked_to = log->missing[i].leaf + 1;
+    log->file_asked_to = log->missing[i] + 1;
     return true;
 }
 
@@ -153,7 +153,7 @@ records_begin_again(struct gossip *g)
         log->records_next_ms = 0;
         log->file_asked_to = 0;
         if (log->missing_count == GOSSIP_RECORDS_MISSING_MAX) { /* there may be others */
-            log->records_to = log->missing[0].leaf;
+            log->records_to = log->missing[0];
             log->missing_count = 0;
         }
     }
@@ -204,7 +204,7 @@ record_told(struct step *s, const struct greq *r)
 }
 
 static void
-missing_add(struct glog *log, uint64_t leaf, const struct hash *sealed, int64_t now_ms)
+missing_add(struct glog *log, uint64_t leaf, int64_t now_ms)
 {
     if (log->missing == NULL) {
         log->missing = xcalloc(GOSSIP_RECORDS_MISSING_MAX, sizeof log->missing[0]);
@@ -213,10 +213,10 @@ missing_add(struct glog *log, uint64_t leaf, const struct hash *sealed, int64_t 
         return;
     }
     size_t at = 0;
-    while (at < log->missing_count && log->missing[at].leaf < leaf) {
+    while (at < log->missing_count && log->missing[at] < leaf) {
         at++;
     }
-    if (at < log->missing_count && log->missing[at].leaf == leaf) {
+    if (at < log->missing_count && log->missing[at] == leaf) {
         return;
     }
     if (log->missing_count == 0) {
@@ -225,7 +225,7 @@ missing_add(struct glog *log, uint64_t leaf, const struct hash *sealed, int64_t 
     }
     memmove(log->missing + at + 1, log->missing + at,
             (log->missing_count - at) * sizeof log->missing[0]);
-    log->missing[at] = (struct gmissing){leaf, *sealed};
+    log->missing[at] = leaf;
     log->missing_count++;
 }
 
@@ -233,7 +233,7 @@ static void
 missing_remove(struct glog *log, uint64_t leaf)
 {
     for (size_t i = 0; i < log->missing_count; i++) {
-        if (log->missing[i].leaf == leaf) {
+        if (log->missing[i] == leaf) {
             memmove(log->missing + i, log->missing + i + 1,
                     (log->missing_count - i - 1) * sizeof log->missing[0]);
             log->missing_count--;
@@ -278,7 +278,7 @@ check_records(struct step *s, struct glog *log, struct checked_records *out, uin
             if (log->missing_count == GOSSIP_RECORDS_MISSING_MAX && !file) {
                 break; /* the list is full: fetch the missing records first */
             }
-            missing_add(log, leaf, &sealed, s->e->now_ms);
+            missing_add(log, leaf, s->e->now_ms);
         } else if (has) {
             sha256(record.bytes, record.count, &got);
             if (!hash_equal(&got, &sealed)) {
@@ -315,7 +315,7 @@ pass_held(struct step *s, struct glog *log)
 static uint64_t
 records_complete_to(const struct glog *log)
 {
-    return log->missing_count > 0 ? log->missing[0].leaf : log->records_to;
+    return log->missing_count > 0 ? log->missing[0] : log->records_to;
 }
 
 void
@@ -323,7 +323,7 @@ record_store(struct step *s, struct glog *log)
 {
     if (log->records_from + log->records_count > log->size ||
         (log->records_from > log->records_to &&
-         (log->missing_count == 0 || log->records_from != log->missing[0].leaf))) {
+         (log->missing_count == 0 || log->records_from != log->missing[0]))) {
         bytes_clear(&log->records); /* the copy was deleted, or the search began again */
     }
     if (log->records.count > 0) {

@@ -89,7 +89,6 @@ connection_event(struct connection *p, enum net_event_type type, const struct fr
                           .dialled = p->dialled,
                           .network = who->network,
                           .institution = who->institution,
-                          .version = who->version,
                           .software = who->software,
                           .skew_ms = who->skew_ms,
                           .status = p->status,

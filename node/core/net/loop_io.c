@@ -36,7 +36,6 @@ clock_now_ms(clockid_t id)
     struct timespec t;
     int rc = clock_gettime(id, &t);
     assert(rc == 0);
-    (void)rc;
     return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 

@@ -35,7 +35,6 @@ struct net_event {
     const char *network;
     const char *institution;
     uint8_t instance[INSTANCE_BYTES]; /* of the peer's process (HELLO); zero before UP */
-    uint32_t version;                 /* of the protocol that the peer speaks */
     /* name and version that the peer gives of its software; printable */
     const char *software;
     int64_t skew_ms;    /* the peer's clock minus ours, at HELLO */

@@ -551,7 +551,6 @@ session_take(struct session *s, size_t count, struct session_time t,
         uint8_t *in = s->in + first;
         struct view rest = {in, s->in_count - first};
         enum phase phase = s->phase;
-        st = STATUS_OK;
         used = 0;
         if (phase == PHASE_LINE) {
             st = take_line(s, rest, &used);

@@ -17,7 +17,6 @@ struct glance {
     unsigned kind; /* as Hr__ExchEntry__WhatCase; 0: newer */
     uint64_t at_ms;
     struct view question, encounter, visit; /* of Asked and Decided */
-    struct view institution;                /* of Asked */
     struct view member;
     bool emergency;   /* of Decided: its basis */
     struct view leaf; /* of Decided: the message, which has one encoding */

@@ -199,7 +199,7 @@ compare(struct impact *m, const struct policy_set *policy, const Hr__Decided *d,
         return STATUS_OK;
     }
     if (st == STATUS_OK) {
-        (void)decision_drop_refuted(m->quality, d->input, at_s);
+        decision_drop_refuted(m->quality, d->input, at_s);
         d->input->quality = today;
         st = again_decide(policy, d->pack_hash, d->input, &after);
     }
@@ -267,7 +267,6 @@ impact_log(struct impact *m, struct view origin)
 {
     text_show(origin, m->exch, sizeof m->exch);
     m->entry = 0;
-    m->totals.logs++;
 }
 
 enum status

@@ -36,7 +36,6 @@ struct impact_row {
 };
 
 struct impact_totals {
-    uint64_t logs;
     uint64_t entries;    /* entries read in all logs */
     uint64_t count;      /* decisions that would be weaker today */
     uint64_t recognized; /* those in the list whose Outcome says "recognized" */

@@ -28,7 +28,6 @@ logfile_read(struct view file, struct logfile *out)
         return false;
     }
     memcpy(out->origin, head.origin.bytes, head.origin.count);
-    out->size = head.size;
     out->index = out->proof ? proof.index : 0;
     return true;
 }

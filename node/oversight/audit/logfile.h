@@ -11,8 +11,7 @@
 
 struct logfile {
     char origin[ORIGIN_CHARS_MAX + 1];
-    uint64_t size; /* of the head */
-    bool proof;    /* of the entry `index`; else it is a head */
+    bool proof; /* of the entry `index`; else it is a head */
     uint64_t index;
     struct view file;
 };

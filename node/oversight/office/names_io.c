@@ -38,7 +38,9 @@ set(char out[OFFICE_TEXT_CHARS], const char *text)
     text_show(text_view(text), out, OFFICE_TEXT_CHARS);
 }
 
-const char *
+/* Return the translated label of a hospital level such as "tertiary", or "" if it has none.
+ * The string is static. */
+static const char *
 office_level(const char *level)
 {
     if (strcmp(level, "tertiary") == 0) {

@@ -20,8 +20,4 @@ struct office_names {
 void office_name(const struct office_names *names, enum office_key key, const char *value,
                  const char *staff, struct office_row *row);
 
-/* Return the translated label of a hospital level such as "tertiary", or "" if it has none.
- * The string is static. */
-const char *office_level(const char *level);
-
 #endif

@@ -81,7 +81,7 @@ import_by_hand(struct cli *cli, struct view file, bool patients, bool hold)
 {
     struct cli survey;
     if (!patients && survey_begin(cli, &survey)) {
-        (void)import_survey_upload(&survey, file);
+        import_survey_upload(&survey, file);
         if (!survey_end(cli, &survey)) {
             return CLI_TROUBLE;
         }

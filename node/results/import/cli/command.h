@@ -35,9 +35,8 @@ const char *import_clinic_source(const struct import_options *options);
  * `sample` file, which may be NULL.  Without a source, apply the code map to all records and
  * published reports.  Print nothing about records that stay in the quarantine. */
 MUST_USE bool import_retry_source(struct cli *cli, const char *source, const char *sample);
-/* List the unmapped codes of an uploaded file, and store nothing.  Return false if the file
- * cannot be read. */
-bool import_survey_upload(struct cli *cli, struct view file);
+/* List the unmapped codes of an uploaded file, and store nothing. */
+void import_survey_upload(struct cli *cli, struct view file);
 
 /* Map those unmapped `codes` whose names match a catalog item exactly.  Return false after
  * printing an error. */

@@ -90,7 +90,7 @@ import_from_page(struct cli *cli, struct view file, bool patients, bool hold)
     return code;
 }
 
-bool
+void
 import_survey_upload(struct cli *cli, struct view file)
 {
     struct ingest in;
@@ -99,12 +99,11 @@ import_survey_upload(struct cli *cli, struct view file)
     in.options.sender = ready ? import_clinic_source(&in.options) : NULL;
     /* List exact names too, so that they become code map rows that the operator can see. */
     in.options.match_names = false;
-    const bool listed =
-        ready && import_from_memory(&im, &in.options, IMPORT_UPLOAD_NAME, file) == CLI_YES &&
-        unmapped_print(cli, im.collects);
+    if (ready && import_from_memory(&im, &in.options, IMPORT_UPLOAD_NAME, file) == CLI_YES) {
+        (void)unmapped_print(cli, im.collects);
+    }
     ingest_end(&in);
     unmapped_free(im.collects);
-    return listed;
 }
 
 /* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
