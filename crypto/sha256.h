@@ -19,6 +19,9 @@ struct hash {
 
 bool hash_equal(const struct hash *a, const struct hash *b);
 
+/* The first eight bytes as a number, in this machine's byte order. */
+uint64_t hash_number(const struct hash *hash);
+
 /* out = SHA-256(data).  `data` may be NULL when `count` is 0. */
 void sha256(const uint8_t *data, size_t count, struct hash *out);
 

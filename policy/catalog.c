@@ -258,15 +258,29 @@ hr_catalog_by_number(const struct hr_catalog *catalog, uint32_t number)
     return NULL;
 }
 
-const struct hr_item *
-hr_catalog_by_code(const struct hr_catalog *catalog, struct hr_text code)
+static struct hr_text
+code_of(const struct hr_item *item)
+{
+    return item->code;
+}
+
+static struct hr_text
+loinc_of(const struct hr_item *item)
+{
+    return item->loinc;
+}
+
+/* Search the `count` items that `index` lists in the order of `key_of`. */
+static const struct hr_item *
+find_in_index(const struct hr_catalog *catalog, const uint32_t *index, size_t count,
+              struct hr_text (*key_of)(const struct hr_item *), struct hr_text key)
 {
     size_t low = 0;
-    size_t high = given(catalog)->count;
+    size_t high = count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        const struct hr_item *item = &catalog->items[catalog->by_code[middle]];
-        int order = hr_text_compare(item->code, code);
+        const struct hr_item *item = &catalog->items[index[middle]];
+        int order = hr_text_compare(key_of(item), key);
         if (order == 0) {
             return item;
         }
@@ -280,24 +294,17 @@ hr_catalog_by_code(const struct hr_catalog *catalog, struct hr_text code)
 }
 
 const struct hr_item *
+hr_catalog_by_code(const struct hr_catalog *catalog, struct hr_text code)
+{
+    return find_in_index(catalog, given(catalog)->by_code, given(catalog)->count, code_of,
+                         code);
+}
+
+const struct hr_item *
 hr_catalog_by_loinc(const struct hr_catalog *catalog, struct hr_text loinc)
 {
-    size_t low = 0;
-    size_t high = given(catalog)->loinc_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        const struct hr_item *item = &catalog->items[catalog->by_loinc[middle]];
-        int order = hr_text_compare(item->loinc, loinc);
-        if (order == 0) {
-            return item;
-        }
-        if (order < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return NULL;
+    return find_in_index(catalog, given(catalog)->by_loinc, given(catalog)->loinc_count,
+                         loinc_of, loinc);
 }
 
 const struct relation_row *

@@ -54,6 +54,21 @@ list_sort(void *list, size_t count, size_t bytes, int (*order)(const void *, con
     }
 }
 
+size_t
+list_sort_distinct(void *list, size_t count, size_t bytes,
+                   int (*order)(const void *, const void *))
+{
+    char *at = list;
+    size_t kept = 0;
+    list_sort(list, count, bytes, order);
+    for (size_t i = 0; i < count; i++) {
+        if (kept == 0 || order(at + (kept - 1) * bytes, at + i * bytes) != 0) {
+            memmove(at + kept++ * bytes, at + i * bytes, bytes);
+        }
+    }
+    return kept;
+}
+
 int
 list_order_u64(const void *a, const void *b)
 {

@@ -20,6 +20,9 @@ void list_add_bytes(void *at, size_t *count, size_t *room, const void *bytes, si
 /* Sort as qsort does, except that an empty list may be NULL. */
 void list_sort(void *list, size_t count, size_t bytes,
                int (*order)(const void *, const void *));
+/* Sort likewise, and keep one of each run of equal elements.  Returns how many remain. */
+size_t list_sort_distinct(void *list, size_t count, size_t bytes,
+                          int (*order)(const void *, const void *));
 /* The ascending order of a list of uint64_t. */
 int list_order_u64(const void *a, const void *b);
 

@@ -17,14 +17,7 @@ compare(const void *a, const void *b)
 size_t
 digest_sort(struct token *tokens, size_t count)
 {
-    size_t left = 0;
-    list_sort(tokens, count, sizeof *tokens, compare);
-    for (size_t i = 0; i < count; i++) {
-        if (left == 0 || compare(&tokens[left - 1], &tokens[i]) != 0) {
-            tokens[left++] = tokens[i];
-        }
-    }
-    return left;
+    return list_sort_distinct(tokens, count, sizeof *tokens, compare);
 }
 
 /* Return ceil(log2(count)), or 0 if `count` is less than 2. */

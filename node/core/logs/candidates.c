@@ -558,14 +558,7 @@ ignore_unreadable(struct candidates *out)
 static void
 sort_hits(struct candidate_search *s)
 {
-    size_t kept = 0;
-    list_sort(s->at, s->count, sizeof *s->at, hits_by_place);
-    for (size_t i = 0; i < s->count; i++) {
-        if (kept == 0 || hits_by_place(&s->at[kept - 1], &s->at[i]) != 0) {
-            s->at[kept++] = s->at[i];
-        }
-    }
-    s->count = kept;
+    s->count = list_sort_distinct(s->at, s->count, sizeof *s->at, hits_by_place);
 }
 
 enum status

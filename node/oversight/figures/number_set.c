@@ -12,14 +12,7 @@ number_set_add(struct number_set *set, uint64_t number)
 void
 number_set_sort(struct number_set *set)
 {
-    size_t kept = 0;
-    list_sort(set->at, set->count, sizeof *set->at, list_order_u64);
-    for (size_t i = 0; i < set->count; i++) {
-        if (kept == 0 || set->at[kept - 1] != set->at[i]) {
-            set->at[kept++] = set->at[i];
-        }
-    }
-    set->count = kept;
+    set->count = list_sort_distinct(set->at, set->count, sizeof *set->at, list_order_u64);
 }
 
 bool

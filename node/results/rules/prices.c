@@ -34,10 +34,8 @@ uint64_t
 price_item(const char *code)
 {
     struct hash hash;
-    uint64_t n;
     sha256((const uint8_t *)code, strlen(code), &hash);
-    memcpy(&n, hash.bytes, sizeof n);
-    return n;
+    return hash_number(&hash);
 }
 
 /* ---- reading --------------------------------------------------------------------------------

@@ -13,10 +13,8 @@ static uint64_t
 number_of(const char *line, size_t count)
 {
     struct hash hash;
-    uint64_t number;
     sha256((const uint8_t *)line, count, &hash);
-    memcpy(&number, hash.bytes, sizeof number);
-    return number;
+    return hash_number(&hash);
 }
 
 static int

@@ -66,9 +66,7 @@ trail_who(const char *network, struct view institution)
 {
     struct hash hash;
     sha256_3(text_view(network), text_view("/"), institution, &hash);
-    uint64_t number;
-    memcpy(&number, hash.bytes, sizeof number);
-    return number;
+    return hash_number(&hash);
 }
 
 static int
@@ -122,11 +120,9 @@ trail_visit(const struct trail *t, int64_t at_ms, struct view encounter)
     int64_t day = (at_ms + CHINA_MS) / DAY_MS;
     struct view which = {(const uint8_t *)&day, sizeof day};
     struct hash visit;
-    uint64_t number;
     which = encounter.count == SHORT_HASH_BYTES ? encounter : which;
     sha256_2(text_view(t->log->hospital), which, &visit);
-    memcpy(&number, visit.bytes, sizeof number);
-    return number;
+    return hash_number(&visit);
 }
 
 void
