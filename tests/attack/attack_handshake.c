@@ -117,11 +117,11 @@ caller_main(const struct party *me, const struct party *node, uint16_t port, int
             int reports)
 {
     struct caller c = {.me = me, .node = node};
-    struct net_options o = {.ctx = &c,
-                            .member = caller_member,
-                            .keys = caller_keys,
-                            .event = caller_event,
-                            .software = "caller"};
+    struct net_options o = {.session = {.ctx = &c,
+                                        .member = caller_member,
+                                        .keys = caller_keys,
+                                        .software = "caller"},
+                            .event = caller_event};
     struct net *net;
     char url[64], order;
     snprintf(url, sizeof url, "tcp://127.0.0.1:%u", port);

@@ -48,12 +48,12 @@ serve(uint16_t *port)
     end_init(&server, ANSWERER);
     strangers = members = ups = 0;
     welcome = true;
-    const struct net_options o = {.ctx = &server,
-                                  .member = look_at_key,
-                                  .may_open = is_welcome,
-                                  .keys = our_keys,
-                                  .event = count_ups,
-                                  .software = "test"};
+    const struct net_options o = {.session = {.ctx = &server,
+                                              .member = look_at_key,
+                                              .may_open = is_welcome,
+                                              .keys = our_keys,
+                                              .software = "test"},
+                                  .event = count_ups};
     assert_int_equal(net_open(&o, &n), STATUS_OK);
     assert_int_equal(net_listen(n, "tcp://0.0.0.0:0", port), STATUS_OK);
     return n;

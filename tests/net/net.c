@@ -118,12 +118,12 @@ node_open(struct node *n, int who, const struct net_options *with)
 {
     struct net_options o = with == NULL ? (struct net_options){0} : *with;
     *n = (struct node){.who = who};
-    o.ctx = n;
-    o.member = is_member;
-    o.keys = our_keys;
+    o.session.ctx = n;
+    o.session.member = is_member;
+    o.session.keys = our_keys;
     o.event = on_event;
-    o.software = "test";
-    o.instance[0] = (uint8_t)(40 + who);
+    strcpy(o.session.software, "test");
+    o.session.instance[0] = (uint8_t)(40 + who);
     assert_int_equal(net_open(&o, &n->net), STATUS_OK);
 }
 
@@ -409,7 +409,7 @@ test_a_connection_that_does_not_open_is_closed_in_time(void **state)
 {
     (void)state;
     struct node s;
-    serve(&s, &(struct net_options){.open_ms_max = 300});
+    serve(&s, &(struct net_options){.session = {.open_ms_max = 300}});
     int64_t begin_ms = net_time_ms();
     int silent = stranger_connect(s.port), dripping = stranger_connect(s.port);
     assert_true(silent >= 0 && dripping >= 0);
@@ -430,7 +430,7 @@ test_a_connection_that_makes_no_sense_is_closed_without_a_timeout(void **state)
 {
     (void)state;
     struct node s;
-    serve(&s, &(struct net_options){.open_ms_max = INT32_MAX});
+    serve(&s, &(struct net_options){.session = {.open_ms_max = INT32_MAX}});
     int rude = stranger_connect(s.port);
     (void)!write(rude, "GET / HTTP/1.1\r\n", 16);
     assert_true(hung_up(rude, -1));

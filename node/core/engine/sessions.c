@@ -180,15 +180,15 @@ net_event(void *ctx, const struct net_event *ev)
 enum status
 engine_net_open(struct engine *e, char *error, size_t error_bytes)
 {
-    struct net_options o = {.ctx = e,
-                            .member = may_connect,
-                            .may_open = may_open,
-                            .keys = our_keys,
-                            .keys_more = engine_keys_more,
+    struct net_options o = {.session = {.ctx = e,
+                                        .member = may_connect,
+                                        .may_open = may_open,
+                                        .keys = our_keys,
+                                        .keys_more = engine_keys_more,
+                                        .software = "huren " HR_RELEASE},
                             .event = net_event,
-                            .software = "huren " HR_RELEASE,
                             .sessions_max = sessions_max()};
-    memcpy(o.instance, e->instance, sizeof o.instance);
+    memcpy(o.session.instance, e->instance, sizeof o.session.instance);
     enum status st = net_open(&o, &e->net);
     if (st != STATUS_OK) {
         snprintf(error, error_bytes, _("starting the network: %s"), status_text(st));

@@ -98,7 +98,7 @@ connection_event(struct connection *p, enum net_event_type type, const struct fr
         e.frame = *f;
     }
     p->net->delivered = true;
-    p->net->options.event(p->net->options.ctx, &e);
+    p->net->options.event(p->net->options.session.ctx, &e);
 }
 
 static void

@@ -39,7 +39,6 @@ struct connection {
 
 struct net {
     struct net_options options;
-    struct session_options sessions;
     struct loop *loop;
     struct loop_listener *listeners[32];
     size_t listener_count;

@@ -87,7 +87,7 @@ echo_deliver(struct net *net)
                                             .institution = echo->institution,
                                             .frame = one->frame};
             net->delivered = true;
-            net->options.event(net->options.ctx, &event);
+            net->options.event(net->options.session.ctx, &event);
         }
     }
 }

@@ -17,6 +17,7 @@
 #include <stdint.h>
 
 #include "crypto/keys.h"
+#include "node/core/net/session.h"
 #include "proto/frame.h"
 #include "proto/limits.h"
 #include "proto/status.h"
@@ -45,26 +46,11 @@ struct net_event {
 };
 
 struct net_options {
-    void *ctx;
-    /* Return whether the holder of this session key is a member of `network`, and write its
-     * institution code.  Called once in each handshake, before anything is answered. */
-    bool (*member)(void *ctx, const char *network, const uint8_t session_public[KEY_BYTES],
-                   char institution[INSTITUTION_CHARS_MAX + 1]);
-    /* May this member open one more session now?  Called once in each handshake that it begins,
-     * when message 1 was read, which may be a replay.  NULL: always. */
-    bool (*may_open)(void *ctx, const char *network, const char *institution);
-    /* Our keys in `network`; NULL if we are not in it. */
-    const struct network_keys *(*keys)(void *ctx, const char *network);
-    /* Other keys of ours, from i = 0, that a caller may still use or already use when our
-     * listed keys change; NULL: no more.  The function itself may be NULL. */
-    const struct network_keys *(*keys_more)(void *ctx, const char *network, size_t i);
-    void (*event)(void *ctx, const struct net_event *e);
-    uint8_t instance[INSTANCE_BYTES]; /* random, drawn at start; sent in HELLO */
-    const char *software;             /* sent in HELLO, at most SOFTWARE_CHARS_MAX */
+    struct session_options session; /* An `open_ms_max` of 0 means SESSION_OPEN_MS_MAX. */
+    void (*event)(void *ctx, const struct net_event *e); /* It gets session.ctx. */
     /* 0 means the limit of proto/limits.h */
     size_t sessions_max;             /* SESSIONS_MAX */
     size_t sessions_per_address_max; /* SESSIONS_PER_ADDRESS_MAX; open ones do not count */
-    int64_t open_ms_max;             /* SESSION_OPEN_MS_MAX */
     int64_t age_ms_max;              /* SESSION_AGE_MS_MAX */
 };
 

@@ -142,7 +142,7 @@ on_accepted(void *owner, nng_stream *stream)
         return;
     }
     randombytes_buf(secret, sizeof secret);
-    struct session *session = session_answer(&n->sessions, secret, net_session_time());
+    struct session *session = session_answer(&n->options.session, secret, net_session_time());
     struct connection *p = connection_new(n, session, false);
     sodium_memzero(secret, sizeof secret);
     memcpy(p->address, address, sizeof address);
@@ -229,15 +229,15 @@ net_dial(struct net *n, const char *network, const char *institution, const char
         return STATUS_BUSY;
     }
     randombytes_buf(secret, sizeof secret);
-    enum status st = session_dial(&n->sessions, network, institution, session_public, secret,
-                                  net_session_time(), &made);
+    enum status st = session_dial(&n->options.session, network, institution, session_public,
+                                  secret, net_session_time(), &made);
     sodium_memzero(secret, sizeof secret);
     if (st != STATUS_OK) {
         return st;
     }
     struct connection *p = connection_new(n, made, true);
     memcpy(p->url, url, strlen(url) + 1);
-    st = loop_dial(n->loop, url, n->options.open_ms_max, on_dialled, p, &p->dial);
+    st = loop_dial(n->loop, url, n->options.session.open_ms_max, on_dialled, p, &p->dial);
     if (st != STATUS_OK) {
         connection_end(p, st, _("the address is not one"));
     }
@@ -382,8 +382,8 @@ net_recheck(struct net *n)
         const struct session_peer *who = session_peer(p->session);
         char institution[INSTITUTION_CHARS_MAX + 1] = "";
         if (p->announced && !p->closing &&
-            (!n->options.member(n->options.ctx, who->network, who->session_public,
-                                institution) ||
+            (!n->options.session.member(n->options.session.ctx, who->network,
+                                        who->session_public, institution) ||
              strcmp(institution, who->institution) != 0)) {
             connection_end(p, STATUS_REFUSED, _("not a member of the network any more"));
         }
@@ -478,7 +478,7 @@ enum status
 net_open(const struct net_options *o, struct net **out)
 {
     *out = NULL;
-    assert(o->member != NULL && o->keys != NULL && o->event != NULL);
+    assert(o->session.member != NULL && o->session.keys != NULL && o->event != NULL);
     struct net *n = xcalloc(1, sizeof *n);
     if (sodium_init() < 0) {
         free(n);
@@ -497,23 +497,11 @@ net_open(const struct net_options *o, struct net **out)
     if (n->options.sessions_per_address_max == 0) {
         n->options.sessions_per_address_max = SESSIONS_PER_ADDRESS_MAX;
     }
-    if (n->options.open_ms_max == 0) {
-        n->options.open_ms_max = SESSION_OPEN_MS_MAX;
+    if (n->options.session.open_ms_max == 0) {
+        n->options.session.open_ms_max = SESSION_OPEN_MS_MAX;
     }
     if (n->options.age_ms_max == 0) {
         n->options.age_ms_max = SESSION_AGE_MS_MAX;
-    }
-    n->sessions.ctx = o->ctx;
-    n->sessions.member = o->member;
-    n->sessions.may_open = o->may_open;
-    n->sessions.keys = o->keys;
-    n->sessions.keys_more = o->keys_more;
-    n->sessions.open_ms_max = n->options.open_ms_max;
-    memcpy(n->sessions.instance, o->instance, sizeof o->instance);
-    size_t chars = o->software == NULL ? 0 : strlen(o->software);
-    assert(chars <= SOFTWARE_CHARS_MAX);
-    if (chars > 0) {
-        memcpy(n->sessions.software, o->software, chars);
     }
     *out = n;
     return STATUS_OK;

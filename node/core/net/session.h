@@ -38,14 +38,20 @@ struct session_time {
 /* Options that all sessions of a node share; they must outlive the sessions. */
 struct session_options {
     void *ctx;
-    /* As in struct net_options (node/core/net/net.h). */
+    /* Return whether the holder of this session key is a member of `network`, and write its
+     * institution code.  Called once in each handshake, before anything is answered. */
     bool (*member)(void *ctx, const char *network, const uint8_t session_public[KEY_BYTES],
                    char institution[INSTITUTION_CHARS_MAX + 1]);
+    /* May this member open one more session now?  Called once in each handshake that it begins,
+     * when message 1 was read, which may be a replay.  NULL: always. */
     bool (*may_open)(void *ctx, const char *network, const char *institution);
+    /* Our keys in `network`; NULL if we are not in it. */
     const struct network_keys *(*keys)(void *ctx, const char *network);
+    /* Other keys of ours, from i = 0, that a caller may still use or already use when our
+     * listed keys change; NULL: no more.  The function itself may be NULL. */
     const struct network_keys *(*keys_more)(void *ctx, const char *network, size_t i);
-    uint8_t instance[INSTANCE_BYTES];
-    char software[SOFTWARE_CHARS_MAX + 1]; /* printable ASCII */
+    uint8_t instance[INSTANCE_BYTES];      /* random, drawn at start; sent in HELLO */
+    char software[SOFTWARE_CHARS_MAX + 1]; /* sent in HELLO; printable ASCII */
     /* time limit until the session is up; SESSION_OPEN_MS_MAX */
     int64_t open_ms_max;
 };

@@ -65,15 +65,15 @@ enum status
 enrol_ask(const struct invitation *invitation, struct view request, struct asked *out)
 {
     struct asking asking = {.invitation = invitation, .request = request, .out = out};
-    struct net_options options = {.ctx = &asking,
-                                  .member = is_authority,
-                                  .keys = our_keys,
-                                  .event = on_event,
-                                  .software = "huren"};
+    struct net_options options = {.session = {.ctx = &asking,
+                                              .member = is_authority,
+                                              .keys = our_keys,
+                                              .software = "huren"},
+                                  .event = on_event};
     uint32_t session;
     *out = (struct asked){0};
     invitation_key(invitation, &asking.keys.session);
-    randombytes_buf(options.instance, sizeof options.instance);
+    randombytes_buf(options.session.instance, sizeof options.session.instance);
     enum status st = net_open(&options, &asking.net);
     asking.began_ms = net_time_ms();
     if (st == STATUS_OK) {
