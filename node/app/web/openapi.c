@@ -285,16 +285,10 @@ inherit(json_t *schemas, const char *name, const char *from, const char *const *
 
 /* ---- calls ------------------------------------------------------------------------------ */
 
-struct call {
-    const char *name, *about;
-    unsigned roles;
-    bool rows;
-};
-
 /* Add a call to `paths`.  This steals the reference to `sent`, the request's schema, which is
  * NULL for a binary body. */
 static void
-add_call(json_t *paths, const struct call *call, json_t *sent)
+add_call(json_t *paths, const struct ask *call, json_t *sent)
 {
     char path[64], text[500];
     int length = snprintf(text, sizeof text, "%s For tokens of the roles", call->about);
@@ -350,8 +344,7 @@ paths_json(void)
     json_t *paths = json_object();
     const struct ask *ask;
     for (size_t i = 0; (ask = ask_at(i)) != NULL; i++) {
-        add_call(paths, &(struct call){ask->name, ask->about, ask->roles, ask->rows},
-                 question_schema(ask));
+        add_call(paths, ask, question_schema(ask));
     }
 
     json_t *launch = question_schema(ask_find("lookup"));
@@ -379,26 +372,30 @@ paths_json(void)
             json_pack("{s:s,s:s}", "type", "boolean", "description", flags[i][1]));
     }
 
+    add_call(
+        paths,
+        &(struct ask){.name = "launch",
+                      .about = "Make a link that opens the results of a patient in a browser.",
+                      .roles = 1U << LIVE_INTEGRATION},
+        launch);
     add_call(paths,
-             &(struct call){"launch",
-                            "Make a link that opens the results of a patient in a browser.",
-                            1U << LIVE_INTEGRATION, false},
-             launch);
-    add_call(paths,
-             &(struct call){"orders", "What the doctor decided on such a page.",
-                            1U << LIVE_INTEGRATION, false},
+             &(struct ask){.name = "orders",
+                           .about = "What the doctor decided on such a page.",
+                           .roles = 1U << LIVE_INTEGRATION},
              json_pack("{s:s,s:b,s:[s],s:{s:{s:s,s:s}}}", "type", "object",
                        "additionalProperties", 0, "required", "page", "properties", "page",
                        "type", "string", "description", "The page, as launch named it."));
-    add_call(
-        paths,
-        &(struct call){"results",
-                       "Take in results of this hospital: the body is a file as huren "
-                       "import reads it, HL7 v2, a document by WS/T 500 or a table. Read the "
-                       "outcome of each report: the status is 200 also if one is refused. With "
-                       "the header `Prefer: handling=strict` it is 422 if any is.",
-                       1U << LIVE_INTEGRATION | 1U << LIVE_SOURCE, true},
-        NULL);
+    add_call(paths,
+             &(struct ask){
+                 .name = "results",
+                 .about =
+                     "Take in results of this hospital: the body is a file as huren "
+                     "import reads it, HL7 v2, a document by WS/T 500 or a table. Read the "
+                     "outcome of each report: the status is 200 also if one is refused. With "
+                     "the header `Prefer: handling=strict` it is 422 if any is.",
+                 .roles = 1U << LIVE_INTEGRATION | 1U << LIVE_SOURCE,
+                 .rows = true},
+             NULL);
     return paths;
 }
 

@@ -23,7 +23,7 @@ struct impact_state {
     bool known, running; /* known: the totals are those of the quality document in force */
     uint64_t version;
     struct hash hash, rows; /* of that document, and the root over its rows */
-    uint64_t entries, count, recognized, untold; /* as struct impact_totals */
+    struct impact_totals totals;
 };
 
 enum {
@@ -78,10 +78,10 @@ keep_state(struct network *n)
     j->network = n;
     put_be64(j->bytes, s->version);
     memcpy(j->bytes + 8, s->hash.bytes, HASH_BYTES);
-    put_be64(j->bytes + 8 + HASH_BYTES, s->entries);
-    put_be64(j->bytes + 16 + HASH_BYTES, s->count);
-    put_be64(j->bytes + 24 + HASH_BYTES, s->recognized);
-    put_be64(j->bytes + 32 + HASH_BYTES, s->untold);
+    put_be64(j->bytes + 8 + HASH_BYTES, s->totals.entries);
+    put_be64(j->bytes + 16 + HASH_BYTES, s->totals.count);
+    put_be64(j->bytes + 24 + HASH_BYTES, s->totals.recognized);
+    put_be64(j->bytes + 32 + HASH_BYTES, s->totals.untold);
     /* If this failed, the walk is repeated after the next start. */
     engine_write(n->engine, &j->job, STORE_EXCHANGE, 512, write_state, engine_written, j);
 }
@@ -104,10 +104,10 @@ on_open(struct network *n, struct store_txn *txn)
         row.count == STATE_BYTES) {
         s->version = get_be64(row.bytes);
         memcpy(s->hash.bytes, row.bytes + 8, HASH_BYTES);
-        s->entries = get_be64(row.bytes + 8 + HASH_BYTES);
-        s->count = get_be64(row.bytes + 16 + HASH_BYTES);
-        s->recognized = get_be64(row.bytes + 24 + HASH_BYTES);
-        s->untold = get_be64(row.bytes + 32 + HASH_BYTES);
+        s->totals.entries = get_be64(row.bytes + 8 + HASH_BYTES);
+        s->totals.count = get_be64(row.bytes + 16 + HASH_BYTES);
+        s->totals.recognized = get_be64(row.bytes + 24 + HASH_BYTES);
+        s->totals.untold = get_be64(row.bytes + 32 + HASH_BYTES);
         s->known = q != NULL && hash_equal(&s->hash, &q->header.hash);
     }
     if (q != NULL && s->known) {
@@ -228,15 +228,16 @@ static void
 tell_totals(const struct impact_run *run)
 {
     const struct impact_state *s = &run->state;
-    engine_answer(
-        run->r.sink,
-        json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "network", run->r.network->name,
-                  "quality_version", (json_int_t)s->version, "logs",
-                  (json_int_t)run->r.log_count, "entries", (json_int_t)s->entries, "count",
-                  (json_int_t)s->count, "recognized", (json_int_t)s->recognized, "untold",
-                  (json_int_t)s->untold, "listed",
-                  (json_int_t)(s->count < IMPACT_ROWS_MAX ? s->count : IMPACT_ROWS_MAX),
-                  "missing", missing_json(run)));
+    engine_answer(run->r.sink,
+                  json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "network",
+                            run->r.network->name, "quality_version", (json_int_t)s->version,
+                            "logs", (json_int_t)run->r.log_count, "entries",
+                            (json_int_t)s->totals.entries, "count", (json_int_t)s->totals.count,
+                            "recognized", (json_int_t)s->totals.recognized, "untold",
+                            (json_int_t)s->totals.untold, "listed",
+                            (json_int_t)(s->totals.count < IMPACT_ROWS_MAX ? s->totals.count
+                                                                           : IMPACT_ROWS_MAX),
+                            "missing", missing_json(run)));
 }
 
 /* Write the rows to the daemon's log.  They contain no patient data. */
@@ -247,18 +248,19 @@ say_rows(const struct impact_run *run)
     const struct impact_row *rows = impact_rows(run->machine, &count);
     struct engine *e = run->r.network->engine;
     char line[IMPACT_LINE_CHARS];
-    engine_say(
-        e,
-        "%s: by quality %" PRIu64 ", %" PRIu64
-        " recorded decisions would be weaker today, %" PRIu64 " of them recognized since",
-        run->r.network->name, run->state.version, run->state.count, run->state.recognized);
+    engine_say(e,
+               "%s: by quality %" PRIu64 ", %" PRIu64
+               " recorded decisions would be weaker today, %" PRIu64
+               " of them recognized since",
+               run->r.network->name, run->state.version, run->state.totals.count,
+               run->state.totals.recognized);
     for (size_t i = 0; i < count && i < SAID_MAX; i++) {
         impact_line(&rows[i], line);
         engine_say(e, "%s: relied on a quality result: %s", run->r.network->name, line);
     }
-    if (run->state.count > SAID_MAX) {
+    if (run->state.totals.count > SAID_MAX) {
         engine_say(e, "%s: and %" PRIu64 " more: huren charter impact", run->r.network->name,
-                   run->state.count - SAID_MAX);
+                   run->state.totals.count - SAID_MAX);
     }
 }
 
@@ -283,10 +285,7 @@ over(struct reading *reading, enum status st)
         return;
     }
     impact_totals(run->machine, &totals);
-    run->state.entries = totals.entries;
-    run->state.count = totals.count;
-    run->state.recognized = totals.recognized;
-    run->state.untold = totals.untold;
+    run->state.totals = totals;
     if (!run->all && q != NULL && hash_equal(&q->header.hash, &run->state.hash)) {
         bool running = impact_in(n)->running;
         *impact_in(n) = run->state;
@@ -355,9 +354,9 @@ engine_impact_json(const struct network *n)
         return json_pack("{s:b}", "running", s->running);
     }
     return json_pack("{s:b,s:I,s:I,s:I,s:I,s:I}", "running", s->running, "quality_version",
-                     (json_int_t)s->version, "entries", (json_int_t)s->entries, "count",
-                     (json_int_t)s->count, "recognized", (json_int_t)s->recognized, "untold",
-                     (json_int_t)s->untold);
+                     (json_int_t)s->version, "entries", (json_int_t)s->totals.entries, "count",
+                     (json_int_t)s->totals.count, "recognized",
+                     (json_int_t)s->totals.recognized, "untold", (json_int_t)s->totals.untold);
 }
 
 static void
@@ -369,7 +368,7 @@ on_changed(struct network *n, unsigned what)
     /* A renewal changes no fact, and no decision can have relied on a document in between. */
     const struct charter_document *q = quality_of(n);
     struct impact_state *s = impact_in(n);
-    const bool is_counted = s->known && !s->running && s->untold == 0;
+    const bool is_counted = s->known && !s->running && s->totals.untold == 0;
     const bool renews = q != NULL && q->header.version == s->version + 1 &&
                         hash_equal(&q->header.tree, &s->rows);
     if (!is_counted || !renews) {
@@ -388,7 +387,7 @@ static void
 on_network_status(struct network *n, json_t *o)
 {
     const struct impact_state *s = impact_in(n);
-    if (s->known && s->count > 0) {
+    if (s->known && s->totals.count > 0) {
         const struct charter_document *d = charter_document(n->charter, CHARTER_QUALITY);
         warning_raise(o,
                       (struct warning){WARNING_SOON, "impact",
@@ -398,7 +397,7 @@ on_network_status(struct network *n, json_t *o)
                         "longer valid (version %" PRIu64
                         " of the quality record). Physicians accepted %" PRIu64
                         " of them. To list them, run huren charter impact."),
-                      s->count, s->version, s->recognized);
+                      s->totals.count, s->version, s->totals.recognized);
     }
     json_object_set_new(o, "impact", engine_impact_json(n));
 }
