@@ -51,6 +51,17 @@ texts_are_sorted_and_found_whole(void **state)
 }
 
 static void
+equal_elements_are_kept_once(void **state)
+{
+    (void)state;
+    uint64_t list[] = {7, 3, 7, 9, 3, 3, 1};
+    const uint64_t distinct[] = {1, 3, 7, 9};
+    assert_int_equal(list_sort_distinct(NULL, 0, sizeof *list, list_order_u64), 0);
+    assert_int_equal(list_sort_distinct(list, 7, sizeof *list, list_order_u64), 4);
+    assert_memory_equal(list, distinct, sizeof distinct);
+}
+
+static void
 a_name_gets_its_label_or_the_fallback(void **state)
 {
     (void)state;
@@ -64,6 +75,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(halving_finds_what_a_walk_finds),
                                        cmocka_unit_test(texts_are_sorted_and_found_whole),
+                                       cmocka_unit_test(equal_elements_are_kept_once),
                                        cmocka_unit_test(a_name_gets_its_label_or_the_fallback)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
