@@ -216,6 +216,16 @@ only_a_recall_that_may_concern_the_paper_counts(void **state)
     FATE_IF((entry->correct = true, entry->brief.day = 0), corrected);
     FATE_IF((entry->correct = entry->brief.more = true, entry->brief.count = 0), corrected);
 
+    /* A closed summary tells only its quarter. */
+    FATE_IF(entry->closed = entry->brief_bad = true, stands);
+    FATE_IF(entry->closed = entry->brief_bad = entry->correct = true, corrected);
+    FATE_IF((entry->closed = entry->correct = true, entry->quarter--), stands);
+    FATE_IF((entry->closed = entry->correct = true, entry->quarter = 0), corrected);
+    entry->closed = entry->brief_bad = entry->correct = true;
+    assert_int_equal(paper_fate(l, "No member\n2027-01-11\nR9", "LAB.K"),
+                     HR__ANSWER__ACCEPTANCE__FATE__stands);
+    *entry = entry_before;
+
     /* The look-up has not selected the report. */
     FATE_IF(entry->leaf++, stands);
     FATE_IF((entry->leaf++, entry->correct = true, entry->brief.day++), stands);

@@ -2,6 +2,7 @@
 
 #include "node/exchange/lookup/entries.h"
 #include "proto/base.h"
+#include "proto/civil.h"
 
 const Hr__MemberRow *
 paper_issuer(const struct charter *charter, const char *words)
@@ -45,19 +46,48 @@ has_day_or_number(const struct candidate *report, const struct lookup_leaf *leaf
                            leaf->report->report_id));
 }
 
+static bool
+is_of_same_quarter(const struct candidate *report, const char *words)
+{
+    struct civil day;
+    const char *text = strchr(words, '\n') + 1;
+    if (report->quarter == 0 ||
+        civil_parse_rfc3339((struct view){(const uint8_t *)text, strcspn(text, "\n")}, &day) !=
+            STATUS_OK) {
+        return true;
+    }
+    return report->quarter ==
+           token_quarter_of_day((uint16_t)civil_days(day.year, day.month, day.day));
+}
+
+static bool
+may_be_on_paper(const struct lookup *lookup, const struct candidate *report, const char *words,
+                const char *code)
+{
+    const Hr__MemberRow *issuer = paper_issuer(lookup->place.charter, words);
+    if (issuer != NULL && strcmp(issuer->institution, report->institution) != 0) {
+        return false;
+    }
+
+    /* A summary stays closed if its issuer is silent, or had filed the report under the wrong
+     * patient. */
+    if (report->closed) {
+        return issuer != NULL && is_of_same_quarter(report, words);
+    }
+    return candidate_has_summary(report) &&
+           may_answer(lookup->place.policy, &report->brief, code) &&
+           has_day_or_number(report, entries_leaf(lookup, report), words);
+}
+
 Hr__Answer__Acceptance__Fate
 paper_fate(const struct lookup *lookup, const char *words, const char *code)
 {
-    const Hr__MemberRow *issuer = paper_issuer(lookup->place.charter, words);
     for (const struct candidate *report = lookup->candidates.at;
          report < lookup->candidates.at + lookup->candidates.count; report++) {
         const struct lookup_leaf *leaf = entries_leaf(lookup, report);
         /* A stand-in is withdrawn when its report stops waiting, but nothing was published. */
-        if (!candidate_has_summary(report) || report->state == CANDIDATE_IGNORED ||
-            report->waits_s != 0 ||
-            (issuer != NULL && strcmp(issuer->institution, report->institution) != 0) ||
-            !may_answer(lookup->place.policy, &report->brief, code) ||
-            !has_day_or_number(report, leaf, words)) {
+        if (report->state == CANDIDATE_IGNORED || report->waits_s != 0 ||
+            !may_be_on_paper(lookup, report, words, code)) {
             continue;
         }
 

@@ -13,9 +13,9 @@ const Hr__MemberRow *paper_issuer(const struct charter *charter, const char *wor
 
 /* Return whether a report that answers the item `code`, and may be the paper, was corrected or
  * withdrawn.  The index has no report numbers, so any report of the paper's day may be it, and
- * so may an opened one with its number.  A hospital that is no member may be a misspelled one,
- * so its paper is compared with the reports of all members.  The result has the values of
- * lookup_leaf.recalled. */
+ * so may an opened one with its number, or a closed one of its quarter.  A hospital that is no
+ * member may be a misspelled one, so its paper is compared with the open summaries of all
+ * members.  The result has the values of lookup_leaf.recalled. */
 Hr__Answer__Acceptance__Fate paper_fate(const struct lookup *lookup, const char *words,
                                         const char *code);
 

@@ -155,8 +155,8 @@ def accepted_list(net, patient, visit):
 
 
 def test_recalled_paper(net):
-    corrected, withdrawn = net.patient(), net.patient()
-    net.publish("h1", rows(corrected, "K NA") + rows(withdrawn, "K"))
+    corrected, withdrawn, filed, other_day, misfiled = (net.patient() for _ in range(5))
+    net.publish("h1", rows(corrected, "K NA") + rows(withdrawn, "K") + rows(filed, "K") + rows(other_day, "K", 3) + rows(misfiled, "K"))
 
     def with_paper(patient):
         page = net.order("h2", patient, ["钾"], encounter_id="V1")
@@ -165,8 +165,15 @@ def test_recalled_paper(net):
     repeated = with_paper(corrected).confirm(choice0="repeat", code0="NEG.EMERGENCY")
     accepted = with_paper(withdrawn).accept()
     assert actions(accepted) == ["drop"] and "纸质" in accepted.sign()["record"]
+    assert actions(with_paper(filed).accept()) == actions(with_paper(other_day).accept()) == ["drop"]
+    net.run("h1", "move", "RI:" + misfiled.card, "--to", "RI:" + net.patient().card)
     net.publish("h1", [row | {"结果状态": "作废"} for row in rows(withdrawn, "K")]
-                + [rows(corrected, "K")[0] | {"结果": "5.9", "结果状态": "更正"}])
+                + [row | {"结果": "5.9", "结果状态": "更正"} for row in rows(corrected, "K") + rows(filed, "K") + rows(other_day, "K", 3)])
+
+    assert "Corrected since: results that may be on this paper" in accepted_list(net, filed, "V1")
+    assert "Corrected since" not in accepted_list(net, other_day, "V1")
+    page = with_paper(misfiled)
+    assert not page.accepts and "出具机构已撤回部分结果" in page.text, page.text
 
     assert actions(accepted) == ["keep"] and "不能采用这份纸质报告" in accepted.sign()["lines"][0]["why"]
     assert "Withdrawn since: results that may be on this paper" in accepted_list(net, withdrawn, "V1")

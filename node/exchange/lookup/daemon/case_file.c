@@ -26,15 +26,26 @@ is_version_of(const struct candidates *found, const struct candidate *candidate,
     return candidate != NULL && candidate->leaf == outcome->leaf;
 }
 
+static bool
+may_recall_paper(const struct lookup *lookup, const struct candidate *candidate,
+                 const struct visit_outcome *outcome)
+{
+    const Hr__MemberRow *issuer = paper_issuer(lookup->place.charter, outcome->kept->paper);
+    return issuer != NULL && strcmp(issuer->institution, candidate->institution) == 0 &&
+           (candidate->correct || candidate->state == CANDIDATE_WITHDRAWN);
+}
+
 void
-case_file_narrow(struct lookup *lookup)
+case_file_narrow(struct lookup *lookup, bool for_listing)
 {
     for (size_t i = 0; i < lookup->candidates.count; i++) {
         struct candidate *candidate = &lookup->candidates.at[i];
         candidate->unused = true;
         OUTCOMES_EACH (outcome, &lookup->visit) {
-            candidate->unused &= !is_version_of(&lookup->candidates, candidate, outcome) ||
-                                 !stay_stands(&lookup->visit, outcome);
+            const bool is_needed =
+                is_version_of(&lookup->candidates, candidate, outcome) ||
+                (for_listing && may_recall_paper(lookup, candidate, outcome));
+            candidate->unused &= !is_needed || !stay_stands(&lookup->visit, outcome);
         }
     }
 }

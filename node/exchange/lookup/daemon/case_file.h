@@ -8,8 +8,10 @@
 
 #include "node/exchange/lookup/daemon/lookup.h"
 
-/* After visit_read, leave out every report that is no version of an accepted one. */
-void case_file_narrow(struct lookup *lookup);
+/* After visit_read, leave out every report that is no version of an accepted one.  The
+ * listing also needs the recalled reports of an accepted paper's hospital, because only their
+ * summaries tell whether they may be that paper.  Their records are not fetched. */
+void case_file_narrow(struct lookup *lookup, bool for_listing);
 
 /* Set answer->case_file.  A failure is noted in the look-up's arena. */
 void case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer);
