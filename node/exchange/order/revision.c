@@ -144,6 +144,22 @@ new_objection_of_other_network(const struct order_row *was, const struct order_r
     return NULL;
 }
 
+/* Return the warning of a dispute that the accepted value did not have, or NULL.  While its
+ * issuer is silent, only the unopened row of its report has that warning. */
+static const char *
+new_dispute(const struct order_row *accepted, const struct order_row *row)
+{
+    if (!is_same_entry(row, accepted) || accepted->result->doubted[0] != '\0') {
+        return NULL;
+    }
+    CAVEATS_EACH (caveat, row->caveats) {
+        if (caveat->kind == CAVEAT_KIND_doubted) {
+            return caveat->text;
+        }
+    }
+    return NULL;
+}
+
 static void
 keep_gravest(struct objection *found, const struct order_row *accepted,
              const struct order_row *row, unsigned causes)
@@ -176,6 +192,11 @@ find_objection(const struct order_model *seen, const struct line *was,
                              (may_have_newer && row_restriction(row) != NULL));
         if (may_follow && has_arrived_since(&seen->answer, row)) {
             keep_gravest(found, accepted, row, CAUSE_UNREAD);
+        }
+
+        const char *dispute = row->opened ? NULL : new_dispute(accepted, row);
+        if (dispute != NULL && found->row == NULL) {
+            *found = (struct objection){row, CAUSE_WARNING, accepted, dispute};
         }
     }
 

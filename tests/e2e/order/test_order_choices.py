@@ -186,6 +186,33 @@ def test_recalled_paper(net):
         assert "5.9" in record and "纸质" not in record, record
 
 
+def test_what_is_known_here_counts_while_the_issuer_is_silent(net):
+    disputed, accepted, corrected, withdrawn, unchanged = patients = [net.patient() for _ in range(5)]
+    net.publish("h1", [row for patient in patients for row in rows(patient, "K")])
+    net.publish("h1", [rows(withdrawn, "K")[0] | {"结果状态": "作废"}, rows(corrected, "K")[0] | {"结果": "6.9", "结果状态": "更正"}])
+    chosen = net.order("h2", disputed, ["钾"], encounter_id="V1")
+    order_url = chosen.url
+    press(chosen, "result", row="0")
+    confirmed = net.order("h2", accepted, ["钾"], encounter_id="V1").accept()
+    decision = confirmed.sign()["recognized"][0]["decision"]
+
+    net.stop("h1")
+    try:
+        press(chosen, "doubt", reason="patient")
+        assert not chosen.load(order_url).preselected() and "疑为另一位患者" in chosen.text, chosen.text
+        assert actions(chosen.confirm()) == ["keep"]
+
+        net.run("h2", "doubt", decision, "patient")
+        assert actions(confirmed) == ["keep"] and "疑为另一位患者" in confirmed.sign()["lines"][0]["why"]
+
+        for patient in corrected, withdrawn, unchanged:
+            page = press(net.order("h2", patient, ["钾"]), "paper", hospital="Hospital 1", day=ago(1)[:10], report=patient.report()["报告单号"], printed0="4.2")
+            assert bool(page.accepts) == (patient is unchanged) == ("不能采用这份纸质报告" not in page.text), page.text
+    finally:
+        net.start("h1")
+        net.settle()
+
+
 def read_codes(page, picture):
     """Let the node read a printed report's QR codes, as the page's script does."""
     fields = "".join(f'--cut\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{value}\r\n' for name, value in page.fields.items())
