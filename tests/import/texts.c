@@ -111,6 +111,7 @@ test_markup_of_templates_becomes_text(void **state)
         {"[b]两肺[/b]清晰 [见图]", "两肺清晰 [见图]"},
         {"结节&lt;5mm", "结节<5mm"},
         {"结节 a<b 且 c>d", "结节 a<b 且 c>d"},
+        {"a<b<i>c</i>, d<b x=1<i>e</i>, f<b", "a<bc, d<b x=1e, f<b"},
         {"{\\E\\rtf1\\E\\ansi\\E\\ansicpg936{\\E\\fonttbl{\\E\\f0 SimSun;}}\\E\\f0\\E\\fs24 "
          "\\E\\'c1\\E\\'bd\\E\\'b7\\E\\'ce\\E\\par clear}",
          "两肺\nclear"},

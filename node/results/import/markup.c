@@ -8,7 +8,7 @@
 #include "node/results/import/run.h"
 #include "proto/encoding/charset.h"
 
-enum { NAME_CHARS_MAX = 40, PASSES_MAX = 3 };
+enum { NAME_CHARS_MAX = 40, PASSES_MAX = 3, NESTING_MAX = 64 };
 
 static struct view
 part(const char *from, const char *to)
@@ -72,15 +72,10 @@ tag_at(const char *text, const char *at, const char **end)
     }
 
     bool closes = at[1] == '/', declares = at[1] == '!' || at[1] == '?';
-    const char *name = at + 1 + (closes || declares), *stop = name;
-    const char *close = strchr(at, '>'), *next = strchr(at + 1, '<');
-    while (*stop != '\0' && strchr(" \t\n/>", *stop) == NULL) {
-        stop++;
-    }
-
-    const bool unclosed = close == NULL || (next != NULL && next < close) || stop > close;
+    const char *name = at + 1 + (closes || declares);
+    const char *stop = name + strcspn(name, " \t\n/<>"), *close = stop + strcspn(stop, "<>");
     const bool is_number = *name >= '0' && *name <= '9';
-    if (unclosed || is_number || stop == name || stop - name > NAME_CHARS_MAX) {
+    if (*close != '>' || is_number || stop == name || stop - name > NAME_CHARS_MAX) {
         return NO_TAG;
     }
 
@@ -179,13 +174,14 @@ placeholder_length(const char *at)
     return text_begins_any(text, "[b]|[/b]|[i]|[/i]|[u]|[/u]|[br]|[p]|[/p]");
 }
 
-/* Return the place behind the closing tag of the element that opens at `at`, or else NULL. */
+/* Return the place behind the closing tag of the element that opens at `at`, or else NULL.  The
+ * limit of the depth keeps a text with many unclosed elements from taking quadratic time. */
 static const char *
 element_end(const char *at)
 {
     const size_t length = strcspn(at + 1, " \t\n>");
     size_t depth = 0;
-    for (const char *tag = at; tag != NULL; tag = strchr(tag + 1, '<')) {
+    for (const char *tag = at; tag != NULL && depth < NESTING_MAX; tag = strchr(tag + 1, '<')) {
         const bool closes = tag[1] == '/';
         const char *name = tag + 1 + closes;
         if (strncasecmp(name, at + 1, length) == 0 && isalnum((uint8_t)name[length]) == 0) {
