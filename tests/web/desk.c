@@ -19,6 +19,7 @@ static const char
     *visit; /* its number, or NULL if the HIS names neither it nor the physician */
 static char logged[1000];   /* each call as "DECISIONS WHAT REASON;" */
 static const char *refused; /* the decision whose outcome is refused */
+static const char *revoked; /* the decision whose acceptance another caller has undone */
 static bool store_is_down;
 static const char *recheck_says = ""; /* Without a reason, the entries are unchanged. */
 static char view[200], orders[80];
@@ -49,6 +50,8 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
         }
     }
     if (json_flag(q, "check")) {
+        reply->answers =
+            revoked == NULL ? json_array() : json_pack("[{s:s}]", "revoked", revoked);
         return store_is_down ? 2 : 0;
     }
     FILE *log = fmemopen(logged, sizeof logged, "a");
@@ -74,6 +77,7 @@ begin(void **state)
     (void)state;
     logged[0] = '\0';
     refused = "none";
+    revoked = NULL;
     visit = NULL;
     json_decref(answer);
     json_decref(order);
@@ -746,6 +750,8 @@ test_a_value_corrected_after_the_click_keeps_its_line(void **state)
         expect(call("/api/v1/orders", orders), 200, "\"repeated\":[]", "\"d/1\"");
     }
     shows("", "4.1 → 6.9", 1);
+    shows("/0", "4.1 → 6.9", 0);
+    is_settled(true);
 }
 
 static void
@@ -857,6 +863,28 @@ test_only_a_line_that_disagrees_with_her_last_word_asks_again(void **state)
 }
 
 static void
+test_an_acceptance_that_was_undone_elsewhere_reopens_only_its_line(void **state)
+{
+    (void)state;
+    item("LAB.K", NULL);
+    item("LAB.NA", NULL);
+    result("LAB.K", "{}");
+    result("LAB.NA", "{}");
+    launch();
+    post("/take", "choice0=accept&choice1=accept", 303);
+    revoked = "d/0";
+    is_settled(false);
+    orders_have("\"keep\"");
+    orders_have("\"drop\"");
+
+    revoked = NULL;
+    assert_int_equal(first_choice(), NO_WORD);
+    post("/take", "choice0=accept&choice1=accept", 303);
+    assert_string_equal(logged, "d/0 d/1 recognized ;d/0 recognized ;");
+    is_settled(true);
+}
+
+static void
 test_a_repeat_of_one_test_agrees_with_its_accepted_line(void **state)
 {
     (void)state;
@@ -873,6 +901,9 @@ test_a_repeat_of_one_test_agrees_with_its_accepted_line(void **state)
     post("/take", tab, 303);
     is_settled(true);
     orders_have("\"parts\":[{\"item\":\"LAB.K\"");
+
+    revoked = "d/1"; /* The repeat outlasts the acceptance in its line. */
+    orders_have("\"repeated\":[{\"item\":\"LAB.K\"");
 }
 
 static void
@@ -1078,6 +1109,7 @@ main(void)
         TEST(test_a_page_records_only_its_own_decisions),
         TEST(test_a_value_corrected_meanwhile_is_shown_and_not_settled),
         TEST(test_only_a_line_that_disagrees_with_her_last_word_asks_again),
+        TEST(test_an_acceptance_that_was_undone_elsewhere_reopens_only_its_line),
         TEST(test_a_repeat_of_one_test_agrees_with_its_accepted_line),
         TEST(test_a_repeat_of_a_test_that_is_not_offered_stops_no_tab),
         TEST(test_an_acceptance_since_the_page_opened_is_no_earlier_order),

@@ -14,6 +14,8 @@ import urllib.parse
 import urllib.request
 import zipfile
 
+import pytest
+
 from attachments import pdf
 from last_word import REASON, Visit, case_file, choices, enter_paper, press, result_in_all_reports, rows, tab
 from network import RECALLS_BANNER, Order
@@ -80,6 +82,16 @@ def test_an_undo_elsewhere_reopens_a_carried_acceptance(net):
     assert actions(second) == ["drop"]
     choices(first)
     assert actions(second) == ["keep"]
+
+
+@pytest.mark.parametrize("visit", [dict(encounter_id="V1"), {}, dict(person=None)], ids=["visit", "day", "anonymous"])
+def test_the_his_can_undo_a_pages_own_acceptance(net, visit):
+    page = net.order("h2", patient_with_results(net), ["钾", "钠"], **visit).accept()
+    decisions = {item["item"]: item["decision"] for item in page.sign()["recognized"]}
+    net.call("h2", "outcome", decision=decisions["LAB.NA"], what="undone")
+    answer = page.sign()
+    assert not answer["settled"] and [line["action"] for line in answer["lines"]] == ["drop", "keep"] and "141" not in answer["record"]
+    assert actions(page.load(page.url).accept()) == ["drop", "drop"] and page.sign()["settled"], "she may still change her mind"
 
 
 def test_an_old_tab_asks_before_it_undoes_a_repeat(net):

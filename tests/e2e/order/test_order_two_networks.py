@@ -186,6 +186,18 @@ def test_her_last_word_in_either_network_decides(net):
         assert remarks == dict([("4.1 mmol/L", overruled)] * (first == "accept") + [("4.4 mmol/L", "")] * (last == "accept")), story
 
 
+def test_the_his_can_revoke_an_acceptance_in_either_network(net):
+    for outcome in dict(what="undone"), dict(what="repeated", codes=[last_word.REASON["code"]], informed="patient"):
+        patient = net.patient()
+        publish(net, "town", [FIRST], patient, 钠=141)
+        publish(net, "city", [SECOND], patient, 钾=4.4)
+        page = net.order("county", patient, ["钠", "钾"]).accept().switch(SECOND).accept()
+        assert actions(page) == ["drop", "drop"]
+        for accepted in page.sign()["recognized"]:
+            net.call("county", "outcome", decision=accepted["decision"], **outcome)
+        assert actions(page) == ["keep", "keep"], outcome
+
+
 def test_the_page_of_disputes_lists_and_answers_both_networks(net):
     patient = net.patient()
     publish(net, "county", [SECOND], patient, reader="city", 钾=4.2)
