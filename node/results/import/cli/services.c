@@ -100,7 +100,7 @@ import_survey_upload(struct cli *cli, struct view file)
     /* List exact names too, so that they become code map rows that the operator can see. */
     in.options.match_names = false;
     if (ready && import_from_memory(&im, &in.options, IMPORT_UPLOAD_NAME, file) == CLI_YES) {
-        (void)unmapped_print(cli, im.collects);
+        (void)!unmapped_print(cli, im.collects);
     }
     ingest_end(&in);
     unmapped_free(im.collects);
