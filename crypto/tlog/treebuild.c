@@ -150,6 +150,21 @@ tree_prove_inclusion(uint64_t size, uint64_t index, tree_read_node read, void *c
     return tree_prove_node(size, 0, index, read, ctx, proof, count);
 }
 
+/* Narrow [*begin, *end) to its subtree that holds `leaf`, and get the root of the other one. */
+static enum status
+descend(uint64_t leaf, uint64_t *begin, uint64_t *end, tree_read_node read, void *ctx,
+        struct hash *sibling)
+{
+    const uint64_t from = *begin, to = *end, middle = from + split(to - from);
+
+    if (leaf < middle) {
+        *end = middle;
+        return range_root(middle, to, read, ctx, sibling);
+    }
+    *begin = middle;
+    return range_root(from, middle, read, ctx, sibling);
+}
+
 enum status
 tree_prove_node(uint64_t size, unsigned level, uint64_t index, tree_read_node read, void *ctx,
                 struct hash proof[TREE_PROOF_HASHES_MAX], size_t *count)
@@ -161,20 +176,8 @@ tree_prove_node(uint64_t size, unsigned level, uint64_t index, tree_read_node re
         return STATUS_MALFORMED;
     }
     while (end - begin > UINT64_C(1) << level) { /* PATH of RFC 9162, 2.1.3.1 */
-        uint64_t middle = begin + split(end - begin);
-        enum status st;
         assert(used < TREE_PROOF_HASHES_MAX);
-        if (index << level < middle) {
-            st = range_root(middle, end, read, ctx, &proof[used]);
-            end = middle;
-        } else {
-            st = range_root(begin, middle, read, ctx, &proof[used]);
-            begin = middle;
-        }
-        if (st != STATUS_OK) {
-            return st;
-        }
-        used++;
+        TRY(descend(index << level, &begin, &end, read, ctx, &proof[used++]));
     }
     reverse(proof, used);
     *count = used;
@@ -187,8 +190,6 @@ tree_prove_consistency(uint64_t old_size, uint64_t size, tree_read_node read, vo
 {
     uint64_t begin = 0, end = size;
     size_t used = 0;
-    bool whole = true; /* b of RFC 9162, 2.1.4.1: the verifier knows this root */
-    enum status st;
 
     if (size > TREE_SIZE_MAX || old_size > size) {
         return STATUS_MALFORMED;
@@ -198,28 +199,12 @@ tree_prove_consistency(uint64_t old_size, uint64_t size, tree_read_node read, vo
         return STATUS_OK;
     }
     while (end != old_size) {
-        uint64_t middle = begin + split(end - begin);
         assert(used < TREE_PROOF_HASHES_MAX);
-        if (old_size <= middle) {
-            st = range_root(middle, end, read, ctx, &proof[used]);
-            end = middle;
-        } else {
-            st = range_root(begin, middle, read, ctx, &proof[used]);
-            begin = middle;
-            whole = false;
-        }
-        if (st != STATUS_OK) {
-            return st;
-        }
-        used++;
+        TRY(descend(old_size - 1, &begin, &end, read, ctx, &proof[used++]));
     }
-    if (!whole) {
+    if (begin > 0) { /* b of RFC 9162, 2.1.4.1 is false: the verifier lacks this root */
         assert(used < TREE_PROOF_HASHES_MAX);
-        st = range_root(begin, end, read, ctx, &proof[used]);
-        if (st != STATUS_OK) {
-            return st;
-        }
-        used++;
+        TRY(range_root(begin, end, read, ctx, &proof[used++]));
     }
     reverse(proof, used);
     *count = used;
