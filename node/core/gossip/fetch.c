@@ -60,20 +60,11 @@ sync_ask_send(struct step *s, struct glog *log, const struct sync_ask *ask)
 {
     uint32_t session = log_pick_source(s, log, log->target.size, ask->prefer, 0);
     struct gpeer *p = session == 0 ? NULL : peer_find(s->g, session);
-    Hr__RangeAsk m = HR__RANGE_ASK__INIT;
-    m.origin = log->origin;
-    m.what = ask->what;
-    m.level = ask->level;
-    m.from = ask->from;
-    m.count = ask->count;
-    m.size = log->target.size;
-    struct greq *r = p == NULL ? NULL : request_send(s, p, GREQ_SYNC, FRAME_RANGE, &m.base);
+    struct greq *r = range_ask_send(s, log, p, GREQ_SYNC, ask, log->target.size);
     if (r == NULL) {
         return false;
     }
-    r->log = log;
     r->sync = log->sync;
-    r->ask = *ask;
     return true;
 }
 

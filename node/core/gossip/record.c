@@ -54,22 +54,36 @@ record_source(struct step *s, const struct glog *log)
     return p != NULL ? p : other_source(s, log, false);
 }
 
+struct greq *
+range_ask_send(struct step *s, struct glog *log, struct gpeer *p, enum greq_type type,
+               const struct sync_ask *ask, uint64_t size)
+{
+    Hr__RangeAsk m = HR__RANGE_ASK__INIT;
+    m.origin = log->origin;
+    m.what = ask->what;
+    m.level = ask->level;
+    m.from = ask->from;
+    m.count = ask->count;
+    m.size = size;
+    struct greq *r = p == NULL ? NULL : request_send(s, p, type, FRAME_RANGE, &m.base);
+    if (r != NULL) {
+        r->log = log;
+        r->ask = *ask;
+    }
+    return r;
+}
+
 /* Ask for records.  False: it could not be sent, or `p` is NULL. */
 static bool
 record_ask(struct step *s, struct glog *log, struct gpeer *p, uint64_t from, uint64_t count)
 {
-    Hr__RangeAsk m = HR__RANGE_ASK__INIT;
-    m.origin = log->origin;
-    m.what = 3;
-    m.from = from;
-    m.count = count < RECORDS_PER_ASK ? (uint32_t)count : RECORDS_PER_ASK;
-    m.size = log->size;
-    struct greq *r = p == NULL ? NULL : request_send(s, p, GREQ_RECORDS, FRAME_RANGE, &m.base);
-    if (r == NULL) {
+    const struct sync_ask ask = {.what = 3,
+                                 .from = from,
+                                 .count = count < RECORDS_PER_ASK ? (uint32_t)count
+                                                                  : RECORDS_PER_ASK};
+    if (range_ask_send(s, log, p, GREQ_RECORDS, &ask, log->size) == NULL) {
         return false;
     }
-    r->log = log;
-    r->ask = (struct sync_ask){.what = 3, .from = from, .count = m.count};
     log->records_asked = true;
     return true;
 }
