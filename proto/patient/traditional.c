@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "proto/list.h"
+
 enum {
     PAIR = 6, /* the bytes of one pair of characters in UTF-8 */
     IN_LINE = 20
@@ -156,25 +158,24 @@ static const char lines[][IN_LINE * PAIR + 1] = {
     "龜龟",
 };
 
+static const char *
+pair_at(size_t place)
+{
+    return lines[place / IN_LINE] + place % IN_LINE * PAIR;
+}
+
 void
 traditional_simplify(char *text)
 {
     for (char *at = text; *at != '\0'; at++) {
-        size_t low = 0, high = sizeof lines / sizeof *lines * IN_LINE;
+        size_t place, count = sizeof lines / sizeof *lines * IN_LINE;
         if (((unsigned char)*at & 0xF0) != 0xE0 || strlen(at) < 3) {
             continue;
         }
-        while (low < high) {
-            size_t mid = low + (high - low) / 2;
-            const char *pair = lines[mid / IN_LINE] + mid % IN_LINE * PAIR;
-            /* Empty slots at the end of the table sort after every character. */
-            int order = *pair == '\0' ? -1 : memcmp(at, pair, 3);
-            if (order == 0) {
-                memcpy(at, pair + 3, 3);
-                break;
-            }
-            low = order > 0 ? mid + 1 : low;
-            high = order < 0 ? mid : high;
+        /* Empty slots at the end of the table sort after every character. */
+        LIST_PLACE(place, count, *pair_at(place) != '\0' && memcmp(pair_at(place), at, 3) < 0);
+        if (place < count && memcmp(pair_at(place), at, 3) == 0) {
+            memcpy(at, pair_at(place) + 3, 3);
         }
     }
 }
