@@ -208,6 +208,16 @@ def test_another_time_follows_a_withdrawal_or_is_confirmed(net, clerk):
     assert seen(net, patient) == []
 
 
+def test_a_printed_draft_tells_its_samples_apart(net, clerk):
+    patient, day = net.patient(), ago(1)[:10]
+    samples = ("血清", "10:00", "12.5"), ("血清", "08:00", "5.5"), ("尿", "08:00", "0.3")
+    lines = [f"R{patient.serial},{patient.card},{patient.name},{day} {time},葡萄糖,{value},mmol/L,{specimen}" for specimen, time, value in samples]
+    page = Page(clerk, "/today").form("/today/upload").fill(file=table(*lines, headings=HEADINGS + ",标本类型"), title="day.csv").send()
+    printed = Page(clerk, *page.links(r"/today/report/\w+/print")).text
+    assert all(f"葡萄糖 {specimen} {day} {time} {value}" in printed for specimen, time, value in samples), printed
+    withdraw(clerk)
+
+
 def test_a_draft_is_printed_as_one_and_not_published_unseen(net, clerk):
     def printed():
         return Page(clerk, *Page(clerk, "/today").links(r"/today/report/\w+/print")).text
