@@ -519,6 +519,13 @@ def awaited_form(staff, route):
                  look=text_of(staff.officials[0], route[:-1]))
 
 
+@story("/commission/form/")
+def form_received_meanwhile(staff, route):
+    Page(staff.officials[0], route[:-1]).form(route).fill(hospital="h1", do="undo").send()
+    late, first = (form.fill(hospital="h1", do=action) for form, action in zip(both(staff.officials, route[:-1], route), ["undo", "received"]))
+    return Story(late, first, look=text_of(staff.officials[0], route[:-1]), says="Somebody else has changed this")
+
+
 def new_problem_forms(users, route):
     return both(users, Page(users[0], route[:-1]).links(route + r"\S*new")[0], route)
 
