@@ -208,6 +208,8 @@ def messages(browser, issuer, asker):
     wait_for("the profile of MSH-3 makes the note routine", lambda: potassium(asker, 6)["preselected"])
     open_source(browser, issuer, "LIS2")
     click(browser, "[value=remove]")
+    assert "该来源已删除" in text(browser), ("the removal is reported as done", text(browser))
+    wait_for_page(browser, issuer, "/sources/of/" + b"LIS2".hex(), "没有这个数据来源")
     wait_for_page(browser, issuer, "/sources", "2 个数据来源")
 
 
