@@ -306,9 +306,9 @@ def edit_members():
 def replace_official():
     """Wang, who signed the waiting item list, has left with her key."""
     (here / "wang.key").rename(here / "gone.key")
-    for repeated in "mistyped", (here / "xu.pass").read_text().strip():
-        press("a[href$='/signer/wang']")
-        write("input[name=successor]", "xu")
+    press("a[href$='/signer/wang']")
+    write("input[name=successor]", "xu")
+    for repeated in "mistyped", (here / "xu.pass").read_text().strip():  # A refused form stays open, and keeps the name.
         write("input[name=passphrase]", (here / "xu.pass").read_text().strip())
         write("input[name=repeated]", repeated)
         look("successor")
