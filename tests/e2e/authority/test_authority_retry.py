@@ -1,7 +1,10 @@
 # Tier: change
 # Goal: a change that needs an official's key is offered again under its name, until it is drafted or stale.  A discarded draft leaves only its network key.
+# An official whose key is offline gets every file that a draft needs.
 # Method: it sends the official's forms in a network whose keys are encrypted.
 import pathlib
+import re
+import urllib.request
 
 import pytest
 
@@ -9,6 +12,7 @@ from form_filling import Page
 from founded import Founded
 from harness import WORK
 from http_node import Node
+from nodes import run_at
 from session import Session
 
 RETRY = "Prepare it with my key"
@@ -53,3 +57,21 @@ def test_a_refused_name_keeps_the_form_open(official):
     page = press(official, "/govern/signer/official", "successor", successor="徐文慧", passphrase="a long passphrase 42", repeated="a long passphrase 42")
     form = page.form("/govern/do", "successor")
     assert "lower-case pinyin without blanks" in page.text and (form["subject"], form["successor"]) == ("official", "徐文慧")
+
+
+def test_a_local_list_is_signed_offline(official):
+    press(official, "/govern/members", "discard")
+    home, file = official.node.home, pathlib.Path(WORK, "carried.charter")
+    run_at(home, "network", "items", "--start", "province", "--territory", "420200", "--mark", "黄石HR", "--citation", "黄卫发1号", "--draft", codes=(0,))
+    page = Page(official, "/govern/items")
+    offered = re.findall(r'href="(/govern/draft/[^"]*)".*?<code>([0-9a-f]{64})</code>', page.html)
+    assert len(offered) == 2, "the rules come with a member list"
+    assert official.get("/govern/draft/policy.2").status == 404
+
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    for path, shown_hash in offered:
+        assert "It is published" not in page.text
+        file.write_bytes(opener.open(urllib.request.Request(official.node.url + path, headers={"Cookie": official.cookie})).read())
+        assert shown_hash in run_at(f"{WORK}/offline", "charter", "sign", file, "--key", f"{WORK}/official.key", codes=(0,)).stdout
+        page = page.form("/govern/do", "merge").fill(do="merge", file=file.read_bytes()).send()
+    assert "It is published" in page.text, page.text

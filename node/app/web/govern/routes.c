@@ -290,11 +290,15 @@ get_notice(struct turn *turn)
     download(turn, &(struct govern_request){.action = GOVERN_NOTICE}, "notice.html");
 }
 
+/* Serve /govern/draft/KIND, or KIND.N for the Nth document that accompanies that draft. */
 static void
 get_draft(struct turn *turn)
 {
     struct govern_request request = {.action = GOVERN_DOWNLOAD};
-    if (charter_kind_parse(text_view(turn->rest), &request.kind)) {
+    const struct view kind = {(const uint8_t *)turn->rest, strcspn(turn->rest, ".")};
+    const char *part = turn->rest[kind.count] == '.' ? turn->rest + kind.count + 1 : "0";
+    if (charter_kind_parse(kind, &request.kind) &&
+        text_to_u32(text_view(part), &request.part)) {
         download(turn, &request, "-draft.charter");
     } else {
         turn_say(turn, 404, _("There is no such draft."));

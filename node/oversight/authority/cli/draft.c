@@ -555,6 +555,9 @@ examine(struct drafts *drafts, const struct charter_document *draft, bool descri
     struct succession succession;
     int code = draft_succession(drafts, draft, &succession);
     code = code == CLI_YES ? count_signatures(&succession, draft, out) : code;
+    for (size_t i = 0; code == CLI_YES && i < succession.count; i++) {
+        draft_hash_text(&succession.documents[i].doc, out->accompanying[i]);
+    }
     if (code == CLI_YES && describe) {
         code = describe_draft(drafts, draft, &out->changes);
         succession_describe(&succession, &out->changes);

@@ -14,7 +14,7 @@
 #include "node/oversight/authority/cli/draft.h"
 #include "node/oversight/authority/officials.h"
 
-enum { SUCCESSION_DOCUMENTS_MAX = 32 };
+enum { SUCCESSION_DOCUMENTS_MAX = GOVERN_ACCOMPANYING_MAX };
 
 struct succession {
     struct drafts *drafts;
