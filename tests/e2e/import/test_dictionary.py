@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: a hospital teaches its order names once, by `map --orders` or on a page, and is asked only for the rest.
 """The order dictionary.  All codes and names are made up."""
+import os
 import re
 
 import pytest
@@ -117,3 +118,20 @@ def test_a_dictionary_is_surveyed_and_completed(net, patient):
                           name2="风湿四项", means2=["LAB.ASO", "RF+CRP+抗CCP抗体"]).text
     assert "in effect: 3" in shown and "includes which tests?" not in shown and "?" not in items(net, patient, "V4"), shown
     until("the task no longer names them", lambda: not {"V1", "风湿四项"} & set(net.run("h1", "status", codes=(0, 1))[0]["unknown_orders"]))
+
+
+def test_another_table_in_between_hides_no_change(net, patient):
+    laboratory, radiology = "代码,名称,类别,包含项目\nT1,{},检验,\nT2,某丙组合,检验,{}\nT3,镁,检验,\nT4,某丁,{},\n", "代码,名称\nR1,胸部CT平扫\n"
+    upload(net, laboratory.format("血钾", "钾、钠", "西药"))
+    os.remove(net.home("h1") + "/dictionary.json")  # Earlier releases kept only the table.
+    net.run("h1", "map", "T3", "镁+磷", "--system", "order")
+
+    changed = laboratory.format("奇怪检查", "钾、钠、氯", "检验")
+    upload(net, radiology)
+    assert [one["name"] for one in upload(net, changed)[0]["questions"]] == ["奇怪检查", "某丁"]
+    assert [items(net, patient, code) for code in ("T1", "T2", "T3")] == [["?"], ["K", "NA", "CL"], ["MG", "PHOS"]]
+
+    net.run("h1", "map", "某丁", "钙", "--system", "order")
+    upload(net, radiology)
+    upload(net, changed)
+    assert items(net, patient, "T4") == ["CA"]

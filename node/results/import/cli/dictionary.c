@@ -1,9 +1,12 @@
 /* import/cli/dictionary.c: huren map --orders, and the page that does the same.
  *
- * HOME/dictionary.csv keeps the newest table, from which the open questions are derived. */
+ * HOME/dictionary.csv keeps the newest table, from which the open questions are derived.
+ * HOME/dictionary.json keeps what each code meant in the last table that had it, because a
+ * hospital may upload its laboratory's and its radiology's orders in turn. */
 #include <unistd.h>
 
 #include "node/core/commands/files.h"
+#include "node/core/home/state_file_io.h"
 #include "node/core/table/open_io.h"
 #include "node/results/import/cli/command.h"
 #include "node/results/import/cli/orders.h"
@@ -47,7 +50,7 @@ add_rows(struct cli *cli, json_t *rows)
     return exit_code;
 }
 
-/* Store an order dictionary.  Its code map rows are written before the file, so that a failed
+/* Store an order dictionary.  Its code map rows are written before its files, so that a failed
  * upload can simply be repeated. */
 static int
 store_locked(struct cli *cli, const char *name, struct view table)
@@ -65,9 +68,16 @@ store_locked(struct cli *cli, const char *name, struct view table)
 
     /* A damaged stored dictionary is no error, because it is replaced below. */
     (void)read_stored(cli, book, &former, error);
-    json_auto_t *rows = dictionary_rows(book, orders, former);
+    snprintf(path, sizeof path, "%s/dictionary.json", cli->home);
+    json_auto_t *said = json_object();
+    json_object_update_new(said, state_file_peek(path, IMPORT_FILE_BYTES_MAX));
+
+    json_auto_t *rows = dictionary_rows(book, orders, former, said);
     if (add_rows(cli, rows) != CLI_YES) {
         return CLI_TROUBLE;
+    }
+    if (state_file_write(path, said, JSON_COMPACT, error) != STATUS_OK) {
+        return cli_error(cli, CLI_TROUBLE, "%s", error);
     }
 
     snprintf(path, sizeof path, "%s/" DICTIONARY_FILE, cli->home);

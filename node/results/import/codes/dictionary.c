@@ -330,15 +330,17 @@ meanings_of(const struct ordered_book *book, const json_t *orders)
 }
 
 json_t *
-dictionary_rows(const struct ordered_book *book, const json_t *orders, const json_t *former)
+dictionary_rows(const struct ordered_book *book, const json_t *orders, const json_t *former,
+                json_t *said)
 {
-    json_auto_t *now = meanings_of(book, orders), *before = meanings_of(book, former);
+    json_auto_t *now = meanings_of(book, orders);
     json_t *rows = json_object(), *meaning;
     const char *code;
+    json_object_update_new(said, meanings_of(book, former));
     JSON_EACH (order, orders) {
         /* A name that has lost its members, or is a test now, means itself again. */
         const char *name = json_text(order, "name");
-        if (json_has_text(before, name) && !json_has_text(now, name)) {
+        if (json_has_text(said, name) && !json_has_text(now, name)) {
             json_set_text(now, name, name);
         }
     }
@@ -347,11 +349,13 @@ dictionary_rows(const struct ordered_book *book, const json_t *orders, const jso
     {
         const char *present = codemap_order(ordered_map(book), text_view(code));
         const bool changed =
-            json_has_text(before, code) && !json_equal(json_object_get(before, code), meaning);
+            json_has_text(said, code) && !json_equal(json_object_get(said, code), meaning);
         if (present == NULL || (changed && strcmp(present, json_string_value(meaning)) != 0)) {
             json_object_set(rows, code, meaning);
         }
     }
+
+    json_object_update(said, now);
     return rows;
 }
 

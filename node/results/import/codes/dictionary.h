@@ -21,10 +21,11 @@ json_t *dictionary_read(const struct ordered_book *book, struct view table, cons
                         char error[DICTIONARY_ERROR_CHARS]);
 
 /* Return the rows that the code map needs for these orders, as an object from code to meaning.
- * A row that the operator wrote stays, unless the `former` dictionary, which may be NULL, said
- * something else about its code than this one does. */
+ * A row that the operator wrote stays, unless the last table with its code said something else
+ * than this one does.  `former` is the previous table, or NULL.  `said` has the meanings that
+ * earlier tables gave, and receives those of both tables. */
 json_t *dictionary_rows(const struct ordered_book *book, const json_t *orders,
-                        const json_t *former);
+                        const json_t *former, json_t *said);
 
 /* Report how `book` interprets the orders.  The result has the counts "orders" and "open", and
  * the arrays "understood" {name, items}, "skipped" (orders) and "questions" {name or word,
