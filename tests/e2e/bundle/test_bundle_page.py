@@ -216,6 +216,8 @@ def by_drive(c, b):
     b.says(*wrong, "5 个有问题", "已收到 1 条", "名单.xlsx：不是交换文件", "大.hrb：文件超过 200 MB", without=[c.work])
     b.look("drive")
     assert not list(b.work.glob("county/drive/*.in/*")), "uploads are left behind"
+    b.loaded(lambda: b.call("Page.reload"))
+    b.says("选择文件", without=["未完成", "有问题"])
     b.write_drive()
     b.order(1)
     assert b.preselected() == 2, "not preselected: " + b.text()

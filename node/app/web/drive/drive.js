@@ -6,6 +6,9 @@
   var form = document.getElementById("upload");
   var input = form.querySelector("[type=file]"), progress = form.querySelector("progress");
 
+  // A reload must not send the form again, because the server deletes an upload once it is read.
+  if (history.replaceState) history.replaceState(null, "", form.action.replace(/\/read$/, ""));
+
   function finishFile(number) {
     var field = form.appendChild(document.createElement("input"));
     field.type = "hidden";

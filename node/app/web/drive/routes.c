@@ -63,13 +63,24 @@ fault_of(const json_t *file)
 
 /* ---- reading and writing the drive ---- */
 
+/* Begin a step's card.  `state` is NULL if this request does not tell how far the step is. */
+static void
+begin_step(struct page *page, int number, const char *title, const char *state, bool is_done)
+{
+    page_html(page, "<section class=card><h2><i>%d</i>%s", number, title);
+    if (state != NULL) {
+        page_html(page, "<span class=\"tag %s\">%s</span>", is_done ? "green" : "", state);
+    }
+    page_html(page, "</h2>");
+}
+
 static void
 put_reading(struct page *page, const struct turn *turn, const struct drive_visit *visit)
 {
     size_t read = 0, faults = 0;
-    page_html(page, "<section class=card><h2><i>1</i>%s<span class=\"tag %s\">%s</span></h2>",
-              _("Read the drive"), visit->was_read ? "green" : "",
-              visit->was_read ? _("Drive read") : _("Not done yet"));
+    const char *unread = visit->files != NULL ? _("Not done yet") : NULL;
+    begin_step(page, 1, _("Read the drive"), visit->was_read ? _("Drive read") : unread,
+               visit->was_read);
     page_html(page,
               "<form class=in id=upload method=post action=/drive/read data-at=/drive/piece "
               "data-limit=%d data-most=%d data-too-many=\"%s\"><p>%s <b class=ask "
@@ -102,9 +113,9 @@ put_reading(struct page *page, const struct turn *turn, const struct drive_visit
 static void
 put_writing(struct page *page, const struct turn *turn, const struct drive_visit *visit)
 {
-    page_html(page, "<section class=card><h2><i>2</i>%s<span class=tag>%s</span></h2>",
-              _("Write the drive"),
-              visit->names != NULL ? _("Save them on the drive") : _("Not done yet"));
+    const char *unwritten = visit->was_read ? _("Not done yet") : NULL;
+    begin_step(page, 2, _("Write the drive"),
+               visit->names != NULL ? _("Save them on the drive") : unwritten, false);
     page_html(page, "<form class=in method=post action=/drive/write><p>%s</p>",
               _("Save the downloaded files on the drive, replace those of the same name, and "
                 "give the drive to the courier."));
