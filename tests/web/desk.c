@@ -907,6 +907,21 @@ test_a_repeat_of_one_test_agrees_with_its_accepted_line(void **state)
 }
 
 static void
+test_an_old_tab_that_asks_again_does_not_deny_the_recorded_repeat(void **state)
+{
+    (void)state;
+    char tab[100];
+    item("LAB.K", NULL);
+    result("LAB.K", "{}");
+    launch();
+    fill_tab(ACCEPT, tab);
+    post("/take", REPEAT, 303);
+    post("/take", tab, 303);
+    assert_string_equal(logged, "d/0 repeated NEG.EMERGENCY;");
+    shows("", "to accept or to repeat. These choices are not recorded yet.", 1);
+}
+
+static void
 test_a_repeat_of_a_test_that_is_not_offered_stops_no_tab(void **state)
 {
     (void)state;
@@ -1111,6 +1126,7 @@ main(void)
         TEST(test_only_a_line_that_disagrees_with_her_last_word_asks_again),
         TEST(test_an_acceptance_that_was_undone_elsewhere_reopens_only_its_line),
         TEST(test_a_repeat_of_one_test_agrees_with_its_accepted_line),
+        TEST(test_an_old_tab_that_asks_again_does_not_deny_the_recorded_repeat),
         TEST(test_a_repeat_of_a_test_that_is_not_offered_stops_no_tab),
         TEST(test_an_acceptance_since_the_page_opened_is_no_earlier_order),
         TEST(test_only_a_later_repeat_stops_an_old_tab_that_accepts),
