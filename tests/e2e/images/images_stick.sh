@@ -28,10 +28,11 @@ study "$address" 1 study="$uid.1" slices=60 series=lung birth= # Only the hospit
 study "$address" 2 study="$uid.2" slices=1 frames=30 modality=US
 study "$address" 2 study="$uid.2" slices=1 in=2 kind=SR modality=SR
 study "$address" 3 study="$uid.3" slices=2 name=李四
+study "$address" 4 study="$uid.4" slices=2
 sed -i "s|^networks:|pacs: $address/dicom-web\\nnetworks:|" "$A/h1/config.yaml"
 {
     echo "检查号,身份证号,姓名,互认项目代码,检查项目,检查结论,检查时间,报告医师,StudyInstanceUID,病历号"
-    for n in 1 2 3; do echo "E$n,$(card $n),测试,CT.CHEST.PLAIN,胸部CT平扫,未见异常,$day 10:00,甲,$uid.$n,L$n"; done
+    for n in 1 2 3 4; do echo "E$n,$(card $n),测试,CT.CHEST.PLAIN,胸部CT平扫,未见异常,$day 10:00,甲,$uid.$n,L$n"; done
 } >"$work/r.csv"
 expect 0 --home "$A/h1" import "$work/r.csv"
 round h2 h1 h2
@@ -156,6 +157,17 @@ expect 2 --home "$A/h2" images "$log" "$leaf"
 err_has "under another patient than the report"
 expect 0 --home "$A/h1" --json audit who --patient "RI:$(card 1)"
 json "h1 logged whom it gave them" "('h2', 'images') in [(l['institution'], l['what']) for l in (o if isinstance(o, list) else [o])]" <"$work/out"
+
+# -- a request that crosses a correction ------------------------------------------------------------------------
+ask_for() { look "$1" && expect 0 --home "$A/h2" images "$log" "$leaf" --ask --person 1007; }
+ask_for 4
+sed -n '1s/$/,报告状态/p; /^E4,/s/未见异常\(.*\)/右肺小结节\1,更正/p' "$work/r.csv" >"$work/corrected.csv"
+expect 0 --home "$A/h1" import "$work/corrected.csv"
+round h2 h1 h2
+out_has "if it was corrected, look up the patient and ask for them again"
+ask_for 4
+round h2 h1 h2
+out_has "2 images came"
 
 # -- into the own archive --------------------------------------------------------------------------------------
 archive two

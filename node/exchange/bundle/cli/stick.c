@@ -575,6 +575,13 @@ take_parcel(struct taking *taking, const char *folder, struct view list, const j
         cli_answer_new(taking->cli, json_pack("{s:s,s:I,s:O}", "images_of", name, "images",
                                               (json_int_t)taking->total, "reason",
                                               json_object_get(told, "reason")));
+    } else if (attachment_count(told) == 0 &&
+               json_says(told, "reason", images_reason_name(IMAGES_NO_RESULT))) {
+        /* No look-up shows a replaced or withdrawn result, so only this line can say why. */
+        cli_print(taking->cli,
+                  _("%s no longer gives the result whose images or attachments were asked for; "
+                    "if it was corrected, look up the patient and ask for them again\n"),
+                  name);
     } else if (shown || attachment_count(told) == 0) {
         cli_print(taking->cli,
                   shown ? _("%s: %zu images came; they open from the result, as if it were "
