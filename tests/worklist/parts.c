@@ -151,6 +151,32 @@ a_draft_reuses_the_number_of_its_patients_report(void **state)
 }
 
 static void
+a_table_keeps_the_samples_of_a_draft_unless_their_time_is_wrong(void **state)
+{
+    static const struct {
+        const char *situation, *members;
+        bool has_wrong_time, keeps;
+    } rows[] = {{"the same sample", SAMPLE("8", "serum", "T1"), false, true},
+                {"another draw", SAMPLE("9", "serum", "T1"), false, false},
+                {"another tube", SAMPLE("8", "serum", "T2"), false, false},
+                {"a mended time", SAMPLE("9", "serum", "T1"), true, true},
+                {"a mended time of urine", SAMPLE("9", "urine", "T1"), true, false}};
+    (void)state;
+    FOR_ROWS (rows) {
+        json_auto_t *draft = entry_from("K=4.0 Na=140", NULL, SAMPLE("8", "serum", "T1")),
+                    *entry = entry_from("K=5.0", NULL, row->members);
+        json_set_number(json_object_in(json_object_get(draft, "view"), "mistakes"),
+                        "examined_at", row->has_wrong_time ? MISTAKE_TIME : MISTAKE_NONE);
+        assert_row(parts_keeps_samples(entry, draft), row->keeps);
+    }
+
+    json_auto_t *early = quoted_json("{'view':{'examined_at':'8'}}"),
+                *late = quoted_json("{'view':{'examined_at':'9'}}");
+    assert_true(parts_keeps_samples(early, early));
+    assert_false(parts_keeps_samples(late, early));
+}
+
+static void
 a_test_is_shared_whatever_its_value(void **state)
 {
     (void)state;
@@ -350,6 +376,7 @@ main(void)
         cmocka_unit_test(parts_agree_in_everything_that_both_state),
         cmocka_unit_test(only_the_same_samples_replace_a_report),
         cmocka_unit_test(a_draft_reuses_the_number_of_its_patients_report),
+        cmocka_unit_test(a_table_keeps_the_samples_of_a_draft_unless_their_time_is_wrong),
         cmocka_unit_test(a_test_is_shared_whatever_its_value),
         cmocka_unit_test(an_entry_cedes_what_the_log_no_longer_holds),
         cmocka_unit_test(a_published_report_has_one_row),

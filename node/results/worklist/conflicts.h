@@ -20,6 +20,10 @@ const json_t *conflicts_predecessor(const json_t *entry, const json_t *withdrawn
  * that report. */
 bool conflicts_reuses_number(const json_t *draft, const json_t *other);
 
+/* Whether two first versions have one key: the report number, day, patient and first test.  One
+ * may be a second sample, or a correction of the other's time, specimen or ID number. */
+bool conflicts_shares_number(const json_t *draft, const json_t *other);
+
 /* Set the obstacle of a reviewed draft that a restore holds, that repeats a withdrawn entry, or
  * that clashes with one of the `others` by its patient's name or its number; or of a correction
  * that empties a published part. */

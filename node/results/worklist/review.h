@@ -68,7 +68,8 @@ enum entry_obstacle {
     ENTRY_EMPTIED,
     ENTRY_HELD,
     ENTRY_RIVALS,
-    ENTRY_NUMBER_TAKEN
+    ENTRY_NUMBER_TAKEN,
+    ENTRY_NUMBER_SHARED
 };
 
 typedef enum status report_taker(void *user, const struct imported *imported);

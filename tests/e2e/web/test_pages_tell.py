@@ -208,6 +208,44 @@ def test_another_time_follows_a_withdrawal_or_is_confirmed(net, clerk):
     assert seen(net, patient) == []
 
 
+def glucose(patient, value, time="08:00", specimen="血清", card=None, day=ago(2)[:10]):
+    return table(f"R{patient.serial},{card or patient.card},{patient.name},{day} {time},葡萄糖,{value},mmol/L,{specimen}", headings=HEADINGS + ",标本类型")
+
+
+def save(clerk):
+    return Page(clerk, "/today").form("/today/act", "save").press("save").send()
+
+
+@pytest.mark.parametrize("other", [{"time": "10:00"}, {"specimen": "血浆"}], ids=["time", "specimen"])
+def test_a_draft_of_another_sample_stays_and_both_wait(net, clerk, other):
+    patient = net.patient()
+    upload(clerk, glucose(patient, "5.5"))
+    reports(clerk)[0].press("save").send()
+    day = upload(clerk, glucose(patient, "12.5", **other))
+    assert "0 to publish, 2 to correct" in day.text and day.text.count("Another unpublished report") == 2, day.text
+    day = upload(clerk, glucose(patient, "12.6", **other))
+    assert re.findall(r"葡萄糖 ([\d.]+)", day.text) in (["5.5", "12.6"], ["12.6", "5.5"]), ("a table replaces only its own sample", day.text)
+
+    if "time" in other:
+        assert "1 to publish, 1 to correct" in save(clerk).text
+        publish(save(clerk))
+        assert seen(net, patient) == ["12.6", "5.5"]
+        reports(clerk)[0].press("remove").send()
+    else:
+        assert "1 to publish, 0 to correct" in reports(clerk)[0].press("remove").send().text
+    withdraw(clerk)
+
+
+@pytest.mark.parametrize("mistake", [{}, {"time": "25:61"}, {"card": "110105194912310021"}], ids=["value", "time", "ID number"])
+def test_a_corrected_table_replaces_its_draft(net, clerk, mistake):
+    patient = net.patient()
+    upload(clerk, glucose(patient, "5.5", **mistake))
+    day = upload(clerk, glucose(patient, "6.5"))
+    for report in reports(clerk):
+        report.press("remove").send()
+    assert "1 to publish, 0 to correct" in day.text and "葡萄糖 6.5" in day.text, day.text
+
+
 def test_a_printed_draft_tells_its_samples_apart(net, clerk):
     patient, day = net.patient(), ago(1)[:10]
     samples = ("血清", "10:00", "12.5"), ("血清", "08:00", "5.5"), ("尿", "08:00", "0.3")
