@@ -82,6 +82,22 @@ def test_the_page_shows_the_rule_and_can_decline_it(net, heading, cells, effect)
     assert not tasks(net, "source_secrecy")
 
 
+def test_declining_a_flag_promises_no_end_of_a_restriction(net):
+    operator, file = Session.of_new_token(Node(net.home("h1")), "operator"), table(net, "BMBZ", 1, 0)
+    content = pathlib.Path(file).read_bytes()
+    net.run("h1", "source", "add", "fed", file, "--column", "BMBZ=held", "--yes")
+    net.run("h1", "import", "--sender", "fed", file, codes=(0, 1))
+    page = Page(operator, "/sources/of/" + b"fed".hex()).form("/sources/open").send().form("/sources/sample").fill(file=content).send()
+    page = page.form("/sources/draft").fill(column8="-", do="refresh").send()
+    for said in page.text, net.text("h1", "source", "add", "fed", file, "--column", "BMBZ=-", "--yes"):
+        assert "corrects 1 published" in said and "does not by itself end the restriction" in said, said
+
+    net.settle()
+    card = content.decode().splitlines()[1].split(",")[1]
+    result, = net.run("h2", "lookup", "--patient", "RI:" + card, "--all", "--person", "D1", codes=(2,))[0]["results"]
+    assert result["correction"] and result["status"] == "held by the issuer"
+
+
 def test_the_page_asks_about_a_critical_flag(net):
     operator, file = Session.of_new_token(Node(net.home("h1")), "operator"), table(net, "WJZBZ", 1, 0)
     for choice in "critical", "-":

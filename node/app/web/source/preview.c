@@ -129,6 +129,11 @@ setup_put_balance(struct page *page, const json_t *trial)
                       ? ""
                       : _("Only the rows that were read now are counted. Other reports are "
                           "repaired when their rows are read again.\n"));
+        if (json_number(changes, "corrects") > 0) {
+            page_html(page, "%s",
+                      _("Declining a column does not by itself end the restriction of a "
+                        "published report.\n"));
+        }
     }
 
     page_html(page, "</p><button class=main name=do value=confirm>%s</button></div>",
