@@ -51,6 +51,7 @@ page_take_caveats(char *phrase, struct caveat_list *list)
         enum caveat_kind kind;
         const char *network;
     } words[] = {{"disputed", CAVEAT_KIND_disputed, NULL},
+                 {"queried", CAVEAT_KIND_doubted, NULL},
                  {"haemolysed", CAVEAT_KIND_specimen, NULL},
                  {"used-and-withdrawn", CAVEAT_KIND_withdrawn_after_use, NULL},
                  {"too-old", CAVEAT_KIND_too_old, NULL},

@@ -216,6 +216,18 @@ a_value_is_gone_unless_its_hospital_is_merely_silent(void **state)
          "K: 4 is gone"},
         {"it has withdrawn another report",
          ACCEPTED "K h1-silent | K closed 1#; K closed 5d withdrawn", "none"},
+        {"a hospital has disputed it meanwhile", ACCEPTED "K h1-silent | K closed 1# queried",
+         "K: closed queried"},
+        {"an open value shows its dispute itself",
+         ACCEPTED "K | NA=140 1# queried; K=4 1# queried", "K: 4 warning"},
+        {"she knew of the dispute",
+         "K | K=4 doubted queried accepted 1# > K h1-silent | K closed 1# queried", "none"},
+        {"another report is disputed",
+         ACCEPTED "K h1-silent | K closed 1#; K closed 5d queried", "none"},
+        {"the closed report has another remark",
+         ACCEPTED "K h1-silent | K closed 1# published-late", "none"},
+        {"a critical value is graver than the dispute",
+         ACCEPTED "K h1-silent | K=6.9 critical 0d h2; K closed 1# queried", "K: 6.9 critical"},
         {"another hospital is silent", "K | K=4 h2 accepted > K h1-silent |", "K: 4 is gone"},
     };
     assert_phrases(rows, objection);

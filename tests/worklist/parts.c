@@ -151,6 +151,25 @@ a_draft_reuses_the_number_of_its_patients_report(void **state)
 }
 
 static void
+only_two_first_versions_share_a_number(void **state)
+{
+    static const struct {
+        const char *situation, *one, *other;
+        bool shares;
+    } rows[] = {{"one key", "{'key':'A'}", "{'key':'A'}", true},
+                {"two keys", "{'key':'A'}", "{'key':'B'}", false},
+                {"no key", "{'key':''}", "{'key':''}", false},
+                {"a published one", "{'key':'A'}", "{'key':'A','issued':true}", false}};
+    (void)state;
+    FOR_ROWS (rows) {
+        json_auto_t *one = quoted_json(row->one), *other = quoted_json(row->other);
+        assert_row(conflicts_shares_number(one, other), row->shares);
+        assert_row(conflicts_shares_number(other, one), row->shares);
+        assert_row(conflicts_shares_number(one, one), false);
+    }
+}
+
+static void
 a_table_keeps_the_samples_of_a_draft_unless_their_time_is_wrong(void **state)
 {
     static const struct {
@@ -174,6 +193,14 @@ a_table_keeps_the_samples_of_a_draft_unless_their_time_is_wrong(void **state)
                 *late = quoted_json("{'view':{'examined_at':'9'}}");
     assert_true(parts_keeps_samples(early, early));
     assert_false(parts_keeps_samples(late, early));
+    json_set_number(json_object_in(json_object_get(early, "view"), "mistakes"), "examined_at",
+                    MISTAKE_TIME);
+    assert_true(parts_keeps_samples(late, early));
+
+    /* Only the tests that both state are compared, and each by its own time. */
+    json_auto_t *both = entry_from("K=4.0 Na=140", NULL, "{}"),
+                *sodium = entry_from("Na=141", NULL, "{'view':{'examined_at':'2025-03-02'}}");
+    assert_true(parts_keeps_samples(sodium, both));
 }
 
 static void
@@ -376,6 +403,7 @@ main(void)
         cmocka_unit_test(parts_agree_in_everything_that_both_state),
         cmocka_unit_test(only_the_same_samples_replace_a_report),
         cmocka_unit_test(a_draft_reuses_the_number_of_its_patients_report),
+        cmocka_unit_test(only_two_first_versions_share_a_number),
         cmocka_unit_test(a_table_keeps_the_samples_of_a_draft_unless_their_time_is_wrong),
         cmocka_unit_test(a_test_is_shared_whatever_its_value),
         cmocka_unit_test(an_entry_cedes_what_the_log_no_longer_holds),
