@@ -199,6 +199,7 @@ def test_a_port_that_stays_closed_becomes_a_gap(net, clock):
         net.stop("h1")
         net.configure("h1", f"mllp: 127.0.0.1:{taken.getsockname()[1]}")
         net.start("h1")
+        until("the daemon has met the taken port", lambda: "huren mllp ended" in pathlib.Path(net.home("h1"), "serve.log").read_text())
         clock.advance(minutes=6)
         until("the operator is told", lambda: "MLLP listener is down" in str(net.todo("h1")))
         assert gaps() == []
