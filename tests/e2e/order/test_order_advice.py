@@ -24,7 +24,7 @@ LINES = {"肾功能": ["LAB.CREA", "LAB.UREA", "LAB.UA"], **{item: [item] for it
 LISTED = [*TESTS, "CT.CHEST.PLAIN", "MR.BRAIN.PLAIN"]
 AGES = 1, 3, 7, 8, 14, 15, 20, 30, 31, 61, 91, 300  # Each limit has an age on either side.
 ENCOUNTERS = "outpatient", "inpatient", "emergency"
-SIGNER_MISSING = "职称。尚未"
+SIGNER_MISSING = "职称。本次选择尚未"
 # The packs in force, and the hospitals' territory.  The lists of Hunan, Taiyuan and the template are made up, and allow 30 days.
 REGIONS = {"hubei": ("hubei-2023", "420581"), "shanxi": ("shanxi-2021", "140105"), "chuanyu": ("chuanyu-2022", "510105"),
            "hunan": ("hunan-2025", "430102"), "taiyuan": ("taiyuan-2024 shanxi-2021", "140105"), "template": ("hubei-2023", "330102")}
