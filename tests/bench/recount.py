@@ -67,7 +67,10 @@ def measure_passes(top: pathlib.Path) -> None:
     nodes, issuer = {"ours": Node(top / "h1"), "small": Node(top / "h2")}, Node(top / "h3")
     for who, node in nodes.items():
         run(HUREN.with_name("history"), node.home, top / "authority", int(time.time()) - 60, 0, ORDERS[who], *HABITS)
-    script("start", issuer.home)
+
+    # The issuer needs the authority's policy, and no log is signed before a majority of the witnesses has answered.
+    for home in top / "authority", top / "regulator", issuer.home:
+        script("start", home)
     issuer.huren("import", issuer.write_file(panels.history(NEW_ORDERS, 0, 1, 1)))
 
     for number in range(ROUNDS + 1):
