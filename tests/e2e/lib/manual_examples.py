@@ -22,12 +22,14 @@ ISSUER = {"en": "County Hospital", "zh": "某县人民医院"}
 DECISION = r"[0-9a-f]{8}/\d+"
 # Decision IDs, tokens, their IDs, days, times, fingerprints and sizes differ in every run.
 VARYING = re.compile(rf"{DECISION}|hr_[0-9a-f]{{32}}|\b[0-9a-f]{{8}}\b|\d{{4}}-\d\d-\d\d|\d\d:\d\d|(\d{{4}} ){{4}}\d{{4}}|\d+(?= (files|bytes|个文件|字节))")
+# A command that takes a while shows its progress, and erases that from the terminal's line again.
+ERASED_PROGRESS = re.compile(r"\x1b\[K(.*\x1b\[K)?")
 
 
 def is_shown_by(printed: str, real: str) -> bool:
     """Whether a page's output is the real one, apart from line breaks and what varies.  Dots at the end of a line omit text."""
     def essence(text: str) -> str:
-        return "".join(VARYING.sub("#", text.replace("\x1b[K", "")).split())
+        return "".join(VARYING.sub("#", ERASED_PROGRESS.sub("", text)).split())
 
     pattern = ".*".join(re.escape(essence(part)) for part in re.split(r"(?m)\.\.\.$", printed))
     return re.fullmatch(pattern, essence(real)) is not None
