@@ -14,7 +14,7 @@ chmod 755 "$HR_ISOLATED" # Some servers run as another user.
 packages=$(sed -n 's/^# npm: //p' "${HR_HEAD:-$1}")
 if [ -n "$packages" ] && command -v npm >/dev/null; then
     cp -r "tests/e2e/$packages" "$HR_ISOLATED/npm"
-    (cd "$HR_ISOLATED/npm" && timeout 300 npm ci --ignore-scripts --no-audit --no-fund --prefer-offline >../npm.log 2>&1) ||
+    (cd "$HR_ISOLATED/npm" && timeout 300 npm ci --engine-strict --ignore-scripts --no-audit --no-fund --prefer-offline >../npm.log 2>&1) ||
         { tail -5 "$HR_ISOLATED/npm.log" && rm -rf "$HR_ISOLATED/npm"; }
 fi
 

@@ -4,9 +4,6 @@ import { readFileSync } from 'node:fs';
 import { randomUUID } from 'node:crypto';
 import { MedplumClient } from '@medplum/core';
 import * as jose from 'jose';
-import { webcrypto } from "node:crypto";
-
-globalThis.crypto ??= webcrypto; // Debian 12 has Node.js 18, which lacks this global.
 
 const [url, token, card, keys] = process.argv.slice(2);
 const outside = 'https://huren.example'; // public_url

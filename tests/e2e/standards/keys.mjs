@@ -1,9 +1,6 @@
 // Makes the keys of a hospital's system: its private ones in the first file, the public ones as huren reads them in the second.
 import { writeFileSync } from 'node:fs';
 import * as jose from 'jose';
-import { webcrypto } from "node:crypto";
-
-globalThis.crypto ??= webcrypto; // Debian 12 has Node.js 18, which lacks this global.
 
 const keys = {}, open = [];
 for (const alg of ['ES384', 'RS384']) {

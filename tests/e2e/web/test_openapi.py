@@ -81,7 +81,7 @@ def test_answers_are_as_described(net):
 @pytest.mark.skipif(not NPM.exists(), reason="no npm, or no packages: NO CLIENT WAS MADE OF THE DESCRIPTION")
 def test_a_generated_client_works(net):
     run_command(["npx", "openapi-typescript", f"{net.work}/description.json", "-o", "description.d.ts"], (0,), cwd=NPM)
-    run_command("npx tsc --strict --module nodenext --target es2022 client.ts".split(), (0,), cwd=NPM)
+    run_command("npx tsc --strict --module nodenext --target esnext client.ts".split(), (0,), cwd=NPM)
     said = run_command(["node", "client.js", *net.system("h2"), card], (0,), cwd=NPM, timeout=100).stdout
     assert "result LAB.K 4.10 mmol/L: must" in said
     assert "todo true" in said
