@@ -3,7 +3,7 @@
 # as the scenario's first argument.  Gives $HUREN, an own folder $work, and ends
 # the daemons that the scenario started, by their process ids, when it ends.
 set -euo pipefail
-export PATH=/usr/bin:/bin:$PATH:/usr/sbin # a version manager's python3 takes ten times as long to start
+export PATH=$PWD/tests/e2e/lib/bin:$PATH:/usr/sbin
 # A script that a scenario starts shares that scenario's date and network.
 beside=$(realpath "${0%/*}") # the folder of the scenario and of its own Python
 [[ -n ${HR_ISOLATED:-} || ! ($beside -ef tests/e2e || $beside/.. -ef tests/e2e) ]] || exec tests/e2e/lib/isolation.sh "$0" "$@"
