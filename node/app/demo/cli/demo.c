@@ -102,8 +102,8 @@ prepare_pages(struct stage *stage)
     tour_run(stage);
     stage->tour = stage->cli->out;
     if (file != NULL) {
-        rewind(file);
-        for (int c; stage->failed && (c = fgetc(file)) != EOF;) {
+        const bool is_shown = stage->failed && fseek(file, 0, SEEK_SET) == 0;
+        for (int c; is_shown && (c = fgetc(file)) != EOF;) {
             fputc(c, stage->cli->out);
         }
         (void)fclose(file);

@@ -81,11 +81,10 @@ parcel_seal(const struct parcel *parcel, uint32_t number, FILE *plain,
         return STATUS_TOO_BIG;
     }
 
-    rewind(plain);
     remove_image(path); /* An earlier attempt may have left files. */
     randombytes_buf(salt, sizeof salt);
     key_of(parcel, number, salt, &stream);
-    bool good = partfile_make(&partfile, path, true) &&
+    bool good = fseek(plain, 0, SEEK_SET) == 0 && partfile_make(&partfile, path, true) &&
                 partfile_write(&partfile, salt, sizeof salt) &&
                 seal_chunks(&partfile, &stream, plain, block);
     int why = errno;

@@ -81,7 +81,7 @@ open_image(const json_t *question, struct opened *opened, uint32_t *frame)
 enum images_reason
 parcel_slice(const json_t *question, uint8_t **picture, size_t *count)
 {
-    static _Thread_local struct opened last;
+    static thread_local struct opened last;
     struct images_window window;
     uint32_t frame = 1;
     enum status st = open_image(question, &last, &frame);
