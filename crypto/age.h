@@ -7,7 +7,6 @@
 #ifndef CRYPTO_AGE_H
 #define CRYPTO_AGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

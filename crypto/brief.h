@@ -16,7 +16,6 @@
 #ifndef CRYPTO_BRIEF_H
 #define CRYPTO_BRIEF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,8 +3,6 @@
 #ifndef CRYPTO_JWS_H
 #define CRYPTO_JWS_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 #include "proto/view.h"
 

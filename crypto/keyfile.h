@@ -16,7 +16,6 @@
 #ifndef CRYPTO_KEYFILE_H
 #define CRYPTO_KEYFILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #include <assert.h>
 #include <sodium.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

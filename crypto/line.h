@@ -3,7 +3,6 @@
 #ifndef CRYPTO_LINE_H
 #define CRYPTO_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,8 +6,8 @@
 #include "crypto/blake2b.h"
 #include "proto/text.h"
 
-_Static_assert((size_t)NETWORK_KEY_SEALED_BYTES == crypto_box_SEALBYTES + KEY_BYTES,
-               "sealed as crypto_box_seal does");
+static_assert((size_t)NETWORK_KEY_SEALED_BYTES == crypto_box_SEALBYTES + KEY_BYTES,
+              "sealed as crypto_box_seal does");
 
 void
 network_key_check(const char *network, const struct network_key *key,

@@ -14,7 +14,6 @@
 #ifndef CRYPTO_NOISE_H
 #define CRYPTO_NOISE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef CRYPTO_NOISE_STATE_H
 #define CRYPTO_NOISE_STATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

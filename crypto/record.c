@@ -14,9 +14,9 @@ enum {
     RECORD_AD_BYTES_MAX = RECORD_HEAD_BYTES + NETWORK_CHARS_MAX + 1 + INSTITUTION_CHARS_MAX
 };
 
-_Static_assert(RECORD_OVERHEAD_BYTES ==
-                   RECORD_HEAD_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES,
-               "one tag after the head");
+static_assert(RECORD_OVERHEAD_BYTES ==
+                  RECORD_HEAD_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES,
+              "one tag after the head");
 
 /* One key for one record: the nonce may be fixed. */
 static const uint8_t RECORD_NONCE[crypto_aead_xchacha20poly1305_ietf_NPUBBYTES];

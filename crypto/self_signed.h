@@ -3,8 +3,6 @@
 #ifndef CRYPTO_SELF_SIGNED_H
 #define CRYPTO_SELF_SIGNED_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 #include "proto/view.h"
 

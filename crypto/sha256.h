@@ -5,7 +5,6 @@
 #ifndef CRYPTO_SHA256_H
 #define CRYPTO_SHA256_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

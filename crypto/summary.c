@@ -6,8 +6,7 @@
 #include "crypto/blake2b.h"
 
 enum { STREAM_BYTES = 64 };
-_Static_assert(SUMMARY_BYTES_MAX - SUMMARY_TAG_BYTES <= STREAM_BYTES,
-               "one block is the stream");
+static_assert(SUMMARY_BYTES_MAX - SUMMARY_TAG_BYTES <= STREAM_BYTES, "one block is the stream");
 
 void
 summary_key(const uint8_t ledger_key[KEY_BYTES], const struct hash *sealed,

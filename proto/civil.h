@@ -6,8 +6,6 @@
 #ifndef PROTO_CIVIL_H
 #define PROTO_CIVIL_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 #include "proto/view.h"
 

@@ -10,7 +10,6 @@
 #define PROTO_IMAGING_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "proto/limits.h"
 #include "proto/report.pb-c.h"

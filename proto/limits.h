@@ -106,7 +106,7 @@ enum {
     CODEMAP_ROWS_MAX = 200000
 };
 
-_Static_assert(REPORT_BYTES_MAX + RECORD_PAD_BYTES < RECORD_BYTES_MAX, "report fits a record");
-_Static_assert(RECORD_BYTES_MAX < FRAME_BYTES_MAX, "a record must fit in a frame");
+static_assert(REPORT_BYTES_MAX + RECORD_PAD_BYTES < RECORD_BYTES_MAX, "report fits a record");
+static_assert(RECORD_BYTES_MAX < FRAME_BYTES_MAX, "a record must fit in a frame");
 
 #endif

@@ -2,7 +2,6 @@
 #ifndef PROTO_LIST_H
 #define PROTO_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "proto/status.h"

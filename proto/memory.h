@@ -24,6 +24,6 @@ NEW_MEMORY char *xstrndup(const char *text, size_t count);
 NEW_MEMORY void *xmemdup(const void *bytes, size_t count);
 
 /* End the process because memory is lacking, as the functions above do. */
-_Noreturn void memory_exhausted(void);
+[[noreturn]] void memory_exhausted(void);
 
 #endif

@@ -3,7 +3,6 @@
 #define NODE_RULES_PAGE_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "proto/memory.h"

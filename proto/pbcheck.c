@@ -3,7 +3,6 @@
 #include "proto/text.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +16,7 @@ struct pb_piece {
     struct pb_piece *next;
     size_t count; /* of the bytes that follow; keeps them aligned too */
 };
-_Static_assert(sizeof(struct pb_piece) % ALIGN_BYTES == 0, "bytes after it are aligned");
+static_assert(sizeof(struct pb_piece) % ALIGN_BYTES == 0, "bytes after it are aligned");
 
 /* ---- arena ---------------------------------------------------------------- */
 

@@ -20,7 +20,6 @@
 #define PROTO_PBCHECK_H
 
 #include <protobuf-c/protobuf-c.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

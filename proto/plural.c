@@ -52,7 +52,7 @@ takes_one(const char *at, const char *end, va_list *args)
         }
     }
     if (strchr("diuxXoc", *end) != NULL) {
-        _Static_assert(sizeof(long) == sizeof(long long), "all wide integers are read alike");
+        static_assert(sizeof(long) == sizeof(long long), "all wide integers are read alike");
         const bool wide = strchr("lzjt", end[-1]) != NULL;
         return (wide ? va_arg(*args, long long) : va_arg(*args, int)) == 1;
     }

@@ -84,7 +84,7 @@ report_arena_failed(const struct report_arena *a)
 void *
 report_alloc(struct report_arena *a, size_t bytes)
 {
-    const size_t align = _Alignof(max_align_t);
+    const size_t align = alignof(max_align_t);
     struct chunk *c = a->chunks;
     if (a->failed || bytes > a->bytes_max) {
         a->failed = true;

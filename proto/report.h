@@ -8,8 +8,6 @@
 #ifndef PROTO_REPORT_H
 #define PROTO_REPORT_H
 
-#include <stdbool.h>
-
 #include "proto/limits.h"
 #include "proto/report.pb-c.h"
 #include "proto/view.h"

@@ -7,7 +7,6 @@
 #ifndef PROTO_ROW_H
 #define PROTO_ROW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,8 +4,6 @@
 #ifndef PROTO_TEXT_H
 #define PROTO_TEXT_H
 
-#include <stdbool.h>
-
 #include "proto/view.h"
 
 /* Return a view of the string `s`, without its final zero byte. */

@@ -3,7 +3,6 @@
 #ifndef PROTO_TIMER_H
 #define PROTO_TIMER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/status.h"

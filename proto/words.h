@@ -9,8 +9,6 @@
 #ifndef PROTO_WORDS_H
 #define PROTO_WORDS_H
 
-#include <stdbool.h>
-
 /* The text in the present language. */
 #define _(text) words_text(text)
 

@@ -22,7 +22,8 @@ def main(build: str, *files: str) -> int:
             sources.update(users[:1])
 
     def is_clean(source: str) -> bool:
-        return subprocess.run([*shlex.split(commands[source]), "-fsyntax-only"], cwd=build).returncode == 0
+        words = ["-fsyntax-only" if word == "-c" else word for word in shlex.split(commands[source])]
+        return subprocess.run(words, cwd=build).returncode == 0
 
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         return int(False in list(pool.map(is_clean, sorted(sources))))

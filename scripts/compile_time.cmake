@@ -16,10 +16,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(JOIN cold | cold)
     set(cold_sources ${node_sources})
     list(FILTER cold_sources INCLUDE REGEX "/node/(${cold})/")
-    set_source_files_properties(${cold_sources} PROPERTIES COMPILE_OPTIONS "-O1;-Wno-format-truncation")
-    if(CMAKE_C_COMPILER_VERSION VERSION_GREATER_EQUAL 13) # It rejects headers that were precompiled with -O2.
-        set_source_files_properties(${cold_sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-    endif()
+    # There gcc rejects headers that were precompiled with -O2.
+    set_source_files_properties(${cold_sources} PROPERTIES COMPILE_OPTIONS "-O1;-Wno-format-truncation" SKIP_PRECOMPILE_HEADERS ON)
 endif()
 
 # gcc precompiles the common headers.  The builds with clang do not, and so still find a missing #include.
@@ -34,7 +32,7 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     set_target_properties(hr_headers PROPERTIES C_COMPILER_LAUNCHER "")
     # gcc never writes the same .gch twice, so ccache hashes this file instead, and the headers that -fpch-deps names.
     file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/hr_headers.dir/cmake_pch.h.gch.sum CONTENT "${common_headers}")
-    target_compile_options(hr_below_node INTERFACE -fpch-deps -Werror=implicit-function-declaration)
+    target_compile_options(hr_below_node INTERFACE -fpch-deps)
     foreach(layer IN LISTS layers)
         target_precompile_headers(${layer} REUSE_FROM hr_headers)
     endforeach()

@@ -9,7 +9,6 @@ scripts/setup.sh build clang
 [ $# -gt 0 ] || set -- $(cd tests/fuzz && ls fuzz_*.c | sed 's/\.c$//')
 scripts/build.sh fuzz "$@"
 mkdir -p build/fuzz/finds
-export ASAN_OPTIONS=detect_stack_use_after_return=1:${ASAN_OPTIONS:-} # clang 14 leaves it off
 echo "fuzzing with seed ${HR_SEED:-1} (HR_SEED)"
 run() {
     local t=$1

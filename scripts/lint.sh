@@ -35,7 +35,7 @@ if [ "$mode" = changed ]; then
     differing '\.[ch]$' | xargs -r python3 scripts/check_syntax.py build/dev || code=1
 fi
 echo "clang-tidy: $(new '\.c$' | wc -l) files"
-tidy() { xargs -r -n4 -P"$(nproc)" clang-tidy -p build/dev --quiet --extra-arg=-w "$@" 2>/dev/null; }
+tidy() { xargs -r -n4 -P"$(nproc)" clang-tidy-22 -p build/dev --quiet --extra-arg=-w "$@" 2>/dev/null; }
 new '^(node|store|crypto|proto|policy)/.*\.c$' | tidy || code=1
 # Only the product's parameters need more than one letter.
 new '^(tests|scripts)/.*\.c$' | tidy --checks=-readability-identifier-length || code=1

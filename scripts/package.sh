@@ -5,7 +5,7 @@
 #   deb   Debian, Ubuntu, UOS, Kylin for desktops
 #   rpm   openEuler, Kylin for servers, CentOS
 #   tar   all others: unpack it anywhere and run bin/huren; its script "install" sets up the service
-# --binary FILE takes a program that is built already.  Equal sources on an equal Debian 12 give equal bytes.
+# --binary FILE takes a program that is built already.  Equal sources and compilers on an equal Debian 12 give equal bytes.
 # huren-VERSION-PROCESSOR.debug has the symbols of all three.  Keep it, to resolve the addresses of a crash.
 # SHA256SUMS lists the packages in DIR.  --sign KEY signs that list and the .rpm with a GnuPG key.
 set -euo pipefail
@@ -35,13 +35,13 @@ if [ -n "$key" ] && ! gpg --list-secret-keys -- "$key" >/dev/null; then
     echo "package.sh: GnuPG has no secret key $key; gpg --list-secret-keys shows those that it has" >&2
     exit 2
 fi
-preset=package root=/
+preset=package root=/ compiler=(gcc)
 if [ "$arch" != "$(dpkg --print-architecture)" ]; then
     [ -e "scripts/presets/$arch.cmake" ] || { echo "package.sh: packages for $arch are made on $arch" >&2; exit 2; }
     scripts/setup.sh "$arch"
     scripts/package/root.sh "$arch"
     scripts/build.sh package compile_rules # runs here and writes what the program embeds
-    preset=$arch root=build/$arch-root
+    preset=$arch root=build/$arch-root compiler=(clang-22 "--target=$triplet")
 fi
 if [ -z "$binary" ]; then
     scripts/build.sh "$preset" huren
@@ -61,7 +61,7 @@ trap 'rm -rf "$work"' EXIT
 tree() { # ROOT: everything below /usr, the same in all packages
     local usr=$1/usr doc=$1/usr/share/doc/huren
     mkdir -p "$usr/bin" "$usr/lib/huren" "$doc"
-    "$triplet-gcc" --sysroot="$root" -O2 -Wall -Wextra -Werror -static -s -ffile-prefix-map="$PWD"/= -o "$usr/bin/huren" scripts/package/launch.c
+    "${compiler[@]}" --sysroot="$root" -std=gnu23 -O2 -Wall -Wextra -Werror -static -s -ffile-prefix-map="$PWD"/= -o "$usr/bin/huren" scripts/package/launch.c
     "$triplet-strip" -o "$usr/lib/huren/program" "$binary"
     # node/exchange/paper/scan_io.c and node/core/home/library_io.c load these with dlopen, so the dynamic section does not name them.
     local late=(libzbar.so.0 libcurl.so.4 libgnutls.so.30 libmicrohttpd.so.12 libcharls.so.2 libopenjp2.so.7)

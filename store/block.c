@@ -31,7 +31,7 @@ enum {
     ORIGIN_HASH_CHARS = 16,
     LEVEL = 6
 };
-_Static_assert(ENTRY_BYTES_MAX <= UINT16_MAX, "an entry's length takes two bytes");
+static_assert(ENTRY_BYTES_MAX <= UINT16_MAX, "an entry's length takes two bytes");
 
 /* ---- names ---- */
 

@@ -4,7 +4,6 @@
 #define STORE_CHANGEFILE_H
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

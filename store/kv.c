@@ -6,7 +6,7 @@
 #include "store/internal.h"
 
 enum { KV_KEY_BYTES_MAX = 1 + NETWORK_CHARS_MAX + 1 + STORE_KV_NAME_BYTES_MAX };
-_Static_assert((int)KV_KEY_BYTES_MAX <= (int)STORE_KEY_BYTES_MAX, "a kv key fits a row");
+static_assert((int)KV_KEY_BYTES_MAX <= (int)STORE_KEY_BYTES_MAX, "a kv key fits a row");
 
 /* space || network || 0 || name.  STATUS_MALFORMED or STATUS_TOO_BIG. */
 static enum status

@@ -6,7 +6,7 @@
 
 #include "proto/words.h"
 
-static _Thread_local uint64_t count, damage_count;
+static thread_local uint64_t count, damage_count;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static char latest[PATH_MAX];
 static bool unreported;

@@ -5,7 +5,6 @@
 #define STORE_MISSES_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { STORE_MISS_CHARS = 768 };

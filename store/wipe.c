@@ -25,7 +25,7 @@ all_zero(const uint8_t *bytes, size_t count)
 enum status
 wipe_write(int fd, uint8_t *bytes, size_t count, uint64_t offset)
 {
-    static _Thread_local unsigned written;
+    static thread_local unsigned written;
     memset(bytes, 0, count);
     if (pwrite(fd, bytes, count, (off_t)offset) != (ssize_t)count) {
         return STATUS_IO;

@@ -18,12 +18,17 @@ jobs:
       options: --privileged --init
     steps:
       - name: Install git
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v4
         with:
           # The tests build the last release from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Install GCC, CMake and Node.js
+        run: |
+          scripts/toolchain.sh /opt/toolchain
+          echo /opt/toolchain/bin >>"$GITHUB_PATH"
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$PWD"

@@ -11,14 +11,19 @@ jobs:
   packages:
     runs-on: ubuntu-latest
     timeout-minutes: 120
-    # Equal sources on an equal Debian 12 give equal bytes.
+    # Equal sources and compilers on an equal Debian 12 give equal bytes.
     container: debian:12
     steps:
       - name: Install git
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Install GCC, CMake and Node.js
+        run: |
+          scripts/toolchain.sh /opt/toolchain
+          echo /opt/toolchain/bin >>"$GITHUB_PATH"
       - name: Check that the tag names this version
         run: grep -qF "project(huren VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
       - name: Build the packages and their checksums

@@ -15,7 +15,6 @@
 #ifndef CRYPTO_NOTE_H
 #define CRYPTO_NOTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

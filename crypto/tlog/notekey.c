@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,10 +13,10 @@
 #include "crypto/sha256.h"
 #include "proto/bigend.h"
 
-_Static_assert(KEY_BYTES == crypto_sign_PUBLICKEYBYTES, "Ed25519 public key");
-_Static_assert(SIGNATURE_BYTES == crypto_sign_BYTES, "Ed25519 signature");
-_Static_assert(NOTE_SEED_BYTES == crypto_sign_SEEDBYTES, "Ed25519 seed");
-_Static_assert(NOTE_SECRET_BYTES == crypto_sign_SECRETKEYBYTES, "Ed25519 secret key");
+static_assert(KEY_BYTES == crypto_sign_PUBLICKEYBYTES, "Ed25519 public key");
+static_assert(SIGNATURE_BYTES == crypto_sign_BYTES, "Ed25519 signature");
+static_assert(NOTE_SEED_BYTES == crypto_sign_SEEDBYTES, "Ed25519 seed");
+static_assert(NOTE_SECRET_BYTES == crypto_sign_SECRETKEYBYTES, "Ed25519 secret key");
 
 static bool
 is_signing_type(uint8_t type)

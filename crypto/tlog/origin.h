@@ -12,7 +12,6 @@
 #ifndef CRYPTO_ORIGIN_H
 #define CRYPTO_ORIGIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/limits.h"

@@ -15,7 +15,7 @@ enum {
     GROUP_CHARS = 3 /* digits of a path group */
 };
 
-_Static_assert(1 << ROWS == TILE_HASHES, "a tile is eight levels high");
+static_assert(1 << ROWS == TILE_HASHES, "a tile is eight levels high");
 
 /* How many hashes tile level `level` has in a tree of `size` leaves. */
 static uint64_t

@@ -6,7 +6,6 @@
 #ifndef CRYPTO_TILE_H
 #define CRYPTO_TILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

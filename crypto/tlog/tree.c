@@ -74,7 +74,7 @@ static void
 path_node_hash(size_t depth, const struct hash *left, const struct hash *right,
                struct hash *out)
 {
-    static _Thread_local struct {
+    static thread_local struct {
         bool known;
         struct hash left, right, node;
     } last[TREE_PROOF_HASHES_MAX];

@@ -5,7 +5,6 @@
 #ifndef PROTO_BASE45_H
 #define PROTO_BASE45_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,8 +4,6 @@
 #ifndef PROTO_CSV_H
 #define PROTO_CSV_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 #include "proto/view.h"
 

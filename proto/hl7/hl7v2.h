@@ -5,8 +5,6 @@
 #ifndef PROTO_HL7V2_H
 #define PROTO_HL7V2_H
 
-#include <stdbool.h>
-
 #include "proto/encoding/charset.h"
 #include "proto/status.h"
 #include "proto/view.h"

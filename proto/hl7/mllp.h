@@ -9,8 +9,6 @@
 #ifndef PROTO_MLLP_H
 #define PROTO_MLLP_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 #include "proto/view.h"
 

@@ -3,7 +3,6 @@
 #define PROTO_JSON_READ_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <string.h>
 
 /* Read a member of an object.  The result is "", 0 or false if `object` is NULL, or has no
@@ -24,7 +23,6 @@ bool json_flag(const json_t *object, const char *name);
  * const if the array is. */
 #define JSON_EACH(one, array)                                                                  \
     for (size_t one##_at = 0, one##_once = 1; one##_once; one##_once = 0)                      \
-        for (__typeof__(*(array)) *one; (one = json_array_get(array, one##_at)) != NULL;       \
-             one##_at++)
+        for (typeof(*(array)) *one; (one = json_array_get(array, one##_at)) != NULL; one##_at++)
 
 #endif

@@ -5,7 +5,6 @@
 #define PROTO_JSON_WRITE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Serialize like json_dumps with JSON_COMPACT, but escape unprintable characters too.  The

@@ -1,7 +1,6 @@
 #include "proto/json/pbjson.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -15,8 +15,6 @@
 #ifndef PROTO_IDENTIFIER_H
 #define PROTO_IDENTIFIER_H
 
-#include <stdbool.h>
-
 #include "proto/limits.h"
 #include "proto/status.h"
 #include "proto/view.h"

@@ -2,7 +2,6 @@
 #ifndef PROTO_NAME_H
 #define PROTO_NAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Whether two spellings are the same name.  Blanks, carets, hyphens, apostrophes and dots are

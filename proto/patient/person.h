@@ -2,8 +2,6 @@
 #ifndef PROTO_PERSON_H
 #define PROTO_PERSON_H
 
-#include <stdbool.h>
-
 #include "proto/view.h"
 
 enum { PERSON_DATE_CHARS = 11 };

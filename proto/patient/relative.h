@@ -3,7 +3,6 @@
 #ifndef PROTO_RELATIVE_H
 #define PROTO_RELATIVE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/view.h"

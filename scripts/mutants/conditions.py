@@ -158,10 +158,11 @@ def bare(node: Cursor) -> Cursor:
 
 
 def find(file: str, source: bytes, flags: list[str]) -> list[Mutant]:
-    # Three macros become calls of unknown functions, so that clang gives their arguments plain positions.
+    # Three macros become calls of functions, so that clang gives their arguments plain positions.
     # The new names (_RY, _HEN and _ssert) are as long as the old ones, so no offset moves.
     plain = re.sub(r"\b(TRY|THEN|assert)\(", lambda macro: "_" + macro[0][1:], source.decode())
-    unit = Index.create().parse(file, [*flags, "-w", "-Wno-implicit-function-declaration"], [(file, plain)])
+    header = ("/macros.h", "int _RY(...), _HEN(...), _ssert(...);")
+    unit = Index.create().parse(file, ["-std=c23", *flags, "-w", "-include", header[0]], [(file, plain), header])
     if errors := [str(said) for said in unit.diagnostics if said.severity >= Diagnostic.Error]:
         raise ValueError("\n".join(errors))
 

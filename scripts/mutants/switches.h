@@ -2,7 +2,6 @@
  * for each of the copy's MUTANT_COUNT mutants.  Its path is compiled in, so the switches also
  * reach confined children and programs with a cleared environment. */
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>

@@ -6,6 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 root=build/$1-root
 mapfile -t wanted < <(scripts/setup.sh --list build | grep -E '.-dev$|^libzbar0$')
+wanted+=(libgcc-12-dev) # the start-up files and the runtime that clang links
 rm -rf "$root"
 mkdir -p build
 log=$(mktemp)

@@ -1,7 +1,7 @@
 # gcc builds release, clang this one: between them every line meets both compilers.
 set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "")
-set(CMAKE_C_COMPILER clang CACHE STRING "")
+set(CMAKE_C_COMPILER clang-22 CACHE STRING "")
 set(CMAKE_C_FLAGS_RELWITHDEBINFO "-O1 -g1" CACHE STRING "")
 set(HR_SANITIZE "address,undefined" CACHE STRING "")
-set(CMAKE_EXE_LINKER_FLAGS "-fuse-ld=lld" CACHE STRING "")
+set(CMAKE_LINKER_TYPE LLD CACHE STRING "")
 set(HR_WERROR ON CACHE BOOL "")

@@ -40,7 +40,7 @@ pack_later(struct hospitals *x, const Hr__ExchEntry *e, uint8_t out[ENTRY_BYTES_
     case LATER_TYPES: /* the date is a text */
         out[count - 1] ^= 0x5a;
         out[3] = (uint8_t)(out[3] ^ 2);
-        __attribute__((fallthrough));
+        [[fallthrough]];
     case LATER_FORMAT: /* needs = FORMAT_ENTRY + 1 */
         out[count] = 0x98;
         out[count + 1] = 0x01;

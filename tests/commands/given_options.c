@@ -96,7 +96,8 @@ test_a_full_buffer_does_not_cut_a_command(void **state)
 
     char line[64];
     size_t count = 0;
-    for (rewind(file); fgets(line, sizeof line, file) != NULL; count++) {
+    assert_int_equal(fseek(file, 0, SEEK_SET), 0);
+    for (; fgets(line, sizeof line, file) != NULL; count++) {
         assert_string_equal(line, "see huren --home h2 todo\n");
     }
     assert_int_equal(count, LINES);

@@ -5,7 +5,6 @@
  * that decode must encode to themselves; every bit flipped. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

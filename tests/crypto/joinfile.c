@@ -4,7 +4,6 @@
  * here that lack a signature, repeat a key or hold one of low order. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

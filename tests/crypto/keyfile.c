@@ -4,7 +4,6 @@
  * second time, step by step with libsodium; every byte changed, every cut. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -6,7 +6,6 @@
  * sides here, every bit of every message flipped. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -5,7 +5,6 @@
 #ifndef TESTS_CRYPTO_REFTREE_H
 #define TESTS_CRYPTO_REFTREE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
  * Python's calendar; every day from 1970 to 2149 counted a second way. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * folder.  Cases with another nonce size cannot be put to this library. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

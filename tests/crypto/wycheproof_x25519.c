@@ -3,7 +3,6 @@
  * Method: Project Wycheproof's x25519_test, read from the shared folder. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * tokens; each bit of small sets flipped. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

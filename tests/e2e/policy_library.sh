@@ -12,7 +12,7 @@ trap 'rm -rf "$work"' EXIT
 fail() { echo "$1"; exit 1; }
 
 # -- built and installed alone ------------------------------------------------------------
-# Nothing but the tools of the system is found, and the prefix is not written to.
+# Only Debian's own, older compiler and cmake are found, as at a vendor, and the prefix is not written to.
 env -i PATH=/usr/bin:/bin HOME="$work" cmake -S policy -B "$work/build" -DCMAKE_INSTALL_PREFIX=/nowhere >"$work/log" 2>&1 &&
     env -i PATH=/usr/bin:/bin HOME="$work" cmake --build "$work/build" -j2 >>"$work/log" 2>&1 &&
     DESTDIR=$work/stage cmake --install "$work/build" >>"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
@@ -59,7 +59,7 @@ talks() { # LANGUAGE COMMAND...
 # shellcheck disable=SC2086
 cc -std=c99 -Wall -Wextra -Wshadow -Werror -o "$work/shared" tests/vendor/dialogue.c $flags
 # shellcheck disable=SC2046
-cc -std=c17 -o "$work/static" tests/vendor/dialogue.c $(pkg-config --cflags huren-policy) "$work/usr/lib/libhuren-policy.a"
+cc -std=c23 -o "$work/static" tests/vendor/dialogue.c $(pkg-config --cflags huren-policy) "$work/usr/lib/libhuren-policy.a"
 # shellcheck disable=SC2086
 c++ -std=c++11 -Wall -Wextra -Wshadow -Werror -o "$work/cpp" tests/vendor/dialogue.cpp $flags
 talks C "$work/shared" "$rules"
@@ -113,12 +113,12 @@ sed 's/^check\tin_force/check\tin_farce/' "$rules/hubei-2023.txt" >"$work/bad/hu
 ! "$work/static" "$work/bad" 2>"$work/err" || fail "a damaged pack was taken"
 grep -q 'line [0-9]*: is damaged' "$work/err" || fail "$(cat "$work/err")"
 # A program may make any mistake, and every compiler takes the header.
-clang -std=c99 -g -O1 -fsanitize=address,undefined -fno-sanitize-recover=all -I. -Ipolicy \
+clang-22 -std=c99 -g -O1 -fsanitize=address,undefined -fno-sanitize-recover=all -I. -Ipolicy \
     policy/*.c tests/vendor/mistakes.c -o "$work/mistakes"
 "$work/mistakes" "$rules"/catalog.txt "$rules"/*-20??.txt
 echo '#include <policy.h>' | tee "$work/header.c" >"$work/header.cc"
-for standard in c99 c17 c++11 c++20; do
-    case $standard in c++*) compilers="g++ clang++" source=header.cc ;; *) compilers="gcc clang" source=header.c ;; esac
+for standard in c99 c23 c++11 c++23; do
+    case $standard in c++*) compilers="g++ clang++-22" source=header.cc ;; *) compilers="gcc clang-22" source=header.c ;; esac
     for compiler in $compilers; do
         $compiler -std=$standard -Wall -Wextra -Wshadow -Werror -Ipolicy -fsyntax-only "$work/$source"
     done

@@ -1,7 +1,6 @@
 /* Properties: a stream of any bytes, cut anywhere, gives the same frames and the same
  * end as in one piece; a frame that was taken apart is put together to the same bytes;
  * memory stays within twice of what came. */
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /* Properties: a stream of any bytes, cut anywhere, gives the same messages; a frame arrives
  * whole, or from where a message begins in it; the answer to any header is one message of at
  * most three segments, without a byte that ends a frame. */
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

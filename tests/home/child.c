@@ -89,7 +89,8 @@ a_decoder_inherits_no_key_and_no_store(void **state)
     const uint8_t *const keys[KEYS] = {h.engine->seed, n->ledger_key, n->keys.log.secret_key,
                                        n->keys.session.secret_key};
     for (size_t i = 0; i < KEYS * KEY_BYTES; i++) {
-        search.inverted[i / KEY_BYTES][i % KEY_BYTES] = ~keys[i / KEY_BYTES][i % KEY_BYTES];
+        search.inverted[i / KEY_BYTES][i % KEY_BYTES] =
+            (uint8_t)~keys[i / KEY_BYTES][i % KEY_BYTES];
     }
     const struct child_work work = {find_keys, h.engine, &found, sizeof found,
                                     .prepare = list_memory};

@@ -52,7 +52,7 @@ static volatile sig_atomic_t last_code;
 
 /* ---- the stand-ins of decoders ---- */
 
-static _Noreturn void
+[[noreturn]] static void
 stand_in(void)
 {
     const bool changes =

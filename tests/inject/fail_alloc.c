@@ -18,7 +18,6 @@
 #include <fcntl.h>
 #include <malloc.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -44,11 +43,11 @@ static atomic_long own_made, *made = &own_made; /* allocations since it was arme
 static atomic_long failed;
 static char trace_path[512];
 static int ways_fd = -1;
-static _Thread_local bool spared; /* allocations are neither counted nor made to fail */
+static thread_local bool spared; /* allocations are neither counted nor made to fail */
 
 /* dlsym may allocate before the real malloc is known: it gets this memory, which is never
  * freed. */
-static _Alignas(16) unsigned char boot[BOOT_BYTES];
+static alignas(16) unsigned char boot[BOOT_BYTES];
 static size_t boot_used;
 static bool resolving;
 

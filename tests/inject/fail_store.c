@@ -18,7 +18,6 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -40,8 +39,8 @@ static enum how fail_how;
 static unsigned long fail_at;
 static bool fail_on; /* all later calls fail too */
 static unsigned long made[CALL_COUNT], failed, puts_at_begin;
-static MDB_txn *writer;               /* of the only environment that is written */
-static _Thread_local unsigned inside; /* LMDB calls its own public functions */
+static MDB_txn *writer;              /* of the only environment that is written */
+static thread_local unsigned inside; /* LMDB calls its own public functions */
 
 static int (*real_begin)(MDB_env *, MDB_txn *, unsigned, MDB_txn **);
 static int (*real_commit)(MDB_txn *);

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #define REAL(name)                                                                             \
-    __typeof__(name) *real;                                                                    \
+    typeof(name) *real;                                                                        \
     *(void **)&real = dlsym(RTLD_NEXT, #name)
 
 enum { PAGE_BYTES = 4096, SLOTS = 1 << 22, RECENT = 16, NEAR_PAGES = 32 };

@@ -13,7 +13,7 @@
 #include "proto/wire.pb-c.h"
 #include "tests/whole/world.h"
 
-static const uint8_t number[PLACES_NUMBER_BYTES] = "0123456789abcdef";
+[[gnu::nonstring]] static const uint8_t number[PLACES_NUMBER_BYTES] = "0123456789abcdef";
 
 struct asked {
     struct world w;

@@ -17,7 +17,8 @@
 #include "node/exchange/paper/scan_io.h"
 #include "tests/whole/rounds.h"
 
-enum { CODES = 3, FINE = 4 /* samples of a pixel in each direction */ };
+constexpr int CODES = 3;
+constexpr int FINE = 4; /* samples of a pixel in each direction */
 
 /* A sheet with codes side by side, and how it lies on the scanner. */
 struct sheet {

@@ -498,7 +498,7 @@ an_arena_that_is_too_small_is_a_status_and_no_lost_mark(void **state)
     open_county(&t, "hunan-2025", "430124");
     open_potassium(&t, PASSED_K, &k);
     for (size_t bytes = 16; st == STATUS_TOO_BIG && bytes <= PB_ARENA_BYTES; bytes += 8) {
-        _Alignas(max_align_t) uint8_t memory[PB_ARENA_BYTES];
+        alignas(max_align_t) uint8_t memory[PB_ARENA_BYTES];
         struct pb_arena arena;
         struct hr_policy_input input;
         enum local_standing standing;

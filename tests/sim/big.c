@@ -122,7 +122,9 @@ scenario_idle(struct world *w, const struct sim_options *o)
     /* What is sent around a frame that is alone in its message: the lengths of frame and
      * message, and the tag. TCP over IPv4 with time stamps adds a header for the message and
      * one for its acknowledgement. */
-    enum { ROUNDS = 120, AROUND = FRAME_LENGTH_BYTES + 2 + NOISE_TAG_BYTES, TCP = 2 * 52 };
+    constexpr int ROUNDS = 120;
+    constexpr int AROUND = FRAME_LENGTH_BYTES + 2 + NOISE_TAG_BYTES;
+    constexpr int TCP = 2 * 52;
     big_world(w, o, count, true);
     w->big = true; /* skips the checks of check.c, which knows no exchange logs */
     world_run(w, w->now_ms + 10 * 1000);
@@ -150,7 +152,8 @@ scenario_idle(struct world *w, const struct sim_options *o)
 void
 scenario_city(struct world *w, const struct sim_options *o)
 {
-    enum { REPORTS = 60, AROUND = FRAME_LENGTH_BYTES + 2 + NOISE_TAG_BYTES };
+    constexpr int REPORTS = 60;
+    constexpr int AROUND = FRAME_LENGTH_BYTES + 2 + NOISE_TAG_BYTES;
     const int count = o->nodes > 0 ? o->nodes : 50;
     big_world(w, o, count, true);
     w->big = true;

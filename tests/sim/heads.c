@@ -5,11 +5,11 @@
 #include "tests/sim/node.h"
 #include "tests/sim/scenario.h"
 
-enum {
-    COUNTY = 10,         /* hospitals */
-    LEAST_PERMILLE = 14, /* publications in 1,000 seconds, at the smallest hospital; */
-    MOST_PERMILLE = 1000 /* heads are shown once a second, however many are published */
-};
+constexpr int COUNTY = 10; /* hospitals */
+/* publications in 1,000 seconds, at the smallest hospital */
+constexpr int LEAST_PERMILLE = 14;
+/* Heads are shown once a second, however many are published. */
+constexpr int MOST_PERMILLE = 1000;
 
 /* Everybody publishes for some time. */
 static void

@@ -5,7 +5,6 @@
 #include "tests/sim/memo.h"
 
 #include <sodium.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -18,19 +18,18 @@
 #include "tests/sim/province.h"
 #include "tests/sim/sim.h"
 
-enum {
-    DAY_S = 86400,
-    FIRST_DAY = 20527,   /* 2026-03-15: a quarter ends after 17 days */
-    PEOPLE = 60000000,   /* in the province */
-    REPORTS_LEAST = 500, /* a day, at the smallest hospital; at the largest 220 times as many */
-    REPORTS_TIMES = 220,
-    REPORTS_PER_PATIENT = 3,
-    PROOF_BYTES = 1500, /* a signed head with cosignatures, and a path in its tree */
-    AWAY_FROM = 3,      /* days on which one hospital in a hundred is off */
-    AWAY_DAYS = 7,
-    HOURS = 16,   /* of the day on which look-ups are made */
-    TOGETHER = 50 /* digests kept in one transaction */
-};
+constexpr int DAY_S = 86400;
+constexpr int FIRST_DAY = 20527; /* 2026-03-15: a quarter ends after 17 days */
+constexpr int PEOPLE = 60000000; /* in the province */
+/* a day, at the smallest hospital; at the largest 220 times as many */
+constexpr int REPORTS_LEAST = 500;
+constexpr int REPORTS_TIMES = 220;
+constexpr int REPORTS_PER_PATIENT = 3;
+constexpr int PROOF_BYTES = 1500; /* a signed head with cosignatures, and a path in its tree */
+constexpr int AWAY_FROM = 3;      /* days on which one hospital in a hundred is off */
+constexpr int AWAY_DAYS = 7;
+constexpr int HOURS = 16;    /* of the day on which look-ups are made */
+constexpr int TOGETHER = 50; /* digests kept in one transaction */
 static const char network[] = "province.cn";
 
 /* Fails the run, also where nothing is asserted. */
@@ -399,7 +398,7 @@ newcomer(struct province *p, struct sim_rng *rng)
 static void
 cold(struct province *p, struct sim_rng *rng)
 {
-    enum { TIMES = 20 };
+    constexpr int TIMES = 20;
     char path[160], folder[128], from[128];
     double sum = 0, most = 0;
     (void)snprintf(from, sizeof from, "%s/asker", p->scratch);

@@ -4,7 +4,6 @@
 #define TESTS_SIM_SIM_H
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,6 @@
 #ifndef TESTS_SIM_TRUTH_H
 #define TESTS_SIM_TRUTH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

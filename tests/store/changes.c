@@ -122,7 +122,7 @@ marks_of(struct store *s)
 {
     struct store_changes c = {.marks = tmpfile()};
     OK(store_changes_write(s, &c, NULL, NULL));
-    rewind(c.marks);
+    assert_int_equal(fseek(c.marks, 0, SEEK_SET), 0);
     return c.marks;
 }
 
@@ -189,11 +189,11 @@ add_day(struct store *s, struct store *copy, FILE **marks)
     struct store_changes c = {.before = *marks, .changes = tmpfile(), .marks = tmpfile()};
     OK(store_changes_write(s, &c, NULL, NULL));
     const long bytes = ftell(c.changes);
-    rewind(c.changes);
+    assert_int_equal(fseek(c.changes, 0, SEEK_SET), 0);
     OK(store_changes_add(copy, c.changes));
     (void)fclose(c.changes);
     (void)fclose(*marks);
-    rewind(c.marks);
+    assert_int_equal(fseek(c.marks, 0, SEEK_SET), 0);
     *marks = c.marks;
     return bytes;
 }
@@ -309,13 +309,13 @@ test_damaged_changes_are_refused_and_never_crash(void **state)
         OK(store_copy(from, one.path));
         store_close(from);
         FILE *bad = tmpfile();
-        rewind(c.changes);
+        assert_int_equal(fseek(c.changes, 0, SEEK_SET), 0);
         const long at = (long)(mix((uint64_t)i) % (uint64_t)(i % 2 == 0 ? size : 600));
         for (long n = 0; n < (i % 3 == 0 ? at : size); n++) { /* cut short, or one byte other */
             int byte = fgetc(c.changes);
             (void)fputc(n == at ? byte ^ (1 << i % 8) : byte, bad);
         }
-        rewind(bad);
+        assert_int_equal(fseek(bad, 0, SEEK_SET), 0);
         struct store *to = open_store(one.path);
         enum status st = store_changes_add(to, bad);
         assert_true(i % 3 != 0 || st == STATUS_CORRUPT);
@@ -357,7 +357,7 @@ test_marks_of_something_else_are_refused(void **state)
         for (int i = 0; i < cut; i++) {
             (void)fputc(fgetc(whole), c.before);
         }
-        rewind(c.before);
+        assert_int_equal(fseek(c.before, 0, SEEK_SET), 0);
         assert_int_equal(store_changes_write(l.s, &c, NULL, NULL), STATUS_UNSUPPORTED);
         (void)fclose(whole);
         (void)fclose(c.before);

@@ -188,7 +188,7 @@ test_an_unchecked_store_with_damage_gives_no_increment(void **state)
 
     OK(store_open(dir.path, &reader, &s));
     OK(store_changes_write(s, &whole, NULL, NULL));
-    rewind(whole.marks);
+    assert_int_equal(fseek(whole.marks, 0, SEEK_SET), 0);
     damage(dir.path, false);
     assert_int_equal(store_changes_write(s, &added, NULL, NULL), STATUS_CORRUPT);
     (void)fclose(whole.marks);

@@ -6,7 +6,7 @@
 
 /* Let `row` point to each element of an array of structs that have the member `situation`. */
 #define FOR_ROWS(rows)                                                                         \
-    for (__typeof__(&(rows)[0]) row = (rows); row < (rows) + sizeof(rows) / sizeof((rows)[0]); \
+    for (typeof(&(rows)[0]) row = (rows); row < (rows) + sizeof(rows) / sizeof((rows)[0]);     \
          row++)
 
 /* These assertions belong inside FOR_ROWS.  A failure names the row's situation. */

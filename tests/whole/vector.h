@@ -5,7 +5,6 @@
 #ifndef TESTS_WHOLE_VECTOR_H
 #define TESTS_WHOLE_VECTOR_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,6 @@
 #ifndef NODE_COMMANDS_CONSOLE_CHILD_H
 #define NODE_COMMANDS_CONSOLE_CHILD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -91,7 +91,7 @@
     X(charter_refused_note)
 /* clang-format on */
 
-#define SERVICE_MEMBER(name) __typeof__(name) *(name);
+#define SERVICE_MEMBER(name) typeof(name) *(name);
 struct services {
     SERVICES(SERVICE_MEMBER)
 };

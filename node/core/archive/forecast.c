@@ -5,7 +5,10 @@
 #include "store/kv.h"
 
 /* The row "sizes" of SPACE_ARCHIVE holds the older sample and then the newer one. */
-enum { SAMPLE_BYTES = 24, ROW_BYTES = 2 * SAMPLE_BYTES, DAY_S = 86400, WEEK_S = 7 * DAY_S };
+constexpr int SAMPLE_BYTES = 24;
+constexpr int ROW_BYTES = 2 * SAMPLE_BYTES;
+constexpr int DAY_S = 86400;
+constexpr int WEEK_S = 7 * DAY_S;
 
 static enum status
 get_row(struct store_txn *txn, struct view *row)

@@ -22,8 +22,6 @@
 #ifndef NODE_CHARTER_DOCUMENT_H
 #define NODE_CHARTER_DOCUMENT_H
 
-#include <stdbool.h>
-
 #include "crypto/tlog/note.h"
 #include "crypto/tlog/tree.h"
 #include "proto/limits.h"

@@ -14,7 +14,7 @@ struct reader {
 static struct view
 institution_at(struct reader *reader, size_t index, struct view *row)
 {
-    _Static_assert(INSTITUTION_CHARS_MAX < 128, "the length is a varint of one byte");
+    static_assert(INSTITUTION_CHARS_MAX < 128, "the length is a varint of one byte");
     THEN(reader->status, store_charter_row_by_hash(reader->txn, &reader->leaves[index], row));
     if (reader->status == STATUS_NOT_FOUND ||
         (reader->status == STATUS_OK && (row->count < 2 || row->count - 2 < row->bytes[1]))) {

@@ -6,8 +6,6 @@
 #ifndef NODE_CHARTER_KEYCHOICE_H
 #define NODE_CHARTER_KEYCHOICE_H
 
-#include <stdbool.h>
-
 #include "node/core/charter/charter.h"
 
 enum { KEYCHOICE_MAX = 32 };

@@ -2,8 +2,6 @@
 #ifndef NODE_CHARTER_PACK_ROW_H
 #define NODE_CHARTER_PACK_ROW_H
 
-#include <stdbool.h>
-
 #include "proto/charter.pb-c.h"
 
 enum { PACKS_IN_FORCE_MAX = 32 }; /* the most rule packs that one look-up applies */

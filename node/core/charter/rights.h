@@ -7,7 +7,6 @@
 #ifndef NODE_CHARTER_RIGHTS_H
 #define NODE_CHARTER_RIGHTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/charter.pb-c.h"

@@ -103,7 +103,7 @@ verdict_of(const struct charter_document *d, const struct charter_document *root
 /* ---- text ----------------------------------------------------------------- */
 
 /* Words of the rows that people read in their language. */
-__attribute__((unused)) static const char *const words[] = {
+[[maybe_unused]] static const char *const words[] = {
     N_("tertiary"),   N_("secondary"), N_("primary"),   N_("public"),     N_("private"),
     N_("listed"),     N_("exited"),    N_("suspended"), N_("rectifying"), N_("national"),
     N_("provincial"), N_("hospital"),  N_("witness"),   N_("auditor"),    N_("authority"),

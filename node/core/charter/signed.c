@@ -148,7 +148,7 @@ charter_tally_json(const struct charter_tally *t)
 /* ---- comparing copies at two nodes -------------------------------------------- */
 
 enum { SET_BYTES = 8 };
-_Static_assert(CHARTER_KEYS_MAX <= 8 * SET_BYTES, "a bit for each key");
+static_assert(CHARTER_KEYS_MAX <= 8 * SET_BYTES, "a bit for each key");
 
 void
 charter_signers(const struct charter_document *root, const struct charter_document *d,

@@ -34,8 +34,8 @@ struct plain {
 
 static const struct caller_turns *taking_turns; /* NULL: this process serves one person */
 static bool stuck;
-static _Thread_local unsigned unanswered_calls;
-static _Thread_local const struct caller *owner; /* the last one that opened a home, or NULL */
+static thread_local unsigned unanswered_calls;
+static thread_local const struct caller *owner; /* the last one that opened a home, or NULL */
 
 unsigned
 caller_unanswered_calls(void)

@@ -111,7 +111,7 @@ die_by_first_signal(int number)
 static void
 on_crash(int number)
 {
-    static _Thread_local volatile sig_atomic_t is_unwinding;
+    static thread_local volatile sig_atomic_t is_unwinding;
     int none = 0;
 
     if (atomic_compare_exchange_strong(&first_signal, &none, number)) {

@@ -1,7 +1,6 @@
 #define _GNU_SOURCE /* fopencookie */
 #include "node/core/commands/output.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>

@@ -5,7 +5,6 @@
 #ifndef NODE_COMMANDS_OUTPUT_H
 #define NODE_COMMANDS_OUTPUT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "node/core/commands/given_options.h"

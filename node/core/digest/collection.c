@@ -26,8 +26,8 @@ enum {
 };
 enum { ITEM_BYTES = 1 + DIGEST_ENTRY_BYTES_MAX + 4 + DIGEST_PROOF_BYTES_MAX };
 enum { DAY_S = 86400 };
-_Static_assert((int)ITEM_BYTES + (int)DIGEST_SET_BYTES_MAX <= (int)STORE_KV_VALUE_BYTES_MAX,
-               "a set is one value");
+static_assert((int)ITEM_BYTES + (int)DIGEST_SET_BYTES_MAX <= (int)STORE_KV_VALUE_BYTES_MAX,
+              "a set is one value");
 
 struct row {
     struct digest_stretch of;

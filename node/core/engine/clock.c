@@ -10,6 +10,8 @@
 #include "node/core/upgrade/glance.h"
 #include "proto/timer.h"
 
+#include <stdckdint.h>
+
 enum {
     COUNT_MS = 1000,
     CHECK_MS = 2000, /* Peers get this long to confirm a jump. */
@@ -128,7 +130,7 @@ add_reading(struct clock_watch *watch, struct network *network, const struct net
     struct clock_reading fresh = {.network = network, .session = ev->session, .votes = true};
     snprintf(fresh.institution, sizeof fresh.institution, "%s", ev->institution);
     if (watch->count == SESSIONS_MAX ||
-        __builtin_add_overflow(ev->skew_ms, engine_system_offset_ms(), &fresh.offset_ms)) {
+        ckd_add(&fresh.offset_ms, ev->skew_ms, engine_system_offset_ms())) {
         return;
     }
     for (struct clock_reading *reading = watch->readings;

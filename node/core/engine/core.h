@@ -3,7 +3,6 @@
 #ifndef NODE_ENGINE_CORE_H
 #define NODE_ENGINE_CORE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "crypto/keys.h"

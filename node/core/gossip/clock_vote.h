@@ -5,7 +5,6 @@
 #ifndef NODE_GOSSIP_CLOCK_VOTE_H
 #define NODE_GOSSIP_CLOCK_VOTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -20,7 +20,6 @@
 #ifndef NODE_GOSSIP_FRONTIER_H
 #define NODE_GOSSIP_FRONTIER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

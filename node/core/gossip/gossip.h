@@ -17,7 +17,6 @@
 #ifndef NODE_GOSSIP_GOSSIP_H
 #define NODE_GOSSIP_GOSSIP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #ifndef NODE_GOSSIP_RANGE_H
 #define NODE_GOSSIP_RANGE_H
 
-#include <stdbool.h>
-
 #include "crypto/tlog/origin.h"
 #include "node/core/gossip/update.h"
 #include "proto/wire.pb-c.h"

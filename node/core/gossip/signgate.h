@@ -8,7 +8,6 @@
 #ifndef NODE_GOSSIP_SIGNGATE_H
 #define NODE_GOSSIP_SIGNGATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

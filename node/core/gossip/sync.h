@@ -11,7 +11,6 @@
 #ifndef NODE_GOSSIP_SYNC_H
 #define NODE_GOSSIP_SYNC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

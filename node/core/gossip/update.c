@@ -16,7 +16,7 @@ enum { BLOCK_BYTES = 64 * 1024, ALIGN = 16, SAY_CHARS_MAX = 400 };
 struct gossip_block {
     struct gossip_block *next;
     size_t used, room;
-    _Alignas(ALIGN) uint8_t bytes[];
+    alignas(ALIGN) uint8_t bytes[];
 };
 
 void

@@ -6,8 +6,6 @@
 #ifndef NODE_GOSSIP_WITNESS_H
 #define NODE_GOSSIP_WITNESS_H
 
-#include <stdbool.h>
-
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/cosignature.h"
 #include "node/core/gossip/gossip.h"

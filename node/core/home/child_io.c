@@ -88,7 +88,7 @@ open_answer(int fd)
     return good ? fdopen(OUT_FD, "w") : NULL;
 }
 
-_Noreturn void
+[[noreturn]] void
 child_answer(const struct child_work *work, int fd)
 {
     struct tail tail = {.magic = TAIL_MAGIC, .status = STATUS_OK};

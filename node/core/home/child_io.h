@@ -34,7 +34,7 @@ MUST_USE enum status child_run(const struct child_work *work, uint8_t **out, siz
 void child_forget_data_directory(void);
 
 /* Confine this process, do `work`, write the answer to `fd`, and exit. */
-_Noreturn void child_answer(const struct child_work *work, int fd);
+[[noreturn]] void child_answer(const struct child_work *work, int fd);
 
 /* Read a child's answer, and close `fd`.  The results are those of child_run, except that the
  * limit is `most` bytes with the trailer, every death of the child is STATUS_CORRUPT, and *out

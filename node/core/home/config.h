@@ -5,7 +5,6 @@
 #ifndef NODE_HOME_CONFIG_H
 #define NODE_HOME_CONFIG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #define NODE_HOME_FILE_IO_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -71,7 +71,7 @@ run_task(void *user, FILE *out)
     return task->job->run(task->request.iov_base, task->file, task->count, out);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 become_child(struct task *task)
 {
     struct stat file;
@@ -99,7 +99,7 @@ reap_children(int number)
 static bool
 receive_task(struct task *task)
 {
-    union control control = {0};
+    union control control = {};
     struct msghdr message = message_of(&task->request, &control);
     const bool is_whole = recvmsg(REQUESTS_FD, &message, 0) == (ssize_t)task->request.iov_len &&
                           control.head.cmsg_len == CMSG_LEN(sizeof task->fds);
@@ -107,7 +107,7 @@ receive_task(struct task *task)
     return is_whole;
 }
 
-static _Noreturn void
+[[noreturn]] static void
 serve(const struct forker_job *job, int requests)
 {
     const struct sigaction action = {.sa_handler = reap_children, .sa_flags = SA_RESTART};
@@ -176,7 +176,7 @@ reap_forker(struct forker *forker)
 static bool
 send_request(struct forker *forker, void *request, struct descriptors fds)
 {
-    union control control = {.room = {0}};
+    union control control = {};
     struct iovec bytes = {request, forker->job.request_bytes};
     const struct msghdr message = message_of(&bytes, &control);
     control.head = (struct cmsghdr){

@@ -11,7 +11,6 @@
 #ifndef NODE_HOME_HOME_IO_H
 #define NODE_HOME_HOME_IO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

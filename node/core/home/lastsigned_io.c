@@ -218,7 +218,7 @@ log_agrees(const char *line, const struct home_head *heads, size_t count, home_r
     struct hash root;
     uint64_t size;
 
-    _Static_assert(ORIGIN_CHARS_MAX == 160 && HEX_CHARS == 64, "widths in the format below");
+    static_assert(ORIGIN_CHARS_MAX == 160 && HEX_CHARS == 64, "widths in the format below");
     if (sscanf(line, "log %160s %" SCNu64 " %64s", origin, &size, hex) != 3) {
         return unclean(why, _("last-signed has a line that is not understood"));
     }
@@ -275,7 +275,7 @@ head_agrees(const struct place *place, const struct file_times *times, const cha
     int64_t written;
     int n = 0;
 
-    _Static_assert(HOME_IO_MACHINE_CHARS == 64, "width in the format below");
+    static_assert(HOME_IO_MACHINE_CHARS == 64, "width in the format below");
     if (strcmp(place->machine, "-") == 0) {
         return unclean(why, _("this machine has no id (/etc/machine-id)"));
     }

@@ -4,8 +4,6 @@
 #ifndef NODE_HOME_LIBRARY_IO_H
 #define NODE_HOME_LIBRARY_IO_H
 
-#include <stdbool.h>
-
 enum library {
     LIBRARY_CURL,
     LIBRARY_GNUTLS,
@@ -24,6 +22,6 @@ void *library_function(enum library library, const char *name);
 
 /* Look up the function `name`, cast to the type that the library's own header declares. */
 #define LIBRARY_FUNCTION(library, name)                                                        \
-    (__extension__(__typeof__(&(name))) library_function(library, #name))
+    (__extension__(typeof(&(name))) library_function(library, #name))
 
 #endif

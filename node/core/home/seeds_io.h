@@ -8,7 +8,6 @@
 #ifndef NODE_HOME_SEEDS_IO_H
 #define NODE_HOME_SEEDS_IO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,8 +5,6 @@
 #ifndef NODE_LOGS_ENTRY_H
 #define NODE_LOGS_ENTRY_H
 
-#include <stdbool.h>
-
 #include "crypto/tlog/origin.h"
 #include "proto/status.h"
 #include "proto/view.h"

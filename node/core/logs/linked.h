@@ -6,8 +6,6 @@
 #ifndef NODE_LOGS_LINKED_H
 #define NODE_LOGS_LINKED_H
 
-#include <stdbool.h>
-
 #include "node/core/charter/charter.h"
 #include "store/store.h"
 

@@ -8,8 +8,6 @@
 #ifndef NODE_LOGS_REPLACED_H
 #define NODE_LOGS_REPLACED_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 #include "store/log.h"
 

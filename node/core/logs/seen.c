@@ -10,8 +10,8 @@
 #include "store/kv.h"
 
 /* Each head takes its name, size, root and at most 64 bytes around them. */
-_Static_assert(SEEN_HEADS_MAX *(ORIGIN_CHARS_MAX + HASH_BYTES + 8 + 2 * 8) < ENTRY_BYTES_MAX,
-               "an entry fits");
+static_assert(SEEN_HEADS_MAX * (ORIGIN_CHARS_MAX + HASH_BYTES + 8 + 2 * 8) < ENTRY_BYTES_MAX,
+              "an entry fits");
 
 struct seen_head {
     Hr__Head head;

@@ -9,7 +9,6 @@
 #define NODE_NET_CALL_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "proto/view.h"

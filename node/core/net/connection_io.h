@@ -4,7 +4,6 @@
 #ifndef NODE_NET_CONNECTION_IO_H
 #define NODE_NET_CONNECTION_IO_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "node/core/net/loop_io.h"

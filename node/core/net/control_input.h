@@ -3,7 +3,6 @@
 #ifndef NODE_NET_CONTROL_INPUT_H
 #define NODE_NET_CONTROL_INPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef NODE_LIVE_LISTEN_H
 #define NODE_LIVE_LISTEN_H
 
-#include <stdbool.h>
-
 #include "proto/status.h"
 
 enum { LIVE_ERROR_CHARS = 512 };

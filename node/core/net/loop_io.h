@@ -9,7 +9,6 @@
 #define NODE_NET_LOOP_IO_H
 
 #include <nng/nng.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

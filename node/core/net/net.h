@@ -12,7 +12,6 @@
 #ifndef NODE_NET_NET_H
 #define NODE_NET_NET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

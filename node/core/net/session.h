@@ -17,7 +17,6 @@
 #ifndef NODE_NET_SESSION_H
 #define NODE_NET_SESSION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

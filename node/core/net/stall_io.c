@@ -2,9 +2,10 @@
 
 #include <time.h>
 
-enum { SECOND_US = 1000000, MINUTE_US = 60 * SECOND_US };
+constexpr int SECOND_US = 1000000;
+constexpr int MINUTE_US = 60 * SECOND_US;
 
-_Thread_local struct stall stall_of_loop;
+thread_local struct stall stall_of_loop;
 
 static int64_t
 clock_us(clockid_t clock)

@@ -19,6 +19,6 @@ void stall_end(struct stall *stall);
 json_t *stall_json(struct stall *stall);
 
 /* Times the iterations of this thread's event loop. */
-extern _Thread_local struct stall stall_of_loop;
+extern thread_local struct stall stall_of_loop;
 
 #endif

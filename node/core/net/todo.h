@@ -5,7 +5,6 @@
 #define NODE_LIVE_TODO_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Return [{level, kind, network, about, since, text, command, advice}], sorted by level and
  * then by age, except that urgent calls to physicians come first.

@@ -6,8 +6,6 @@
 #ifndef NODE_TABLE_SPREADSHEET_H
 #define NODE_TABLE_SPREADSHEET_H
 
-#include <stdbool.h>
-
 #include "proto/civil.h"
 #include "proto/view.h"
 

@@ -14,7 +14,7 @@ enum {
     RUN_MIN = 3,
     SCORE_MIN = 9
 };
-_Static_assert(PASSWORD_HASH_CHARS == crypto_pwhash_argon2id_STRBYTES, "the size of a hash");
+static_assert(PASSWORD_HASH_CHARS == crypto_pwhash_argon2id_STRBYTES, "the size of a hash");
 
 const char *
 password_rule(void)

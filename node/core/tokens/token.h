@@ -6,7 +6,6 @@
 #define NODE_TOKENS_TOKEN_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

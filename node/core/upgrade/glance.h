@@ -5,7 +5,6 @@
 #ifndef NODE_UPGRADE_GLANCE_H
 #define NODE_UPGRADE_GLANCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/status.h"

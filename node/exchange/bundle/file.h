@@ -8,7 +8,6 @@
 #ifndef NODE_BUNDLE_FILE_H
 #define NODE_BUNDLE_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef NODE_BUNDLE_LINES_H
 #define NODE_BUNDLE_LINES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

@@ -34,7 +34,7 @@ enum {
     TAKEN_HEAD_BYTES = 8 + 8
 };
 #define DAY_MS INT64_C(86400000)
-_Static_assert(LETTER_HEAD_BYTES + FRAME_BYTES_MAX <= PIECES_BYTES_MAX, "letters fit");
+static_assert(LETTER_HEAD_BYTES + FRAME_BYTES_MAX <= PIECES_BYTES_MAX, "letters fit");
 
 typedef uint8_t row_name[STORE_KV_NAME_BYTES_MAX];
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 enum { PIECES_MAX = PIECES_BYTES_MAX / PIECE_BYTES };
-_Static_assert((int)PIECE_BYTES <= (int)STORE_KV_VALUE_BYTES_MAX, "a piece is one value");
+static_assert((int)PIECE_BYTES <= (int)STORE_KV_VALUE_BYTES_MAX, "a piece is one value");
 
 /* The name of piece `i`; `out` has STORE_KV_NAME_BYTES_MAX bytes. */
 static struct view

@@ -15,9 +15,9 @@
 #include "store/log.h"
 #include "store/spaces.h"
 
-_Static_assert(PIECE_BYTES >= 4 + MESSAGE_BYTES_MAX, "the first piece has the message");
-_Static_assert(PIECES_BYTES_MAX > 4 + MESSAGE_BYTES_MAX + BUNDLE_LINES_BYTES_MAX,
-               "every state can be kept");
+static_assert(PIECE_BYTES >= 4 + MESSAGE_BYTES_MAX, "the first piece has the message");
+static_assert(PIECES_BYTES_MAX > 4 + MESSAGE_BYTES_MAX + BUNDLE_LINES_BYTES_MAX,
+              "every state can be kept");
 
 /* What its maker signs; `plain` gets the message without its signature. */
 static struct statement

@@ -7,7 +7,6 @@
 #ifndef NODE_BUNDLE_STATE_H
 #define NODE_BUNDLE_STATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "crypto/keys.h"

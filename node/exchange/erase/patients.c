@@ -245,6 +245,7 @@ index_segment(struct store_txn *txn, const uint8_t key[KEY_BYTES], uint32_t log,
     indexing->run_count = 0;
     enum status st =
         store_entries_get(txn, log, indexing->first, PATIENTS_SEGMENT, indexing->entries, &got);
+    /* NOLINTNEXTLINE(bugprone-too-small-loop-variable): `got` is at most PATIENTS_SEGMENT. */
     for (indexing->at = 0; indexing->at < got; indexing->at++) {
         add_entry(indexing);
     }

@@ -6,7 +6,6 @@
 #ifndef NODE_EVIDENCE_CODES_H
 #define NODE_EVIDENCE_CODES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

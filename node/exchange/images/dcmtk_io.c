@@ -11,7 +11,7 @@
 #include "node/exchange/images/dictionary_io.h"
 #include "proto/list.h"
 
-static _Thread_local bool *lacked_memory;
+static thread_local bool *lacked_memory;
 
 void
 dcmtk_note_shortage(bool *flag)

@@ -9,7 +9,9 @@
 #include "node/exchange/images/dicom.h"
 #include "proto/memory.h"
 
-enum { SIDE_MAX = 1024, HEAD_BYTES = 12, WHITE = 255 };
+constexpr int SIDE_MAX = 1024;
+constexpr int HEAD_BYTES = 12;
+constexpr int WHITE = 255;
 
 static bool
 says(const json_t *data_set, enum dicom_tag tag, const char *texts)

@@ -7,8 +7,6 @@
 #ifndef NODE_LOOKUP_ADDRESSED_H
 #define NODE_LOOKUP_ADDRESSED_H
 
-#include <stdbool.h>
-
 #include "proto/log.pb-c.h"
 #include "proto/status.h"
 #include "store/store.h"

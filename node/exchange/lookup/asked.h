@@ -9,7 +9,6 @@
 #define NODE_AUDIT_ASKED_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,8 +4,8 @@
 #include "proto/list.h"
 #include "store/index.h"
 
-_Static_assert(LISTING_ITEMS_MAX * sizeof(struct listing_item) <= RECORD_BYTES_MAX,
-               "a listing travels like a record");
+static_assert(LISTING_ITEMS_MAX * sizeof(struct listing_item) <= RECORD_BYTES_MAX,
+              "a listing travels like a record");
 
 /* ---- the issuer ---- */
 

@@ -12,7 +12,6 @@
 #ifndef NODE_LOOKUP_PATIENCE_H
 #define NODE_LOOKUP_PATIENCE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef NODE_LOOKUP_RECEIPT_MESSAGE_H
 #define NODE_LOOKUP_RECEIPT_MESSAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "crypto/tlog/checkpoint.h"

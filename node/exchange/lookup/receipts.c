@@ -35,8 +35,8 @@ enum {
     ROW_HEAD_BYTES = 3 * 8 + INSTANCE_BYTES + 4,
     ROW_DUE_BYTES = 4 + 8 + HASH_BYTES + 4,
 };
-_Static_assert(ROW_HEAD_BYTES + RECEIPT_DUE_MAX * ROW_DUE_BYTES <= STORE_KV_VALUE_BYTES_MAX,
-               "what one member owes fits into a row");
+static_assert(ROW_HEAD_BYTES + RECEIPT_DUE_MAX * ROW_DUE_BYTES <= STORE_KV_VALUE_BYTES_MAX,
+              "what one member owes fits into a row");
 
 struct payer {
     struct payer *next;

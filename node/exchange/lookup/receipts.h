@@ -22,7 +22,6 @@
 #ifndef NODE_LOOKUP_RECEIPTS_H
 #define NODE_LOOKUP_RECEIPTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #ifndef NODE_LOOKUP_RELEASED_H
 #define NODE_LOOKUP_RELEASED_H
 
-#include <stdbool.h>
-
 #include "proto/limits.h"
 #include "proto/status.h"
 #include "proto/view.h"

@@ -1,6 +1,5 @@
 #include "node/exchange/lookup/waiting.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "proto/bigend.h"
@@ -19,8 +18,8 @@ enum {
 
 /* ---- leaves ---- */
 
-_Static_assert(2 + ORIGIN_CHARS_MAX + 8 + INSTITUTION_CHARS_MAX <= STORE_KV_NAME_BYTES_MAX,
-               "the name of a leaf fits");
+static_assert(2 + ORIGIN_CHARS_MAX + 8 + INSTITUTION_CHARS_MAX <= STORE_KV_NAME_BYTES_MAX,
+              "the name of a leaf fits");
 
 static struct view
 leaf_name(const char *member, const char *origin, uint64_t leaf,

@@ -2,8 +2,6 @@
 #ifndef NODE_ORDER_OFFER_H
 #define NODE_ORDER_OFFER_H
 
-#include <stdbool.h>
-
 enum offer {
     OFFER_NOTHING, /* No result can replace the test. */
     OFFER_REPEAT,  /* The repeat is preselected. */

@@ -7,7 +7,6 @@
 #define NODE_PAPER_FORM_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "proto/status.h"
 #include "proto/view.h"

@@ -12,7 +12,6 @@
 #ifndef NODE_PAPER_HTML_H
 #define NODE_PAPER_HTML_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,13 +5,13 @@
 #ifndef NODE_PAPER_QR_H
 #define NODE_PAPER_QR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "proto/status.h"
 
-enum { QR_MM = 62, QR_MARGIN = 4 /* modules; readers need it white */ };
+constexpr int QR_MM = 62;
+constexpr int QR_MARGIN = 4; /* modules; readers need it white */
 
 struct qr {
     size_t side;    /* modules, with the margin */

@@ -1,7 +1,6 @@
 #include "node/exchange/paper/scan_io.h"
 
 #include <dlfcn.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

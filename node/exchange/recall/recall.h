@@ -31,7 +31,6 @@
 #ifndef NODE_RECALL_RECALL_H
 #define NODE_RECALL_RECALL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "crypto/tlog/note.h"

@@ -8,7 +8,6 @@
 #define NODE_AUDIT_RECALLS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/limits.h"

@@ -12,9 +12,9 @@
 #include "store/cursor.h"
 
 enum { VALUE_BYTES = 8 + 8 + 8 + 4 + 1 };
-_Static_assert(2 + ORIGIN_CHARS_MAX + 8 + 4 + 8 + INSTITUTION_CHARS_MAX <=
-                   STORE_KV_NAME_BYTES_MAX,
-               "the name of a use fits");
+static_assert(2 + ORIGIN_CHARS_MAX + 8 + 4 + 8 + INSTITUTION_CHARS_MAX <=
+                  STORE_KV_NAME_BYTES_MAX,
+              "the name of a use fits");
 
 struct recall_row
 recall_row_of(enum recall_kind kind, const char *who, const char *origin, uint64_t leaf)

@@ -39,7 +39,6 @@
 #ifndef NODE_RECALL_ROWS_H
 #define NODE_RECALL_ROWS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -25,7 +25,6 @@
 #ifndef NODE_BACKUP_BACKUP_H
 #define NODE_BACKUP_BACKUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

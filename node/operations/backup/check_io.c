@@ -199,7 +199,7 @@ look(const char *path, const char *original, const struct backup *added, struct 
 
 /* The child process: it writes no core file, and messages of LMDB do not reach the
  * terminal. */
-static _Noreturn void
+[[noreturn]] static void
 child(const char *path, const char *original, const struct backup *added, int fd)
 {
     struct rlimit none = {0, 0};

@@ -267,7 +267,7 @@ copy_rest(const struct making *making, const char *staging)
 
 /* A child process writes a consistent copy of the store to a pipe; a daemon may run meanwhile.
  */
-static _Noreturn void
+[[noreturn]] static void
 stream_store(const struct making *making, int fd)
 {
     struct store *store;

@@ -5,11 +5,10 @@
 #ifndef NODE_AUDIT_CHANCE_H
 #define NODE_AUDIT_CHANCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Every number up to ten divides this weight.  province-count.sql uses the same. */
-enum { VISIT_WEIGHT = 5040 };
+constexpr int VISIT_WEIGHT = 5040;
 
 /* The sums of weights that the figures keep. */
 enum visit_sum {

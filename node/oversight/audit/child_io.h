@@ -8,7 +8,6 @@
 #define NODE_AUDIT_CHILD_IO_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "node/oversight/audit/audit.h"

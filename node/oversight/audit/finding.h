@@ -6,7 +6,6 @@
 #define NODE_AUDIT_FINDING_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "node/oversight/audit/trail/clock.h"

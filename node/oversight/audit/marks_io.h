@@ -13,7 +13,6 @@
 #define NODE_AUDIT_MARKS_IO_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "crypto/sha256.h"
 #include "node/core/home/file_io.h"

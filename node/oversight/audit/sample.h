@@ -16,7 +16,6 @@
 #define NODE_AUDIT_SAMPLE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "crypto/tlog/checkpoint.h"
 #include "crypto/tlog/origin.h"

@@ -177,7 +177,7 @@ static uint64_t
 add_sum(uint64_t sum, const struct trail_fact *f)
 {
     uint64_t words[sizeof *f / sizeof(uint64_t)];
-    _Static_assert(sizeof words == sizeof *f, "a fact is made of words");
+    static_assert(sizeof words == sizeof *f, "a fact is made of words");
     memcpy(words, f, sizeof words);
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         sum = (sum ^ words[i]) * UINT64_C(0x9E3779B97F4A7C15) + 1;

@@ -2,8 +2,6 @@
 #ifndef NODE_AUTHORITY_HEADINGS_H
 #define NODE_AUTHORITY_HEADINGS_H
 
-#include <stdbool.h>
-
 #include "node/core/table/columns.h"
 #include "node/oversight/authority/score.h"
 

@@ -2,8 +2,6 @@
 #ifndef NODE_AUTHORITY_MEMBER_QUESTION_H
 #define NODE_AUTHORITY_MEMBER_QUESTION_H
 
-#include <stdbool.h>
-
 struct member_question {
     const char *text;
     const char *column; /* the heading of the column with `text`; NULL if `text` is a heading */

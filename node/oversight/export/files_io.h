@@ -2,7 +2,6 @@
 #ifndef NODE_EXPORT_FILES_IO_H
 #define NODE_EXPORT_FILES_IO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <zlib.h>

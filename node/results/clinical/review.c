@@ -9,7 +9,7 @@ void
 clinical_review_mark(struct view own_rows, char out[CLINICAL_MARK_CHARS])
 {
     /* Every look-up checks the mark, so each thread hashes the built-in rows only once. */
-    static _Thread_local struct hash built_in;
+    static thread_local struct hash built_in;
     if (sodium_is_zero(built_in.bytes, HASH_BYTES)) {
         sha256(clinical_built_in_rows.bytes, clinical_built_in_rows.count, &built_in);
     }

@@ -3,7 +3,6 @@
 #ifndef NODE_CLINICAL_STATED_H
 #define NODE_CLINICAL_STATED_H
 
-#include <stdbool.h>
 #include <string.h>
 
 static inline bool

@@ -49,7 +49,7 @@ static bool
 find_built_in(const char *code, struct clinical_item *out)
 {
     enum { SLOTS = 127, PROBES = 4 };
-    static _Thread_local struct clinical_item cache[SLOTS];
+    static thread_local struct clinical_item cache[SLOTS];
     size_t slot = 0;
     if (code[0] == '\0') {
         return false;

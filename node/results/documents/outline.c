@@ -179,8 +179,7 @@ outline_contradict(const char *a, const char *b)
 const char *
 outline_excess(const struct outline *outline)
 {
-    _Static_assert(REPORT_ITEMS_MAX == 2000 && REPORT_BYTES_MAX == 160 * 1024,
-                   "the text below");
+    static_assert(REPORT_ITEMS_MAX == 2000 && REPORT_BYTES_MAX == 160 * 1024, "the text below");
     return outline->too_large || report_arena_failed(outline->arena)
                ? N_("a report has more than 2,000 results, or more than 160 KiB of text: split "
                     "it")

@@ -120,7 +120,7 @@ resources_parse(struct view text, size_t *at, json_t **out, size_t *line)
 const char *
 resources_limits(void)
 {
-    _Static_assert(JSON_PARSER_MAX_DEPTH == 2048, "the message names jansson's limit");
+    static_assert(JSON_PARSER_MAX_DEPTH == 2048, "the message names jansson's limit");
     return _("a JSON value has more than 64 MiB or 4 million members, or is nested more than "
              "2048 levels deep: "
              "write several smaller ones, one after another");

@@ -22,8 +22,8 @@ enum { SIGNALS = sizeof signals / sizeof *signals };
 static struct sigaction before[SIGNALS];
 static char list[HOME_IO_PATH_CHARS];
 /* What this thread reads; bytes NULL: nothing. */
-static _Thread_local struct view reading;
-static _Thread_local enum reader_part reading_part;
+static thread_local struct view reading;
+static thread_local enum reader_part reading_part;
 
 /* The line of a message in the list.  A dying process may call this. */
 static void

@@ -117,7 +117,7 @@ kinds_of(struct view v, uint32_t in)
 static uint32_t
 known_kinds_of(struct view name, uint32_t in)
 {
-    static _Thread_local struct known_name {
+    static thread_local struct known_name {
         uint8_t text[NAME_BYTES_MAX], count;
         uint32_t in, kinds;
     } known[KNOWN_NAMES];

@@ -8,7 +8,6 @@
 #ifndef NODE_IMPORT_SPECIMEN_H
 #define NODE_IMPORT_SPECIMEN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/view.h"

@@ -12,7 +12,6 @@
 #ifndef NODE_PUBLISH_IDENTITY_H
 #define NODE_PUBLISH_IDENTITY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

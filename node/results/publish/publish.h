@@ -10,7 +10,6 @@
 #ifndef NODE_PUBLISH_PUBLISH_H
 #define NODE_PUBLISH_PUBLISH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

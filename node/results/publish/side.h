@@ -4,8 +4,6 @@
 #ifndef NODE_PUBLISH_SIDE_H
 #define NODE_PUBLISH_SIDE_H
 
-#include <stdbool.h>
-
 #include "proto/report.pb-c.h"
 
 /* The numbers stand in stored rows. */

@@ -7,7 +7,6 @@
 #ifndef NODE_RULES_EXPLAIN_H
 #define NODE_RULES_EXPLAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "policy/policy.h"

@@ -27,7 +27,8 @@ released() {
         }
         unset LD_PRELOAD # The build compares the times of files with the clock.
         rm -rf "$to" && mkdir "$to" && git archive "$commit" | tar -xC "$to" || exit 1
-        (cd "$to" && CCACHE_BASEDIR=$(pwd -P) scripts/build.sh "$preset" huren) >"$to.log" 2>&1 || {
+        # Releases were written for compilers that warned of less, and whose {0} cleared a whole union.
+        (cd "$to" && CFLAGS='-w -fzero-init-padding-bits=all' CCACHE_BASEDIR=$(pwd -P) scripts/build.sh "$preset" huren) >"$to.log" 2>&1 || {
             tail -20 "$to.log" >&2
             echo "FAILED: release $commit does not build (see $to.log); scripts/setup.sh build released installs what it needs" >&2
             exit 1

@@ -20,7 +20,10 @@
 #include "tests/store/util.h"
 #include "tests/whole/rounds.h"
 
-enum { HOUR = 3600, DAY = 24 * HOUR, SEEDS = 1, ASKED_STEPS = 2 };
+constexpr int HOUR = 3600;
+constexpr int DAY = 24 * HOUR;
+constexpr int SEEDS = 1;
+constexpr int ASKED_STEPS = 2;
 
 struct world {
     uint64_t chance;

@@ -16,7 +16,7 @@ enum lie {
 };
 enum { DOUBTED_LEAVES = 32, GARBLE_PERCENT = 30 };
 
-extern __typeof__(net_send) REAL(net_send);
+extern typeof(net_send) REAL(net_send);
 
 static bool
 lies(enum lie lie)

@@ -5,7 +5,7 @@
 
 #define REAL(name) __real_##name
 #define WRAP(type, name, ...)                                                                  \
-    extern __typeof__(name) __real_##name, __wrap_##name;                                      \
+    extern typeof(name) __real_##name, __wrap_##name;                                          \
     type __wrap_##name(__VA_ARGS__)
 
 #endif

@@ -50,7 +50,7 @@ struct console {
 };
 
 static pthread_mutex_t turn = PTHREAD_MUTEX_INITIALIZER;
-static _Thread_local bool english; /* of the request that this thread answers */
+static thread_local bool english; /* of the request that this thread answers */
 
 /* ---- turns ---- */
 

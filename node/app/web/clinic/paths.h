@@ -3,8 +3,6 @@
 #ifndef NODE_LIVE_CLINIC_PATHS_H
 #define NODE_LIVE_CLINIC_PATHS_H
 
-#include <stdbool.h>
-
 bool clinic_may_use(const char *path);
 
 #endif

@@ -7,7 +7,9 @@
 #include "node/results/clinical/unit.h"
 #include "node/results/publish/side.h"
 
-enum { WIDTH = 110, HEIGHT = 22, EDGE = 3 };
+constexpr int WIDTH = 110;
+constexpr int HEIGHT = 22;
+constexpr int EDGE = 3;
 
 /* A blood gas of unstated origin may be arterial or venous, so its specimen counts too. */
 int

@@ -7,7 +7,7 @@
 #include "node/oversight/office/problems.h"
 
 enum { OVERDUE_S = 2 * OFFICE_DAY_S, LOG_MEGABYTES_MAX = 15 };
-_Static_assert(LOG_MEGABYTES_MAX * 1000000 < LIVE_BUNDLE_BYTES_MAX, "it can be uploaded");
+static_assert(LOG_MEGABYTES_MAX * 1000000 < LIVE_BUNDLE_BYTES_MAX, "it can be uploaded");
 
 static const char *
 name_of(const struct office_view *view, const struct office_finding *finding)

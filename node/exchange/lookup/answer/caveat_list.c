@@ -25,7 +25,7 @@ struct caveat *
 caveat_add(struct caveat_list *list, enum caveat_kind kind, const char *format, ...)
 {
     /* A dummy to return if the arena is exhausted, in which case the whole answer fails. */
-    static _Thread_local struct caveat lost;
+    static thread_local struct caveat lost;
 
     /* Most texts fit here, and need formatting only once. */
     char usual[512] = "";

@@ -16,7 +16,7 @@ struct member_fields {
 static struct member_fields
 fields_of(const ProtobufCMessage *message, const struct answer_member *member)
 {
-    static _Thread_local struct member_fields known[KNOWN_MEMBERS];
+    static thread_local struct member_fields known[KNOWN_MEMBERS];
     struct member_fields *fields = &known[(uintptr_t)member / sizeof *member % KNOWN_MEMBERS];
     if (fields->member != member) {
         fields->member = member;

@@ -21,7 +21,7 @@ enum { AGE_CHARS = 64 };
 /* ---- words ------------------------------------------------------------------- */
 
 /* What an answer says in English; translated where it is printed. */
-__attribute__((unused)) static const char *const said[] = {
+[[maybe_unused]] static const char *const said[] = {
     N_("final"),
     N_("corrected"),
     N_("preliminary"),

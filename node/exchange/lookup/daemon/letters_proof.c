@@ -9,7 +9,7 @@
 #include "node/exchange/lookup/receipts.h"
 #include "proto/text.h"
 
-_Static_assert((int)LETTER_LOOKUPS_MAX == (int)RECEIPT_LEAVES_AT_ONCE, "one receipt for each");
+static_assert((int)LETTER_LOOKUPS_MAX == (int)RECEIPT_LEAVES_AT_ONCE, "one receipt for each");
 
 /* The entries that a question or an answer shows. */
 struct shown {

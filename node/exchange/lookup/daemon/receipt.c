@@ -15,7 +15,7 @@
 #include "proto/timer.h"
 #include "proto/words.h"
 
-_Static_assert((int)RECEIPT_HEAD_BYTES_MAX == (int)ENGINE_HEAD_BYTES_MAX, "one kind of heads");
+static_assert((int)RECEIPT_HEAD_BYTES_MAX == (int)ENGINE_HEAD_BYTES_MAX, "one kind of heads");
 
 static enum status
 on_open(struct network *n, struct store_txn *txn)

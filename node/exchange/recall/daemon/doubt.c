@@ -25,8 +25,8 @@
 #include "proto/text.h"
 
 enum { NOTE_BYTES = 1800, REPORT_CHARS = 100, LISTED_MAX = 10000, COUNTED_MAX = 100000 };
-_Static_assert(NOTE_BYTES + CODE_CHARS_MAX + REPORT_CHARS + 2 < DOUBT_TEXT_BYTES_MAX,
-               "item, number of the report and note fit the words");
+static_assert(NOTE_BYTES + CODE_CHARS_MAX + REPORT_CHARS + 2 < DOUBT_TEXT_BYTES_MAX,
+              "item, number of the report and note fit the words");
 
 static const char *const answers[] = {NULL, "corrected", "withdrawn", "confirmed"};
 

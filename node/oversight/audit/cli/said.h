@@ -4,7 +4,6 @@
 #ifndef NODE_COMMANDS_AUDIT_SAID_H
 #define NODE_COMMANDS_AUDIT_SAID_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,7 @@
 #include "node/oversight/audit/nightly/record_io.h"
 #include "proto/bigend.h"
 
-_Static_assert(TRAIL_ISSUERS < 16 && LOGS_MAX <= 65536, "topics and logs fit a row");
+static_assert(TRAIL_ISSUERS < 16 && LOGS_MAX <= 65536, "topics and logs fit a row");
 
 uint64_t
 keys_prefix(const struct trail_fact *fact)
@@ -24,7 +24,7 @@ static uint64_t
 add_to_checksum(uint64_t sum, const struct key_row *row)
 {
     uint64_t words[2];
-    _Static_assert(sizeof words == sizeof *row, "a row is two words");
+    static_assert(sizeof words == sizeof *row, "a row is two words");
     memcpy(words, row, sizeof words);
     return (sum << 7 | sum >> 57) + (words[0] * UINT64_C(0x9E3779B97F4A7C15) ^ words[1]);
 }

@@ -5,7 +5,6 @@
 #ifndef NODE_AUDIT_TRAIL_CLOCK_H
 #define NODE_AUDIT_TRAIL_CLOCK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef NODE_IMPORT_CATALOG_H
 #define NODE_IMPORT_CATALOG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

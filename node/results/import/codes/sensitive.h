@@ -7,8 +7,6 @@
 #ifndef NODE_IMPORT_SENSITIVE_H
 #define NODE_IMPORT_SENSITIVE_H
 
-#include <stdbool.h>
-
 #include "node/results/import/codes/catalog.h"
 #include "proto/report.pb-c.h"
 

@@ -3,8 +3,6 @@
 #ifndef NODE_IMPORT_CSV_H
 #define NODE_IMPORT_CSV_H
 
-#include <stdbool.h>
-
 #include "node/core/table/columns.h"
 #include "proto/encoding/csv.h"
 #include "proto/view.h"

@@ -4,7 +4,7 @@
 #include "node/results/import/sheets/csv.h"
 #include "proto/text.h"
 
-_Static_assert((int)COLUMN_COUNT <= (int)COLUMNS_MAX, "a set of columns has no more bits");
+static_assert((int)COLUMN_COUNT <= (int)COLUMNS_MAX, "a set of columns has no more bits");
 const struct columns_wanted csv_wanted = {
     .names = vocabulary_column,
     .count = COLUMN_COUNT,

@@ -2,8 +2,6 @@
 #ifndef NODE_RULES_FOLDER_IO_H
 #define NODE_RULES_FOLDER_IO_H
 
-#include <stdbool.h>
-
 #include "node/results/rules/pack/compile.h"
 #include "node/results/rules/rules.h"
 #include "proto/status.h"

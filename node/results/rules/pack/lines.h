@@ -3,7 +3,6 @@
 #ifndef NODE_RULES_LINES_H
 #define NODE_RULES_LINES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

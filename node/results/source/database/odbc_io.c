@@ -26,7 +26,7 @@ enum { BINARY_TEXT_BYTES_MAX = 4 * REPORT_BYTES_MAX + 8 };
 /* clang-format on */
 
 struct odbc {
-#define MEMBER(name) __typeof__(name) *(name);
+#define MEMBER(name) typeof(name) *(name);
     FUNCTIONS(MEMBER)
     SQLHANDLE environment, connection, statement;
     SQLHANDLE probe; /* a second statement, which asks SQLite about the rows of the first */

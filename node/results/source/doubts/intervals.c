@@ -19,7 +19,8 @@ static struct distances
 measure(const struct judge *judge, const struct evidence *values, const struct evidence *lower,
         const struct evidence *upper)
 {
-    enum { FAR_FACTOR = 3, ROWS_COMPARED = 1000 };
+    constexpr int FAR_FACTOR = 3;
+    constexpr int ROWS_COMPARED = 1000;
     struct distances distances = {0};
     for (size_t row = 0; row < judge->rows->count && row < ROWS_COMPARED; row++) {
         double value, low, high;
