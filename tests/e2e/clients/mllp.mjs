@@ -17,12 +17,13 @@ say("@medplum/hl7", (await medplum.sendAndWait(Hl7Message.parse(chinese))).toStr
 await medplum.close();
 
 await new Promise((done) => {
-  const client = new Client({ host });
+  const message = new Message({ text: text.trimEnd() });
+  const client = new Client({ host, version: message.get("MSH.12").toString() });
   const line = client.createConnection({ port }, (answer) => {
     say("node-hl7-client", answer.getMessage().toString());
     line.close().then(done);
   });
-  line.once("connect", () => line.sendMessage(new Message({ text: text.trimEnd() })));
+  line.once("connect", () => line.sendMessage(message));
 });
 
 await new Promise((done) => {
