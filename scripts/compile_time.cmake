@@ -3,7 +3,7 @@
 
 if(HR_SANITIZE) # where tests compute little, it takes longer to optimise a file than to run it as it is
     set(busy ${node_sources})
-    list(FILTER busy EXCLUDE REGEX "/node/[a-z]+/((audit|decision|digest|evidence|gossip|ledger|logs|lookup|publish|recall|rules|upgrade)/|table/columns|import/specimen)")
+    list(FILTER busy EXCLUDE REGEX "/node/[a-z]+/((audit|decision|digest|evidence|gossip|ledger|logs|lookup|publish|recall|rules|upgrade)/|table/columns|import/specimen|import/codes/examination)")
     set(hosted ${node_sources})
     list(FILTER hosted INCLUDE REGEX "/(daemon|cli)/")
     set_source_files_properties(${busy} ${hosted} ${CMAKE_CURRENT_BINARY_DIR}/embedded.c PROPERTIES COMPILE_OPTIONS -O0)
