@@ -27,20 +27,28 @@ def put(source: pathlib.Path, to: pathlib.Path) -> None:
     shutil.copyfile(source, to)
 
 
-def closure(program: pathlib.Path, folder: pathlib.Path, more: list[str]) -> dict[str, pathlib.Path]:
+def file_of(name: str, folder: pathlib.Path, debians: set[pathlib.Path]) -> pathlib.Path:
+    """Debian's file for a library.  The name itself may lead to a copy that came with a newer compiler."""
+    for path in [folder / name, *sorted(folder.glob(name + ".*"))]:
+        if path.resolve() in debians:
+            return path.resolve()
+    sys.exit(f"libraries.py: {folder / name} is of no package of Debian")
+
+
+def closure(program: pathlib.Path, folder: pathlib.Path, more: list[str], debians: set[pathlib.Path]) -> dict[str, pathlib.Path]:
     """All libraries of a program, by the names that the loader looks for."""
     found: dict[str, pathlib.Path] = {}
     names = needed(program) + more
     while names:
         name = names.pop()
         if name not in found:
-            found[name] = (folder / name).resolve(strict=True)
+            found[name] = file_of(name, folder, debians)
             names += needed(found[name])
     return found
 
 
 def packages_of(paths: list[pathlib.Path], root: pathlib.Path) -> dict[pathlib.Path, tuple[str, str]]:
-    """Debian's package of each file, and its version."""
+    """Debian's package of each file that has one, and its version."""
     query = ["dpkg-query", f"--admindir={root}/var/lib/dpkg"]
     inside = {path: "/" + str(path.relative_to(root)) for path in paths}
     # Where /lib is a link, packages name either; so some of these names are of no package.
@@ -52,9 +60,8 @@ def packages_of(paths: list[pathlib.Path], root: pathlib.Path) -> dict[pathlib.P
     found = {}
     for path, full in inside.items():
         name = owner.get(full.removeprefix("/usr"), "").split(":")[0]
-        if name not in version:
-            sys.exit(f"libraries.py: {path} is of no package of Debian")
-        found[path] = (name, version[name])
+        if name in version:
+            found[path] = (name, version[name])
     return found
 
 
@@ -70,14 +77,14 @@ def main() -> None:
     architecture = {"x86_64-linux-gnu": "amd64", "aarch64-linux-gnu": "arm64"}[triplet]
     home, doc = usr / "lib/huren", usr / "share/doc/huren"
     folder = root / "usr/lib" / triplet
-    found = closure(home / "program", folder, late)
+    packages = packages_of([path.resolve() for path in folder.glob("*.so*") if path.exists()], root)
+    found = closure(home / "program", folder, late, set(packages))
     loader = next(name for name in found if name.startswith("ld-linux"))
     for name, source in found.items():
         put(source, home / "huren" if name == loader else home / "lib" / name)
     (home / "huren").chmod(0o755)
     shutil.copytree(folder / "gconv", home / "gconv", ignore=shutil.ignore_patterns("*.cache"), copy_function=shutil.copyfile)
     (home / "openssl.cnf").write_text("# None: the program needs no setting of OpenSSL.\n")
-    packages = packages_of(list(found.values()), root)
     components = [component(path, *packages[path], architecture) for _, path in sorted(found.items())]
     for name in sorted({str(one["name"]) for one in components}):
         put(root / "usr/share/doc" / name / "copyright", doc / "libraries" / name)
