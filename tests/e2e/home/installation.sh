@@ -29,7 +29,9 @@ for way in source archive; do
     new_system "$way"
     cp "$work"/made/*.tar.xz "$work/trial.sh" "$system/made"
     if [ $way = source ]; then # The booted system has its own /tmp, where the checkout may be.
+        mount -t proc proc "$system/proc" # A CMake outside /usr finds its libraries through it.
         chroot "$system" sh -ec "cd \"\$0\"; $(printed README.md | grep -m1 '^cmake --install')" "$PWD" >"$work/out" || fail "cmake --install"
+        umount "$system/proc"
     fi
     boot
     [ $way = source ] || must sh -ec 'tar -C /opt -xf /made/*.tar.xz; /opt/huren-*/install'
