@@ -17,6 +17,9 @@ inside() { # COMMAND: its mounts end with it.
 
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
 debootstrap --variant=minbase "$1" "$root" ${mirror:+"$mirror"} | tail -3
+# Debian's installer and images add the security updates, and Debian 12 has Clang 22 only there.
+security=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian-Security' | sed -n 1p)
+echo "deb ${security:?this machine has no source of security updates} $1-security main" >>"$root/etc/apt/sources.list"
 cache=$(ccache --get-config cache_dir)
 mkdir -p "$cache" "$root/root/.cache/ccache"
 cp /etc/resolv.conf /etc/hosts "$root/etc/"
