@@ -117,7 +117,7 @@ clang-22 -std=c99 -g -O1 -fsanitize=address,undefined -fno-sanitize-recover=all 
     policy/*.c tests/vendor/mistakes.c -o "$work/mistakes"
 "$work/mistakes" "$rules"/catalog.txt "$rules"/*-20??.txt
 echo '#include <policy.h>' | tee "$work/header.c" >"$work/header.cc"
-for standard in c99 c23 c++11 c++23; do
+for standard in c99 c17 c23 c++11 c++20 c++23; do
     case $standard in c++*) compilers="g++ clang++-22" source=header.cc ;; *) compilers="gcc clang-22" source=header.c ;; esac
     for compiler in $compilers; do
         $compiler -std=$standard -Wall -Wextra -Wshadow -Werror -Ipolicy -fsyntax-only "$work/$source"
