@@ -1,6 +1,8 @@
 /* Goal: findings and impression of an examination are whole, wherever and however they stand.
  * Method: one report in the forms in which imaging systems send it. */
+#include "node/results/import/markup.h"
 #include "node/results/import/rtf.h"
+#include "node/results/import/run.h"
 #include "tests/import/fixture.h"
 #include "tests/import/segments.h"
 
@@ -111,6 +113,11 @@ test_markup_of_templates_becomes_text(void **state)
         {"[b]两肺[/b]清晰 [见图]", "两肺清晰 [见图]"},
         {"结节&lt;5mm", "结节<5mm"},
         {"结节 a<b 且 c>d", "结节 a<b 且 c>d"},
+        {"<!--未-->见<!--大-->结节<!-- 5mm", "见结节<!-- 5mm"},
+        {"<title>未</title>见<style>大</style>结节<style>5mm", "见结节5mm"},
+        {"<!-- <title>未</title>见", "<!-- 见"},
+        {"<F>ALT<ULN>正常</F><AST>低</ULN 1></AS></AST",
+         "ALT<ULN>正常\n<AST>低</ULN 1>\n</AST"},
         {"a<b<i>c</i>, d<b x=1<i>e</i>, f<b", "a<bc, d<b x=1e, f<b"},
         {"{\\E\\rtf1\\E\\ansi\\E\\ansicpg936{\\E\\fonttbl{\\E\\f0 SimSun;}}\\E\\f0\\E\\fs24 "
          "\\E\\'c1\\E\\'bd\\E\\'b7\\E\\'ce\\E\\par clear}",
@@ -149,6 +156,44 @@ test_markup_of_templates_becomes_text(void **state)
         struct outcome o = run_rows(row);
         EXPECT(&o, "0.findings", texts[i][1]);
         outcome_free(&o);
+    }
+}
+
+/* The linker puts this function before strstr, to count the bytes that searches pass. */
+static size_t searched_bytes;
+char *real_strstr(const char *text, const char *word) __asm__("__real_strstr");
+char *counted_strstr(const char *text, const char *word) __asm__("__wrap_strstr");
+
+char *
+counted_strstr(const char *text, const char *word)
+{
+    char *found = real_strstr(text, word);
+    searched_bytes += found == NULL ? strlen(text) : (size_t)(found - text);
+    return found;
+}
+
+static void
+test_no_unclosed_tag_searches_the_whole_text(void **state)
+{
+    (void)state;
+    enum { COUNT = 2000, SEARCHES_MAX = 20 };
+    static const char *const tags[][2] = {
+        {"<!--1", "<!--1"}, {"<ULN>", "<ULN>"}, {"<head>1", "1"}};
+    for (size_t i = 0; i < sizeof tags / sizeof *tags; i++) {
+        struct import_run run = {.arena = report_arena_new(IMPORT_RECORD_BYTES_MAX)};
+        char *texts[2];
+        for (size_t k = 0; k < 2; k++) {
+            char *end = texts[k] = report_alloc(run.arena, COUNT * strlen(tags[i][k]) + 1);
+            for (size_t n = 0; n < COUNT; n++) {
+                end = stpcpy(end, tags[i][k]);
+            }
+        }
+
+        const size_t length = strlen(texts[0]);
+        searched_bytes = 0;
+        assert_string_equal(markup_to_text(&run, texts[0]), texts[1]);
+        assert_in_range(searched_bytes, length, SEARCHES_MAX * length);
+        report_arena_free(run.arena);
     }
 }
 
@@ -313,6 +358,7 @@ main(void)
         cmocka_unit_test(test_words_inside_sentences_are_no_headings),
         cmocka_unit_test(test_what_was_added_later_ends_the_impression),
         cmocka_unit_test(test_markup_of_templates_becomes_text),
+        cmocka_unit_test(test_no_unclosed_tag_searches_the_whole_text),
         cmocka_unit_test(test_rtf_keeps_every_character),
         cmocka_unit_test(test_damaged_rtf_is_read_within_its_bounds),
         cmocka_unit_test(test_a_text_in_a_file_is_text),

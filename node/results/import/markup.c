@@ -40,22 +40,40 @@ tag_named(struct view name)
     return NO_TAG;
 }
 
-/* Return whether the text has a closing tag of this name, such as </FINDING>. */
-static bool
-is_closed(const char *text, struct view name)
+/* What is known about the closing tags of a text.  Without it, each unclosed tag would search
+ * the whole text again. */
+struct closings {
+    json_t *names;             /* as FINDING for </FINDING> */
+    const char *tag, *comment; /* the last results of next_place for "</" and "-->" */
+};
+
+static json_t *
+closed_names(const char *text)
 {
-    for (const char *at = strstr(text, "</"); at != NULL; at = strstr(at + 2, "</")) {
-        if (strncmp(at + 2, (const char *)name.bytes, name.count) == 0 &&
-            at[2 + name.count] == '>') {
-            return true;
+    json_t *names = json_object();
+    for (const char *at = text; (at = strstr(at, "</")) != NULL; at += 2) {
+        const size_t length = strcspn(at + 2, "<>");
+        if (at[2 + length] == '>') {
+            json_object_setn_new_nocheck(names, at + 2, length, json_true());
         }
     }
-    return false;
+    return names;
+}
+
+/* As strstr, for searches that move forward.  *last is the result of the previous one, or the
+ * start of the text. */
+static const char *
+next_place(const char *from, const char *word, const char **last)
+{
+    if (*last != NULL && *last <= from) {
+        *last = strstr(from, word);
+    }
+    return *last;
 }
 
 /* Classify what begins with the '<' at `at`.  If it is a tag, *end is set behind it. */
 static enum tag
-tag_at(const char *text, const char *at, const char **end)
+tag_at(struct closings *closings, const char *at, const char **end)
 {
     assert(*at == '<');
     if (strncmp(at, "<![CDATA[", 9) == 0) {
@@ -63,7 +81,7 @@ tag_at(const char *text, const char *at, const char **end)
         return INLINE_TAG;
     }
     if (strncmp(at, "<!--", 4) == 0) {
-        const char *close = strstr(at, "-->");
+        const char *close = next_place(at, "-->", &closings->comment);
         if (close == NULL) {
             return NO_TAG;
         }
@@ -94,7 +112,8 @@ tag_at(const char *text, const char *at, const char **end)
         return tag;
     }
 
-    const bool of_template = closes || is_closed(text, part(name, stop));
+    const bool of_template =
+        closes || json_object_getn(closings->names, name, (size_t)(stop - name)) != NULL;
     return of_template ? LINE_TAG : NO_TAG;
 }
 
@@ -250,8 +269,10 @@ without_tags(const char *text, char *out, bool *changed)
 {
     size_t used = 0;
     const char *level_end = NULL, *symbols_end = NULL;
+    json_auto_t *names = closed_names(text);
+    struct closings closings = {names, text, text};
     for (const char *at = text, *end = text; *at != '\0';) {
-        enum tag tag = *at == '<' ? tag_at(text, at, &end) : NO_TAG;
+        enum tag tag = *at == '<' ? tag_at(&closings, at, &end) : NO_TAG;
         uint32_t point = *at == '&' ? entity_at(at, &end) : 0;
         if (tag == NO_TAG && symbols_end != NULL && at < symbols_end) {
             point = symbol_at(at, point, &end);
@@ -283,7 +304,7 @@ without_tags(const char *text, char *out, bool *changed)
         if (deleted_end != NULL) {
             end = deleted_end;
         } else if (tag == HIDDEN_TAG && at[1] != '/') {
-            const char *close = strstr(end, "</");
+            const char *close = next_place(end, "</", &closings.tag);
             end = close == NULL ? end : close;
         } else if (tag == LINE_TAG) {
             used = put_break(out, used);
