@@ -1,4 +1,5 @@
 /* order/line_questions.c: what pages and cards ask about a finished line.  See lines.h. */
+#include "node/exchange/lookup/answer/text.h"
 #include "node/exchange/order/entries.h"
 #include "node/exchange/order/lines.h"
 #include "node/results/clinical/subject.h"
@@ -65,6 +66,13 @@ line_looks_optional(const struct line *line)
     return line->optional || (line_repeats_as_emergency(line) && !is_grave);
 }
 
+/* The rules also say "may recognize" after a failed quality round, which the page warns of. */
+static bool
+is_merely_optional(const struct order_row *row)
+{
+    return row->verdict == HR_MAY && text_against_issuer(row->verdicts, row->result)[0] == '\0';
+}
+
 bool
 line_lacks_warning(const struct order_values *values, const struct line *line)
 {
@@ -76,7 +84,7 @@ line_lacks_warning(const struct order_values *values, const struct line *line)
     const unsigned harmless = CAUSE_ABNORMAL | CAUSE_RELATED | CAUSE_RULES;
     bool plain = is_open && (line->causes & ~harmless) == 0;
     LINE_ENTRIES (entry, line) {
-        plain &= (entry->causes & CAUSE_RULES) == 0 || entry->row->verdict == HR_MAY;
+        plain &= (entry->causes & CAUSE_RULES) == 0 || is_merely_optional(entry->row);
         plain &= caveat_worst(entry->part->caveats) == CAVEAT_INFO;
     }
 

@@ -12,6 +12,7 @@ import urllib.request
 import pytest
 
 from harness import SEED, WORK, each_case
+from interfaces import press
 from network import BEGUN, Network
 from nodes import until
 
@@ -326,6 +327,11 @@ def test_reasons_about_the_issuer(net):
         assert failed in view and suspended not in view, view
     assert not any(failed in view for view in views("钠"))
     assert any(failed in card["detail"] for card in cards(net, patient, "钠+钾"))
+    later = net.patient()  # A result from after the failure has no mark, and may be accepted.
+    net.publish("h1", [later.row(test, value, 单位="mmol/L", 参考范围=normal) for test, value, normal in [("钾", "4.1", "3.5-5.3"), ("氯", "115", "99-110")]])
+    order = net.order("h2", later, ["钾", "氯"])
+    assert len(order.accepts) == 2 and not order.preselected()
+    assert press(order, "/unwarned").preselected() == ["choice1"], "the button for rows without a warning leaves the failed test"
     adopt(net, "edit", "h1", "--standing", "suspended", "--reason", "late")
     page, table, full = views("钠")
     assert f"不要求互认 出具机构已退出、{suspended}" in page and f"不要求互认：出具机构已退出、{suspended}" in table, (page, table)
