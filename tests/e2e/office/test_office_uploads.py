@@ -87,6 +87,19 @@ def test_a_remembered_answer_is_shown_and_can_be_changed(net):
     net.run("authority", "network", "discard", "quality")
 
 
+def test_a_rounds_settings_stay_only_after_a_refusal(net):
+    official, day = offices.Office("authority", "official"), ago(4)[:10]
+
+    def settings(table, *status):
+        page = official.upload("/govern/table", table.encode(), *status, page="quality", organiser="national", date=day, limit="77", corrects="on")
+        assert "as it was issued" in page.html, "the form for the next table is there"
+        return [bool(re.search(kept, page.html)) for kept in (r'national"? selected', f'value="{day}"', 'value="77"', "corrects checked")]
+
+    assert all(settings("单位名称\n", 422))
+    assert not any(settings("单位名称,钾\nh1,合格\n")), "they would override what the next table says"
+    net.run("authority", "network", "discard", "quality")
+
+
 def test_a_change_of_mind_leaves_no_wrong_failure_in_the_draft(net):
     official = offices.Office("authority", "official")
 
