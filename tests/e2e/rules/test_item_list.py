@@ -7,6 +7,8 @@ import itertools
 import json
 import subprocess
 
+import openpyxl
+
 from harness import HUREN, WORK
 
 
@@ -81,6 +83,29 @@ def test_all_problems_at_once():
                         (9, "twice"), (10, "kind"), (11, "remark"), (11, "row"), (12, "remark")])
     same([r["suggestion"] for r in rows if r["line"] == 3], ["LAB.HDLC"])
     same([r["fate"] for r in rows if r["line"] == 5], ["excluded"])
+
+
+def test_a_sheet_or_category_of_exclusions():
+    def fates(name, *options):
+        book = openpyxl.Workbook()
+        for sheet, item in (book.active, "钾"), (book.create_sheet(name), "钠"):
+            sheet.append(["序号", "项目名称"])
+            sheet.append([1, item])
+        book.save(f"{WORK}/list.xlsx")
+        run = subprocess.run([HUREN, "--home", f"{WORK}/none", "--json", "policy", "preview", f"{WORK}/list.xlsx", "--citation", "清单", *options],
+                             capture_output=True, check=False)
+        return [row["fate"] for row in json.loads(run.stdout)["rows"] if row["line"] == 2]
+
+    same(fates("第二批"), ["understood", "understood"])
+    for name in "不予互认项目", "调出项目":
+        same(fates(name), ["understood", "to_confirm"])
+        same(fates(name, "--means", f"{name}=no"), ["understood", "excluded"])
+        same(fates(name, "--means", f"{name}=yes"), ["understood", "understood"])
+
+    table = ["清单", "类别,项目名称", "新增,钾", "调出,钠", ",氯", "保留,钙"]
+    same(doubts(preview(table)), [(4, "yes_no"), (5, "yes_no")])
+    same(set(listed(preview(table, "--means", "调出=no"))), {"LAB.K", "LAB.CA"})
+    same(doubts(preview(["调出项目清单", "项目名称", "钠"])), [(1, "remark")])
 
 
 def test_specimens_and_sides():
