@@ -25,6 +25,16 @@ party_member(const char *node, const char *institution)
     return strcmp(node, institution) == 0 ? "" : institution;
 }
 
+/* Name the issuer's report for an entry, which borrows `origin`. */
+static inline Hr__Leaf
+parties_leaf(const char *origin, uint64_t index)
+{
+    Hr__Leaf leaf = HR__LEAF__INIT;
+    leaf.origin = (char *)(uintptr_t)origin;
+    leaf.index = index;
+    return leaf;
+}
+
 /* Name both sides in an entry, which borrows the texts.  NULL means "". */
 void parties_mark(Hr__ExchEntry *entry, const char *member, const char *peer_member);
 

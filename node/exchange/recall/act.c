@@ -89,15 +89,8 @@ void
 recall_send_acknowledged(struct recall_context *s, uint32_t session, const char *origin,
                          uint64_t old, uint64_t by)
 {
-    Hr__Recall m = HR__RECALL__INIT;
     Hr__WireLeaf leaves[2];
-    for (size_t i = 0; i < 2; i++) {
-        hr__wire_leaf__init(&leaves[i]);
-        leaves[i].origin = (char *)(uintptr_t)origin;
-        leaves[i].index = i == 0 ? old : by;
-    }
-    m.old = &leaves[0];
-    m.by = &leaves[1];
+    Hr__Recall m = recall_message(origin, old, by, leaves);
     m.acknowledged = true;
     /* A non-empty `entry` tells the issuer of a reissue that the recall is open again here. */
     uint8_t reopened = 1;

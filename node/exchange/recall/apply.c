@@ -42,9 +42,7 @@ append_relied(struct store_txn *txn, const struct recall_place *p, const char *o
 {
     Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
     Hr__Relied m = HR__RELIED__INIT;
-    Hr__Leaf leaf = HR__LEAF__INIT;
-    leaf.origin = (char *)(uintptr_t)origin;
-    leaf.index = index;
+    Hr__Leaf leaf = parties_leaf(origin, index);
     m.at_ms = p->at_ms;
     m.leaf = &leaf;
     m.institution = (char *)(uintptr_t)who;

@@ -54,9 +54,7 @@ log_doubted(struct store_txn *txn, const struct recall_place *p, const struct sa
 {
     Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
     Hr__Doubted m = HR__DOUBTED__INIT;
-    Hr__Leaf leaf = HR__LEAF__INIT;
-    leaf.origin = row->origin;
-    leaf.index = row->leaf;
+    Hr__Leaf leaf = parties_leaf(row->origin, row->leaf);
     m.at_ms = p->at_ms;
     m.leaf = &leaf;
     m.institution = (char *)(uintptr_t)said->other;
@@ -75,9 +73,7 @@ log_confirmed(struct store_txn *txn, const struct recall_place *p, const struct 
 {
     Hr__ExchEntry e = HR__EXCH_ENTRY__INIT;
     Hr__Confirmed m = HR__CONFIRMED__INIT;
-    Hr__Leaf leaf = HR__LEAF__INIT;
-    leaf.origin = row->origin;
-    leaf.index = row->leaf;
+    Hr__Leaf leaf = parties_leaf(row->origin, row->leaf);
     m.at_ms = p->at_ms;
     m.leaf = &leaf;
     m.institution = (char *)(uintptr_t)said->other;

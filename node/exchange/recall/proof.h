@@ -38,6 +38,11 @@ MUST_USE enum status recall_entry_read(struct view bytes, struct recall_entry *o
  * withdrawn. */
 uint8_t recall_entry_what(const struct recall_entry *e);
 
+/* Begin a message that says that the leaf `by` replaced the leaf `old`.  It points to `origin`
+ * and `leaves`. */
+Hr__Recall recall_message(const char *origin, uint64_t old, uint64_t by,
+                          Hr__WireLeaf leaves[2]);
+
 enum {
     RECALL_SEARCHED_MAX = 4096,
     RECALL_VERSIONS_MAX = 64, /* so many earlier leaves of a result are looked at */

@@ -43,9 +43,7 @@ viewing_write(const struct viewing *viewing, struct store_txn *txn, uint32_t why
     char issuer[INSTITUTION_CHARS_MAX + 1] = "";
     Hr__Opened opened;
     Hr__ExchEntry entry = engine_opened_entry(&opened, viewing->institution, why);
-    Hr__Leaf result = HR__LEAF__INIT;
-    result.origin = (char *)(uintptr_t)viewing->origin;
-    result.index = viewing->leaf;
+    Hr__Leaf result = parties_leaf(viewing->origin, viewing->leaf);
     opened.what = (ProtobufCBinaryData){why == OPENED_IMAGES_COPIED ? 0 : HASH_BYTES,
                                         (uint8_t *)(uintptr_t)viewing->asked.bytes};
     opened.attachment = viewing->attachment;
