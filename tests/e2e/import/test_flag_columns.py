@@ -98,6 +98,25 @@ def test_declining_a_flag_promises_no_end_of_a_restriction(net):
     assert result["correction"] and result["status"] == "held by the issuer"
 
 
+@pytest.mark.parametrize("heading, usual, raised", [("保密标志", "0", "1"), ("BMBZ", "", "保密"), ("是否共享", "1", "撤回")])
+def test_the_first_flag_of_a_source_restricts_a_published_report(net, heading, usual, raised):
+    """The column was constant in the sample, and a new value in such a column otherwise makes its row wait."""
+    file, name = table(net, heading, usual, usual, usual), "first" + heading
+    net.run("h1", "source", "add", name, file, "--column", "结果=value", "--yes")
+    net.run("h1", "import", "--sender", name, file, codes=(0, 1))
+    head, first, *rest = pathlib.Path(file).read_text().splitlines()
+    file = net.file("export.csv", "\n".join([head, first.rsplit(",", 1)[0] + "," + raised, *rest, ""]))
+    net.run("h1", "import", "--sender", name, file, codes=(0, 1))
+
+    net.settle()
+    result, = net.run("h2", "lookup", "--patient", "RI:" + first.split(",")[1], "--all", "--person", "D1", codes=(0, 2))[0]["results"]
+    assert result["status"] == "held by the issuer"
+    if heading != "是否共享":
+        operator = Session.of_new_token(Node(net.home("h1")), "operator")
+        page = Page(operator, "/sources/of/" + name.encode().hex()).form("/sources/open").send()
+        assert page.form("/sources/sample").fill(file=pathlib.Path(file).read_bytes()).send().form("/sources/draft")["column8"] == "effect"
+
+
 def test_the_page_asks_about_a_critical_flag(net):
     operator, file = Session.of_new_token(Node(net.home("h1")), "operator"), table(net, "WJZBZ", 1, 0)
     for choice in "critical", "-":
