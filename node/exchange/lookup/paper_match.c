@@ -102,3 +102,12 @@ paper_fate(const struct lookup *lookup, const char *words, const char *code)
     }
     return HR__ANSWER__ACCEPTANCE__FATE__stands;
 }
+
+Hr__Answer__Acceptance__Fate
+paper_fate_anywhere(const struct lookup *lookup, const struct lookup_paper *paper,
+                    const char *code)
+{
+    return paper->fate_elsewhere != HR__ANSWER__ACCEPTANCE__FATE__stands
+               ? paper->fate_elsewhere
+               : paper_fate(lookup, paper->words, code);
+}

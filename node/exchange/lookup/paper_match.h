@@ -19,4 +19,9 @@ const Hr__MemberRow *paper_issuer(const struct charter *charter, const char *wor
 Hr__Answer__Acceptance__Fate paper_fate(const struct lookup *lookup, const char *words,
                                         const char *code);
 
+/* Like paper_fate, for one of the question's papers, but also heed the other networks. */
+Hr__Answer__Acceptance__Fate paper_fate_anywhere(const struct lookup *lookup,
+                                                 const struct lookup_paper *paper,
+                                                 const char *code);
+
 #endif

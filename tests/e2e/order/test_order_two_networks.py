@@ -96,6 +96,21 @@ def test_a_patient_without_foreign_entries_is_not_looked_up_there(net):
     assert size(net, "county", SECOND, "county/exch") == before
 
 
+def test_a_paper_that_the_second_network_has_recalled_cannot_be_accepted(net):
+    def with_paper(hospital, *later):
+        patient = net.patient()
+        publish(net, "city", [SECOND], patient, 钾=4.2)
+        for status, value in later:
+            publish(net, "city", [SECOND], patient, status=status, 钾=value)
+        page = net.order("county", patient, ["钾"], encounter_id=f"P{patient.serial}")
+        return last_word.press(page, "paper", hospital=hospital, day=ago(1)[:10], report=patient.report()["报告单号"], printed0="4.2")
+
+    assert with_paper("city院").accepts and with_paper("town院", ("withdrawn", 4.2)).accepts
+    for version, said in (("withdrawn", 4.2), "已撤回"), (("corrected", 4.9), "已更正"):
+        page = with_paper("city院", version)
+        assert not page.accepts and f"出具机构{said}部分结果" in page.text, page.text
+
+
 def test_a_danger_of_the_second_network_interrupts_until_she_confirms_it_there(net):
     patient, visit = net.patient(), {"encounter_id": "V1"}
     publish(net, "city", [SECOND], patient, 钾=6.9)
