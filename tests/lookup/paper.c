@@ -229,6 +229,12 @@ only_a_recall_that_may_concern_the_paper_counts(void **state)
     /* The look-up has not selected the report. */
     FATE_IF(entry->leaf++, stands);
     FATE_IF((entry->leaf++, entry->correct = true, entry->brief.day++), stands);
+
+    const struct lookup_paper recalled_elsewhere = {
+        .words = "h0\n2027-01-11\nR9",
+        .fate_elsewhere = HR__ANSWER__ACCEPTANCE__FATE__corrected};
+    assert_int_equal(paper_fate_anywhere(l, &recalled_elsewhere, "LAB.K"),
+                     HR__ANSWER__ACCEPTANCE__FATE__corrected);
 }
 
 static void

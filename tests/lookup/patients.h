@@ -25,7 +25,7 @@ new_patient(void)
 }
 
 /* Publish reports that are separated by ";".  A report is of the hospital h0 unless it says
- * `own`, and may be `restricted`. */
+ * `own`, and may be `restricted` or `taken-back`. */
 static inline void
 publish_reports(struct world *world, const char *card, const char *given)
 {
@@ -33,6 +33,7 @@ publish_reports(struct world *world, const char *card, const char *given)
     FOR_PARTS (phrase, given + strspn(given, " "), ";") {
         const unsigned house = phrase_take(phrase, "own") ? ASKING_HOUSE : 0;
         const bool is_restricted = phrase_take(phrase, "restricted");
+        const bool is_withdrawn = phrase_take(phrase, "taken-back");
         const Hr__Report *words = phrase_report(phrase);
 
         char number[16];
@@ -44,6 +45,9 @@ publish_reports(struct world *world, const char *card, const char *given)
         r.report.items = words->items;
         r.report.n_items = words->n_items;
         OK(world_publish(world, house, &r, 0));
+        if (is_withdrawn) {
+            OK(world_publish(world, house, &r, 1));
+        }
     }
 }
 

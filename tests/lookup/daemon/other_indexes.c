@@ -102,6 +102,23 @@ make_engine(char *phrase, struct charter *charter)
     return engine;
 }
 
+/* The patient may bring a paper of h0 with potassium and sodium.  With `known-paper`, h0 is a
+ * member of the first network. */
+static void
+add_paper(struct lookup_run *run, char *question)
+{
+    static char words[32];
+    const bool is_of_member = phrase_take(question, "known-paper");
+    if (!is_of_member && !phrase_take(question, "paper")) {
+        return;
+    }
+    const Hr__Report *report = phrase_report(phrase_copy("K=4.1 NA=140"));
+    (void)snprintf(words, sizeof words, "h0\n%.10s\nR1", report->examined_at);
+    run->papers[run->question.paper_count++] = (struct lookup_paper){
+        .institution = is_of_member ? "h0" : "", .report = report, .words = words};
+    run->question.papers = run->papers;
+}
+
 /* The phrase has the question, "|", and the patient's reports in the second network. */
 static void
 second_network(const char *given)
@@ -132,6 +149,7 @@ second_network(const char *given)
                                  .at_s = FIXTURE_NOW,
                                  .case_file = phrase_take(question, "case-file"),
                                  .basis = phrase_take(question, "consent") ? &consent : NULL};
+    add_paper(run, question);
     FOR_PARTS (name, question, " ") {
         assert_true(isupper((unsigned char)name[0]));
         run->items[run->question.item_count++] = phrase_code(name);
@@ -142,6 +160,9 @@ second_network(const char *given)
     assert_true(others->count <= 1 && others->with_entries_count <= others->count);
     assert_int_equal(others->version != 0, others->with_entries_count);
     see_word(others->count == 0 ? "unlisted" : others->version == 0 ? "skipped" : "asked");
+    if (run->papers[0].fate_elsewhere == HR__ANSWER__ACCEPTANCE__FATE__withdrawn) {
+        see_word("paper-withdrawn");
+    }
 
     free(run);
     parts_free(engine);
@@ -207,6 +228,23 @@ only_a_network_of_which_the_asker_is_a_member_is_read(void **state)
     assert_phrases(rows, second_network);
 }
 
+static void
+a_paper_of_no_member_is_compared_with_the_other_index(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"its report stands", "paper K NA | K=4.1", "asked"},
+        {"its first test is withdrawn", "paper K NA | K=4.1 taken-back",
+         "asked paper-withdrawn"},
+        {"its second test is withdrawn", "paper K NA | NA=140 taken-back",
+         "asked paper-withdrawn"},
+        {"another test is withdrawn", "paper K NA | CL=100 taken-back", "asked"},
+        {"the first network knows its hospital", "known-paper K NA | K=4.1 taken-back",
+         "asked"},
+    };
+    assert_phrases(rows, second_network);
+}
+
 /* The search passes over a damaged head of an empty log, and ends without an error. */
 static void
 a_damaged_index_is_not_taken_for_an_empty_one(void **state)
@@ -233,6 +271,7 @@ main(void)
         TEST(a_network_that_would_refuse_is_not_asked_for_our_own_entries),
         TEST(another_hospitals_digest_counts_as_an_entry),
         TEST(only_a_network_of_which_the_asker_is_a_member_is_read),
+        TEST(a_paper_of_no_member_is_compared_with_the_other_index),
         TEST(a_damaged_index_is_not_taken_for_an_empty_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
