@@ -43,8 +43,8 @@ tag_named(struct view name)
 /* What is known about the closing tags of a text.  Without it, each unclosed tag would search
  * the whole text again. */
 struct closings {
-    json_t *names;             /* as FINDING for </FINDING> */
-    const char *tag, *comment; /* the last results of next_place for "</" and "-->" */
+    json_t *names;                 /* as FINDING for </FINDING> */
+    bool lacks_tag, lacks_comment; /* The rest of the text has no "</", or no "-->". */
 };
 
 static json_t *
@@ -60,15 +60,13 @@ closed_names(const char *text)
     return names;
 }
 
-/* As strstr, for searches that move forward.  *last is the result of the previous one, or the
- * start of the text. */
+/* As strstr, for searches that move forward: one that has failed is not repeated. */
 static const char *
-next_place(const char *from, const char *word, const char **last)
+next_place(const char *from, const char *word, bool *has_failed)
 {
-    if (*last != NULL && *last <= from) {
-        *last = strstr(from, word);
-    }
-    return *last;
+    const char *found = *has_failed ? NULL : strstr(from, word);
+    *has_failed = found == NULL;
+    return found;
 }
 
 /* Classify what begins with the '<' at `at`.  If it is a tag, *end is set behind it. */
@@ -81,7 +79,7 @@ tag_at(struct closings *closings, const char *at, const char **end)
         return INLINE_TAG;
     }
     if (strncmp(at, "<!--", 4) == 0) {
-        const char *close = next_place(at, "-->", &closings->comment);
+        const char *close = next_place(at, "-->", &closings->lacks_comment);
         if (close == NULL) {
             return NO_TAG;
         }
@@ -270,7 +268,7 @@ without_tags(const char *text, char *out, bool *changed)
     size_t used = 0;
     const char *level_end = NULL, *symbols_end = NULL;
     json_auto_t *names = closed_names(text);
-    struct closings closings = {names, text, text};
+    struct closings closings = {.names = names};
     for (const char *at = text, *end = text; *at != '\0';) {
         enum tag tag = *at == '<' ? tag_at(&closings, at, &end) : NO_TAG;
         uint32_t point = *at == '&' ? entity_at(at, &end) : 0;
@@ -304,7 +302,7 @@ without_tags(const char *text, char *out, bool *changed)
         if (deleted_end != NULL) {
             end = deleted_end;
         } else if (tag == HIDDEN_TAG && at[1] != '/') {
-            const char *close = next_place(end, "</", &closings.tag);
+            const char *close = next_place(end, "</", &closings.lacks_tag);
             end = close == NULL ? end : close;
         } else if (tag == LINE_TAG) {
             used = put_break(out, used);
