@@ -17,6 +17,15 @@ reserve(struct page *p, size_t needed)
     list_grow(&p->bytes, &p->capacity, p->size + needed + 1, 1);
 }
 
+static void
+put_bytes(struct page *p, const char *bytes, size_t count)
+{
+    reserve(p, count);
+    memcpy(p->bytes + p->size, bytes, count);
+    p->size += count;
+    p->bytes[p->size] = '\0';
+}
+
 void
 page_put(struct page *p, const char *format, ...)
 {
@@ -101,7 +110,7 @@ page_vhtml(struct page *p, const char *format, va_list arguments)
         plain = strcspn(format, "%");
         const char *at = format + plain;
         spec = at[0] == '\0' ? 0 : 2 + strspn(at + 1, "lz.1");
-        page_put(p, "%.*s", (int)plain, format);
+        put_bytes(p, format, plain);
         if (strncmp(at, "%s", 2) == 0) {
             const char *text = va_arg(arguments, const char *);
             page_put_html(p, text_view(text == NULL ? "" : text));
@@ -137,7 +146,8 @@ page_html(struct page *p, const char *format, ...)
 void
 page_markup(struct page *p, const char *html)
 {
-    page_put(p, "%s", html);
+    const char *text = html == NULL ? "" : html; /* An empty page has no bytes. */
+    put_bytes(p, text, strlen(text));
 }
 
 char *

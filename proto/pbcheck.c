@@ -179,24 +179,7 @@ scan_skip(struct scan *s, uint64_t count)
 static bool
 utf8_text(const uint8_t *p, size_t count)
 {
-    for (size_t i = 0; i < count;) {
-        uint64_t w;
-        if (count - i >= sizeof w) { /* eight ASCII characters, none of them NUL */
-            memcpy(&w, p + i, sizeof w);
-            if (((w | (w - UINT64_C(0x0101010101010101))) & UINT64_C(0x8080808080808080)) ==
-                0) {
-                i += sizeof w;
-                continue;
-            }
-        }
-        uint32_t point;
-        size_t n = text_next((struct view){p, count}, i, &point);
-        if (n == 0 || point == 0) {
-            return false;
-        }
-        i += n;
-    }
-    return true;
+    return memchr(p, '\0', count) == NULL && text_is_utf8((struct view){p, count}, NULL);
 }
 
 enum wire { WIRE_VARINT = 0, WIRE_64 = 1, WIRE_BYTES = 2, WIRE_32 = 5 };
