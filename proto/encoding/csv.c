@@ -27,8 +27,8 @@ struct reader {
     const uint8_t *row_start, *row_end;
     uint8_t *bytes; /* the cells of the row, one after another */
     size_t used, room, count;
-    size_t starts[CSV_COLUMNS_MAX + 1];
-    struct view cells[CSV_COLUMNS_MAX];
+    size_t *starts; /* where each cell begins in `bytes`, and where the last one ends */
+    struct view *cells;
     bool row_done; /* the line just read completed its row */
     bool strict;
 };
@@ -124,20 +124,23 @@ read_rows(struct view text, char delimiter, bool strict,
           struct csv_error *error)
 {
     struct csv_parser parser;
-    struct reader *r = xcalloc(1, sizeof *r);
     *error = (struct csv_error){0};
-    r->bytes = xmalloc(CELLS_FIRST_BYTES);
     if (csv_init(&parser, strict ? CSV_STRICT | CSV_STRICT_FINI : 0) != 0) {
-        free(r->bytes);
-        free(r);
         return STATUS_NO_MEMORY;
     }
-    r->room = CELLS_FIRST_BYTES;
     csv_set_delim(&parser, (unsigned char)delimiter);
     csv_set_blk_size(&parser, CELL_BLOCK_BYTES);
-    r->row = row;
-    r->user = user;
-    r->strict = strict;
+
+    /* A table's rows are also read singly, so clearing these arrays would cost much. */
+    struct reader *r =
+        &(struct reader){.row = row,
+                         .user = user,
+                         .bytes = xmalloc(CELLS_FIRST_BYTES),
+                         .room = CELLS_FIRST_BYTES,
+                         .starts = xmalloc((CSV_COLUMNS_MAX + 1) * sizeof(size_t)),
+                         .cells = xmalloc(CSV_COLUMNS_MAX * sizeof(struct view)),
+                         .strict = strict};
+    r->starts[0] = 0;
     uint32_t line = 0;
     size_t open_bytes = 0; /* bytes of a row that continues on the next line, within quotes */
     while (text.count > 0 && r->status == STATUS_OK) {
@@ -185,7 +188,8 @@ read_rows(struct view text, char delimiter, bool strict,
     enum status st = r->status;
     csv_free(&parser);
     free(r->bytes);
-    free(r);
+    free(r->starts);
+    free(r->cells);
     return st;
 }
 
