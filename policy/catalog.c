@@ -26,14 +26,22 @@ count_lines(const char *text, size_t size, size_t *items, size_t *relations)
     }
 }
 
+static size_t
+code_slots_for(size_t items)
+{
+    return 2 * items + 1;
+}
+
 size_t
 hr_catalog_memory_bytes(const char *text, size_t size)
 {
     size_t items;
     size_t relations;
     count_lines(text, size, &items, &relations);
-    return sizeof(struct hr_catalog) + items * (sizeof(struct hr_item) + 3 * sizeof(uint32_t)) +
-           relations * sizeof(struct relation_row) + 8 * BLOCK_ALIGN;
+    return sizeof(struct hr_catalog) +
+           items * (sizeof(struct hr_item) + sizeof(uint32_t) + sizeof(struct relation_range)) +
+           code_slots_for(items) * sizeof(uint32_t) + relations * sizeof(struct relation_row) +
+           8 * BLOCK_ALIGN;
 }
 
 static bool
@@ -71,7 +79,6 @@ read_item(struct lines *l, struct hr_catalog *c)
     if (item.loinc.size > 0) {
         c->by_loinc[c->loinc_count++] = (uint32_t)c->count;
     }
-    c->by_code[c->count] = (uint32_t)c->count;
     c->items[c->count++] = item;
     return true;
 }
@@ -103,11 +110,34 @@ read_relation(struct lines *l, struct hr_catalog *c)
     return true;
 }
 
-static int
-compare_codes(const void *context, uint32_t a, uint32_t b)
+/* Return the slot of `by_code` that has this code, or else the free one where it belongs. */
+static size_t
+slot_of_code(const struct hr_catalog *c, struct hr_text code)
 {
-    const struct hr_catalog *c = context;
-    return hr_text_compare(c->items[a].code, c->items[b].code);
+    uint32_t hash = 2166136261U; /* FNV-1a */
+    for (size_t i = 0; code.bytes != NULL && i < code.size; i++) {
+        hash = (hash ^ (unsigned char)code.bytes[i]) * 16777619U;
+    }
+
+    size_t slot = hash % c->code_slots;
+    while (c->by_code[slot] != 0 && !hr_text_equal(c->items[c->by_code[slot] - 1].code, code)) {
+        slot = (slot + 1) % c->code_slots;
+    }
+    return slot;
+}
+
+static bool
+index_codes(struct lines *l, struct hr_catalog *c)
+{
+    memset(c->by_code, 0, c->code_slots * sizeof *c->by_code);
+    for (size_t i = 0; i < c->count; i++) {
+        const size_t slot = slot_of_code(c, c->items[i].code);
+        if (c->by_code[slot] != 0) {
+            return hr_lines_refuse(l, "an item code occurs twice");
+        }
+        c->by_code[slot] = (uint32_t)i + 1;
+    }
+    return true;
 }
 
 static int
@@ -120,11 +150,6 @@ compare_loinc(const void *context, uint32_t a, uint32_t b)
 static bool
 check_unique(struct lines *l, const struct hr_catalog *c)
 {
-    for (size_t i = 1; i < c->count; i++) {
-        if (compare_codes(c, c->by_code[i - 1], c->by_code[i]) == 0) {
-            return hr_lines_refuse(l, "an item code occurs twice");
-        }
-    }
     for (size_t i = 1; i < c->loinc_count; i++) {
         if (compare_loinc(c, c->by_loinc[i - 1], c->by_loinc[i]) == 0) {
             return hr_lines_refuse(l, "a LOINC code occurs twice");
@@ -139,8 +164,7 @@ check_unique(struct lines *l, const struct hr_catalog *c)
     return true;
 }
 
-/* The index of the first relation from this code. */
-static uint32_t
+static struct relation_range
 find_relations(const struct hr_catalog *c, struct hr_text code)
 {
     size_t low = 0;
@@ -153,7 +177,12 @@ find_relations(const struct hr_catalog *c, struct hr_text code)
             high = middle;
         }
     }
-    return (uint32_t)low;
+
+    size_t end = low;
+    while (end < c->relation_count && hr_text_equal(c->relations[end].from, code)) {
+        end++;
+    }
+    return (struct relation_range){(uint32_t)low, (uint32_t)(end - low)};
 }
 
 static bool
@@ -180,12 +209,11 @@ read_catalog(struct lines *l, struct hr_catalog *c)
     if (l->bad != NULL) {
         return false;
     }
-    hr_sort_indexes(c->by_code, c->count, compare_codes, c);
     hr_sort_indexes(c->by_loinc, c->loinc_count, compare_loinc, c);
     for (size_t i = 0; i < c->count; i++) {
-        c->first_relation[i] = find_relations(c, c->items[i].code);
+        c->relations_of[i] = find_relations(c, c->items[i].code);
     }
-    return check_unique(l, c);
+    return index_codes(l, c) && check_unique(l, c);
 }
 
 const struct hr_catalog *
@@ -202,13 +230,14 @@ hr_catalog_load(const char *text, size_t size, void *memory, size_t memory_bytes
     if (c != NULL) {
         memset(c, 0, sizeof *c);
         c->items = hr_block_take(&block, items, sizeof *c->items);
-        c->by_code = hr_block_take(&block, items, sizeof *c->by_code);
+        c->code_slots = code_slots_for(items);
+        c->by_code = hr_block_take(&block, c->code_slots, sizeof *c->by_code);
         c->by_loinc = hr_block_take(&block, items, sizeof *c->by_loinc);
         c->relations = hr_block_take(&block, relations, sizeof *c->relations);
-        c->first_relation = hr_block_take(&block, items, sizeof *c->first_relation);
+        c->relations_of = hr_block_take(&block, items, sizeof *c->relations_of);
     }
     if (c == NULL || c->items == NULL || c->by_code == NULL || c->by_loinc == NULL ||
-        c->relations == NULL || c->first_relation == NULL) {
+        c->relations == NULL || c->relations_of == NULL) {
         hr_lines_refuse(&l, "memory is too small");
     } else if (read_catalog(&l, c)) {
         return c;
@@ -258,29 +287,22 @@ hr_catalog_by_number(const struct hr_catalog *catalog, uint32_t number)
     return NULL;
 }
 
-static struct hr_text
-code_of(const struct hr_item *item)
+const struct hr_item *
+hr_catalog_by_code(const struct hr_catalog *catalog, struct hr_text code)
 {
-    return item->code;
+    const uint32_t found = catalog == NULL ? 0 : catalog->by_code[slot_of_code(catalog, code)];
+    return found == 0 ? NULL : &catalog->items[found - 1];
 }
 
-static struct hr_text
-loinc_of(const struct hr_item *item)
-{
-    return item->loinc;
-}
-
-/* Search the `count` items that `index` lists in the order of `key_of`. */
-static const struct hr_item *
-find_in_index(const struct hr_catalog *catalog, const uint32_t *index, size_t count,
-              struct hr_text (*key_of)(const struct hr_item *), struct hr_text key)
+const struct hr_item *
+hr_catalog_by_loinc(const struct hr_catalog *catalog, struct hr_text loinc)
 {
     size_t low = 0;
-    size_t high = count;
+    size_t high = given(catalog)->loinc_count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        const struct hr_item *item = &catalog->items[index[middle]];
-        int order = hr_text_compare(key_of(item), key);
+        const struct hr_item *item = &catalog->items[catalog->by_loinc[middle]];
+        int order = hr_text_compare(item->loinc, loinc);
         if (order == 0) {
             return item;
         }
@@ -293,31 +315,12 @@ find_in_index(const struct hr_catalog *catalog, const uint32_t *index, size_t co
     return NULL;
 }
 
-const struct hr_item *
-hr_catalog_by_code(const struct hr_catalog *catalog, struct hr_text code)
-{
-    return find_in_index(catalog, given(catalog)->by_code, given(catalog)->count, code_of,
-                         code);
-}
-
-const struct hr_item *
-hr_catalog_by_loinc(const struct hr_catalog *catalog, struct hr_text loinc)
-{
-    return find_in_index(catalog, given(catalog)->by_loinc, given(catalog)->loinc_count,
-                         loinc_of, loinc);
-}
-
 const struct relation_row *
 hr_catalog_relations(const struct hr_catalog *c, const struct hr_item *item, size_t *count)
 {
-    const struct relation_row *first = c->relations + c->first_relation[item - c->items];
-    const struct relation_row *end = c->relations + c->relation_count;
-    const struct relation_row *next = first;
-    while (next < end && hr_text_equal(next->from, item->code)) {
-        next++;
-    }
-    *count = (size_t)(next - first);
-    return first;
+    const struct relation_range range = c->relations_of[item - c->items];
+    *count = range.count;
+    return c->relations + range.first;
 }
 
 /* ---- how a result answers an order ------------------------------------------- */

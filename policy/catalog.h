@@ -23,15 +23,20 @@ struct relation_row {
     enum relation relation;
 };
 
+struct relation_range {
+    uint32_t first, count;
+};
+
 struct hr_catalog {
     size_t count;
     struct hr_item *items; /* sorted by number */
-    uint32_t *by_code;     /* indexes of items, sorted by code */
+    size_t code_slots;     /* more than twice `count` */
+    uint32_t *by_code;     /* a hash table of each item's index plus 1; 0 is a free slot */
     size_t loinc_count;
-    uint32_t *by_loinc;
+    uint32_t *by_loinc; /* indexes of items, sorted by LOINC code */
     size_t relation_count;
-    struct relation_row *relations; /* sorted by (from, relation, to) */
-    uint32_t *first_relation;       /* of each item, as an index of relations */
+    struct relation_row *relations;      /* sorted by (from, relation, to) */
+    struct relation_range *relations_of; /* each item's */
 };
 
 /* Get the first relation from this item, and their number. */

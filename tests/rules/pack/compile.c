@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "policy/sha256.h"
 #include "tests/rules/fixture.h"
 #include "tests/rules/set.h"
 
@@ -283,6 +284,45 @@ test_a_compiled_text_is_taken_whole_only(void **state)
     pack_built_free(&built);
 }
 
+static void
+test_each_code_finds_its_own_item(void **state)
+{
+    (void)state;
+    const struct hr_catalog *catalog = policy_set_catalog(set);
+    for (size_t i = 0; i < hr_catalog_count(catalog); i++) {
+        const struct hr_item *item = hr_catalog_at(catalog, i);
+        char longer[200];
+        const int size =
+            snprintf(longer, sizeof longer, "%.*s?", (int)item->code.size, item->code.bytes);
+        assert_ptr_equal(hr_catalog_by_code(catalog, item->code), item);
+        assert_null(hr_catalog_by_code(catalog, (struct hr_text){longer, (size_t)size}));
+    }
+    assert_null(hr_catalog_by_code(catalog, (struct hr_text){NULL, 5}));
+}
+
+static void
+test_a_catalog_has_each_code_once(void **state)
+{
+    static const char *const second_codes[] = {"LAB.B", "LAB.A"};
+    (void)state;
+    for (size_t i = 0; i < 2; i++) {
+        char text[200], hash[HR_SHA256_CHARS];
+        struct hr_load_error error = {0, ""};
+        size_t size = (size_t)snprintf(text, sizeof text,
+                                       "huren catalog 2\n"
+                                       "item\t1\tLAB.A\tlab\t\t\t\t\t\t\t\t\n"
+                                       "item\t2\t%s\tlab\t\t\t\t\t\t\t\t\n",
+                                       second_codes[i]);
+        hr_sha256_hex(text, size, hash);
+        size += (size_t)snprintf(text + size, sizeof text - size, "end\t3\t%.64s\n", hash);
+        const size_t bytes = hr_catalog_memory_bytes(text, size);
+        void *memory = memset(malloc(bytes), 0xFF, bytes);
+        assert_int_equal(hr_catalog_load(text, size, memory, bytes, &error) != NULL, i == 0);
+        assert_string_equal(error.reason, i == 0 ? "" : "an item code occurs twice");
+        free(memory);
+    }
+}
+
 /* ---- wrong sources ------------------------------------------------------------- */
 
 /* Replace the first `from` by `to`. */
@@ -441,6 +481,8 @@ main(void)
         cmocka_unit_test(test_made_up_duties_and_reasons_follow_their_conditions),
         cmocka_unit_test(test_compiled_text_loads_again_to_the_same_answers),
         cmocka_unit_test(test_a_compiled_text_is_taken_whole_only),
+        cmocka_unit_test(test_each_code_finds_its_own_item),
+        cmocka_unit_test(test_a_catalog_has_each_code_once),
         cmocka_unit_test(test_wrong_rules_are_refused_with_file_line_and_reason),
         cmocka_unit_test(test_wrong_items_are_refused_with_file_line_and_reason),
         cmocka_unit_test(test_overlapping_validity_and_cyclic_parents_are_refused),
