@@ -18,7 +18,7 @@ bool order_says_recheck(const char *name);
 /* Return the parts of one line.  Each has the text `given`, its catalog codes as `items` (none
  * if it is unknown), perhaps its `panel` and what the code map has `said` for it, and the flags
  * `supplement`, `urgent` and `recheck`.  Without a book, the line is taken as one catalog code.
- */
+ * The caller releases the parts, but must not change them, because others share them. */
 json_t *order_parts(const struct ordered_book *book, const char *line);
 
 /* Divide the ordered `items` into lines, each with its `given` text and its `parts`.  From a
