@@ -177,31 +177,40 @@ find_substitute_item(const struct clinical_table *table, const Hr__Report *repor
            clinical_unit_of(out, unit, &factor) == CLINICAL_UNIT_FITS;
 }
 
-static bool
-reaches_limit(const struct clinical_table *table, const Hr__Report *report,
+enum reached_limit { NO_LIMIT, OWN_LIMIT, SUBSTITUTE_LIMIT };
+
+static enum reached_limit
+reached_limit(const struct clinical_table *table, const Hr__Report *report,
               const Hr__Item *item)
 {
     struct clinical_item known;
     if (clinical_find(table, item->code, &known)) {
         const bool reaches = clinical_reaches_limit(&known, report, item);
         if (!reaches && known.kind != CLINICAL_TEXT) {
-            return false;
+            return NO_LIMIT;
         }
         if (reaches &&
             !is_other_test(clinical_fit(&known, item->value, item->unit), report, item)) {
-            return true;
+            return OWN_LIMIT;
         }
     }
-    return find_substitute_item(table, report, item, &known) &&
-           clinical_reaches_limit(&known, report, item);
+    const bool reaches_substitute = find_substitute_item(table, report, item, &known) &&
+                                    clinical_reaches_limit(&known, report, item);
+    return reaches_substitute ? SUBSTITUTE_LIMIT : NO_LIMIT;
+}
+
+static bool
+is_critical(const Hr__Report *report, const Hr__Item *item, enum reached_limit reached)
+{
+    return value_is_flagged(report, item) ||
+           (reached != NO_LIMIT && !is_inside_reference(item));
 }
 
 bool
 value_critical(const struct clinical_table *table, const Hr__Report *report,
                const Hr__Item *item)
 {
-    return value_is_flagged(report, item) ||
-           (reaches_limit(table, report, item) && !is_inside_reference(item));
+    return is_critical(report, item, reached_limit(table, report, item));
 }
 
 bool
@@ -402,14 +411,14 @@ struct assessment
 value_assess(const struct clinical_table *table, const Hr__Report *report, const Hr__Item *item)
 {
     struct assessment assessment = {.side = value_seen(item), .analyte = text_view(item->code)};
-    assessment.critical = value_critical(table, report, item);
+    const enum reached_limit reached = reached_limit(table, report, item);
+    assessment.critical = is_critical(report, item, reached);
+    assessment.beyond_limits = !assessment.critical && reached == OWN_LIMIT;
     struct clinical_item known = {.kind = CLINICAL_EITHER};
     if (clinical_find(table, item->code, &known)) {
         enum clinical_fit fit = clinical_fit(&known, item->value, item->unit);
         assessment.implausible = fit == CLINICAL_IMPLAUSIBLE;
         assessment.other_test = is_other_test(fit, report, item);
-        assessment.beyond_limits = !assessment.critical && !assessment.other_test &&
-                                   clinical_reaches_limit(&known, report, item);
         assessment.days = known.days;
         assessment.family = known.family;
         assessment.analyte = assessment.other_test ? text_view("") : known.analyte;
