@@ -42,8 +42,8 @@ route_find(const struct route *const *tables, bool post, const char *path, unsig
 {
     const struct route *route;
     for (size_t i = 0; (route = route_at(tables, i)) != NULL; i++) {
-        if ((route->method != ROUTE_GET) == post && route_is_open(route, roles) &&
-            matches(route->path, path)) {
+        if ((route->method != ROUTE_GET) == post && matches(route->path, path) &&
+            route_is_open(route, roles)) {
             break;
         }
     }

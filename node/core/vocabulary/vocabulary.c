@@ -199,8 +199,12 @@ condition_of_code(struct view code)
 const char *
 site_in_words(const char *site, const char *name)
 {
+    const bool may_be_english = site[0] != '\0' && text_is_ascii(text_view(site));
+    if (!may_be_english || words_english()) {
+        return site;
+    }
     for (const struct site_row *row = vocabulary_sites; row->english != NULL; row++) {
-        if (!words_english() && text_is_any(text_view(site), row->english)) {
+        if (text_is_any(text_view(site), row->english)) {
             return text_has_any(text_view(name), row->synonyms) ? "" : row->chinese;
         }
     }

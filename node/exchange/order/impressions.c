@@ -24,6 +24,17 @@ is_intimate_item(const struct policy_set *policy, const char *name)
 }
 
 static bool
+has_only_intimate_items(const struct policy_set *policy, const Hr__Answer__Listed *listed)
+{
+    for (size_t i = 0; i < listed->n_items; i++) {
+        if (!is_intimate_item(policy, listed->items[i])) {
+            return false;
+        }
+    }
+    return listed->n_items > 0;
+}
+
+static bool
 is_report(const Hr__Answer__Result *result, const Hr__Answer__Listed *listed)
 {
     return result->leaf == listed->leaf && strcmp(result->origin, listed->origin) == 0;
@@ -33,16 +44,11 @@ static bool
 may_fetch(const struct order_answer *answer, const Hr__Answer__Listed *listed)
 {
     const Hr__Answer__Lookup *found = answer->told.answer;
-    bool is_intimate = listed->n_items > 0;
-    for (size_t i = 0; i < listed->n_items; i++) {
-        is_intimate &= is_intimate_item(answer->told.policy, listed->items[i]);
-    }
-
     const bool is_recent = lookup_day(found->at) - lookup_day(listed->examined) <= RECENT_DAYS;
     const bool is_readable =
         !listed->in_doubt && !listed->waits && !caveat_is_silent(found, listed->issuer);
-    bool may = (listed->diagnosis || (listed->examination && is_recent)) && !is_intimate &&
-               is_readable;
+    bool may = (listed->diagnosis || (listed->examination && is_recent)) && is_readable &&
+               !has_only_intimate_items(answer->told.policy, listed);
 
     /* The line that has a report decides how much of it to show. */
     for (size_t i = 0; may && i < found->n_results; i++) {
