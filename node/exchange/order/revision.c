@@ -1,5 +1,6 @@
 #include "node/exchange/order/revision.h"
 
+#include "node/exchange/lookup/answer/text.h"
 #include "node/results/publish/fingerprint.h"
 
 static bool
@@ -144,6 +145,16 @@ new_objection_of_other_network(const struct order_row *was, const struct order_r
     return NULL;
 }
 
+/* Return what the rules have against a value's issuer, such as a suspension, and did not have
+ * before, or NULL. */
+static const char *
+new_objection_to_issuer(const struct order_row *was, const struct order_row *is)
+{
+    const char *words = text_against_issuer(is->verdicts, is->result);
+    const bool is_known = strcmp(words, text_against_issuer(was->verdicts, was->result)) == 0;
+    return words[0] == '\0' || is_known ? NULL : words;
+}
+
 /* Return the warning of a dispute that was made or repeated since the accepted value was shown,
  * or NULL.  While its issuer is silent, only the unopened row of its report has that warning.
  */
@@ -213,6 +224,12 @@ find_objection(const struct order_model *seen, const struct line *was,
         keep_gravest(found, accepted, same, causes_gained_by_value(accepted, same));
     } else if (found->row == NULL && is_gone(&now->answer, accepted)) {
         found->row = found->accepted = accepted;
+    }
+
+    /* CAUSE_RULES alone would not tell the physician what has changed. */
+    const char *failure = same == NULL ? NULL : new_objection_to_issuer(accepted, same);
+    if (failure != NULL && (found->row == NULL || found->causes == CAUSE_RULES)) {
+        *found = (struct objection){same, CAUSE_FAILURE, accepted, failure};
     }
 }
 

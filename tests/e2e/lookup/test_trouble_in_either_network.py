@@ -8,7 +8,7 @@ import pytest
 import split_trouble
 from network import ago
 from second_network import FIRST, SECOND
-from split_trouble import SIGNERS, TROUBLED, assess, figures_of, log_size, publish
+from split_trouble import SIGNERS, TROUBLED, assess, figures_of, log_size, official, publish
 from twins import assert_holds
 
 
@@ -42,6 +42,33 @@ def test_a_relaunch_keeps_the_acceptances_of_both_networks(net):
     signed = page.sign()
     assert signed["settled"] and [line["action"] for line in signed["lines"]] == ["drop", "drop", "keep"], signed
     assert (signed["record"].count("4.1"), len(signed["recognized"])) == (1, 2), signed
+
+
+def test_an_unconfirmed_repeat_there_ends_her_acceptance(net):
+    patient, visit = net.patient(), dict(encounter_id="V1")
+    publish(net, "h1", FIRST, patient, 2, K=4.1)
+    publish(net, "h4", SECOND, patient, K=4.4)
+    page = net.order("h2", patient, ["钾"], **visit)
+    assert all(f"网络 {network} 近 365 天" in page.text for network in (FIRST, SECOND)), page.text
+
+    assert "请选择复查理由" in page.accept().switch(SECOND).confirm(choice0="repeat").text
+    for again in page.switch(FIRST), net.order("h2", patient, ["钾"], **visit):
+        assert again.accepts and not again.preselected() and not again.sign()["settled"], again.text
+
+
+@pytest.mark.parametrize("network, issuer", [(FIRST, "h1"), (SECOND, "h3")])
+def test_a_suspension_before_the_signature_keeps_the_test(net, network, issuer):
+    patient = net.patient()
+    publish(net, issuer, FIRST, patient, K=4.1)
+    publish(net, "h3" if issuer == "h1" else "h1", FIRST, patient, CREA=66)
+    page = net.order("h2", patient, ["钾", "肌酐"]).accept()
+    official(net, network, "edit", issuer, "--standing", "suspended", "--reason", "虚构")
+    try:
+        signed = page.sign()
+    finally:
+        official(net, network, "edit", issuer, "--standing", "listed")
+    assert [line["action"] for line in signed["lines"]] == ["keep", "drop"], signed
+    assert "暂停" in signed["lines"][0]["why"] and "4.1" not in signed["record"], signed
 
 
 def test_the_law(net):
