@@ -61,7 +61,9 @@ report_words_findings(struct lookup *lookup, const struct lookup_leaf *leaf,
     struct page words = {0}, numbers = {0};
     for (size_t i = 0; i < report->n_items; i++) {
         const Hr__Item *row = report->items[i];
-        const bool has_own_result = is_number && row->code[0] != '\0';
+        /* A row with the examination's own code, such as BMD, is a result of the same line. */
+        const bool has_own_result =
+            row->code[0] != '\0' && (is_number || strcmp(row->code, item->code) == 0);
         if (has_own_result || !is_listed(lookup, leaf, row)) {
             continue;
         }

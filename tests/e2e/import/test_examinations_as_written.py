@@ -285,7 +285,14 @@ def test_a_bone_density_keeps_its_t_score(net, write):
     patient = net.patient()
     send(net, write(patient, "骨密度", [("NM", "T值", "-3.1"), ("NM", "BMD", "0.68", "g/cm2")]))
     shown = line(net, patient, "骨密度")
-    assert shown.count("T值：-3.1") == 1 and "0.68" in shown, shown
+    assert shown.count("T值：-3.1") == shown.count("0.68") == 1, shown
+
+
+def test_a_status_never_stands_for_the_findings(net):
+    patient = net.patient()
+    send(net, as_hl7(patient, "胸部CT平扫", [FILE]))
+    shown = line(net, patient, "胸部CT平扫")
+    assert "结果见附件" in shown and "审核" not in shown, shown
 
 
 def test_a_gross_description_does_not_stand_alone(net):

@@ -231,6 +231,16 @@ def test_unchanged_value_of_a_scanned_report(net, folder):
     assert not [caveat for row in answer["results"] for caveat in row["caveats"] if caveat["against"]]
 
 
+def test_no_reference_interval_is_claimed_where_the_report_has_none(net):
+    for interval in "", "3.5-5.3":
+        patient = net.patient()
+        potassium, *others = rows(patient, "K NA CL CA")
+        net.publish("h1", [potassium | {"参考区间": interval}, *others])
+        page = net.order("h2", patient, ["电解质"])
+        assert ("按常用范围判断" in page.text) == (not interval), page.text
+        assert ("均在参考区间内" in page.accept().text) == bool(interval), page.text
+
+
 def test_paper(net):
     patient = net.patient()
     net.publish("h1", rows(patient, "K NA UREA", 2))

@@ -33,7 +33,16 @@ words_of(const struct order_row *row)
     if (row->findings[0] != '\0') {
         return row->findings;
     }
-    return row->result->paper ? _("on paper") : _(row->status);
+    if (row->result->paper) {
+        return _("on paper");
+    }
+
+    /* In the place of the findings, "final" would read as a review that found nothing. */
+    if (!row->opened || !text_is_any(text_view(row->status), "final|corrected|amended")) {
+        return _(row->status);
+    }
+    return row->details->n_attachments > 0 ? _("The result is in the attachment")
+                                           : _("The report has no text");
 }
 
 void

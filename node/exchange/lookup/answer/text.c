@@ -24,7 +24,9 @@ enum { AGE_CHARS = 64 };
 [[maybe_unused]] static const char *const said[] = {
     N_("final"),
     N_("corrected"),
+    N_("amended"),
     N_("preliminary"),
+    N_("registered"),
     N_("cancelled"),
     N_("withdrawn"),
     N_("corrected, the new version counts"),
