@@ -38,11 +38,16 @@ office_column_text(const struct office_column *column, const json_t *value)
 bool
 office_column_read(const struct office_column *column, const char *text, int64_t *out)
 {
-    if (!price_read_fen(text_view(text), out)) {
+    uint8_t narrow[sizeof "４２９４９６７２９５．００"];
+    if (strlen(text) > sizeof narrow) {
+        return false;
+    }
+    const struct view figure = {narrow, text_narrow(text_view(text), narrow)};
+    if (!price_read_fen(figure, out)) {
         return false;
     }
     *out /= column->money ? 1 : 100;
-    return column->money || strchr(text, '.') == NULL;
+    return column->money || !text_has_any(figure, ".");
 }
 
 json_t *

@@ -65,16 +65,12 @@ name_hospital(const struct overview *overview, int32_t month, struct office_row 
     }
 }
 
-/* Name a department's row, preferably from the uploaded table.  Unless that table says
- * otherwise, the emergency department (code 20) is not ranked, because the rules allow most of
- * its repeats. */
+/* Name a department's row, preferably from the uploaded table. */
 static void
 name_department(const json_t *table, struct office_row *office_row)
 {
     const json_t *row = office_list_find(table, office_row->key);
-    const char *ranked = office_list_cell(row, OFFICE_EXTRA);
-    office_row->exempt =
-        ranked[0] != '\0' ? strcmp(ranked, "no") == 0 : strncmp(office_row->key, "20", 2) == 0;
+    office_row->exempt = !office_department_is_ranked(row, office_row->key);
     office_row->unnamed = row == NULL;
     if (row != NULL) {
         set(office_row->name, office_list_cell(row, OFFICE_VALUE));

@@ -46,4 +46,9 @@ const json_t *office_list_find(const json_t *table, const char *key);
 /* A cell of a row; "" if the row is NULL. */
 const char *office_list_cell(const json_t *row, enum office_cell cell);
 
+/* Return whether the department with this code is ranked.  Unless its row of the uploaded table
+ * says otherwise, the emergency department (code 20) is not, because the rules allow most of
+ * its repeats.  `row` may be NULL. */
+bool office_department_is_ranked(const json_t *row, const char *code);
+
 #endif

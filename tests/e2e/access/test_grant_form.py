@@ -64,7 +64,7 @@ def test_a_grant_opens_the_ticked_report_until_it_is_revoked(net, clerk):
     assert len(form.boxes) == 3 and not any(box in form.fields for box in form.boxes) and form["to"] == ""
     assert not re.search(r"Potassium|钾|4\.11|LAB", page.text) and not values_at_h2(net, patient)
 
-    granting = filled(page)
+    granting = filled(page, days="７")
     granted = granting.send()
     until("h2 reads the granted report alone", lambda: values_at_h2(net, patient) == {"4.11"})
     sheet = granting.send().text

@@ -106,9 +106,10 @@ def uploads(affairs):
         assert "Of 11 rows, 8 were accepted, 1 were merged with another row, and 2 were refused" in page.text, page.text
         assert [row["Content"].split() for row in page.rows("Refused rows")] == [["A7", "检验"], ["05"]]
     assert "1 row not read" in page.text
+    assert [row["Code"] for row in page.rows("Names of departments") if row["Ranked"] == "no"] == ["20"]
     staff = [["工号", "姓名", "科室"], *([1001 + i, f"{(MARKUP, FORMULA, '医师')[min(i, 2)]}{i}", "内科"] for i in range(32)), [7, "甲"], [7, "乙"]]
     assert "Of 34 rows, 32 were accepted, 0 were merged with another row, and 2 were refused" in affairs.upload("tables/x.physicians", xlsx(staff)).text
-    prices = [["项目名称", "单价（元）"], ["血清钾测定", 4.5], ["肌酐", "6元"], ["CT胸部平扫", "¥1,200.00"], ["DR.CHEST", 62],
+    prices = [["项目名称", "单价（元）"], ["血清钾测定", 4.5], ["肌酐", "６元"], ["CT胸部平扫", "¥1,200.00"], ["DR.CHEST", 62],
               ["血常规", 15], ["床位费", 40], ["葡萄糖", "4.555"], ["尿酸", -3]]
     page = affairs.upload("tables/x.prices", xls(prices))
     assert "Of 8 rows, 4 were accepted, 0 were merged with another row, and 4 were refused" in page.text
@@ -161,7 +162,7 @@ def documents(affairs, month, counted, money):
         assert "of which it is a part" in affairs.post(form, 400, revision=0, **impossible, **{"why_" + name: "x" for name in impossible}).text
     correcting = affairs.post(form, revision=0, checked_by="typed before", then="correct").html
     assert "name=why_ct " in correcting and 'value="typed before"' in correcting
-    affairs.post(form, revision=1, ct="7777", why_ct=FORMULA, recognized="8888", why_recognized="films", compiled_by=MARKUP, submitted="yes")
+    affairs.post(form, revision=1, ct="７７７７", why_ct=FORMULA, recognized="8888", why_recognized="films", compiled_by=MARKUP, submitted="yes")
     assert "name=why_ct " not in affairs.post(form, 400, revision=0, ct="1").html, "an outdated form does not come back as a current one"
     assert "Somebody else" in affairs.post(form, 409, revision=0, ct="1", why_ct="late").text
     first, second, last = affairs.book(f"{form}/xlsx").values()

@@ -140,9 +140,9 @@ put_form(struct page *page, const struct turn *turn, const json_t *network,
     page_html(page, "</fieldset>");
     put_recipients(page, network, is_sent ? turn_field(turn, "to", to, sizeof to) : NULL);
     page_html(page,
-              "<label class=short>%s<input type=number name=days min=1 max=%d required "
+              "<label class=short>%s<input name=days inputmode=numeric required "
               "value=\"%s\"></label>",
-              _("For how many days"), DAYS_MAX,
+              _("For how many days"),
               is_sent ? turn_field(turn, "days", days, sizeof days) : usual_days);
     page_html(page,
               "<label class=tick><input type=checkbox name=consented value=1 required%s> "
@@ -259,7 +259,9 @@ read_days(const struct turn *turn)
     uint32_t days;
     const struct view text =
         text_trim(text_view(turn_field(turn, "days", field, sizeof field)));
-    return text_to_u32(text, &days) && days <= DAYS_MAX ? days : 0;
+    uint8_t narrow[FIELD_CHARS];
+    const struct view digits = {narrow, text_narrow(text, narrow)};
+    return text_to_u32(digits, &days) && days <= DAYS_MAX ? days : 0;
 }
 
 /* Return what the user must mend in the posted form, or NULL. */

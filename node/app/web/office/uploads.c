@@ -102,7 +102,7 @@ put_rows(struct office *office, enum office_list list, size_t first, size_t end)
         const char *key = office_list_cell(row, OFFICE_KEY);
         const char *extra = office_list_cell(row, OFFICE_EXTRA);
         if (list == OFFICE_DEPARTMENTS) {
-            extra = strcmp(extra, "no") == 0 ? _("no") : _("yes");
+            extra = office_department_is_ranked(row, key) ? _("yes") : _("no");
         } else if (list == OFFICE_PRICES && extra[0] == '\0') {
             extra = _("all months");
         }
