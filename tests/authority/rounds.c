@@ -578,6 +578,22 @@ test_a_class_counts_for_its_members(void **state)
 }
 
 static void
+test_a_class_counts_only_at_its_own_hospital(void **state)
+{
+    char out[OUT_CHARS];
+    const struct rounds_fixed by_table = {.date = "2026-05-20"};
+    (void)state;
+    assert_int_equal(grow_with("医院,项目,组织者,结果\n"
+                               "h1,IMG.CLASS.MR,国家级,合格\nh1,MR.BRAIN.PLAIN,省级,合格\n"
+                               "h2,MR.BRAIN.PLAIN,省级,合格\n"
+                               "h3,IMG.CLASS.MR,国家级,不合格\nh3,MR.BRAIN.PLAIN,省级,合格\n",
+                               by_table, false, out),
+                     STATUS_OK);
+    assert_non_null(strstr(out, "h1 MR.BRAIN.PLAIN:2;h2 MR.BRAIN.PLAIN:1;"));
+    assert_non_null(strstr(out, "h3 MR.BRAIN.PLAIN:2 failed;"));
+}
+
+static void
 test_local_rounds_get_rows_of_their_own(void **state)
 {
     char out[OUT_CHARS];
@@ -901,6 +917,7 @@ main(void)
         cmocka_unit_test(test_one_round_is_passed_or_failed),
         cmocka_unit_test(test_he_sections_enter_the_histology_items),
         cmocka_unit_test(test_a_class_counts_for_its_members),
+        cmocka_unit_test(test_a_class_counts_only_at_its_own_hospital),
         cmocka_unit_test(test_local_rounds_get_rows_of_their_own),
     };
     return cmocka_run_group_tests(tests, make_names, free_names);

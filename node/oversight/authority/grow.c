@@ -267,18 +267,37 @@ copy_pathology(const struct grower *g, struct rounds *r, size_t given, size_t at
     return STATUS_OK;
 }
 
+/* Return where a hospital's results begin among sorted ones. */
+static size_t
+first_of_hospital(const struct rounds *sorted, const char *institution)
+{
+    size_t low = 0, high = sorted->count;
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+        if (strcmp(sorted->results[middle].institution, institution) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 /* Copy the rounds of a class of imaging to a hospital's `item`, if that is a member.  `classes`
- * lists those rounds. */
+ * lists those rounds, sorted by hospital. */
 static void
 copy_to_member(struct rounds *r, size_t given, const struct rounds *classes,
                const char *institution, const char *item)
 {
     char own[IMAGING_MODALITY_CHARS], modality[IMAGING_MODALITY_CHARS];
     imaging_modality(item, own);
-    for (size_t i = 0; i < classes->count && own[0] != '\0'; i++) {
+    if (own[0] == '\0') {
+        return;
+    }
+    for (size_t i = first_of_hospital(classes, institution);
+         i < classes->count && strcmp(classes->results[i].institution, institution) == 0; i++) {
         imaging_modality(classes->results[i].item, modality);
-        if (strcmp(own, modality) == 0 &&
-            strcmp(classes->results[i].institution, institution) == 0) {
+        if (strcmp(own, modality) == 0) {
             copy_round(r, given, classes->results[i], item);
         }
     }

@@ -24,6 +24,7 @@ struct side {
     const struct charter *c;
     const struct policy_set *policy;
     int64_t at_s;
+    char day_before[CHARTER_TIME_CHARS];
     size_t pack_count;
     struct {
         const Hr__PolicyRow *row;
@@ -38,6 +39,7 @@ open_side(const struct charter *c, const struct policy_set *policy, int64_t at_s
     char date[CHARTER_DATE_CHARS];
     *s = (struct side){.c = c, .policy = policy, .at_s = at_s};
     charter_date(at_s, date);
+    charter_time_text(at_s - DAY_S, s->day_before);
     for (size_t i = 0; i < charter_pack_count(c) && s->pack_count < PACKS_MAX; i++) {
         const Hr__PolicyRow *row = charter_pack_at(c, i);
         size_t at = charter_pack_covers(row, date) ? decision_pack(policy, row) : SIZE_MAX;
@@ -73,7 +75,7 @@ best(const struct side *s, const char *institution, const struct hr_item *of, co
      enum hr_verdict *out)
 {
     static char status[] = "final";
-    char mark[MARK_BYTES], examined[26], *marks[] = {mark};
+    char mark[MARK_BYTES], *marks[] = {mark};
     Hr__Report report = HR__REPORT__INIT;
     Hr__Item item;
     Hr__Item *items[] = {&item};
@@ -84,8 +86,7 @@ best(const struct side *s, const char *institution, const struct hr_item *of, co
     hr__item__init(&item);
     item.code = (char *)(uintptr_t)code;
     item.status = report.status = status;
-    charter_time_text(s->at_s - DAY_S, examined);
-    report.examined_at = examined;
+    report.examined_at = (char *)(uintptr_t)s->day_before;
     report.marks = marks;
     report.items = items;
     report.n_items = 1;
