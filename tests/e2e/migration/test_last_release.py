@@ -1,5 +1,5 @@
 # Tier: change
-# Goal: a hospital updates from the last release, works, goes back to it by default, and updates again, without losing a result, a recall, an opt-out or an erasure.
+# Goal: an update from the last release, a rollback and a second update lose no result, recall, opt-out or erasure, and open nothing confidential.
 # Method: it runs both programs in turn on one data directory.
 import os
 import pathlib
@@ -8,14 +8,14 @@ import subprocess
 import pytest
 
 from harness import HUREN, WORK
-from network import Network
+from network import Network, ago
 from nodes import run_command, until
 
 
 @pytest.fixture(scope="module")
 def net(old):
     os.environ["HUREN"] = old
-    net = Network(WORK, HR_HTTP="no")
+    net = Network(WORK)
     net.run("h1", "map", "钾", "LAB.K")
     return net
 
@@ -23,6 +23,7 @@ def net(old):
 def run_hospitals(net, program):
     os.environ["HUREN"] = program
     net.start("h1", "h2")
+    net.systems.clear()  # The pages have new ports.
     net.settle()
 
 
@@ -71,7 +72,20 @@ def make_requests(net):
     return patients
 
 
+def publish_confidential(net):
+    patient = net.patient()
+    net.publish("h1", [patient.row("钾", "3.9", 单位="mmol/L", 保密="是")])
+    return patient
+
+
+def add_paper_report(net, patient):
+    page = net.order("h2", patient, ["钠"], encounter_id="V1")
+    page.confirm(hospital="县医院", day=ago(1)[:10], report="L7", on_paper0="1", printed0="139")
+    assert "139" in page.text and page.accepts, page.text
+
+
 def there_and_back(net, old, first):
+    confidential = publish_confidential(net)
     net.stop("h1", "h2")
 
     version = subprocess.run([old, "--version"], capture_output=True, text=True, check=True).stdout.split()[1]
@@ -79,7 +93,9 @@ def there_and_back(net, old, first):
     correct(net, first, "4.2")
     second = accept(net, "4.3")
     expect_recalls(net, ("4.1", "4.2"))
+    add_paper_report(net, second)
     opted_out, erased = make_requests(net)
+    assert values(net, confidential) == []
     assert "version" in refusal(old, net.home("h1"), "status")
     net.stop("h1", "h2")
     assert "goes back only to " + version in refusal(HUREN, net.home("h1"), "rollback", "--to", "0.14.0")
@@ -92,7 +108,9 @@ def there_and_back(net, old, first):
     run_hospitals(net, old)
     assert "start it again" in refusal(HUREN, net.home("h1"), "status")
     net.publish("h1", [opted_out.row("钾", "5.2", 2, 单位="mmol/L"), erased.row("钾", "5.1", 单位="mmol/L")], codes=(0, 1))
-    assert values(net, opted_out) == values(net, erased) == []
+    correct(net, confidential, "3.8")
+    assert values(net, opted_out) == values(net, erased) == values(net, confidential) == []
+    assert net.order("h2", second, ["钾"], encounter_id="V1").accepts, "the visit with the paper report still opens"
     correct(net, second, "4.4")
     third = accept(net, "4.5")
     expect_recalls(net, ("4.1", "4.2"), ("4.3", "4.4"))
