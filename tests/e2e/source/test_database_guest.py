@@ -83,6 +83,9 @@ def test_a_comparison_that_keeps_failing_stops_no_correction(lab):
     def notices():
         return {notice["kind"]: notice["detail"] for notice in lab.state()["notices"]}
 
+    def failed_sweeps():
+        return [task for task in map(json.loads, huren("--json", "todo", ok=(0, 1)).splitlines()) if task["kind"] == "source_sweep"]
+
     body = {"PostgreSQL": "STABLE LANGUAGE plpgsql COST 10000 AS $$ BEGIN IF n = 99 THEN RAISE 'too slow'; END IF; RETURN 1; END $$;",
             "MariaDB": "DETERMINISTIC BEGIN IF n = 99 THEN SIGNAL SQLSTATE '70100' SET MESSAGE_TEXT = 'too slow'; END IF; RETURN 1; END //"}
     lab.db.sql("DELIMITER //\n" * (not is_postgres(lab)) + f"CREATE FUNCTION answers(n int) RETURNS int {body[lab.db.kind]}")
@@ -98,8 +101,15 @@ def test_a_comparison_that_keeps_failing_stops_no_correction(lab):
         lab.agree(sorted(lab.db.sql("SELECT sfzh, bgdh, cjsj, xmmc, 结果, bgzt FROM stored")))
         assert "Deleted reports go unnoticed" in notices()["broken"] and "too slow" in notices()["broken"]
 
-    lab.db.sql("DROP VIEW jg; ALTER TABLE stored RENAME TO jg;")
-    assert "0 published, 0 corrected, 0 withdrawn" in lab.run() and notices() == {}
+    # Now the view fails on a row that only the nightly sweep reads.
+    lab.db.sql("UPDATE stored SET id = 98 WHERE id = 99;"
+               f"INSERT INTO stored SELECT 99, 'OLDER', sfzh, cjsj, shsj, bgzt, xmmc, 结果, dw, {ago(20 * 1440)} FROM stored WHERE id = 98;")
+    lab.run(ok=(2,))
+    lab.run("--quick")
+    assert notices() == {} and "too slow" in failed_sweeps()[0]["text"]
+
+    lab.db.sql("DELETE FROM stored WHERE id = 99; DROP VIEW jg; ALTER TABLE stored RENAME TO jg;")
+    assert "0 published, 0 corrected, 0 withdrawn" in lab.run() and notices() == {} and not failed_sweeps()
 
 
 def test_a_failed_query_counts_against_the_share_of_time(lab):

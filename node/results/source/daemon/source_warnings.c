@@ -8,6 +8,7 @@
 #include "node/results/import/sheets/heading_words.h"
 #include "node/results/source/wordings.h"
 #include "proto/json/json_set.h"
+#include "proto/words_stored.h"
 
 static void
 warn_of_notice(json_t *status, const char *source, const json_t *notice, int64_t now_s)
@@ -266,6 +267,25 @@ ask_about_wordings(const char *source, const json_t *unanswered, json_t *status)
                   "%s", json_string_value(notice));
 }
 
+static void
+warn_of_failed_sweep(json_t *status, const char *source, const json_t *poll)
+{
+    const json_int_t since_s = json_number(poll, "sweep_failed_since");
+    if (since_s == 0) {
+        return;
+    }
+
+    char error[SOURCE_NOTICE_CHARS];
+    words_translate_stored(json_text(poll, "sweep_error"), error, sizeof error);
+    warning_raise(status, ENDS_BY_ITSELF,
+                  (struct warning){WARNING_SOON, "source_sweep", .about = source,
+                                   .since_s = since_s, .command = "huren help database"},
+                  _("The source %s cannot compare its older reports, so their deletions go "
+                    "unnoticed. Index the view, or raise the server's time limit. The node "
+                    "tries again each night. The error was: %s"),
+                  source, error);
+}
+
 void
 source_warnings_raise(json_t *status, const struct profile *profile,
                       const struct source_register *source, json_t *described)
@@ -285,6 +305,7 @@ source_warnings_raise(json_t *status, const struct profile *profile,
                       profile->name, undecided);
     }
 
+    warn_of_failed_sweep(status, profile->name, json_object_get(source->state, "poll"));
     ask_about_wordings(profile->name, json_object_get(described, "wordings"), status);
     ask_about_unread_columns(profile->name, described, status);
     ask_about_flags(profile, status);
