@@ -12,6 +12,7 @@
 #include "node/core/home/home_io.h"
 #include "node/core/home/owner_io.h"
 #include "node/core/net/control.h"
+#include "node/core/tokens/staff_number.h"
 #include "node/core/tokens/token.h"
 #include "proto/json/json_printable.h"
 #include "proto/memory.h"
@@ -227,8 +228,9 @@ add_token(const struct live_token *token, json_t *args)
     if (!token->bound) {
         return true;
     }
-    if (json_has_text(args, "person_id")) {
-        return json_says(args, "person_id", token->name);
+    const char *person = json_text(args, "person_id");
+    if (person[0] != '\0' && !staff_is_same(person, token->name)) {
+        return false;
     }
     json_set_text(args, "person_id", token->name);
     return true;

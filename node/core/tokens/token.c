@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/core/tokens/staff_number.h"
 #include "proto/list.h"
 #include "proto/memory.h"
 #include "proto/words.h"
@@ -48,7 +49,7 @@ live_token_is_personal(const struct live_token *t)
 bool
 live_token_is_typed(const struct live_token *t, const char *person)
 {
-    return live_token_is_personal(t) && person[0] != '\0' && strcmp(person, t->name) != 0;
+    return live_token_is_personal(t) && person[0] != '\0' && !staff_is_same(person, t->name);
 }
 
 bool

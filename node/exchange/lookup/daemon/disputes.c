@@ -1,6 +1,7 @@
 #include "node/exchange/lookup/daemon/disputes.h"
 
 #include "node/core/logs/parties.h"
+#include "node/core/tokens/staff_number.h"
 #include "node/exchange/lookup/arena_text.h"
 #include "node/exchange/recall/doubt.h"
 #include "node/exchange/recall/proof.h"
@@ -113,7 +114,7 @@ describe(const struct lookup_run *run, struct store_txn *txn,
         &lookup->memory, (struct view){(const uint8_t *)said->note, strcspn(said->note, "\n")});
     dispute->reason = (char *)(uintptr_t)doubt_reason_name(doubt->count);
     dispute->is_askers =
-        said->person[0] != '\0' && strcmp(said->person, run->stated.person) == 0;
+        said->person[0] != '\0' && staff_is_same(said->person, run->stated.person);
     dispute->arrived = has_arrived(run, txn, &leaf->c, doubt);
     dispute->answered = doubt_answer(txn, run->network->name, doubt) != 0;
     dispute->confirmed = doubt->what == DOUBT_CONFIRMED;

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "node/core/engine/parts.h"
+#include "node/core/tokens/staff_number.h"
 #include "node/results/publish/fingerprint.h"
 #include "node/results/publish/identity.h"
 #include "node/results/rules/items.h"
@@ -54,9 +55,10 @@ value_hash(const struct network *network, struct store_txn *txn, const struct re
     char issuer[INSTITUTION_CHARS_MAX + 1];
     recall_issuer(txn, network->name, use->origin, use->leaf, issuer);
     const char *item = network_item_is_code(use->item) ? "" : use->item;
-    const char *const texts[] = {use->who,     kept->person, kept->encounter,
-                                 kept->type,   kept->value,  issuer,
-                                 kept->report, item,         kept->decided_value};
+    const struct staff_key physician = staff_key_of(kept->person);
+    const char *const texts[] = {use->who,     physician.text, kept->encounter,
+                                 kept->type,   kept->value,    issuer,
+                                 kept->report, item,           kept->decided_value};
     return hash_texts(network, texts, sizeof texts / sizeof *texts);
 }
 
@@ -245,7 +247,7 @@ duplicate_read_ms(const struct network *network, struct store_txn *txn,
                   const char *person)
 {
     const uint64_t read_ms = correction_read_ms(network, txn, use, correction, person);
-    if (read_ms != 0 || strcmp(person, correction->kept->person) != 0) {
+    if (read_ms != 0 || !staff_is_same(person, correction->kept->person)) {
         return read_ms;
     }
     return (uint64_t)json_number(find_notifying_use(network, txn, use, correction, true),

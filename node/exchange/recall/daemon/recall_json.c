@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "node/core/charter/hosts.h"
+#include "node/core/tokens/staff_number.h"
 #include "node/core/upgrade/entry.h"
 #include "node/exchange/bundle/mail.h"
 #include "node/exchange/recall/daemon/duplicates.h"
@@ -244,7 +245,7 @@ is_own_acceptance(const struct recall_reader *reader, const json_t *use, const c
     const bool is_proven =
         !json_flag(reader->args, "typed") || json_says(reader->args, "token", token);
     return is_proven && json_says(use, "outcome", "recognized") &&
-           strcmp(json_text(use, "person"), json_text(reader->args, "person_id")) == 0;
+           staff_is_same(json_text(use, "person"), json_text(reader->args, "person_id"));
 }
 
 /* Append the calling member's uses of `leaf` to `list`, until it has USES_MAX.  A polling

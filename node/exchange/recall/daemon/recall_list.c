@@ -7,6 +7,7 @@
 #include "node/core/engine/parts.h"
 #include "node/core/engine/rpc.h"
 #include "node/core/logs/parties.h"
+#include "node/core/tokens/staff_number.h"
 #include "node/exchange/recall/daemon/all_networks.h"
 #include "node/exchange/recall/daemon/recall_json.h"
 #include "node/exchange/recall/daemon/telephone.h"
@@ -203,8 +204,8 @@ select_unread(struct lister *l)
     {
         struct recall_row heard = unread_recall_of(key);
         const json_t *unread = unread_for(l->n, &heard, l->member), *args = l->reader.args;
-        const bool is_own =
-            json_flag(json_object_get(unread, "persons"), json_text(args, "person_id"));
+        const struct staff_key caller = staff_key_of(json_text(args, "person_id"));
+        const bool is_own = json_flag(json_object_get(unread, "persons"), caller.text);
         if (unread != NULL && (is_own || !json_flag(args, "only_own"))) {
             TRY(recall_row_get(l->txn, l->n->name, &heard));
             select_row(l, &heard);
