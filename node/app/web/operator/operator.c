@@ -23,7 +23,7 @@ show_text(struct turn *t, const char *title, struct site_reply r)
     turn_begin(t, &p, title);
     page_html(&p, "<pre>%s</pre>", advice_drop_commands(r.text));
     if (r.why != NULL && r.why[0] != '\0') {
-        html_why(&p, turn_reason(advice_drop_commands(r.why)));
+        page_html(&p, "<pre class=no>%s</pre>", advice_drop_commands(r.why));
     }
     if (t->back[0] != '\0') {
         page_html(&p, "<p><a href=\"%s\">%s</a></p>", t->back, _("Back"));
