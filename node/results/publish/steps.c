@@ -7,6 +7,7 @@
 #include "node/results/publish/journal/journal.h"
 #include "node/results/publish/restricted_keys.h"
 #include "node/results/publish/uncoded.h"
+#include "node/results/publish/unsettled.h"
 #include "proto/bigend.h"
 #include "proto/text.h"
 
@@ -276,6 +277,7 @@ queue_one(struct publisher *p, const struct queued *made, const struct publish_s
         THEN(st, persons_note(p, &made->row, s->identifier));
         THEN(st, readings_note(p, made->row.leaf, &s->plan));
         THEN(st, causes_note(p, made->row.leaf, &s->plan));
+        THEN(st, unsettled_note(p, made->row.leaf, &s->plan));
         THEN(st, references_add(p->txn, p->context->network, p->log, made->row.leaf,
                                 s->plan.report));
     }

@@ -86,6 +86,16 @@ def test_the_answer_about_an_unknown_column_needs_no_upload(net):
     assert is_preselected(net, p) and not result(net, p).get("correction")
 
 
+def test_a_row_that_only_gains_a_remark_is_not_counted_as_corrected(net):
+    def import_row(p, **columns):
+        return run_at(net.home("h1"), "--lang", "en", "import", "--sender", "remarks", table(net, [row(p, 扩展1="甲组", **columns)]), codes=(0, 1)).stdout
+
+    same, changed = connect(net, "remarks", 2)
+    said = import_row(same)
+    assert "1 published, 0 corrected" in said and "published before, and now have a remark" in said, said
+    assert "0 published, 1 corrected" in import_row(changed, 结果="4.9", 报告时间=ago(0.1))
+
+
 def test_a_column_can_be_answered_while_another_file_waits(net):
     p, other = connect(net, "twice", 2)
     send(net, "twice", [row(other, 状态="7")])

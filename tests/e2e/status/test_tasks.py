@@ -191,6 +191,44 @@ def test_two_values_name_their_report(net, issuer):
     assert patient.report()["报告单号"] in page_of(net, issuer, "h1", "contested").text
 
 
+def test_a_report_that_may_be_another_patients_is_a_task(net, issuer):
+    """A version with another card waits, and is then published as a separate report, because its number is short."""
+    def send(patient, **columns):
+        net.publish("h1", [patient.row("钾", "4.1", 单位="mmol/L", 报告单号="7") | columns], codes=(0, 1, 2))
+
+    first, second = net.patient(), net.patient()
+    send(first, 报告时间=ago(0.9))
+    send(second, 报告时间=ago(-2), 结果="4.6", 状态="已更正")
+    net.run("h1", "quarantine", "drop", "--all")
+    send(second, 报告时间=ago(0.8), 结果="4.6", 状态="已更正")
+    assert "另一位患者" in str(look_up(net, first, "D21"))
+    assert f"7 {ago(1)[:10]}" in page_of(net, issuer, "h1", "unsettled").text
+
+    send(first, 报告时间=ago(-0.001), 状态="已更正")
+    assert "另一位患者" not in str(look_up(net, first, "D21")) and not tasks(net, "h1", "unsettled")
+
+
+def test_a_report_of_two_patients_is_a_task_until_it_has_moved(net, issuer):
+    def send(patient, status=""):
+        rows = f"报告单号,身份证号,采样时间,项目名称,结果,单位,状态\nR-TWO,{patient.card},{ago(1)},钾,4.1,mmol/L,{status}\n"
+        return run_at(net.home("h1"), "--lang", "en", "import", net.file("two.csv", rows), codes=(0, 1)).stdout
+
+    first, second = net.patient(), net.patient()
+    send(first), send(second)
+    assert "(2)" in tasks(net, "h1", "unsettled")[0]["text"]
+
+    said = send(second, "已更正")
+    assert "for another patient before, and is now withdrawn there" in said and "1 withdrawn" in said, said
+    assert not tasks(net, "h1", "unsettled")
+
+
+def test_a_retry_gives_each_reason_its_own_line(net, issuer):
+    net.publish("h1", [net.patient().row("钾", "4.1", 单位="mmol/L", 身份证号="") for _ in range(2)], codes=(1, 2), settle=False)
+    page = Page(issuer, "/quarantine").form("/quarantine", "retry").fill(do="retry").send()
+    assert sum("has no patient identifier" in line for line in page.html.splitlines()) == 2 and "looked up" not in page.text, page.text
+    net.run("h1", "quarantine", "drop", "--all")
+
+
 def test_departments_are_entered_on_a_page(net, receiver):
     net.ask("h2", "lookup", net.patient(), ["钾"], department="NK7")
     form = page_of(net, receiver, "h2", "departments").form("/todo/departments")
@@ -260,6 +298,18 @@ def test_case_and_width_do_not_distinguish_staff_numbers(net, issuer):
     assert not tasks(net, "h1", "account_names") and first.get("/corrections").status == 200
 
 
+def test_a_physician_gets_her_corrections_however_the_his_spells_her_number(net, issuer):
+    patient, physician = net.patient(), Session.of_new_token(Node(net.home("h2")), "doctor", "--name", "D31")
+    net.publish("h1", version(patient, 0, 钾="4.1"))
+    net.order("h2", patient, ["钾"], person="ｄ３１").accept()
+    net.publish("h1", version(patient, 1, 钾="4.9"))
+    until("she sees the correction", lambda: "→ 4.9" in Page(physician, "/corrections").text, 20)
+
+    Page(physician, "/corrections").form("/corrections").send()
+    assert "no unread correction" in Page(physician, "/corrections").text
+    assert "已知悉" not in net.order("h2", patient, ["钾"], person="d31").text
+
+
 def test_a_change_of_password_says_what_happened(net):
     user = Session.of_new_token(Node(net.home("h1")), "operator")
     form = Page(user, "/login/password").form("/login/password").fill(new="correct maple tunnel soup", again="correct maple tunnel soup")
@@ -295,3 +345,15 @@ def test_a_cancelled_list_shows_its_changes(net):
     assert "version 1 to 7" in page.text and "Hospital 2 -> 第二<b>医院" in page.text and "第二<b>" not in page.html and "Hospital 1" not in page.text, page.text
     page.form("/todo/cancelled").send()
     assert not tasks(net, "authority", "cancelled_members")
+
+
+def test_a_dropped_correction_is_a_task_after_a_day(net, issuer, clock):
+    patient = net.patient()
+    net.publish("h1", version(patient, 0, 钾="4.1"), settle=False)
+    net.publish("h1", [patient.row("钾", "4.9", 单位="mmol/L", 项目代码="钾", 报告时间=ago(-9), 状态="已更正")], codes=(1, 2), settle=False)
+    net.run("h1", "quarantine", "drop", "--all")
+    assert not tasks(net, "h1", "unsettled")
+
+    net.stop("h1")
+    clock.advance(days=1, minutes=1)
+    assert "(1)" in tasks(net, "h1", "unsettled")[0]["text"]

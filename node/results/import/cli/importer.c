@@ -314,6 +314,27 @@ print_outcome(struct importer *im, const struct waiting_report *w, enum record_o
             outcome_words(outcome), why[0] == '\0' ? "" : ": ", why);
 }
 
+/* Say what the outcome alone would misstate.  A row that only gains Huren's remark corrects
+ * nothing, and a report that changes its patient also withdraws one. */
+static void
+explain_effects(struct importer *im, const struct waiting_report *report, const json_t *answer,
+                enum record_outcome *outcome, const char **reason)
+{
+    const char *effect = "";
+    if (json_flag(answer, "reassigns")) {
+        im->counts.withdrawn++;
+        effect = _("it was published for another patient before, and is now withdrawn there");
+    } else if (json_flag(answer, "keeps_values") && report->remarked_by[0] != '\0') {
+        *outcome = RECORD_PUBLISHED;
+        effect = _("its values were published before, and now have a remark");
+    }
+
+    /* A clinic's page or a sender would take the sentence for a warning. */
+    if ((*reason)[0] == '\0' && report->told == NULL) {
+        *reason = effect;
+    }
+}
+
 /* Read the answer, which has one object for each report that was sent.  Return the number of
  * waiting reports whose outcome is known. */
 static size_t
@@ -369,6 +390,7 @@ read_answer(struct importer *im)
         if (outcome > RECORD_REPEAT && outcome != RECORD_QUEUED) {
             w->remarked_by[0] = '\0'; /* Nothing of it is published, so no answer repairs it. */
         }
+        explain_effects(im, w, o, &outcome, &reason);
         count_outcome(im, outcome, reason);
         im->counts.incomplete += json_flag(o, "loses_value");
         im->counts.refilled += json_flag(o, "refilled") && outcome != RECORD_ERASED;

@@ -7,6 +7,7 @@
 #include "node/results/publish/backlog.h"
 #include "node/results/publish/daemon/contests.h"
 #include "node/results/publish/daemon/publishing.h"
+#include "node/results/publish/daemon/unsettled.h"
 #include "node/results/publish/recode.h"
 #include "node/results/publish/returned.h"
 #include "proto/civil.h"
@@ -245,6 +246,7 @@ inspect(struct network *n, struct store_txn *txn, json_t *o)
                         st == STATUS_OK ? json_integer((json_int_t)lost) : json_null());
     json_object_set_new(o, "uncoded", uncoded);
     contests_warn(n, txn, o);
+    unsettled_warn(n, txn, o);
 }
 
 const struct part engine_backlog_part = {.inspect = inspect, .status = on_status};

@@ -11,8 +11,10 @@ struct said_of {
     enum status status;
     struct publish_result result;
     bool pending, refilled;
-    bool noted;  /* whether the message states whom a patient number belongs to */
-    bool merged; /* whether the message was a merge of patients; see `merge` */
+    bool keeps_values; /* whether it only published the same values again */
+    bool reassigns;    /* whether it withdrew the same report of another patient */
+    bool noted;        /* whether the message states whom a patient number belongs to */
+    bool merged;       /* whether the message was a merge of patients; see `merge` */
     enum merge_outcome merge;
     size_t moved;
     bool opts_out;
