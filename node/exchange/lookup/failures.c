@@ -48,7 +48,7 @@ new_failure(const struct question *question, Hr__Answer__Failure__Of of,
         failure->of = of;
         failure->network = (char *)(uintptr_t)result.network;
         failure->organiser = result.organiser == NULL ? failure->organiser : result.organiser;
-        failure->date = result.date == NULL ? failure->date : result.date;
+        failure->date = result.date;
     }
     return failure;
 }

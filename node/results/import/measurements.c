@@ -51,14 +51,14 @@ measurements_unmap(struct import_run *run, struct draft *draft, size_t from)
 
 /* ---- tables ---- */
 
-/* Does a row stand for the examination itself, rather than for something measured in it? */
+/* Does a row stand for the examination itself, rather than for something measured in it?  No
+ * row may have a laboratory item. */
 static bool
-has_examination_row(const struct import_run *run, const Hr__Report *report)
+has_examination_row(const Hr__Report *report)
 {
     for (size_t i = 0; i < report->n_items; i++) {
         const Hr__Item *row = report->items[i];
-        const bool is_mapped = row->code[0] != '\0' && !is_of_laboratory(run, row);
-        if (is_mapped || strcmp(row->name, report->service) == 0) {
+        if (row->code[0] != '\0' || strcmp(row->name, report->service) == 0) {
             return true;
         }
     }
@@ -134,7 +134,7 @@ measurements_take_table(struct import_run *run, struct draft *draft)
     const bool is_measured =
         is_titled ? has_value
                   : strcmp(report->kind, "laboratory") != 0 && has_only_unmapped_values(report);
-    if (is_measured && !has_examination_row(run, report)) {
+    if (is_measured && !has_examination_row(report)) {
         add_examination_row(run, draft);
     }
 }

@@ -2,7 +2,6 @@
 
 #include "node/results/publish/admit.h"
 #include "node/results/publish/channels.h"
-#include "node/results/publish/numbers.h"
 #include "node/results/publish/persons.h"
 #include "node/results/publish/restriction.h"
 #include "node/results/publish/steps.h"
@@ -206,12 +205,9 @@ reopen(struct publisher *publisher, const struct ledger_row *row)
     Hr__Report *report = report_editable(publisher->arena, old.report);
     TRY(report == NULL ? STATUS_NO_MEMORY : STATUS_OK);
     report->held = false;
-    publisher->step_count = publisher->number_count = 0;
+    publisher->step_count = 0;
+    publisher->number_count = 0; /* The new entry keeps the patient numbers of the old one. */
     publisher->explained = true;
-    memset(publisher->numbers, 0, sizeof publisher->numbers);
-    for (size_t i = 0; i < LEDGER_NUMBERS_MAX && row->numbers[i] != 0; i++) {
-        numbers_add(publisher, row->numbers[i]);
-    }
 
     enum admission admission;
     TRY(admit(publisher, &(struct publish_message){.report = report},
