@@ -98,12 +98,27 @@ totals_of(int looked_up)
                      "not_looked_up", 2 * looked_up);
 }
 
+static void
+an_alliance_sums_only_its_members(void **)
+{
+    json_auto_t *alliances = json_pack("{s:{s:b},s:{s:b}}", "h1", "a", true, "h3", "a", true);
+    struct figures_query query = query_for(NULL);
+    query.alliances = alliances;
+
+    const struct figures_row members = {.key[FIGURES_ALLIANCE] = "a"}, others = {.prompts = 0};
+    assert_int_equal(lookup_rate_of(&query, &members, 1 << FIGURES_ALLIANCE).looked_up, 101);
+    assert_int_equal(lookup_rate_of(&query, &others, 1 << FIGURES_ALLIANCE).looked_up, 10);
+    assert_int_equal(lookup_rate_of(&query, &others, 0).looked_up, 111);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_row_sums_its_own_hospitals),
-        cmocka_unit_test(a_hospital_with_patients_but_no_cases_gets_a_row)};
+        cmocka_unit_test(a_hospital_with_patients_but_no_cases_gets_a_row),
+        cmocka_unit_test(an_alliance_sums_only_its_members),
+    };
     json_auto_t *all =
         json_pack("[ooo{}o]", totals_of(1), totals_of(10), totals_of(100), totals_of(0));
     for (size_t i = 0; i < HOSPITALS; i++) {

@@ -138,6 +138,14 @@ five_older_reports_are_history_and_the_rest_is_counted(void **state)
         {"every blood group matters", "ABO | ABO 8daily", "nnnnnnnn"},
         {"a withdrawn blood group does not", "ABO | ABO withdrawn 9daily",
          "nnnnnnnn., 1 older"},
+        {"a page recalls a critical value of 30 days", "page K | K 6daily; K 30d marked",
+         "nhhhhhh"},
+        {"one of 31 days", "page K | K 6daily; K 31d marked", "nhhhhh., 1 older"},
+        {"one that is not critical", "page K | K 6daily; K 30d", "nhhhhh., 1 older"},
+        {"one that was replaced", "page K | K 6daily; K 30d marked replaced", "nhhhhh."},
+        {"one that was withdrawn long ago",
+         "page K | K withdrawn 8daily; K 30d marked withdrawn", "nnnnnnnn., 1 older"},
+        {"a command does not", "K | K 6daily; K 30d marked", "nhhhhh., 1 older"},
     };
     assert_phrases(rows, selected);
 }
@@ -197,6 +205,7 @@ some_reports_are_selected_whatever_their_items_are(void **state)
         {"nor does one that its issuer calls withdrawn", "K | keyless; keyless said-withdrawn",
          "ww"},
         {"an older one is wanted whole", "K | keyless whole; keyless", "ww"},
+        {"an older one is in dispute", "K | keyless queried; keyless", "ww"},
         {"a list has each of them", "| keyless 2x", "ww"},
         {"a consultation may overrule a diagnosis", "PATH.HE | PATH.CONSULT; PATH.HE 9d", "ow"},
         {"every pathology report is a diagnosis", "PATH.HE | PATH.HE 2daily", "ww"},

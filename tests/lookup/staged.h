@@ -202,6 +202,7 @@ stage_entry(struct candidate *c, char *phrase)
     c->brief_bad = c->closed || phrase_take(phrase, "bad-summary");
     c->disputed = phrase_take(phrase, "forked");
     c->newer = phrase_take(phrase, "before-unknown-entry");
+    c->doubted = phrase_take(phrase, "queried");
     c->unused = phrase_take(phrase, "unused");
     c->summary.count = phrase_take(phrase, "private");
     c->listed = phrase_take(phrase, "said-withdrawn") ? LISTED_WITHDRAWN : LISTED_SILENT;
@@ -300,8 +301,14 @@ stage_leaf(struct candidate *c, char *phrase)
     }
 
     struct lookup_leaf *leaf = &l->leaves[row.leaf];
-    static const struct lookup_paper paper = {.hospital = "", .day = "", .words = ""};
+    static const struct lookup_paper paper = {
+        .hospital = "", .day = "", .words = "paper", .printed = ""};
+    static const struct lookup_paper earlier_paper = {
+        .hospital = "", .day = "", .words = "paper", .printed = "", .entered_earlier = true};
     leaf->paper = phrase_take(phrase, "paper") ? &paper : NULL;
+    if (phrase_take(phrase, "yesterdays-paper")) {
+        leaf->paper = &earlier_paper;
+    }
     leaf->in_doubt = phrase_take(phrase, "other-name");
     leaf->use.critical = phrase_take(phrase, "as-danger");
     leaf->use.related = phrase_take(phrase, "as-related");

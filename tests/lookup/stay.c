@@ -44,6 +44,10 @@ add_outcome(struct lookup *l, char *phrase)
     }
     hr__kept__init(&kept[at]);
     kept[at].paper = text_of(o->origin[0] == '\0' ? "paper" : "");
+    if (phrase_take(phrase, "other-number")) {
+        kept[at].paper = text_of("another paper");
+    }
+    kept[at].decided_value = text_of(phrase_take(phrase, "other-value") ? "5" : "");
     kept[at].person = text_of(phrase_take(phrase, "D2") ? "D2" : "D1");
 
     /* The report has been corrected since, and this value either stayed or changed. */
@@ -161,6 +165,12 @@ an_inpatients_measurement_of_an_earlier_day_is_monitoring(void **state)
          "accepted accepted ends-wait"},
         {"it was accepted on paper", "K | K=4 2d > K paper", "accepted ends-wait"},
         {"another paper may show another value", "K | K=5 2d paper > K paper",
+         "accepted ends-wait"},
+        {"the visit's folder has that paper", "K | K=4 2d yesterdays-paper > K paper",
+         "monitoring ends-wait"},
+        {"it has another one", "K | K=4 2d yesterdays-paper > K paper other-number",
+         "accepted ends-wait"},
+        {"its value was typed anew", "K | K=4 2d yesterdays-paper > K paper other-value",
          "accepted ends-wait"},
         {"she took it back", "K | K=4 2d > K; K repeated", "accepted ends-wait"},
         {"a colleague repeated it", "K | K=4 2d > K; K repeated D2", "monitoring ends-wait"},

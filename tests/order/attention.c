@@ -100,6 +100,7 @@ take_result(char *phrase)
     Hr__Answer__Result *o = message(&hr__answer__result__descriptor);
     o->own = phrase_take(phrase, "own");
     o->paper = phrase_take(phrase, "paper");
+    o->entered_earlier = phrase_take(phrase, "entered-earlier");
     o->monitoring = phrase_take(phrase, "monitoring");
     const bool is_other_assay = phrase_take(phrase, "other-assay");
     o->unjudged = is_other_assay || phrase_take(phrase, "may-be-ordered");
@@ -434,6 +435,10 @@ a_row_opens_the_window_for_a_warning_that_still_matters(void **state)
         {"she knows another test",
          "PT | unresolved K critical known; PT warned about-first-inr", "line"},
         {"a marked change is in no line", "K | CREA changed in-no-line", "window"},
+        {"a paper of an earlier day", "K | K warned entered-earlier", "news"},
+        {"it has a critical value", "K | K warned entered-earlier critical paper", "line"},
+        {"the ward monitors that", "K | K warned entered-earlier critical paper monitoring",
+         "news"},
         {"a warning of 8 days", "K | K warned 8d", "news"},
         {"the warned value is the asker's own", "K | K warned own", "nothing"},
         {"it has no verdict", "TNT | TNI warned other-assay", "news"},

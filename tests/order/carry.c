@@ -241,6 +241,17 @@ a_page_needs_no_confirmation_if_carried_choices_answer_all_its_lines(void **stat
     assert_phrases(rows, confirmation);
 }
 
+static void
+an_acceptance_ends_when_its_line_becomes_a_recheck(void **)
+{
+    static const struct phrase_row rows[] = {
+        {"the line now asks for a new value", ACCEPTED "K recheck | K=4", "open"},
+        {"it did so before",
+         "K recheck ticks-accept confirmed | K=4 accepted > K recheck | K=4", "accepted:a0"},
+    };
+    assert_phrases(rows, choices);
+}
+
 int
 main(void)
 {
@@ -252,6 +263,7 @@ main(void)
             an_acceptance_holds_for_the_same_value_while_nothing_speaks_against_it),
         cmocka_unit_test(the_latest_page_that_let_her_decide_on_a_test_counts),
         cmocka_unit_test(a_page_needs_no_confirmation_if_carried_choices_answer_all_its_lines),
+        cmocka_unit_test(an_acceptance_ends_when_its_line_becomes_a_recheck),
     };
     return cmocka_run_group_tests(tests, pages_begin, pages_end);
 }

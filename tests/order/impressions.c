@@ -165,18 +165,23 @@ printed(const char *given)
 {
     struct test_page order, reports;
     char *page = phrase_copy(given), *rest = cut(page);
+    const bool is_laboratory = phrase_take(page, "of-laboratory");
     page_open(&order, 'a', page);
     page_open(&reports, 'b', rest);
 
-    const struct order_row *r = impression_of(&order.model.answer, &reports.model.answer,
-                                              list_report(&order, phrase_copy("")), NULL);
+    const struct order_values *ordered = &order.model.answer, *all = &reports.model.answer;
+    const Hr__Answer__Listed *report =
+        list_report(&order, phrase_copy(is_laboratory ? "laboratory" : ""));
+    const struct order_row *r = impression_of(ordered, all, report, NULL);
     if (r == NULL) {
         see_word("nothing");
-    } else {
+    }
+    for (; r != NULL; r = impression_of(ordered, all, report, r)) {
         struct page words = {0};
         const bool is_whole = impression_write(r, &words);
         char *text = page_take(&words);
-        SEE("%s%s", text, is_whole ? "" : "...");
+        see_word(text);
+        SEE("%s", is_whole ? "" : "...");
         free(text);
     }
     page_close(&order);
@@ -208,6 +213,15 @@ a_report_gives_the_words_of_its_first_current_result(void **state)
         {"nor an unmapped one", FETCHED "常规病理= impression:腺癌 older", "腺癌"},
         {"a diagnosis is cancelled", FETCHED "PATH.REPORT impression:腺癌 cancelled",
          "nothing"},
+        {"each gene has its own words",
+         "of-laboratory " FETCHED "KRAS=突变 impression:见表; 0# BRAF=野生型", "突变 野生型"},
+        {"a gene has no value", "of-laboratory " FETCHED "KRAS impression:未见突变",
+         "未见突变"},
+        {"a later report hides no gene", "of-laboratory " FETCHED "KRAS=突变 older", "突变"},
+        {"another test beside it is not printed",
+         "of-laboratory " FETCHED "SMEAR=见图 narrative; 0# KRAS=突变", "突变"},
+        {"a diagnosis in a laboratory's report is",
+         "of-laboratory " FETCHED "常规病理= impression:腺癌", "腺癌"},
     };
     assert_phrases(rows, printed);
 }

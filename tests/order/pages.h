@@ -127,6 +127,7 @@ page_take_entry(char *phrase, Hr__Answer__Result *o)
     o->accepted_at = phrase_take(phrase, "accepted-in-log");
     o->identity_in_doubt = text_of(phrase_take(phrase, "other-name") ? "another name" : "");
     o->doubted = text_of(phrase_take(phrase, "doubted") ? "implausible" : "");
+    o->disputed_ms = phrase_take(phrase, "again");
     o->disputed = phrase_take(phrase, "forked");
     o->reported_name = phrase_take_text(phrase, "patient:");
     if (phrase_take(phrase, "withdrawn")) {
@@ -199,8 +200,9 @@ page_add_line(struct test_page *p, char *phrase)
 
     json_t *parts = json_array();
     json_array_append_new(p->state.lines,
-                          json_pack("{s:o,s:{s:b,s:s}}", "parts", parts, "subject", "urgent",
-                                    phrase_take(phrase, "urgent"), "side",
+                          json_pack("{s:o,s:{s:b,s:b,s:s}}", "parts", parts, "subject",
+                                    "urgent", phrase_take(phrase, "urgent"), "recheck",
+                                    phrase_take(phrase, "recheck"), "side",
                                     phrase_take_text(phrase, "side:")));
     FOR_PARTS (name, phrase, " ") {
         if (strcmp(name, "rest") == 0) {

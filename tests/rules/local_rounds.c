@@ -13,10 +13,10 @@
 #include "node/results/rules/duty.h"
 #include "node/results/rules/local_rounds.h"
 #include "node/results/rules/pack/derivation.h"
+#include "tests/rules/quality_text.h"
 #include "tests/whole/rows.h"
-#include "tests/whole/world.h"
 
-enum { ROUNDS_MAX = 8, WORD_CHARS = 40, TEXT_CHARS = 200 };
+enum { TEXT_CHARS = 200 };
 
 #define FILM "DR.CHEST"
 #define PASSED_K "local.LAB.K county 2026-09-01 yes;"
@@ -31,46 +31,6 @@ struct county {
     struct charter *c;
     char pack[WORD_CHARS]; /* the local one, or else the province's */
 };
-
-/* `text` has "ITEM ORGANISER DATE yes;" for each round, sorted by item.  The item - is the
- * institution, and its date a half-year. */
-static struct fixture_doc
-quality_of(const char *text)
-{
-    char words[ROUNDS_MAX][4][WORD_CHARS];
-    Hr__QualityRow rows[ROUNDS_MAX], *row = NULL;
-    Hr__Round rounds[ROUNDS_MAX], *round_list[ROUNDS_MAX];
-    Hr__HalfYear halves[ROUNDS_MAX], *half_list[ROUNDS_MAX];
-    ProtobufCMessage *list[ROUNDS_MAX] = {NULL};
-    size_t count = 0;
-    for (size_t i = 0; text[0] != '\0'; i++, text = strchr(text, ';') + 1) {
-        char(*w)[WORD_CHARS] = words[i];
-        assert_int_equal(sscanf(text, "%39s %39s %39s %39[a-z]", w[0], w[1], w[2], w[3]), 4);
-        if (i == 0 || strcmp(words[i - 1][0], w[0]) != 0) {
-            row = &rows[count];
-            list[count++] = &row->base;
-            hr__quality_row__init(row);
-            row->institution = text_of("h0");
-            row->item = w[0][0] == '-' ? row->item : w[0];
-            row->rounds = row->local_rounds = &round_list[i];
-        }
-        round_list[i] = &rounds[i];
-        hr__round__init(&rounds[i]);
-        rounds[i].organiser = w[1];
-        rounds[i].date = w[2];
-        rounds[i].passed = strcmp(w[3], "yes") == 0;
-        if (w[0][0] == '-') {
-            hr__half_year__init(&halves[i]);
-            halves[i].half = w[2];
-            halves[i].passed = rounds[i].passed;
-            half_list[row->n_institution_halves++] = &halves[i];
-            row->institution_halves = half_list;
-        } else {
-            ++*(strncmp(w[0], "local.", 6) == 0 ? &row->n_local_rounds : &row->n_rounds);
-        }
-    }
-    return fixture_build(fixture_head(CHARTER_QUALITY, 1), list, count, 1);
-}
 
 static Hr__MemberRow *
 member(const struct county *t, const char *code)

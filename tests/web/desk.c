@@ -859,6 +859,28 @@ test_only_a_line_that_disagrees_with_her_last_word_asks_again(void **state)
         if (!confirms) { /* An undo contradicts only what was recorded. */
             assert_int_equal(first_choice(), stays || after == NO_WORD ? chosen : NO_WORD);
         }
+        shows("", "You have since accepted", !stays && after == ACCEPTS);
+    }
+}
+
+static void
+test_only_a_lost_repeat_is_explained_by_her_acceptance_elsewhere(void **state)
+{
+    for (int has_accepted_here = 0; has_accepted_here <= 1; has_accepted_here++) {
+        end(state);
+        begin(state);
+        item("LAB.K", NULL);
+        result("LAB.K", "{'preselected':false}");
+        log_says("LAB.K", NO_WORD, 1);
+        launch();
+        if (has_accepted_here) {
+            post("/outcome", "decision=d/0&what=recognized", 303);
+        }
+        post("/noted", has_accepted_here ? REPEAT : "", 303);
+
+        log_says("LAB.K", ACCEPTS, 2);
+        orders_have("\"action\"");
+        shows("", "You have since accepted", 0);
     }
 }
 
@@ -1124,6 +1146,7 @@ main(void)
         TEST(test_a_page_records_only_its_own_decisions),
         TEST(test_a_value_corrected_meanwhile_is_shown_and_not_settled),
         TEST(test_only_a_line_that_disagrees_with_her_last_word_asks_again),
+        TEST(test_only_a_lost_repeat_is_explained_by_her_acceptance_elsewhere),
         TEST(test_an_acceptance_that_was_undone_elsewhere_reopens_only_its_line),
         TEST(test_a_repeat_of_one_test_agrees_with_its_accepted_line),
         TEST(test_an_old_tab_that_asks_again_does_not_deny_the_recorded_repeat),

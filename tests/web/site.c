@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "node/app/web/ticket.h"
 #include "node/app/web/turn.h"
 #include "node/exchange/evidence/codes.h"
 #include "proto/words.h"
@@ -544,6 +545,35 @@ test_a_page_belongs_to_the_first_browser_that_returns_its_cookie(void **state)
 }
 
 static void
+test_the_first_cookie_tells_whether_a_page_is_in_a_foreign_frame(void **)
+{
+    static const struct {
+        const char *cookie;
+        bool proxied, framed, was_bound, was_requested;
+        bool in_foreign_frame;
+    } rows[] = {{"huren_page=a", .framed = true, .in_foreign_frame = true},
+                {"huren_page=a; huren_same_site=1", .framed = true},
+                {"huren_page=a", .framed = false},
+                /* The probe is deleted after its first return. */
+                {"huren_page=a", .proxied = true, .framed = true, .was_bound = true},
+                {"huren_page=a", .proxied = true, .framed = true, .was_requested = true,
+                 .in_foreign_frame = true}};
+    site->options.public_url = "https://huren.example";
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct live_session session = {.proof = "a",
+                                       .keeps_cookie = rows[i].was_bound,
+                                       .was_requested = rows[i].was_requested};
+        const struct live_request request = {.cookie = rows[i].cookie};
+        site->options.proxied = rows[i].proxied;
+        site->options.framed = rows[i].framed;
+
+        assert_true(ticket_admit(&(struct turn){.site = site, .q = &request}, &session));
+        assert_true(session.keeps_cookie);
+        assert_int_equal(session.in_foreign_frame, rows[i].in_foreign_frame);
+    }
+}
+
+static void
 test_a_link_needs_its_secret_its_token_and_its_member(void **state)
 {
     (void)state;
@@ -841,6 +871,7 @@ main(void)
         TEST(test_a_session_ends_with_its_token_and_its_time),
         TEST(test_a_page_belongs_to_one_patient_for_good),
         TEST(test_a_page_belongs_to_the_first_browser_that_returns_its_cookie),
+        TEST(test_the_first_cookie_tells_whether_a_page_is_in_a_foreign_frame),
         TEST(test_a_link_needs_its_secret_its_token_and_its_member),
         TEST(test_a_page_that_ended_keeps_what_was_typed),
         TEST(test_one_click_recognizes_and_the_rest_is_ordered),

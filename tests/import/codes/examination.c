@@ -245,6 +245,7 @@ test_columns_fill_in_what_the_name_leaves_open(void **state)
         {"CT平扫,CTA", "颅脑,颈动脉", "", "", "", "?"},
         {"MR平扫,MR增强", "左膝,右膝", "", "", "", "?"},
         {"CT平扫,CT增强", "左肺,右肺", "", "", "", "?"},
+        {"胸部CT平扫,增强", NULL, "", "", "", "CT.CHEST.PLAIN_CE"},
         {"CT平扫,CT增强", "左肺", "", "", "", "CT.CHEST.PLAIN_CE"},
         {"CT平扫,CT增强", "右肺", "", "", "", "CT.CHEST.PLAIN_CE"},
         {"CT增强,平扫", "胸部,上腹部", "", "", "", "?"},

@@ -25,6 +25,7 @@ a_heading_says_what_its_column_flags(void **state)
                 {PROFILE_TABLE, "是否敏感", FLAGS_SENSITIVE},
                 {PROFILE_TABLE, "是否共享", FLAGS_SHARED},
                 {PROFILE_TABLE, "同意上传", FLAGS_SHARED},
+                {PROFILE_TABLE, "是否同意", FLAGS_SHARED},
                 {PROFILE_TABLE, "患者授权", FLAGS_SHARED},
                 {PROFILE_TABLE, "拒绝共享", FLAGS_SECRET},
                 {PROFILE_TABLE, "是否上传", FLAGS_UNCLEAR},
@@ -70,6 +71,7 @@ a_cell_raises_its_columns_flag(void **state)
                 {"知情同意书编号", "A7", "钾", FLAG_DOWN},
                 {"上传标志", "0", "钾", FLAG_UNEXPLAINED},
                 {"上传标志", "拒绝", "钾", FLAG_RAISED},
+                {"上传标志", "2", "钾", FLAG_UNEXPLAINED},
                 {"上传标志", "1", "钾", FLAG_DOWN},
                 {"保密标志", "1", "钾", FLAG_RAISED},
                 {"保密标志", "1.0", "钾", FLAG_RAISED},
@@ -82,6 +84,8 @@ a_cell_raises_its_columns_flag(void **state)
                 {"保密标志", "否", "钾", FLAG_DOWN},
                 {"保密标志", "普通", "钾", FLAG_DOWN},
                 {"SFBM", "250304001", "钾", FLAG_DOWN},
+                {"SFBM", "1", "钾", FLAG_RAISED},
+                {"SFBM", "保密", "钾", FLAG_RAISED},
                 {"是否敏感", "是", "钾", FLAG_RAISED},
                 {"是否敏感", "是", "青霉素", FLAG_DOWN}};
     (void)state;
@@ -129,6 +133,19 @@ a_column_without_a_field_counts_until_it_is_declined(void **state)
     }
 }
 
+static void
+only_a_plain_word_needs_no_heading(void **)
+{
+    assert_true(cell_says_secret(text_view("保密")));
+    assert_false(cell_says_secret(text_view("溶血")));
+    assert_false(cell_says_secret(text_view("R")));
+    assert_false(cell_says_secret(text_view("敏感")));
+
+    assert_true(cell_allows_sharing(text_view("普通")));
+    assert_false(cell_allows_sharing(text_view("待定")));
+    assert_false(cell_allows_sharing(text_view("00")));
+}
+
 int
 main(void)
 {
@@ -136,6 +153,8 @@ main(void)
         cmocka_unit_test(a_heading_says_what_its_column_flags),
         cmocka_unit_test(a_cell_raises_its_columns_flag),
         cmocka_unit_test(a_column_without_a_field_counts_until_it_is_declined),
-        cmocka_unit_test(any_word_but_a_denial_restricts_under_the_field_held)};
+        cmocka_unit_test(any_word_but_a_denial_restricts_under_the_field_held),
+        cmocka_unit_test(only_a_plain_word_needs_no_heading),
+    };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -134,6 +134,8 @@ a_recheck_ends_the_offer_of_a_laboratory_value(void **state)
          "BG.PH | BG.PH=7.4 specimen:动脉血; BG.PH=7.3 specimen:静脉血 3d", "stays"},
         {"the earlier report is not open", "K | K=5.9; K 3d silent", "stays"},
         {"it is on paper", "K | K=5.9; K=4.2 3d paper", "stays"},
+        {"that paper was entered on an earlier day", "K | K=5.9; K=4.2 3d yesterdays-paper",
+         "ends"},
         {"it is an examination", "CT.HEAD.PLAIN | CT.HEAD.PLAIN imaging 2daily", "stays"},
         {"the asker has repeated the examination",
          "CT.HEAD.PLAIN | CT.HEAD.PLAIN imaging own; CT.HEAD.PLAIN imaging 3d", "ends"},

@@ -94,12 +94,30 @@ make_engine(char *phrase, struct charter *charter)
     struct network *second = &engine->networks[1];
     strcpy(engine->networks[0].name, "county");
     strcpy(second->name, FIXTURE_NETWORK);
+    engine->networks[0].left = phrase_take(phrase, "first-left");
     second->left = phrase_take(phrase, "left");
     if (phrase_take(phrase, "keyless")) {
         second->current_key = NULL;
         second->epoch_count = 0;
     }
+
+    struct store_txn *txn = begin_read(engine->store);
+    const struct gossip_options options = {.network = second->name,
+                                           .institution = engine->institution};
+    OK(gossip_open(&options, 0, txn, &second->gossip));
+    store_abort(txn);
     return engine;
+}
+
+static void
+free_engine(struct engine *engine)
+{
+    struct network *second = &engine->networks[1];
+    gossip_close(second->gossip);
+    free(second->heard.at_s);
+    free(second->heard.members);
+    parts_free(engine);
+    free(engine);
 }
 
 /* The patient may bring a paper of h0 with potassium and sodium.  With `known-paper`, h0 is a
@@ -117,6 +135,19 @@ add_paper(struct lookup_run *run, char *question)
     run->papers[run->question.paper_count++] = (struct lookup_paper){
         .institution = is_of_member ? "h0" : "", .report = report, .words = words};
     run->question.papers = run->papers;
+}
+
+static void
+see_blind_spots(const struct other_indexes *others)
+{
+    for (size_t k = 0; k < others->coverage_count; k++) {
+        for (size_t i = 0; i < others->coverage[k].unseen_count; i++) {
+            const Hr__Answer__Unseen *unseen = others->coverage[k].unseen[i];
+            see_word(unseen->institution);
+            SEE("%s", unseen->distant ? "-distant" : "");
+        }
+    }
+    SEE("%s", others->has_heard_silent ? " heard" : "");
 }
 
 /* The phrase has the question, "|", and the patient's reports in the second network. */
@@ -152,6 +183,12 @@ second_network(const char *given)
                                  .at_s = FIXTURE_NOW,
                                  .case_file = phrase_take(question, "case-file"),
                                  .basis = phrase_take(question, "consent") ? &consent : NULL};
+    pb_box_init(&run->memory);
+    const bool is_comparison = phrase_take(question, "comparison");
+    json_auto_t *args = json_pack("{s:b,s:b}", "all_networks",
+                                  is_comparison || phrase_take(question, "compared"),
+                                  "for_comparison", is_comparison);
+    run->args = args;
     add_paper(run, question);
     FOR_PARTS (name, question, " ") {
         assert_true(isupper((unsigned char)name[0]));
@@ -166,10 +203,16 @@ second_network(const char *given)
     if (run->papers[0].fate_elsewhere == HR__ANSWER__ACCEPTANCE__FATE__withdrawn) {
         see_word("paper-withdrawn");
     }
+    see_blind_spots(others);
 
+    /* The rules of failures read each network of which the node is a member. */
+    const struct network *second = &engine->networks[1];
+    assert_int_equal(others->charter_count,
+                     second->left || second->current_key == NULL ? 1 : 2);
+
+    pb_close(&run->memory);
     free(run);
-    parts_free(engine);
-    free(engine);
+    free_engine(engine);
     charter_free(strict);
     fixture_doc_free(&policy);
 }
@@ -248,6 +291,108 @@ a_paper_is_compared_with_the_other_index(void **state)
     assert_phrases(rows, second_network);
 }
 
+static void
+blind_spots_are_noted_only_for_a_client_that_compares_the_networks(void **)
+{
+    static const struct phrase_row rows[] = {
+        {"no hospital was ever heard there", "compared K |", "skipped h0 h1 h2"},
+        {"this is the comparison itself", "comparison K |", "skipped"},
+        {"we have left the asking network", "first-left K |", "skipped"},
+        {"the comparison will judge a paper", "compared paper K NA | K=4.1 taken-back",
+         "asked h0 h1 h2"},
+        {"it would be refused", "strict compared paper K NA | K=4.1 taken-back",
+         "asked paper-withdrawn h0 h1 h2"},
+    };
+    assert_phrases(rows, second_network);
+}
+
+static void
+a_hospital_whose_digest_has_the_patient_is_not_distant(void **)
+{
+    ((Hr__MemberRow *)(uintptr_t)charter_member(world.charter, "h3"))->territory =
+        text_of("420102");
+    static const struct phrase_row rows[] = {
+        {"all are in another city", "by-digest compared K | NA=140",
+         "asked h0 h1-distant h2-distant"},
+    };
+    assert_phrases(rows, second_network);
+}
+
+static size_t
+unseen_from(const char *given, Hr__Answer__Unseen **list)
+{
+    size_t count = 0;
+    FOR_PARTS (phrase, given + strspn(given, " "), ";") {
+        Hr__Answer__Unseen *unseen = list[count++] =
+            report_alloc(phrase_memory, sizeof *unseen);
+        hr__answer__unseen__init(unseen);
+        unseen->distant = phrase_take(phrase, "distant");
+        unseen->incomplete_since = phrase_take(phrase, "gap");
+        unseen->reports = phrase_take(phrase, "unmapped");
+        unseen->source_unreadable = phrase_take(phrase, "unreadable");
+        unseen->institution = strtok(phrase, " ");
+    }
+    return count;
+}
+
+/* The phrase has the hospitals that the answer names, "|", and those of the second network.
+ * Observe the answer's, and "lost" if a source of the clinic c1 or its host h0 is unreadable.
+ */
+static void
+told(const char *given)
+{
+    char *ours = phrase_copy(given), *theirs = strchr(ours, '|');
+    *theirs++ = '\0';
+    struct engine *engine = make_engine(phrase_copy(""), world.charter);
+    struct lookup *lookup = xcalloc(1, sizeof *lookup);
+    pb_arena_init(&lookup->memory, lookup->room, sizeof lookup->room,
+                  LOOKUP_DECISIONS_BYTES_MAX);
+    lookup->of_relative = phrase_take(ours, "relative");
+
+    Hr__Answer__Unseen *named[4], *elsewhere[4];
+    Hr__Answer__Lookup answer = HR__ANSWER__LOOKUP__INIT;
+    answer.unseen = named;
+    answer.n_unseen = unseen_from(ours, named);
+    struct lookup_run *run = xcalloc(1, sizeof *run);
+    run->lookup = lookup;
+    run->others.coverage[run->others.coverage_count++] =
+        (struct other_coverage){&engine->networks[1], .unseen = elsewhere,
+                                .unseen_count = unseen_from(theirs, elsewhere)};
+
+    other_indexes_tell(run, &answer);
+    for (size_t i = 0; i < answer.n_unseen; i++) {
+        see_word(answer.unseen[i]->institution);
+    }
+    if (other_indexes_lost_source(&run->others,
+                                  &(struct candidate){.institution = "c1", .node = "h0"})) {
+        see_word("lost");
+    }
+
+    free(run);
+    pb_free(&lookup->memory);
+    free(lookup);
+    free_engine(engine);
+}
+
+static void
+a_hospital_is_named_again_only_if_the_other_network_knows_worse(void **)
+{
+    static const struct phrase_row rows[] = {
+        {"another hospital", "h0 | h1", "h0 h1"},
+        {"the same one", "h0 | h0", "h0"},
+        {"it is distant only here", "h0 distant | h0", "h0 h0"},
+        {"it is distant in both", "h0 distant | h0 distant", "h0"},
+        {"it announces a gap there", "h0 | h0 gap", "h0 h0"},
+        {"it does in both", "h0 gap | h0 gap", "h0"},
+        {"here it only has unmapped reports", "h0 unmapped | h0", "h0 h0"},
+        {"the look-up is of a relative", "h0 relative | h1", "h0"},
+        {"the issuer cannot read a source", "| c1 unreadable", "c1 lost"},
+        {"its host cannot", "| h0 unreadable", "h0 lost"},
+        {"another hospital cannot", "| h1 unreadable", "h1"},
+    };
+    assert_phrases(rows, told);
+}
+
 /* The search passes over a damaged head of an empty log, and ends without an error. */
 static void
 a_damaged_index_is_not_taken_for_an_empty_one(void **state)
@@ -275,6 +420,9 @@ main(void)
         TEST(another_hospitals_digest_counts_as_an_entry),
         TEST(only_a_network_of_which_the_asker_is_a_member_is_read),
         TEST(a_paper_is_compared_with_the_other_index),
+        TEST(blind_spots_are_noted_only_for_a_client_that_compares_the_networks),
+        TEST(a_hospital_whose_digest_has_the_patient_is_not_distant),
+        TEST(a_hospital_is_named_again_only_if_the_other_network_knows_worse),
         TEST(a_damaged_index_is_not_taken_for_an_empty_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -166,6 +166,19 @@ a_withdrawal_deletes_only_the_corrections_of_its_report(void **state)
     assert_true(has_stored("{'chosen':'withdrawn','correction':'deleted'}"));
 }
 
+static void
+a_withdrawn_examination_leaves_the_correction_of_another(void **)
+{
+    char said[SAID_CHARS];
+    json_auto_t *request = quoted_json("{'remove':'chosen'}");
+    (void)hold("correction", "R1", "胸部CT平扫,正常", "{'issued':true}");
+    quoted_update(hold("chosen", "R1", "心电图,正常", "{'issued':true}"),
+                  "{'view':{'is_examination':true}}");
+
+    assert_int_equal(act(request, said), CLI_YES);
+    assert_true(has_stored("{'chosen':'withdrawn'}"));
+}
+
 #define OF(number, identifier) "{'view':{'number':'" number "','identifier':'" identifier "'}}"
 
 static void
@@ -244,6 +257,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_outdated_form_leaves_its_entry_alone),
+        cmocka_unit_test(a_withdrawn_examination_leaves_the_correction_of_another),
         cmocka_unit_test(a_wrong_patient_keeps_no_draft_of_the_report),
         cmocka_unit_test(a_report_that_still_stands_is_not_called_withdrawn),
         cmocka_unit_test(an_earlier_release_leaves_enough_to_judge_a_correction),
