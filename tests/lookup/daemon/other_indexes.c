@@ -112,10 +112,8 @@ make_engine(char *phrase, struct charter *charter)
 static void
 free_engine(struct engine *engine)
 {
-    struct network *second = &engine->networks[1];
-    gossip_close(second->gossip);
-    free(second->heard.at_s);
-    free(second->heard.members);
+    engine->policy = NULL; /* The world owns it. */
+    parts_close(engine);
     parts_free(engine);
     free(engine);
 }
