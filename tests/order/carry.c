@@ -128,6 +128,8 @@ an_unconfirmed_repeat_or_one_of_another_network_only_ends_the_preselection(void 
         {"another network logged an acceptance", "other-network " ACCEPTED "K | K=4", "open"},
         {"another network's repeat overrules an acceptance",
          ACCEPTED "K other-network | K=4.4 repeated > K | K=4", "open warned:0"},
+        {"so does a repeat that she has only ticked there",
+         ACCEPTED "K other-network ticks-repeat | K=4.4 > K | K=4", "open warned:0"},
         {"so does its acceptance of another value",
          ACCEPTED "K other-network | K=4.4 accepted > K | K=4", "open"},
         {"that also overrules a repeat",

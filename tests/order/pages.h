@@ -99,6 +99,9 @@ page_take_verdict(char *phrase, char *id, Hr__Answer__Result *o, struct lookup_a
     out->packs[0] = policy_set_pack(page_policy, 0);
     out->decisions = page_take_bytes(sizeof *out->decisions);
     out->decisions->verdict = out->decisions->shown = verdict;
+    if (phrase_take(phrase, "suspended")) {
+        out->decisions->checks[HR_ISSUER_STANDING] = HR_FALSE;
+    }
 }
 
 /* A logged repeat has the reason "logged", and a form's has the reason "typed". */

@@ -102,6 +102,7 @@ objection(const char *given)
 }
 
 #define ACCEPTED "K | K=4 accepted 1# > "
+#define SUSPENDED "the issuer has left, is suspended or is rectifying"
 
 static void
 only_what_she_relies_on_meets_an_objection(void **state)
@@ -127,6 +128,10 @@ an_unchanged_value_meets_an_objection_for_a_new_warning(void **state)
         {"nothing has changed", ACCEPTED "K | K=4", "none"},
         {"its flag was corrected", ACCEPTED "K | K=4 abnormal", "K: 4 abnormal"},
         {"the rules now bar it", ACCEPTED "K | K=4 barred", "K: 4 rules"},
+        {"its issuer was suspended", ACCEPTED "K | K=4 suspended", "K: 4 " SUSPENDED},
+        {"that also bars it", ACCEPTED "K | K=4 suspended barred", "K: 4 " SUSPENDED},
+        {"a critical value is graver than that",
+         ACCEPTED "K | K=6.9 critical 0d; K=4 suspended", "K: 6.9 critical"},
         {"it is only no longer preselected", ACCEPTED "K | K=4 left-to-her", "none"},
         {"it has a new remark", ACCEPTED "K | K=4 published-late", "none"},
         {"she had read its warning", "K | K=4 haemolysed accepted > K | K=4 haemolysed",

@@ -16,6 +16,7 @@
 #include "tests/lookup/patients.h"
 
 static struct world world;
+static uint32_t last_version;
 
 static int
 open_world(void **state)
@@ -165,6 +166,11 @@ second_network(const char *given)
     if (engine->store == world.asker) {
         keep_digest(house, size);
     }
+    if (phrase_take(question, "second-digest")) {
+        const uint64_t later_size = world_size(&world, house);
+        publish_reports(&world, card, phrase_copy("K=4.1 id:R2"));
+        keep_digest(house, later_size);
+    }
 
     Hr__Basis consent = HR__BASIS__INIT;
     consent.kind = BASIS_CONSENT;
@@ -186,6 +192,14 @@ second_network(const char *given)
     json_auto_t *args = json_pack("{s:b,s:b}", "all_networks",
                                   is_comparison || phrase_take(question, "compared"),
                                   "for_comparison", is_comparison);
+    if (phrase_take(question, "h0-is-back")) {
+        json_object_set_new(args, "known_silent", json_pack("{s:[s]}", FIXTURE_NETWORK, "h0"));
+        json_object_set_new(args, "known_at", json_integer(engine_now_ms() / 1000 - 60));
+        struct store_txn *txn = begin_read(engine->store);
+        OK(blind_spots_find(&engine->networks[1], txn, FIXTURE_NOW, &(struct blind_spots){0}));
+        store_abort(txn);
+        blind_spots_note_answer(&engine->networks[1], "h0");
+    }
     run->args = args;
     add_paper(run, question);
     FOR_PARTS (name, question, " ") {
@@ -197,6 +211,7 @@ second_network(const char *given)
     const struct other_indexes *others = &run->others;
     assert_true(others->count <= 1 && others->with_entries_count <= others->count);
     assert_int_equal(others->version != 0, others->with_entries_count);
+    last_version = others->version;
     see_word(others->count == 0 ? "unlisted" : others->version == 0 ? "skipped" : "asked");
     if (run->papers[0].fate_elsewhere == HR__ANSWER__ACCEPTANCE__FATE__withdrawn) {
         see_word("paper-withdrawn");
@@ -258,6 +273,14 @@ another_hospitals_digest_counts_as_an_entry(void **state)
         {"our own", "by-digest K | NA=140 own", "skipped"},
     };
     assert_phrases(rows, second_network);
+
+    /* A further digest with the patient makes a page look again. */
+    phrase_begin();
+    second_network("by-digest K | NA=140");
+    const uint32_t with_one = last_version;
+    second_network("by-digest second-digest K | NA=140");
+    assert_int_not_equal(last_version, with_one);
+    assert_true(phrase_end("two look-ups", "asked asked"));
 }
 
 static void
@@ -294,6 +317,8 @@ blind_spots_are_noted_only_for_a_client_that_compares_the_networks(void **)
 {
     static const struct phrase_row rows[] = {
         {"no hospital was ever heard there", "compared K |", "skipped h0 h1 h2"},
+        {"one has answered since it was silent", "compared h0-is-back K |",
+         "skipped h0 h1 h2 heard"},
         {"this is the comparison itself", "comparison K |", "skipped"},
         {"we have left the asking network", "first-left K |", "skipped"},
         {"the comparison will judge a paper", "compared paper K NA | K=4.1 taken-back",
