@@ -160,7 +160,10 @@ what_is_no_such_table_is_told(void **state)
     json_t *rows = rows_of(1);
     struct found f = {0};
     (void)state;
+    form_finish(rows);
     assert_int_equal(form_check(rows, text_view("a,b\n1,2\n"), differs, &f, said),
+                     STATUS_NOT_FOUND);
+    assert_int_equal(form_check(rows, text_view("institution,b\nh1,2\n"), differs, &f, said),
                      STATUS_NOT_FOUND);
     assert_int_equal(form_check(rows, text_view(""), differs, &f, said), STATUS_MALFORMED);
     assert_int_equal(

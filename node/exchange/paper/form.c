@@ -461,6 +461,18 @@ is_counted(const json_t *rows, size_t column)
     return column >= COUNTED_FROM && (is_rate(name) || json_object_get(all, name) != NULL);
 }
 
+/* A table without such a column would agree with any log. */
+static bool
+has_counted_column(const struct checking *c)
+{
+    for (size_t column = 0; column < COLUMNS; column++) {
+        if (c->found.at[column] != SIZE_MAX && is_counted(c->rows, column)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Compare a row of the table.  False: it names no hospital. */
 static bool
 check_row(struct checking *c, size_t at)
@@ -520,8 +532,10 @@ form_check(const json_t *rows, struct view table,
         return st == STATUS_NO_MEMORY ? st : STATUS_MALFORMED;
     }
     c.has = xcalloc(json_array_size(rows) + 1, sizeof *c.has);
-    if (!columns_find(&c.sheet, &w, &c.found, missing)) {
-        snprintf(said, FORM_SAID_CHARS, _("no line names the columns; missing: %s"), missing);
+    if (!columns_find(&c.sheet, &w, &c.found, missing) || !has_counted_column(&c)) {
+        snprintf(said, FORM_SAID_CHARS, "%s",
+                 _("no line names a column for the hospital and a figure of the monthly form, "
+                   "so nothing was compared. Use the form's own headings"));
         st = STATUS_NOT_FOUND;
     }
     if (st == STATUS_OK) {

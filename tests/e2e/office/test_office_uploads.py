@@ -162,6 +162,13 @@ def test_a_refused_member_form_keeps_its_text(net):
         assert "行政区划代码 '4205'" in page.text
 
 
+def test_a_refused_invitation_keeps_its_text(net):
+    official = offices.Office("authority", "official")
+    typed = dict(name="新医院", institution="h1", level="二级乙等", ownership="private", telephone="0700-555 0142")
+    page = send(official, "/govern/do", Fields(official.get("/govern"), "institution").values | typed | {"do": "invite"}, 422)
+    assert typed.items() <= Fields(page, "institution").values.items()
+
+
 def test_an_untitled_list_is_asked_for_its_citation_once(net):
     official = offices.Office("authority", "official")
     page = official.upload("/govern/table", "项目名称,时限\n钾,3天\n钠,3天\n氯,3天\n".encode(), page="items")
@@ -215,6 +222,8 @@ def test_only_the_verdict_that_is_shown_counts(net):
     assert "have changed" not in commission.get(f"notice/{MONTH}/html").text
 
     commission.upload("tables/x.prices", "项目名称,价格\n钾,5\n".encode())
+    for uncompared in "机构代码,我院互认数\nh2,999\n", "机构代码,class,yuan\nh2,1,999\n":
+        assert "nothing was compared" in commission.upload(f"form/{MONTH}", uncompared.encode(), 422, hospital="h2", do="received").text
     form = "机构代码,recognized,yuan,lab_yuan\nh2,2,9.00,9.00\n".encode()
     assert "agrees with the log" in commission.upload(f"form/{MONTH}", form, hospital="h2", do="received").text
     commission.language = "zh"
@@ -226,10 +235,11 @@ def test_only_the_verdict_that_is_shown_counts(net):
 
     net.run("h2", "figures", "--update")
     affairs = offices.Office("h2", "affairs")
-    page = affairs.post(f"form/{MONTH}", revision=0, heeded=20, why_heeded="paper", prompts=25, why_prompts="paper")
+    page = affairs.post(f"form/{MONTH}", revision=0, heeded=20, why_heeded="paper", prompts=25, why_prompts="paper", compiled_by="A7", checked_by="A8")
     assert "With the corrections: 20" in page.text
-    headings, row, *_ = next(iter(affairs.book(f"form/{MONTH}/xlsx").values()))[1:]
+    headings, row, *_, signatures = next(iter(affairs.book(f"form/{MONTH}/xlsx").values()))[1:]
     assert row[headings.index("recognized")] == 20, "a whole is at least its corrected part"
+    assert re.match("Compiled by: A7 +Checked by: A8", signatures[0]), "the sheet that is printed names who made it"
 
 
 def test_a_second_member_of_one_name_is_noticed(net):
@@ -239,3 +249,8 @@ def test_a_second_member_of_one_name_is_noticed(net):
     for code in "h3", "h4":
         net.run("authority", "network", "invite", code, "--name", "同名医院", *facts)
     assert "h3 and h4 are both called 同名医院" in net.admit("h3", "h4")
+
+    affairs, removed = offices.Office("h4", "affairs"), "This hospital is no longer a member of the network"
+    assert removed not in affairs.get("").text
+    net.official("remove", "h4")
+    until("a removed hospital's overview says so", lambda: removed in affairs.get("").text)
