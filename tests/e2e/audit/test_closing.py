@@ -15,11 +15,13 @@ import zlib
 import pytest
 
 import offices
+from form_filling import Page
 from harness import ALLIANCE, HUREN, import_messages
 from http_node import Node
 from network import RI, Network
 from nodes import run_at, run_command, until
 from offices import Office, huren
+from session import Session
 
 offices.HUREN, offices.ALLIANCE = HUREN, ALLIANCE
 HOME = pathlib.Path(ALLIANCE, "regulator")
@@ -117,7 +119,10 @@ def test_the_ledger_groups_findings(commission):
     assert len(listed.splitlines()) == before and re.search(rf"{count} case{'s' * (count != 1)} \(huren --home \S+ audit ledger {name}\)", listed)
     entries = [entry for row in commission.get(f"ledger/x.{name}").rows("Cases") for entry in re.findall(r"\d+", row["Evidence"])]
     assert sorted(map(int, entries)) == sorted(f["entry"] for f in rows(0, "audit", "ledger", name)) and len(entries) == count
+    stale = Page(Session.of_new_token(Node(str(HOME)), "commission"), f"/commission/ledger/x.{name}").form("/commission/ledger", "measure")
     huren("regulator", "audit", "ledger", name, "mended", "--note", "已培训")
+    changes = re.findall(r'was "(.*?)", and is now "(.*?)"', stale.fill(measure="待查").send().text)
+    assert changes == [("", "已培训"), ("Newly found", "Rectified")], "a stale form names only what has changed"
     assert len(rows(0, "audit", "ledger", "--state", "mended")) == count and open_groups(commission) == before - 1
     hospital = name.split("-")[2]
     everything = commission.get("ledger").rows("Ledger of problems")
