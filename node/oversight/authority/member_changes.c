@@ -7,10 +7,12 @@
 #include "node/core/charter/listing.h"
 #include "node/oversight/authority/exposure.h"
 #include "node/oversight/authority/witnesses.h"
+#include "policy/policy.h"
 #include "proto/list.h"
 
 /* With this many witnesses, even a witness's own log gets a majority while one is absent. */
 enum { WITNESSES_SAFE = 4 };
+enum { DAY_S = 86400 };
 
 #define say changes_say
 
@@ -317,6 +319,72 @@ say_elements(struct comparing *comparing, const Hr__MemberRow *member, const jso
     return said;
 }
 
+/* Whether a later period of the member covers all days of the one at `place`.  That happens
+ * when an official changes her mind before the draft is published. */
+static bool
+is_overridden(const Hr__MemberRow *member, size_t place)
+{
+    const Hr__Listing *listing = member->listings[place];
+    for (size_t i = place + 1; i < member->n_listings; i++) {
+        const Hr__Listing *later = member->listings[i];
+        const bool covers_start = strcmp(later->from, listing->from) <= 0;
+        const bool covers_end = later->to[0] == '\0' ||
+                                (listing->to[0] != '\0' && strcmp(later->to, listing->to) >= 0);
+        if (strcmp(later->pack, listing->pack) == 0 && covers_start && covers_end) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the member is suspended on the day after this period, which must have an end. */
+static bool
+is_suspended_after(const Hr__MemberRow *member, const Hr__Listing *listing)
+{
+    char next_day[CHARTER_DATE_CHARS];
+    const int64_t last = hr_date_parse((struct hr_text){listing->to, strlen(listing->to)}).day;
+    charter_date((last + 1) * DAY_S, next_day);
+    const Hr__Listing *next = listing_on(member, listing->pack, next_day);
+    return next != NULL && strcmp(next->status, "suspended") == 0;
+}
+
+/* Describe one period of a member.  Returns false if there is no sentence for it. */
+static bool
+say_period(struct comparing *comparing, const Hr__MemberRow *member, const Hr__Listing *listing)
+{
+    const bool ends = listing->to[0] != '\0';
+    const struct pack_title pack = changes_pack_title(comparing->policy, listing->pack);
+    if (strcmp(listing->status, "suspended") == 0 && !ends) {
+        say(comparing->out, CHANGE_REMOVED,
+            _("%s is suspended under %s from %s. Its results and recalls still reach the "
+              "others."),
+            member->name, pack.text, listing->from);
+    } else if (strcmp(listing->status, "rectifying") == 0 && ends) {
+        say(comparing->out, CHANGE_REMOVED,
+            _("%s must rectify under %s from %s to %s, and then returns to its earlier "
+              "state. Its results and recalls still reach the others."),
+            member->name, pack.text, listing->from, listing->to);
+        if (is_suspended_after(member, listing)) {
+            say(comparing->out, CHANGE_WARNING,
+                _("%s is suspended again after %s. To end the suspension, readmit it first, "
+                  "and then order the rectification."),
+                member->name, listing->to);
+        }
+    } else if (strcmp(listing->status, "listed") == 0 && !ends) {
+        say(comparing->out, CHANGE_ADDED, _("%s is on the list of %s from %s."), member->name,
+            pack.text, listing->from);
+    } else if (strcmp(listing->status, "listed") == 0 && listing->from[0] != '\0') {
+        say(comparing->out, CHANGE_ADDED, _("%s is on the list of %s from %s to %s."),
+            member->name, pack.text, listing->from, listing->to);
+    } else if (strcmp(listing->status, "exited") == 0 && listing->from[0] != '\0' && !ends) {
+        say(comparing->out, CHANGE_REMOVED, _("%s leaves the list of %s on %s."), member->name,
+            pack.text, listing->from);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* Describe the periods that the draft appends to a member's listings.  Returns false if it
  * appends none, or changes the listings in a way that has no sentence here. */
 static bool
@@ -335,33 +403,21 @@ say_listings(struct comparing *comparing, const Hr__MemberRow *member, const jso
     bool is_sanctioned = false;
     for (size_t i = had; i < member->n_listings; i++) {
         const Hr__Listing *listing = member->listings[i];
-        const bool ends = listing->to[0] != '\0';
-        const struct pack_title pack = changes_pack_title(comparing->policy, listing->pack);
-        if (strcmp(listing->status, "suspended") == 0 && !ends) {
-            say(comparing->out, CHANGE_REMOVED,
-                _("%s is suspended under %s from %s. Its results and recalls still reach the "
-                  "others."),
-                member->name, pack.text, listing->from);
-        } else if (strcmp(listing->status, "rectifying") == 0 && ends) {
-            say(comparing->out, CHANGE_REMOVED,
-                _("%s must rectify under %s from %s to %s, and then returns to its earlier "
-                  "state. Its results and recalls still reach the others."),
-                member->name, pack.text, listing->from, listing->to);
-        } else if (strcmp(listing->status, "listed") == 0 && !ends) {
-            say(comparing->out, CHANGE_ADDED, _("%s is on the list of %s from %s."),
-                member->name, pack.text, listing->from);
-        } else if (strcmp(listing->status, "listed") == 0 && listing->from[0] != '\0') {
-            say(comparing->out, CHANGE_ADDED, _("%s is on the list of %s from %s to %s."),
-                member->name, pack.text, listing->from, listing->to);
-        } else if (strcmp(listing->status, "exited") == 0 && listing->from[0] != '\0' &&
-                   !ends) {
-            say(comparing->out, CHANGE_REMOVED, _("%s leaves the list of %s on %s."),
-                member->name, pack.text, listing->from);
+        const bool is_sanction =
+            !returns && text_is_any(text_view(listing->status), "suspended|rectifying");
+        if (!returns && is_overridden(member, i)) {
+            if (is_sanction) {
+                say(comparing->out, CHANGE_OTHER,
+                    _("An earlier sanction of %s under %s in this draft is taken back, and "
+                      "has no effect."),
+                    member->name, changes_pack_title(comparing->policy, listing->pack).text);
+            }
+        } else if (say_period(comparing, member, listing)) {
+            is_sanctioned |= is_sanction;
         } else {
             return false;
         }
-        is_sanctioned |=
-            !returns && text_is_any(text_view(listing->status), "suspended|rectifying");
+
         const bool is_repeated =
             i > had && strcmp(listing->reason, member->listings[i - 1]->reason) == 0;
         if (listing->reason[0] != '\0' && !is_repeated &&

@@ -1,6 +1,6 @@
 # Tier: change
 # Goal: a change that needs an official's key is offered again under its name, until it is drafted or stale.  A discarded draft leaves only its network key.
-# An official whose key is offline gets every file that a draft needs.
+# An official whose key is offline gets every file that a draft needs.  A draft says what holds after she has changed her mind.
 # Method: it sends the official's forms in a network whose keys are encrypted.
 import pathlib
 import re
@@ -12,6 +12,7 @@ from form_filling import Page
 from founded import Founded
 from harness import WORK
 from http_node import Node
+from network import ago
 from nodes import run_at
 from session import Session
 
@@ -37,6 +38,7 @@ def retry(page, key=None):
 
 def test_changes_after_a_discarded_removal(official):
     assert "A new network key begins" in press(official, "/govern/member/h2", "remove").text
+    assert "Hospitals in the network: 2" in Page(official, "/govern").text, "a draft removes nobody"
     press(official, "/govern/members", "discard")
 
     removal = press(official, "/govern/member/h1", "remove")
@@ -51,6 +53,22 @@ def test_changes_after_a_discarded_removal(official):
 
     press(official, "/govern/members", "discard")
     assert "left on" in retry(removal).text, "the form was refused only because it was stale"
+
+
+def test_a_change_of_mind_about_a_sanction(official):
+    def set_standing(status, **fields):
+        return press(official, "/govern/member/h2", "standing", status=status, **fields).text
+
+    run_at(official.node.home, "network", "discard", "members", codes=(0, 1, 2))
+    deadline = ago(-30)[:10]
+    assert "a suspension lasts until readmission" in set_standing("suspended", deadline=deadline)
+    assert "is suspended under" in set_standing("suspended")
+    assert f"is suspended again after {deadline}" in set_standing("rectifying", deadline=deadline)
+
+    draft = set_standing("listed")
+    assert "is taken back" in draft and not re.search("is suspended|must rectify|off the list meanwhile", draft)
+    draft = set_standing("rectifying", deadline=deadline)
+    assert "must rectify" in draft and "off the list meanwhile" in draft and "is suspended" not in draft
 
 
 def test_a_refused_name_keeps_the_form_open(official):

@@ -21,7 +21,7 @@ put_summary(struct screen *screen)
     struct page *page = &screen->out;
     const struct document_state *state = &screen->view->documents[CHARTER_MEMBERS];
     size_t calls = count_state(screen->view, APPLICANT_REQUESTED);
-    size_t approved = count_state(screen->view, APPLICANT_APPROVED), hospitals = 0;
+    size_t approved = count_state(screen->view, APPLICANT_APPROVED);
     page_html(page, "<div class=sum><h1>%s", _("Admission: "));
     if (state->draft_version != 0) {
         screen_draft_state(screen, state, false);
@@ -42,13 +42,8 @@ put_summary(struct screen *screen)
                                            : _("nothing is waiting for you"));
     }
 
-    for (size_t i = 0; i < screen->view->member_count; i++) {
-        hospitals +=
-            screen->view->members[i].is_hospital && screen->view->members[i].left[0] == '\0';
-    }
-
     page_html(page, "</h1><a class=s href=\"/govern/members\">");
-    page_html(page, _("Hospitals in the network: %zu"), hospitals);
+    page_html(page, _("Hospitals in the network: %zu"), screen->view->hospitals_in_force);
     page_html(page, "</a></div>");
 }
 

@@ -135,6 +135,12 @@ propose_standing(struct drafts *drafts, const char *member, struct govern_standi
                              "a rectification needs a deadline that has not passed");
         }
     }
+    const bool has_deadline = standing.deadline[0] != '\0';
+    if (code == CLI_YES && strcmp(standing.status, "suspended") == 0 && has_deadline) {
+        code = cli_error(drafts->cli, CLI_NO,
+                         "a suspension lasts until readmission. Clear the deadline, or order "
+                         "rectification");
+    }
     if (code == CLI_YES && !charter_next_copy(drafts->cli, &next, add_periods, &periods)) {
         code = CLI_TROUBLE;
     }
