@@ -47,11 +47,12 @@ worklist_result(const struct clinical_table *table, const Hr__Report *report,
                 const Hr__Item *item)
 {
     const struct assessment assessment = value_assess(table, report, item);
-    return json_pack("{s:i,s:s,s:s,s:s,s:s,s:s,s:i,s:i,s:b,s:b,s:b}", "at", -1, "item",
+    return json_pack("{s:i,s:s,s:s,s:s,s:s,s:s,s:i,s:i,s:b,s:b,s:b,s:b}", "at", -1, "item",
                      item->code, "name", results_name(item), "value", item->value, "unit",
                      item->unit, "reference", item->reference, "rating", (int)assessment.rating,
                      "side", (int)assessment.direction, "critical", assessment.critical,
-                     "unclear", assessment.unclear, "implausible", assessment.implausible);
+                     "unclear", assessment.unclear, "implausible", assessment.implausible,
+                     "misfit", assessment.beyond_limits || assessment.other_test);
 }
 
 /* Return the index of this result in the table's rows, or SIZE_MAX.  It is found by name, or by
@@ -138,7 +139,7 @@ check_result(struct review *review, const json_t *result, const Hr__Item *item, 
         cells_mark(review, COLUMN_VALUE, slot, MISTAKE_IMPLAUSIBLE);
     } else if (is_dropped && cells_text(review, COLUMN_VALUE, slot).count > 0) {
         cells_mark(review, COLUMN_VALUE, slot, MISTAKE_NO_RESULT);
-    } else if (item->doubtful) {
+    } else if (item->doubtful || json_flag(result, "misfit")) {
         cells_mark(review, COLUMN_VALUE, slot, MISTAKE_DOUBTFUL);
     }
 }

@@ -26,6 +26,7 @@
  *   is_head, lacks_head  it is only a head (head.h); an earlier release has stored it
  *   unmapped, doubtful,  how other hospitals see the published version
  *   gone
+ *   other_host           another node serves the clinic on the day of the examination
  *   missing, held,       after a restore: the node lacks the current report, the draft may be
  *   resend               outdated, or it has to be resent
  *   stands               the results that the log holds for a report with several log entries
@@ -44,7 +45,8 @@
  *   mistakes             {CELL: enum entry_mistake}
  *   results              [{at (its slot, or -1), item, name, value, unit, units, reference,
  *                          collected_at, specimen, print (a hash), corrected, restricted,
- *                          rating (enum value_rating), side (enum value_side), critical}] */
+ *                          rating (enum value_rating), side (enum value_side), critical,
+ *                          misfit (its unit, interval or kind does not fit its item)}] */
 #ifndef NODE_WORKLIST_REVIEW_H
 #define NODE_WORKLIST_REVIEW_H
 
@@ -82,7 +84,8 @@ enum entry_obstacle {
     ENTRY_RIVALS,
     ENTRY_NUMBER_TAKEN,
     ENTRY_NUMBER_SHARED,
-    ENTRY_RETURNED
+    ENTRY_RETURNED,
+    ENTRY_TWO_NAMES
 };
 
 typedef enum status report_taker(void *user, const struct imported *imported);

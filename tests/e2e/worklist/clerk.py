@@ -49,10 +49,10 @@ def seen(net, who):
 
 
 class Clerk:
-    """The clerk of a clinic that h1 hosts."""
+    """The clerk of a hosted clinic."""
 
-    def __init__(self, net, clinic="h3"):
-        self.session = Session.of_new_token(Node(net.home("h1")), "doctor,operator", "--member", clinic)
+    def __init__(self, net, clinic="h3", host="h1"):
+        self.session = Session.of_new_token(Node(net.home(host)), "doctor,operator", "--member", clinic)
 
     def page(self, path="/today"):
         return Page(self.session, path)

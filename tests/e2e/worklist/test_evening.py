@@ -27,7 +27,7 @@ MORNING = {"K": "4.4", "NA": "140", "CL": "100"}
 
 @pytest.fixture(scope="module")
 def net():
-    return Network(WORK, HR_WITNESSES="2", HR_HOSTED="h1 h1")
+    return Network(WORK, HR_WITNESSES="2", HR_HOSTED="h1 h1 h1")
 
 
 @pytest.fixture(scope="module")
@@ -228,6 +228,57 @@ def test_slips_are_yellow_and_a_critical_one_alarms(net, clerk):
     who = visitor(net)
     clerk.upload(f"R{who.serial},{who.card},{who.name},{TAKEN},葡萄糖,,2+,")
     assert clerk.states(who) == ["ready"], "a urine's grade is a result"
+
+
+def test_what_other_hospitals_would_doubt_waits_for_her_save(net, clerk):
+    def type_glucose(who, unit):
+        clerk.post("/today/type", patient=who.name, number=who.card, time=ago(0.1), **{"LAB.GLU": "5.9", "LAB.GLU.unit": unit, "LAB.GLU.reference": "3.9-6.1"})
+
+    owner, copied, wrong_unit = visitor(net), visitor(net), visitor(net)
+    copied.card = owner.card
+    clerk.type(owner, K="4.4")
+    clerk.publish()
+    type_glucose(copied, "mmol/L")
+    type_glucose(wrong_unit, "mg/dL")
+    page = clerk.publish()
+    for who, cause in (copied, "this ID number, but another name"), (wrong_unit, "would see this as doubtful"):
+        row, = rows_of(page, who)
+        assert row.state == "yellow" and cause in row.html
+        clerk.post("/today/act", save=row.link.rsplit("/", 1)[1])
+    clerk.publish()
+    assert clerk.states(copied) == clerk.states(wrong_unit) == ["published"]
+
+    who = visitor(net)
+    clerk.type(who, K="4.4")
+    who.name += "（自费）"
+    type_glucose(who, "mmol/L")
+    assert clerk.states(who) == ["ready"], "a remark makes no other name"
+
+
+def test_her_page_follows_a_suspension_and_a_move(net):
+    def official_edits(*words):
+        net.run("authority", "network", "edit", "h5", *words, "--key", net.home("authority") + "/li.key")
+        net.settle()
+
+    clerk, early, late = Clerk(net, "h5"), visitor(net), visitor(net)
+    clerk.type(early, K="4.4")
+    clerk.publish()
+    clerk.type(late, K="4.5")
+    assert "no recognition mark" not in clerk.page().text
+    official_edits("--standing", "suspended")
+    assert "get no recognition mark: Potassium. The institution is listed as suspended" in clerk.page().text
+
+    official_edits("--host", "h2", "--host-from", TAKEN[:10])
+    row, = rows_of(clerk.page(), early)
+    assert seen(net, early) == [] and row.state == "unusable" and "has moved to another server" in row.html
+
+    clerk = Clerk(net, "h5", host="h2")
+    clerk.type(early, K="4.4")
+    row, = rows_of(clerk.publish(), early)
+    assert row.state == "yellow" and "repeat its opt-outs" in row.html and "name=save" in row.html and "delete it" not in row.html
+    net.run("h2", "optout", "confirm", "--member", "h5")
+    clerk.post("/today/act", save=row.link.rsplit("/", 1)[1])
+    assert rows_of(clerk.publish(), early)[0].state == "published"
 
 
 def test_only_a_changed_value_is_called_corrected(net, clerk):

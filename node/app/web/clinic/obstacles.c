@@ -1,10 +1,31 @@
 /* web/clinic/obstacles.c: tells the doctor why a draft cannot be published. */
 #include "node/app/web/advice.h"
 #include "node/app/web/clinic/pages.h"
+#include "node/results/publish/outcome.h"
+
+/* Whether the node has declined a draft for a cause that may pass, such as a move to a new host
+ * whose operator has not confirmed it yet.  An outdated version stays outdated. */
+static bool
+may_try_again(const json_t *entry)
+{
+    const bool is_clear =
+        json_number(json_object_get(entry, "view"), "obstacle") == ENTRY_CLEAR;
+    if (!json_flag(entry, "declined") || !is_clear) {
+        return false;
+    }
+    const enum record_outcome outcome = record_outcome_find(json_text(entry, "outcome"));
+    return outcome == RECORD_UNDECIDED || outcome == RECORD_MERGED || outcome == RECORD_LEFT ||
+           outcome == RECORD_ROLLED_BACK;
+}
 
 static const char *
 obstacle_of(const json_t *entry)
 {
+    if (may_try_again(entry)) {
+        return _("It was not published. Once the following cause is removed, press Save and "
+                 "publish again:");
+    }
+
     static const char *const words[] = {
         [ENTRY_UNREVIEWED] =
             N_("This report has not been reviewed. Upload it again after the review."),
@@ -25,6 +46,9 @@ obstacle_of(const json_t *entry)
         [ENTRY_OTHER_NAME] =
             N_("Another report has this ID number and time, but another name. Withdraw or "
                "delete the wrong one."),
+        [ENTRY_TWO_NAMES] = N_(
+            "Another report has this ID number, but another name. Compare both with the "
+            "card, and correct or withdraw the wrong one. If this one is right, press Save."),
         [ENTRY_RIVALS] = N_("Open the report, and empty the box of the wrong value."),
         [ENTRY_NUMBER_TAKEN] =
             N_("A published report has this number, but its patient, times, specimen or tests "
@@ -56,9 +80,10 @@ today_asks_to_save(const json_t *entry)
     case ENTRY_RETURNED:
     case ENTRY_NUMBER_TAKEN:
     case ENTRY_NUMBER_SHARED:
+    case ENTRY_TWO_NAMES:
         return true;
     default:
-        return json_flag(entry, "held");
+        return json_flag(entry, "held") || may_try_again(entry);
     }
 }
 

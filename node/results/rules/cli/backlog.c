@@ -40,8 +40,9 @@ backlog_add(json_t *backlog, const Hr__Report *report, int64_t now_s)
     }
 }
 
-json_t *
-backlog_warning(struct cli *cli, json_t *backlog)
+/* `causes` names the causes to warn of, separated by "|", or is NULL for all of them. */
+static json_t *
+warning_of(struct cli *cli, json_t *backlog, const char *causes)
 {
     json_auto_t *answer = NULL;
     json_t *lines = json_array();
@@ -55,7 +56,9 @@ backlog_warning(struct cli *cli, json_t *backlog)
     }
 
     JSON_EACH (reminder, json_object_get(answer, "reminders")) {
-        json_array_append(lines, json_object_get(reminder, words_english() ? "en" : "zh"));
+        if (causes == NULL || text_is_any(text_view(json_text(reminder, "cause")), causes)) {
+            json_array_append(lines, json_object_get(reminder, words_english() ? "en" : "zh"));
+        }
     }
 
     if (json_array_size(lines) > 0) {
@@ -64,6 +67,19 @@ backlog_warning(struct cli *cli, json_t *backlog)
                                             "so, even after the cause is removed.")));
     }
     return lines;
+}
+
+json_t *
+backlog_warning(struct cli *cli, json_t *backlog)
+{
+    return warning_of(cli, backlog, NULL);
+}
+
+json_t *
+backlog_warning_of_lapses(struct cli *cli, json_t *backlog)
+{
+    return warning_of(cli, backlog,
+                      "suspended|round_failed|policy_expired|members_expired|quality_expired");
 }
 
 static bool

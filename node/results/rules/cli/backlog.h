@@ -15,6 +15,10 @@ void backlog_add(json_t *backlog, const Hr__Report *report, int64_t now_s);
  * node confirms that there is nothing to warn of, or if the backlog is empty. */
 MUST_USE json_t *backlog_warning(struct cli *cli, json_t *backlog);
 
+/* Likewise, but only for marks that have lapsed, as by a suspension or an expired document.
+ * Somebody who publishes every day already knows which items have never had a mark. */
+MUST_USE json_t *backlog_warning_of_lapses(struct cli *cli, json_t *backlog);
+
 /* Is the command run at a terminal, for a member that has published no mapped result of its own
  * yet? */
 bool backlog_is_first(struct cli *cli);

@@ -196,8 +196,10 @@ open_wanted(struct docket *docket, json_t *page)
         TRY(refresh(docket, entry, backlog));
         logged_follow(entry);
     }
-    if (is_table(page) && !has_published) {
-        json_object_set_new(page, "unmarked", backlog_warning(docket->cli, backlog));
+    if (is_table(page)) {
+        json_object_set_new(page, "unmarked",
+                            has_published ? backlog_warning_of_lapses(docket->cli, backlog)
+                                          : backlog_warning(docket->cli, backlog));
     }
     return is_table(page) ? note_intervals(docket, page) : STATUS_OK;
 }
