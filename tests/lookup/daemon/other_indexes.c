@@ -11,12 +11,40 @@
 #include "node/core/engine/parts.h"
 #include "node/exchange/lookup/daemon/lookup.h"
 #include "node/exchange/lookup/places.h"
+#include "node/exchange/lookup/stay.h"
 #include "proto/memory.h"
 #include "store/internal.h"
 #include "tests/lookup/patients.h"
 
 static struct world world;
 static uint32_t last_version;
+
+/* What the visit has done in the second network, such as "K 2ms repeated; NA 1ms D2". */
+static const char *visit_there = "";
+
+/* The linker sends each call of visit_read here. */
+enum status read_visit(struct lookup_run *run,
+                       struct store_txn *txn) __asm__("__wrap_visit_read");
+
+enum status
+read_visit(struct lookup_run *run, struct store_txn *)
+{
+    enum { OUTCOMES_MAX = 4 };
+    struct visit_outcomes *visit = &run->lookup->visit;
+    visit->at = xcalloc(OUTCOMES_MAX, sizeof *visit->at);
+    FOR_PARTS (phrase, visit_there, ";") {
+        Hr__Kept *kept = report_alloc(phrase_memory, sizeof *kept);
+        hr__kept__init(kept);
+        kept->person = text_of(phrase_take(phrase, "D2") ? "D2" : "");
+
+        struct visit_outcome *outcome = &visit->at[visit->count++];
+        outcome->kept = kept;
+        outcome->at_ms = phrase_take_number(phrase, "ms", 1);
+        outcome->is_accepted = !phrase_take(phrase, "repeated");
+        outcome->asked = outcome->item = phrase_code(strtok(phrase, " "));
+    }
+    return STATUS_OK;
+}
 
 static int
 open_world(void **state)
@@ -201,12 +229,14 @@ second_network(const char *given)
         blind_spots_note_answer(&engine->networks[1], "h0");
     }
     run->args = args;
+    const int third_network_ms = phrase_take_number(question, "ms-in-third-network", 0);
     add_paper(run, question);
     FOR_PARTS (name, question, " ") {
         assert_true(isupper((unsigned char)name[0]));
         run->items[run->question.item_count++] = phrase_code(name);
     }
 
+    run->others.repeated_ms[0] = third_network_ms;
     other_indexes_read(run);
     const struct other_indexes *others = &run->others;
     assert_true(others->count <= 1 && others->with_entries_count <= others->count);
@@ -217,6 +247,9 @@ second_network(const char *given)
         see_word("paper-withdrawn");
     }
     see_blind_spots(others);
+    if (others->repeated_ms[0] != 0) {
+        SEE(" repeated at %d", (int)others->repeated_ms[0]);
+    }
 
     /* The rules of failures read each network of which the node is a member. */
     const struct network *second = &engine->networks[1];
@@ -416,6 +449,33 @@ a_hospital_is_named_again_only_if_the_other_network_knows_worse(void **)
     assert_phrases(rows, told);
 }
 
+static void
+repeats(const char *given)
+{
+    char *question = phrase_copy(given), *visit = strchr(question, '>');
+    *visit++ = '\0';
+    visit_there = visit;
+    second_network(question);
+    visit_there = "";
+}
+
+static void
+a_repeat_there_counts_if_it_is_her_last_word_on_the_test(void **)
+{
+    static const struct phrase_row rows[] = {
+        {"she has repeated it", "case-file K | > K 2ms repeated", "skipped repeated at 2"},
+        {"she had accepted it before", "case-file K | > K 2ms repeated; K 1ms",
+         "skipped repeated at 2"},
+        {"she has accepted it since", "case-file K | > K 2ms repeated; K 3ms; K 1ms",
+         "skipped"},
+        {"a colleague has repeated it", "case-file K | > K 2ms repeated D2", "skipped"},
+        {"she has repeated another test", "case-file K | > NA 2ms repeated", "skipped"},
+        {"a third network has a later repeat",
+         "case-file 5ms-in-third-network K | > K 2ms repeated", "skipped repeated at 5"},
+    };
+    assert_phrases(rows, repeats);
+}
+
 /* The search passes over a damaged head of an empty log, and ends without an error. */
 static void
 a_damaged_index_is_not_taken_for_an_empty_one(void **state)
@@ -446,6 +506,7 @@ main(void)
         TEST(blind_spots_are_noted_only_for_a_client_that_compares_the_networks),
         TEST(a_hospital_whose_digest_has_the_patient_is_not_distant),
         TEST(a_hospital_is_named_again_only_if_the_other_network_knows_worse),
+        TEST(a_repeat_there_counts_if_it_is_her_last_word_on_the_test),
         TEST(a_damaged_index_is_not_taken_for_an_empty_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
