@@ -30,6 +30,10 @@ def has_restricted_culture_with_versions(story, number):
     return any(".CULT." in TESTS[report["test"]].item and report.get("restricted") and report["versions"] for report in story["reports"])
 
 
+def has_own_restricted_report_without_a_code(story, number):
+    return any(report.get("restricted") and report.get("item") == "" and report["at"] == "h3" for report in story["reports"])
+
+
 # Each change has the orders that it may concern, and the kinds of difference that it may make there.
 INTENDED = {
     "Nothing is preselected for a child, or in a department whose patients change quickly": (
@@ -41,6 +45,8 @@ INTENDED = {
     "A label restricts the later versions of a culture too": (
         has_restricted_culture_with_versions, r"closed results: .* > \[('(held by the issuer|withdrawn)'(, )?)+\]"
                                               r"|(result|FHIR's report): True > None|item's state: not_asked > nothing_found|launch's complete: False > True"),
+    "A restricted report that may be opened counts as unmapped if it has no code": (
+        has_own_restricted_report_without_a_code, r"(caveat unseen|warning card): None > True|launch's (show|interrupt): False > True|launch's complete: True > False"),
 }
 IN_TWO_NETWORKS = {}
 
