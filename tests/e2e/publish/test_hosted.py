@@ -13,6 +13,7 @@ import gzip
 import io
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -178,6 +179,13 @@ def grant(net):
     assert [len(huren(net, member, "release", "--list")) for member in MEMBERS] == [0, 1, 0, 1]
 
 
+def emergencies(net):
+    for member in "h4", "h1", "h4":
+        huren(net, member, "lookup", *patient(9), "--all", "--person", "D1", "--basis", "emergency", "--emergency-reason", "coma", codes=(0, 1))
+    tasks = [task for node in with_nodes(net) for task in huren(net, node, "--lang", "en", "todo", codes=(0, 1)) if task.get("kind") == "emergency"]
+    assert [re.search(r"consent \((\d)\)", task["text"])[1] for task in tasks] == ["1", "2"], "each member has its own task"
+
+
 def play(folder, hospitals, **settings):
     """Return what the members are told."""
     net = Network(folder, hospitals, HR_HTTP="no", HR_WITNESSES="2", HR_LEVEL="primary", **settings)
@@ -189,6 +197,7 @@ def play(folder, hospitals, **settings):
         correct(net, first_results)
         count(net)
         grant(net)
+        emergencies(net)
     net.script("down", net.folder)
     return told.getvalue()
 
