@@ -1,5 +1,5 @@
 """A changed row of the code map reaches the published results that it certainly covers, and no others."""
-from case_steps import ago, edit, files, hl7, home, look, must, pdf, publish, recognizes, run, size, soon, spread, text, up, uses, write
+from case_steps import ago, edit, files, hl7, home, look, must, pdf, potassium, publish, recognizes, run, size, soon, spread, table, text, up, uses, write
 from messages import card
 from network import RI
 
@@ -95,7 +95,28 @@ def many_withdrawals():
     assert size("h1") == before
 
 
+def long_log():
+    """G1 is in every tenth of 1,100 reports, and G2 only in the oldest three, which the preview does not reach."""
+    def coded(n):
+        code = "G2" if n <= 103 else "G1" * (n % 10 == 0)
+        return potassium(f"G{n}", n, "4.10", **dict(项目代码=code, 项目名称="XM" + code, 参考区间="") if code else {})
+
+    for code in "G1", "G2":
+        must("h1", "map", code, "LAB.K")
+    retry()
+    text("h1", "import", table("long.csv", *map(coded, range(101, 1201))), codes=(0,))
+    said = text("h1", "map", "G2", "LAB.UREA")
+    assert "only the newest 1000 reports" in said and "corrects" not in said and is_due()
+    assert "corrects 100 published" in text("h1", "map", "G1", "LAB.UREA")
+    before = size("h1")
+    assert "corrects 113 published" in retry() and size("h1") == before + 113 and not is_due()
+    assert [items(n) for n in (101, 110, 1200, 1199)] == [[("4.10", "LAB.UREA")]] * 3 + [[("4.10", "LAB.K")]]
+
+    must("h1", "map", "G2", "-")
+    assert "--withdraw" not in retry() and items(101) == [("4.10", "")], "three are few among all reports"
+
+
 def scenario():
     up()
-    for step in unchanged_rows, reused_codes, specimen_and_deleted_row, sensitive_part, value_elsewhere, many_withdrawals:
+    for step in unchanged_rows, reused_codes, specimen_and_deleted_row, sensitive_part, value_elsewhere, many_withdrawals, long_log:
         step()

@@ -38,7 +38,7 @@ def test_a_large_repair(fresh_steps):
     started = time.monotonic()
     text("h1", "import", table("all.csv", *rows), codes=(0,))
     import_s, before = time.monotonic() - started, size("h1")
-    assert f"corrects {WRONG} published" in text("h1", "map", "1035", "LAB.UREA")
+    assert "corrects 200 published" in text("h1", "map", "1035", "LAB.UREA"), "a fifth of the newest 1,000"
     retry(kill=True)
     done = size("h1") - before
     assert 0 < done < WRONG and "import --retry" in todo("h1")

@@ -1,12 +1,18 @@
 #include "node/results/import/cli/remap.h"
 
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "node/core/home/progress_io.h"
 #include "node/results/import/again.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/source/sighting.h"
+#include "proto/memory.h"
 #include "proto/pbcheck.h"
+
+/* REPAIR_PREVIEW reads only so many of the newest entries, because the retry that follows it
+ * reads them all. */
+enum { PREVIEWED_ENTRIES_MAX = 1000 };
 
 enum purpose { TO_SURVEY, TO_COUNT, TO_REPLACE };
 
@@ -15,7 +21,10 @@ struct walk {
     struct remap *remap;
     enum purpose purpose;
     json_t *newest;
-    json_int_t size; /* the size of the log before the first walk */
+    /* For each entry below `size`, whether later walks must read it.  NULL without a survey. */
+    bool *is_notable;
+    json_int_t first; /* the entry at which it begins */
+    json_int_t size;  /* the size of the log before the first walk */
     /* List the reports that cannot be reopened, because a change may affect them. */
     bool lists_closed;
     bool withholds;
@@ -75,6 +84,25 @@ list_for_resending(struct walk *walk, const char *day, const char *number, const
     }
 }
 
+static void
+mark_notable(struct walk *walk, const json_t *facts)
+{
+    const json_int_t leaf = json_number(facts, "leaf");
+    if (walk->purpose == TO_SURVEY && leaf < walk->size) {
+        walk->is_notable[leaf] = true;
+    }
+}
+
+/* Whether the current report is right as it is, and has nothing that the command mentions. */
+static bool
+is_settled(const struct walk *walk, const struct import_counts *counts)
+{
+    const struct published *was = &walk->was;
+    const bool lacks_item = counts->unmapped > 0 || was->is_unexplained;
+    const bool is_in_doubt = was->contradicts || was->is_uncertain;
+    return !is_changed(walk) && !is_withdrawal(walk) && !lacks_item && !is_in_doubt;
+}
+
 static enum status
 visit_report(struct walk *walk, const json_t *facts, struct view packed)
 {
@@ -92,7 +120,10 @@ visit_report(struct walk *walk, const json_t *facts, struct view packed)
                                    .surveys = walk->purpose == TO_SURVEY};
     THEN(st, import_again(remap->options, &walk->was, &handler, &counts));
     if (st == STATUS_OK && json_number(facts, "leaf") < walk->size) {
-        walk->counts.published++;
+        if (!is_settled(walk, &counts)) {
+            mark_notable(walk, facts);
+        }
+        walk->counts.published += walk->purpose == TO_SURVEY;
         walk->unmapped += counts.unmapped > 0;
         walk->refusing += walk->was.contradicts;
         walk->counts.withdraws += is_withdrawal(walk);
@@ -114,10 +145,9 @@ visit_report(struct walk *walk, const json_t *facts, struct view packed)
     return st;
 }
 
-enum status
-remap_read_page(struct importer *im, const char *which, json_int_t from, json_t **page)
+static enum status
+ask_for_page(struct importer *im, json_t *args, json_t **page)
 {
-    json_auto_t *args = json_pack("{s:s,s:I}", "which", which, "from", from);
     importer_forget_blobs(im);
     if (importer_call(im, "uncoded", args, NULL, 0) != CLI_YES) {
         return STATUS_UNAVAILABLE;
@@ -128,21 +158,51 @@ remap_read_page(struct importer *im, const char *which, json_int_t from, json_t 
                : STATUS_NO_MEMORY;
 }
 
+enum status
+remap_read_page(struct importer *im, const char *which, json_int_t from, json_t **page)
+{
+    json_auto_t *args = json_pack("{s:s,s:I}", "which", which, "from", from);
+    return ask_for_page(im, args, page);
+}
+
+/* Fetch the next notable reports, and after the last of them the entries that were appended. */
+static enum status
+read_notable(const struct walk *walk, json_int_t from, json_t **page)
+{
+    enum { AT_ONCE = 64 };
+    struct importer *im = walk->remap->importer;
+    json_auto_t *only = json_array();
+    json_int_t leaf = from;
+    for (; leaf < walk->size && json_array_size(only) < AT_ONCE; leaf++) {
+        if (walk->is_notable[leaf]) {
+            (void)json_array_append_new(only, json_integer(leaf));
+        }
+    }
+    if (json_array_size(only) == 0) {
+        return remap_read_page(im, "all", leaf, page);
+    }
+
+    json_auto_t *args = json_pack("{s:s,s:I,s:O}", "which", "all", "from", from, "only", only);
+    return ask_for_page(im, args, page);
+}
+
 /* Visit the published reports that `which` selects.  Entries that the walk itself appends are
  * visited too, since a report may need two steps. */
 static enum status
 walk_reports(struct walk *walk, const char *which, enum purpose purpose)
 {
     struct importer *im = walk->remap->importer;
+    const bool follows_survey = walk->is_notable != NULL && purpose != TO_SURVEY;
     walk->purpose = purpose;
-    walk->counts = (struct repair_counts){0};
+    walk->counts.corrects = walk->counts.withdraws = 0;
     walk->left = walk->refusing = walk->losing = 0;
     progress_step(purpose == TO_REPLACE ? _("correcting published reports")
                                         : _("comparing published reports"),
-                  (uint64_t)walk->size);
-    for (json_int_t from = 0;;) {
+                  (uint64_t)(walk->size - walk->first));
+    for (json_int_t from = walk->first;;) {
         json_auto_t *page = NULL;
-        TRY(remap_read_page(im, which, from, &page));
+        TRY(follows_survey ? read_notable(walk, from, &page)
+                           : remap_read_page(im, which, from, &page));
         const json_int_t next = json_number(page, "next");
         if (next <= from) {
             return STATUS_OK;
@@ -151,6 +211,7 @@ walk_reports(struct walk *walk, const char *which, enum purpose purpose)
             TRY(visit_report(walk, facts, im->blobs[facts_at]));
         }
         JSON_EACH (closed, walk->lists_closed ? json_object_get(page, "closed") : NULL) {
+            mark_notable(walk, closed);
             list_for_resending(
                 walk, json_text(closed, "day"),
                 json_has_text(closed, "day") ? json_text(closed, "report_id") : "?",
@@ -239,11 +300,27 @@ preview(struct walk *walk, bool *is_needed)
     return STATUS_OK;
 }
 
+/* The older reports are not compared, so the task to retry stays open. */
 static enum status
-replace_reports(struct walk *walk, bool are_all)
+preview_newest(struct walk *walk)
+{
+    struct cli *cli = walk->remap->importer->cli;
+    bool is_needed;
+    if (!cli->json) {
+        cli_print(cli,
+                  "This preview covers only the newest %d reports; the retry may change "
+                  "more.\n",
+                  PREVIEWED_ENTRIES_MAX);
+    }
+    walk->first = walk->size - PREVIEWED_ENTRIES_MAX;
+    return preview(walk, &is_needed);
+}
+
+static enum status
+replace_reports(struct walk *walk)
 {
     /* Visit the "aside" reports first, because "unexplained" ones may move into that set. */
-    if (!are_all) {
+    if (walk->is_notable == NULL) {
         TRY(walk_reports(walk, "aside", TO_REPLACE));
         return walk_reports(walk, "unexplained", TO_REPLACE);
     }
@@ -256,12 +333,48 @@ replace_reports(struct walk *walk, bool are_all)
     return st;
 }
 
+/* Preview the change and make it, and tell the daemon what is settled now.  `state` is that of
+ * publish/daemon/meanings.h. */
+static enum status
+apply_change(struct walk *walk, const json_t *state)
+{
+    struct remap *remap = walk->remap;
+    json_auto_t *done = json_object();
+    const bool is_due = walk->lists_closed || json_flag(state, "assumed"),
+               has_other_map = remap->options->home_map != NULL;
+    bool is_needed = false;
+    if (is_due || has_other_map) {
+        walk->newest = json_object();
+        walk->is_notable = xcalloc((size_t)walk->size + 1, sizeof *walk->is_notable);
+        if (remap->mode == REPAIR_PREVIEW && walk->size > PREVIEWED_ENTRIES_MAX) {
+            return preview_newest(walk);
+        }
+        TRY(preview(walk, &is_needed));
+    }
+    if (remap->mode != REPAIR_PREVIEW) {
+        TRY(replace_reports(walk));
+        json_set_flag(done, "settled", !walk->aside_gained);
+        is_needed = walk->withholds;
+    }
+    if (is_due && !is_needed && !has_other_map) {
+        json_set_number(done, "edition", json_number(state, "edition"));
+        const bool only_repeats_list =
+            walk->left > 0 && json_flag(state, "resend") && !json_flag(state, "changed");
+        if (!only_repeats_list) {
+            json_set_flag(done, "resend", walk->left > 0);
+        }
+    }
+
+    const bool is_noted =
+        json_object_size(done) == 0 ||
+        importer_call(remap->importer, "uncoded-checked", done, NULL, 0) == CLI_YES;
+    return is_noted ? STATUS_OK : STATUS_UNAVAILABLE;
+}
+
 static enum status
 remap_network(struct remap *remap)
 {
     json_auto_t *state = NULL;
-    json_auto_t *newest = json_object();
-    json_auto_t *done = json_object();
     TRY(remap_read_page(remap->importer, "none", 0, &state));
     struct walk walk = {.remap = remap,
                         .size = json_number(state, "size"),
@@ -276,31 +389,10 @@ remap_network(struct remap *remap)
         return walk_reports(&walk, "unexplained", TO_COUNT);
     }
 
-    const bool is_due = walk.lists_closed || json_flag(state, "assumed"),
-               has_other_map = remap->options->home_map != NULL;
-    bool is_needed = false;
-    if (is_due || has_other_map) {
-        walk.newest = newest;
-        TRY(preview(&walk, &is_needed));
-    }
-    if (remap->mode != REPAIR_PREVIEW) {
-        TRY(replace_reports(&walk, is_needed));
-        json_set_flag(done, "settled", !walk.aside_gained);
-        is_needed = walk.withholds;
-    }
-    if (is_due && !is_needed && !has_other_map) {
-        json_set_number(done, "edition", json_number(state, "edition"));
-        const bool only_repeats_list =
-            walk.left > 0 && json_flag(state, "resend") && !json_flag(state, "changed");
-        if (!only_repeats_list) {
-            json_set_flag(done, "resend", walk.left > 0);
-        }
-    }
-
-    const bool is_noted =
-        json_object_size(done) == 0 ||
-        importer_call(remap->importer, "uncoded-checked", done, NULL, 0) == CLI_YES;
-    return is_noted ? STATUS_OK : STATUS_UNAVAILABLE;
+    const enum status st = apply_change(&walk, state);
+    json_decref(walk.newest);
+    free(walk.is_notable);
+    return st;
 }
 
 /* A clinic may belong to only some of its host's networks. */

@@ -1,8 +1,9 @@
 /* remap.h: applies today's code map and patient tables to the published reports.
  *
- * After a change, all reports are read up to three times: to find each code's newest result, to
- * count, and to replace.  Otherwise only those without an item are read.  Each page is
- * committed by itself, so the next run completes one that was interrupted. */
+ * After a change, a survey reads all reports, and finds each code's newest result.  The reports
+ * that may need something are then read again, to count and to replace them.  Without a change,
+ * only those without an item are read.  Each page is committed by itself, so the next run
+ * completes one that was interrupted. */
 #ifndef NODE_IMPORT_CLI_REMAP_H
 #define NODE_IMPORT_CLI_REMAP_H
 
@@ -25,7 +26,7 @@ struct remap {
 };
 
 /* Print how the published reports would change, and change them as far as `remap->mode` allows.
- * Return false after printing an error. */
+ * REPAIR_PREVIEW covers only the newest ones.  Return false after printing an error. */
 MUST_USE bool remap_published(struct remap *remap);
 
 /* Fetch a page of published reports with the RPC "uncoded" (publish/daemon/uncoded.c).  The

@@ -1,10 +1,11 @@
 /* publish/daemon/uncoded.c: hands out published reports, so that a command can map them again.
  *
- * Call "uncoded", args {network?, from, which}: a page of reports from leaf `from` on, as blobs
- * (hr.Report).  `which` is "all", "unexplained", "aside", "unchecked" (those set aside, unless
- * they were compared with this catalog) or "none".  The answer has `reports`, with an object
- * for each blob, `closed` for the entries that do not open, the `next` leaf, the log's `size`,
- * and the state of meanings.h.
+ * Call "uncoded", args {network?, from, which, only?}: a page of reports from leaf `from` on,
+ * as blobs (hr.Report).  `which` is "all", "unexplained", "aside", "unchecked" (those set
+ * aside, unless they were compared with this catalog) or "none".  With "all", `only` may list
+ * the wanted leaves in ascending order.  The answer has `reports`, with an object for each
+ * blob, `closed` for the entries that do not open, the `next` leaf, the log's `size`, and the
+ * state of meanings.h.
  *
  * Call "uncoded-checked", args {network?, settled?, edition?, resend?}: the command has
  * compared them. If `settled` is false, some that are set aside now need a row in the code map.
@@ -84,13 +85,15 @@ fill_page(const struct network *n, struct publisher *p, const json_t *args, json
         json_says(args, "which", "none") ||
         (json_says(args, "which", "unchecked") && !engine_aside_is_unchecked(n, p->txn));
     uint64_t leaf = is_empty ? p->next : (uint64_t)json_number(args, "from");
-    for (size_t i = 0;
-         i < PAGE_LEAVES && leaf < p->next && json_array_size(reports) < PAGE_REPORTS;
+    const json_t *only = json_object_get(args, "only");
+    const size_t leaves = only == NULL ? PAGE_LEAVES : json_array_size(only);
+    for (size_t i = 0; i < leaves && leaf < p->next && json_array_size(reports) < PAGE_REPORTS;
          i++, leaf++) {
         struct reopened o;
         enum status st;
         publisher_forget(p);
         if (json_says(args, "which", "all")) {
+            leaf = only == NULL ? leaf : (uint64_t)json_integer_value(json_array_get(only, i));
             st = persons_reopen(p, leaf, &o);
         } else {
             st = uncoded_next(p, !json_says(args, "which", "unexplained"), leaf, &o);
