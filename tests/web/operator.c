@@ -104,7 +104,14 @@ rpc(struct cli *cli, const char *name, json_t *args)
         return SERVE(#name);                                                                   \
     }
 PLAIN(retry)
-PLAIN(quarantined)
+
+static int
+quarantined(struct cli *cli, size_t explained)
+{
+    (void)cli;
+    assert_true(explained == 200 || explained == 0); /* the rows of the page, or none */
+    return SERVE("quarantined");
+}
 
 static int
 unmapped(struct cli *cli, bool only_newest)

@@ -67,8 +67,10 @@ int review_decide(struct cli *cli, json_t *decisions, const char *person, enum r
 int review_write_book(struct cli *cli, uint8_t **bytes, size_t *count);
 int review_read_book(struct cli *cli, struct view file, json_t **decisions);
 
-/* List the quarantined records; delete those whose ids begin with one of `ids`. */
-int quarantine_list(struct cli *cli);
+/* List the quarantined records.  Only the first `explained` ones get their reason, for which a
+ * record is read again. */
+int quarantine_list(struct cli *cli, size_t explained);
+/* Delete the records whose ids begin with one of `ids`. */
 int quarantine_drop(struct cli *cli, const char *const *ids, size_t count);
 /* Import an operator's file, results or a table of patients, as `import` does. */
 int import_by_hand(struct cli *cli, struct upload_file file, bool patients, bool hold);

@@ -120,7 +120,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
 static struct site_reply
 quarantine_load(struct turn *t)
 {
-    return TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli));
+    return TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli, RECORDS_SHOWN));
 }
 
 static bool
@@ -130,7 +130,8 @@ were_shown(struct turn *t, const char *const *ids, size_t count)
     if (!json_is_string(seen)) {
         return true;
     }
-    json_auto_t *list = turn_rows(quarantine_load(t), NULL);
+    json_auto_t *list =
+        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli, 0)), NULL);
     const char *newest = newest_arrival(list, ids, count);
     return newest[0] != '\0' && strcmp(newest, json_string_value(seen)) <= 0;
 }

@@ -28,6 +28,7 @@ struct quarantine {
     char last[ID_CHARS + 1]; /* the page after this one comes next */
     size_t seen;
     const struct import_options *options; /* to list records; NULL = do not */
+    size_t explained;                     /* how many of the first records get their reason */
     json_t *removals;
     json_t *listed;   /* what is known of the record that comes next */
     const char *show; /* beginning of the id of the record to print; NULL = do not */
@@ -121,8 +122,10 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
 static void
 list_record(struct quarantine *q, json_t *o, struct view raw)
 {
-    char file[200], reason[REASON_CHARS];
-    find_reason(q, o, raw, reason);
+    char file[200], reason[REASON_CHARS] = "";
+    if (q->seen <= q->explained) {
+        find_reason(q, o, raw, reason);
+    }
     if (q->cli->json) {
         (void)json_object_set_new(o, "reason", json_string(reason));
         cli_answer(q->cli, o);
@@ -277,13 +280,14 @@ are_ids(struct cli *cli, const char *const *ids, size_t count)
 }
 
 int
-quarantine_list(struct cli *cli)
+quarantine_list(struct cli *cli, size_t explained)
 {
     struct ingest in;
     json_auto_t *removals = ingest_begin(&in, cli, INGEST_REQUEST)
                                 ? removed_sources_read(cli, in.importer->caller)
                                 : NULL;
-    struct quarantine q = {.cli = cli, .options = &in.options, .removals = removals};
+    struct quarantine q = {
+        .cli = cli, .options = &in.options, .removals = removals, .explained = explained};
     const int code = removals == NULL ? CLI_TROUBLE : run_with(&q, in.importer->caller);
     ingest_end(&in);
     return code;
@@ -325,7 +329,7 @@ cmd_quarantine(struct cli *cli, int argc, char **argv)
     }
     const char *const *ids = (const char *const *)argv + 2;
     if (lists) {
-        return quarantine_list(cli);
+        return quarantine_list(cli, SIZE_MAX);
     }
     if (drops && !many) {
         return quarantine_drop(cli, ids, (size_t)argc - 2);

@@ -20,18 +20,29 @@ offer(struct reading *best, struct reading from, unsigned cost, uint64_t ideas)
     }
 }
 
+/* Return the length of the first word in `words` if `text` begins with it, and otherwise 0. */
+static size_t
+shared_word(const char *words, const char *text)
+{
+    size_t length = 0;
+    while (text[length] != '\0' && words[length] == text[length]) {
+        length++;
+    }
+    return words[length] == ' ' || words[length] == '\0' ? length : 0;
+}
+
 /* For each vocabulary word that `rest` begins with, add its idea to by_length[the word's
  * length]. */
 static void
 find_words(const char *rest, const char *const *spelling, uint64_t *by_length)
 {
     for (size_t idea = 0; idea < IDEA_UNKNOWN; idea++) {
-        for (const char *word = spelling[idea]; *word != '\0';) {
-            const size_t length = strcspn(word, " ");
-            if (word[0] == rest[0] && strncmp(word, rest, length) == 0) {
+        const char *list = spelling[idea];
+        for (const char *word = list; (word = strchr(word, rest[0])) != NULL; word++) {
+            const size_t length = word == list || word[-1] == ' ' ? shared_word(word, rest) : 0;
+            if (length > 0) {
                 by_length[length] |= UINT64_C(1) << idea;
             }
-            word += length + (word[length] == ' ');
         }
     }
 }
