@@ -103,6 +103,8 @@ OTHERS = (
     Row("office_page", "The office page that grows most", CPU, "small", 1.2),
     Row("figures_pass", "Updating the figures of 40,000 orders after ten more and a late outcome", CPU, "small", 2),
     Row("lists", "`policy list` at a hospital with 17 local lists", CPU, "released"),
+    Row("sweep_costliest", "The costliest page or command that need not read everything", CPU, "small"),
+    Row("sweep_growing", "Pages and commands that grow with data that they do not show", COUNT),
     Row("day_values", "A working day: values that were checked, and right", COUNT),
     Row("day_recalls", "A working day: recalls that were due, and arrived", COUNT),
     Row("county_recalls", "The same in a county", COUNT),

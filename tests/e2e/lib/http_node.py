@@ -29,6 +29,8 @@ def wait_for(what, condition):
 
 
 class Node:
+    timeout_s = 60
+
     def __init__(self, home, running=True):
         self.home = home
         if running:
@@ -48,7 +50,7 @@ class Node:
         return self.run("token", "new", "--role", role, *options, codes=(0,))[0]
 
     def send(self, method, path, body=None, token=None, **headers):
-        connection = http.client.HTTPConnection(self.address.hostname, self.address.port, timeout=60)
+        connection = http.client.HTTPConnection(self.address.hostname, self.address.port, timeout=self.timeout_s)
         headers = {name.replace("_", "-"): value for name, value in headers.items()}
         headers["Accept-Language"] = "en"
         if token:
