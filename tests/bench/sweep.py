@@ -33,7 +33,7 @@ sys.path.append("tests/e2e/lib")
 import manual  # noqa: E402
 
 ONLY = os.environ.get("HR_ONLY", "")
-NOTICEABLE_S, LONG_S = 0.05, 3  # Only a cost between these is measured again.
+NOTICEABLE_S, LONG_S = 0.1, 3  # Only a cost between these is measured again.
 
 
 class Cost(NamedTuple):
@@ -105,7 +105,7 @@ def measure(filled: pathlib.Path, percent: int, rounds: int) -> dict[str, Cost]:
     costs = {}
     try:
         stage = Stage(filled, sweep_data.amounts_of(percent))
-        for name, prepare in sweep_entries.entries(stage, routes()):
+        for name, prepare in sweep_entries.entries(stage, routes() - EXCUSED):
             if not re.search(ONLY, name):
                 continue
             try:

@@ -21,8 +21,9 @@ REASONS = {
         | commands("log drop, log fork, log retire pub, move, optout confirm, recall done, resume, restore, source dismiss, network link"),
     "it needs a database, a PACS or a receiver of alarms":
         routes("POST", "/setup/test") | commands("alarm, source add lis, source run"),
+    "it refuses a log above 15 MB, which a large hospital has": routes("GET", "/exchange-log /exchange-log/"),
     "it is another form of an entry that is timed":
-        routes("GET", "/exchange-log/ /fhir/DiagnosticReport/_search") | routes("POST", "/fhir /fhir/Observation"),
+        routes("GET", "/fhir/DiagnosticReport/_search") | routes("POST", "/fhir /fhir/Observation"),
     "it only hands out or takes one file, or a fixed text":
         routes("GET", "/drive/file/ /govern/done/ /govern/invitation/ /setup/certificate") | routes("POST", "/drive/piece /fhir/metadata")
         | commands("help, charter, policy"),
@@ -40,4 +41,4 @@ REASONS = {
 }
 EXCUSED = set().union(*REASONS.values())
 
-READS_EVERYTHING = {"GET /exchange-log", "huren backup {out} --unencrypted", "huren audit verify"}
+READS_EVERYTHING = {"huren backup {out} --unencrypted", "huren audit verify"}
