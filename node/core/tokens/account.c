@@ -5,6 +5,8 @@
 #include <sodium.h>
 
 #include "node/core/tokens/staff_number.h"
+#include "proto/memory.h"
+#include "proto/text.h"
 
 static bool
 is_account_of(const json_t *rows, const struct live_token *token, const char *member,
@@ -40,18 +42,23 @@ account_by_name(const json_t *rows, const struct live_tokens *tokens, const char
     return NULL;
 }
 
-/* An invitation may be typed from paper, so case, blanks and hyphens do not count. */
+/* An invitation may be typed from paper, so case, blanks and hyphens do not count.  Nor does
+ * the full width in which a Chinese input method types. */
 void
 account_digest(const char *text, char out[ACCOUNT_DIGEST_CHARS])
 {
-    uint8_t plain[ACCOUNT_INVITATION_CHARS];
+    const struct view typed = text_view(text);
+    uint8_t plain[ACCOUNT_INVITATION_CHARS], *narrow = xcalloc(typed.count + 1, 1);
+    const size_t length = text_narrow(typed, narrow);
     size_t count = 0;
     struct hash hash;
-    for (; *text != '\0' && count < sizeof plain; text++) {
-        if (isalnum((uint8_t)*text)) {
-            plain[count++] = (uint8_t)tolower((uint8_t)*text);
+    for (size_t i = 0; i < length && count < sizeof plain; i++) {
+        if (isalnum(narrow[i])) {
+            plain[count++] = (uint8_t)tolower(narrow[i]);
         }
     }
+    sodium_memzero(narrow, length);
+    free(narrow);
     sha256(plain, count, &hash);
     sodium_bin2hex(out, ACCOUNT_DIGEST_CHARS, hash.bytes, HASH_BYTES);
 }

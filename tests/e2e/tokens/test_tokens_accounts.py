@@ -179,6 +179,8 @@ def test_proxy():
 def test_passwords(clock):
     invitation, unused = invite("D1", "--role", "doctor", "--expires", "9d"), invite("D2", "--role", "doctor")
     assert post("/login", token=invitation).status == attempt("D1", invitation).status == attempt("D1", "").status == 401, "an invitation is no token or password"
+    full_width = "".join(chr(ord(character) + 0xFEE0) for character in invitation)
+    assert accept(full_width, "Ab-1").status == 422, "a code in full-width characters is valid, so only its password is refused"
     for weak in "", "Ab-1", "password", "1" * 20, "Made-up-D1", "Admin@123", FIRST * 40:
         assert accept(invitation, weak).status == 422, f"the password {weak[:20]} is refused"
     with concurrent.futures.ThreadPoolExecutor(4) as pool:

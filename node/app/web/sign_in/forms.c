@@ -201,7 +201,7 @@ end_with_new_password(struct turn *turn, struct page *page, bool required,
 void
 forms_invitation(struct turn *turn, const struct live_token *account, const char *alert)
 {
-    char typed[2 * ACCOUNT_INVITATION_CHARS], secret[TOTP_SECRET_CHARS];
+    char typed[FORMS_INVITATION_CHARS], secret[TOTP_SECRET_CHARS];
     struct page page = {0};
     begin_page(turn, &page, _("Set your password"), alert);
     begin_form(&page, "/login/invitation");

@@ -5,6 +5,10 @@
 #define NODE_LIVE_SIGN_IN_FORMS_H
 
 #include "node/app/web/turn.h"
+#include "node/core/tokens/account.h"
+
+/* The room for a typed invitation with blanks.  A full-width character takes three bytes. */
+enum { FORMS_INVITATION_CHARS = 2 * 3 * ACCOUNT_INVITATION_CHARS };
 
 void forms_sign_in(struct turn *turn, const char *alert, const char *done);
 /* `account` is NULL until a valid invitation has been entered. */

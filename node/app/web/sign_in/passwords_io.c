@@ -367,7 +367,7 @@ refuse_invitation(struct turn *turn, const char *reason)
 static void
 post_invitation(struct turn *turn)
 {
-    char invitation[2 * ACCOUNT_INVITATION_CHARS];
+    char invitation[FORMS_INVITATION_CHARS];
     struct attempt attempt;
     turn_field(turn, "invitation", invitation, sizeof invitation);
     const struct accounts *all = gate_accounts(turn);
