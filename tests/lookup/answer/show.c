@@ -11,7 +11,9 @@
 #include <cmocka.h>
 
 #include "node/core/decision/json.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/members.h"
+#include "proto/words.h"
 #include "tests/lookup/printed.h"
 #include "tests/rules/set.h"
 
@@ -180,6 +182,20 @@ test_each_member_of_an_answer_is_a_field_with_a_meaning(void **state)
     assert_true(members > 100);
 }
 
+static void
+test_the_rare_statuses_have_chinese_words(void **)
+{
+    static const char *const statuses[][2] = {{"registered", "尚未出报告"},
+                                              {"amended", "已更正"}};
+    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+        char words[ALERT_CHARS];
+        const bool english = words_speak(false);
+        alerts_words(statuses[i][0], words);
+        (void)words_speak(english);
+        assert_string_equal(words, statuses[i][1]);
+    }
+}
+
 int
 main(void)
 {
@@ -188,6 +204,7 @@ main(void)
         cmocka_unit_test(test_other_verdicts_than_ours_are_noticed),
         cmocka_unit_test(test_each_member_of_an_answer_is_a_field_with_a_meaning),
         cmocka_unit_test(test_only_the_value_that_its_issuer_marked_is_called_corrected),
+        cmocka_unit_test(test_the_rare_statuses_have_chinese_words),
     };
     return cmocka_run_group_tests(tests, set_load, set_free);
 }
