@@ -75,7 +75,7 @@ static const char *const words[CALL_REASON_COUNT] = {
         N_("as far as this data directory knows, the result of that decision was "
            "neither corrected nor withdrawn"),
     [CALL_VALUE_CORRECTED] = N_("{item} was corrected by its issuer to {value}, so the earlier "
-                                "value cannot be recognized; look the patient up again"),
+                                "value cannot be recognized|; look the patient up again"),
     [CALL_VALUE_CRITICAL] = N_("{item} was corrected by its issuer to {value}, treated as a "
                                "CRITICAL VALUE, so the earlier "
                                "value cannot be recognized; assess the patient"),
@@ -83,9 +83,9 @@ static const char *const words[CALL_REASON_COUNT] = {
         N_("{item} was withdrawn by its issuer, so it cannot be recognized"),
     [CALL_REPORT_CORRECTED] =
         N_("the report with {item} was corrected by its issuer, so this version cannot be "
-           "recognized; look the patient up again for the new value"),
+           "recognized|; look the patient up again for the new value"),
     [CALL_REPORT_RESTATED] =
-        N_("the issuer has changed the report with {item}, and may be correcting it; look the "
+        N_("the issuer has changed the report with {item}, and may be correcting it|; look the "
            "patient up again"),
     [CALL_REPORT_DISPUTED] = N_("the report with {item} was disputed after the look-up: "
                                 "{doubt}|; look the patient up again"),

@@ -1,7 +1,9 @@
 #include "node/exchange/order/revision.h"
 
 #include "node/exchange/lookup/answer/text.h"
+#include "node/exchange/lookup/answer/version.h"
 #include "node/results/publish/fingerprint.h"
+#include "proto/words.h"
 
 static bool
 is_same_entry(const struct order_row *a, const struct order_row *b)
@@ -155,6 +157,21 @@ new_objection_to_issuer(const struct order_row *was, const struct order_row *is)
     return words[0] == '\0' || is_known ? NULL : words;
 }
 
+/* A silent issuer's value is not judged again, so any new document may speak against it. */
+static struct objection
+objection_to_unjudged(const struct order_values *seen, const struct order_row *accepted,
+                      const struct order_values *now)
+{
+    if (answer_version_documents(seen->lookup->entries) ==
+        answer_version_documents(now->lookup->entries)) {
+        return (struct objection){0};
+    }
+    return (struct objection){
+        accepted, CAUSE_UNREAD, accepted,
+        _("The network has changed its members, assessments or rules. The accepted result "
+          "cannot be checked against them, because its hospital does not answer.")};
+}
+
 /* Return the warning of a dispute that was made or repeated since the accepted value was shown,
  * or NULL.  While its issuer is silent, only the unopened row of its report has that warning.
  */
@@ -224,6 +241,8 @@ find_objection(const struct order_model *seen, const struct line *was,
         keep_gravest(found, accepted, same, causes_gained_by_value(accepted, same));
     } else if (found->row == NULL && is_gone(&now->answer, accepted)) {
         found->row = found->accepted = accepted;
+    } else if (found->row == NULL) {
+        *found = objection_to_unjudged(&seen->answer, accepted, &now->answer);
     }
 
     /* CAUSE_RULES alone would not tell the physician what has changed. */

@@ -20,7 +20,7 @@ struct objection {
      * disappeared. */
     unsigned causes;
     const struct order_row *accepted; /* the accepted value that the objection concerns */
-    const char *words;                /* the text of a dispute or another network, or NULL */
+    const char *words;                /* the whole explanation, or NULL */
 };
 
 /* Return what speaks against the acceptances of a line now, and did not when they were made. */

@@ -8,7 +8,7 @@ import pytest
 import split_trouble
 from network import ago
 from second_network import FIRST, SECOND
-from split_trouble import SIGNERS, TROUBLED, assess, figures_of, log_size, official, publish
+from split_trouble import SIGNERS, TROUBLED, assess, await_completeness, figures_of, log_size, official, publish
 from twins import assert_holds
 
 
@@ -69,6 +69,22 @@ def test_a_suspension_before_the_signature_keeps_the_test(net, network, issuer):
         official(net, network, "edit", issuer, "--standing", "listed")
     assert [line["action"] for line in signed["lines"]] == ["keep", "drop"], signed
     assert "暂停" in signed["lines"][0]["why"] and "4.1" not in signed["record"], signed
+
+
+def test_a_suspension_counts_while_its_hospital_is_silent(net):
+    patient = net.patient()
+    publish(net, "h1", FIRST, patient, K=4.1)
+    page = net.order("h2", patient, ["钾"]).accept()
+    net.stop("h1")
+    try:
+        assert page.sign()["lines"][0]["action"] == "drop"
+        official(net, FIRST, "edit", "h1", "--standing", "suspended", "--reason", "虚构")
+        line, = page.sign()["lines"]
+    finally:
+        official(net, FIRST, "edit", "h1", "--standing", "listed")
+        net.start("h1")
+        await_completeness(net)
+    assert line["action"] == "keep" and "无法重新核对" in line["why"], line
 
 
 def test_the_law(net):

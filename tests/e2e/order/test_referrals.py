@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 import urllib.parse
+import urllib.request
 
 import pytest
 
@@ -88,6 +89,46 @@ def test_the_main_button_follows_the_choices_and_enter_decides_nothing(net, brow
     browser.loaded(lambda: browser.key("Enter", 13))
     assert not net.call("h2", "orders", page=launched["page"])["settled"]
     assert browser.value("document.querySelector('[name=note0]').value") == "diarrhoea" and label() == "Accept 1 result, and drop its order"
+
+    patient = with_results(net)
+    net.publish("h1", [patient.examination("胸部CT", "未见异常")])
+    assert "查看尚未处理的项目" in unfolded(net.order("h2", patient, ["钾", "胸部CT"]))
+    browser.open(net.ask("h2", "launch", patient, ["钾", "胸部CT"])["url"])
+    until("the order is shown", lambda: browser.value("!!document.querySelector('.line')"))
+    assert label() == "Show which row still needs an answer"
+    browser.value("t1.click()")
+    assert label() == "Accept 2 results, and drop their orders"
+
+
+def test_a_repeat_ends_the_note_of_an_acceptance(net):
+    patient = with_results(net, "K")
+    net.order("h2", patient, ["钾"], encounter_id="V1").accept()
+    colleague = dict(encounter_id="V1", person="D2")
+    page = net.order("h2", patient, ["钾"], **colleague)
+    assert "本次就诊已采用该项目" in page.text
+    page.confirm(choice0="repeat", code0="NEG.RAPID_CHANGE", informed="patient")
+    assert "本次就诊已采用该项目" not in page.text
+
+    visit = dict(encounter_id="V2")
+    net.order("h2", patient, ["钾"], **visit).accept()
+    net.order("h2", patient, ["钾"], **visit).confirm(choice0="repeat", code0="NEG.RAPID_CHANGE", informed="patient")
+    assert "本次就诊已采用该项目" not in net.order("h2", patient, ["钾"], **visit).text
+    assert "本次就诊已采用该项目" not in net.order("h2", patient, ["钾"], **visit, person="D2").text
+
+
+@pytest.mark.parametrize("is_correction", [True, False])
+def test_the_reason_of_a_reopened_line_follows_the_language(net, is_correction):
+    patient = with_results(net, "K")
+    page = net.order("h2", patient, ["钾"]).accept()
+    net.publish("h1", draw(patient, 1 if is_correction else 0.1, "K", K="6.9"))
+    until("the line is reopened", lambda: "6.9" in page.sign()["lines"][0].get("why", ""))
+    chinese = page.sign()["lines"][0]["why"]
+    assert "重新调阅" not in chinese
+
+    net.browser.open(urllib.request.Request(page.url, headers={"Accept-Language": "en"}), timeout=60).read()
+    english = page.sign()["lines"][0]["why"]
+    assert ("was corrected by its issuer to 6.9" if is_correction else "now reports") in english and "up again" not in english, english
+    assert page.load(page.url).sign()["lines"][0]["why"] == chinese
 
 
 def test_a_changed_condition_keeps_the_whole_order(net):

@@ -4,7 +4,13 @@
     function count(selector) {
         return document.querySelectorAll(selector).length;
     }
+    function isUnanswered(element) {
+        return element.querySelector("[name^=choice]:checked") === null;
+    }
     function label(accepted) {
+        if (Array.prototype.some.call(document.querySelectorAll("[data-needed]"), isUnanswered)) {
+            return "asks";
+        }
         if (accepted === 0) {
             var asking = ".cells:not(.optional)";
             return count(".take ~ " + asking) > count(".redo:checked ~ " + asking) ? "confirms" : "keeps";

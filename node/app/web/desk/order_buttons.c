@@ -5,13 +5,14 @@
 
 /* ---- the main button ---- */
 
-enum label { CONFIRMS, KEEPS, DROPS_ONE, DROPS, ACCEPTS_ONE, ACCEPTS, LABELS };
+enum label { ASKS, CONFIRMS, KEEPS, DROPS_ONE, DROPS, ACCEPTS_ONE, ACCEPTS, LABELS };
 
 /* order.js gets the labels by these names, and chooses among them as put_label does.  "#"
  * stands for the number of accepted lines. */
 static const struct {
     const char *name, *words;
 } labels[LABELS] = {
+    [ASKS] = {"asks", N_("Show which row still needs an answer")},
     [CONFIRMS] = {"confirms", N_("Confirm the choices")},
     [KEEPS] = {"keeps", N_("Confirm, and keep the order")},
     [DROPS_ONE] = {"drops-one", N_("Accept 1 result, and drop its order")},
@@ -35,6 +36,28 @@ const char *
 order_buttons_mark(const struct desk *desk, const struct line *line)
 {
     return stays_if_accepted(desk, line) ? " data-stays" : "";
+}
+
+/* Return whether the form is refused while the line has neither a choice nor a tick. */
+static bool
+must_be_answered(const struct line *line)
+{
+    return line_needs_note(line) ||
+           (line_needs_answer(line) && !line_repeats_as_emergency(line));
+}
+
+const char *
+order_buttons_need(const struct line *line)
+{
+    return must_be_answered(line) ? " data-needed" : "";
+}
+
+static bool
+is_unanswered(const struct line *line)
+{
+    const bool is_answered =
+        line_needs_note(line) ? line->noted : line->choice != LINE_UNDECIDED;
+    return must_be_answered(line) && !is_answered;
 }
 
 static bool
@@ -82,6 +105,10 @@ put_label(const struct desk *desk)
     size_t accepted = 0;
     bool any_stays = false, any_open = false;
     LINES_EACH (line, desk->lines) {
+        if (is_unanswered(line)) {
+            page_html(desk->p, "%s", words_of(desk, ASKS));
+            return;
+        }
         const bool asks = line_has_choice(line) && !line_looks_optional(line);
         accepted += line->choice == LINE_ACCEPT;
         any_stays |= line->choice == LINE_ACCEPT && stays_if_accepted(desk, line);

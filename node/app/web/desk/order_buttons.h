@@ -14,6 +14,10 @@ void order_buttons_put(const struct desk *desk);
  * order, or "". */
 const char *order_buttons_mark(const struct desk *desk, const struct line *line);
 
+/* Return the attribute by which order.js knows that an element needs a choice or a tick, or "".
+ */
+const char *order_buttons_need(const struct line *line);
+
 /* Change the `fields` of a line's form as the second button does. */
 void order_buttons_keep_line(const struct line *line, json_t *fields);
 
