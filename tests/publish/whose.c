@@ -287,6 +287,21 @@ two_versions_of_one_report_under_two_patients_are_both_marked(void **state)
         {"a counter and a part agree",
          "CO",
          {{CARD, .number = "12"}, {OTHER_CARD, .number = "12", .na = "140"}}},
+        {"a part is corrected under a counter",
+         "C?O?",
+         {{CARD, .number = "12", .na = "140"}, {OTHER_CARD, .number = "12", .k = "!5.0"}}},
+        {"one of two values is corrected under a counter",
+         "C?O?",
+         {{CARD, .number = "12", .na = "140"},
+          {OTHER_CARD, .number = "12", .k = "!5.0", .na = "140"}}},
+        {"another test is corrected under a counter",
+         "CO",
+         {{CARD, .number = "12"}, {OTHER_CARD, .number = "12", .k = "", .na = "!140"}}},
+        {"the correction has its own first version",
+         "CO",
+         {{CARD, .number = "12"},
+          {OTHER_CARD, .number = "12", .k = "5.0"},
+          {OTHER_CARD, .number = "12", .k = "!5.1"}}},
     };
     (void)state;
     FOR_ROWS (rows) {

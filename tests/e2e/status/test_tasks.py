@@ -192,7 +192,7 @@ def test_two_values_name_their_report(net, issuer):
 
 
 def test_a_report_that_may_be_another_patients_is_a_task(net, issuer):
-    """A version with another card waits, and is then published as a separate report, because its number is short."""
+    """A version with another card waits, and is then published as a separate report, because its number is short and it corrects nothing."""
     def send(patient, **columns):
         net.publish("h1", [patient.row("钾", "4.1", 单位="mmol/L", 报告单号="7") | columns], codes=(0, 1, 2))
 
@@ -200,7 +200,7 @@ def test_a_report_that_may_be_another_patients_is_a_task(net, issuer):
     send(first, 报告时间=ago(0.9))
     send(second, 报告时间=ago(-2), 结果="4.6", 状态="已更正")
     net.run("h1", "quarantine", "drop", "--all")
-    send(second, 报告时间=ago(0.8), 结果="4.6", 状态="已更正")
+    send(second, 报告时间=ago(0.8), 结果="4.6")
     assert "另一位患者" in str(look_up(net, first, "D21"))
     assert f"7 {ago(1)[:10]}" in page_of(net, issuer, "h1", "unsettled").text
 
