@@ -5,4 +5,7 @@
 
 enum { OUTCOME_NONE, OUTCOME_RECOGNIZED, OUTCOME_REPEATED };
 
+/* Only a node's own rows have this (recall/rows.h).  The log has an entry Undone instead. */
+enum { OUTCOME_UNDONE = OUTCOME_REPEATED + 1 };
+
 #endif

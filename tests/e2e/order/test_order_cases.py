@@ -270,6 +270,8 @@ def test_since_release_unasked(p):
     huren("h1", "release", "--patient", "RI:" + p.card, "--to", "h2")
     settle()
     noticed = "5.82" in reloaded.load().text and signed.sign()[0] == confirmed.take().sign()[0] == "keep"
+    reloaded.sign()  # A signature undoes its page's acceptance, and a changed outcome makes each page look once more.
+    reloaded.load()
     logged = p.logged()
     assert kept and noticed and reloaded.load().sign()[0] == "keep" and p.logged() == logged
 

@@ -177,8 +177,8 @@ def test_recalled_paper(net):
     page = with_paper(misfiled)
     assert not page.accepts and "出具机构已撤回部分结果" in page.text, page.text
 
-    assert actions(accepted) == ["keep"] and "不能采用这份纸质报告" in accepted.sign()["lines"][0]["why"]
     assert "Withdrawn since: results that may be on this paper" in accepted_list(net, withdrawn, "V1")
+    assert actions(accepted) == ["keep"] and "不能采用这份纸质报告" in accepted.sign()["lines"][0]["why"]
     page = with_paper(withdrawn)
     assert not page.accepts and "出具机构已撤回部分结果" in page.text, page.text
 

@@ -1,0 +1,21 @@
+/* web/desk/void_acceptances.h: undoes the acceptances that Huren took back (refresh.c), so
+ * that no figure or case file counts a test that was ordered after all.
+ *
+ * That waits for the call `orders`.  A page that is merely reloaded after the signature cannot
+ * put the test back into the order, so its acceptance was real. */
+#ifndef NODE_WEB_DESK_VOID_ACCEPTANCES_H
+#define NODE_WEB_DESK_VOID_ACCEPTANCES_H
+
+#include "node/app/web/turn.h"
+#include "node/exchange/order/rows.h"
+
+/* Remember the acceptance of `row`, if it has one. */
+void void_acceptances_add(struct live_session *session, const struct order_row *row);
+
+/* Undo each remembered acceptance whose test has no outcome in `orders`, which is the answer
+ * that the hospital's system gets.  What cannot be logged is tried again at the next call.  The
+ * session may have ended afterwards. */
+void void_acceptances_log(struct turn *turn, const struct live_session *session,
+                          const json_t *orders);
+
+#endif

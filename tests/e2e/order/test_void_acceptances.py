@@ -1,0 +1,99 @@
+# Tier: change
+# Goal: an acceptance that Huren took back before the signature counts in no figure, and its correction still reaches the physician.
+# Method: it confirms launched pages, changes their reports, calls `orders`, and reads the monthly form and the recalls.
+"""Acceptances whose test was ordered after all."""
+import urllib.parse
+
+import pytest
+
+from nodes import until
+
+WITHDRAWN, CORRECTED = {"结果状态": "作废"}, {"结果": "4.6", "结果状态": "更正"}
+
+
+@pytest.fixture
+def gained(net, clock):
+    """Return a function that tells by how much a figure of the monthly form has grown during the story."""
+    def form():
+        net.settle()
+        return net.run("h2", "audit", "report", "--month", f"{clock.now():%Y-%m}")[-1]
+
+    before = form()
+    return lambda figure="recognized": form()[figure] - before[figure]
+
+
+def rows(patient):
+    return [patient.row("钾", "4.2", 互认项目代码="LAB.K", 单位="mmol/L"), patient.row("钠", "140", 互认项目代码="LAB.NA", 单位="mmol/L")]
+
+
+def accept(net, lines=("钾",), person="D1"):
+    patient = net.patient()
+    net.publish("h1", rows(patient))
+    page = net.order("h2", patient, lines, encounter_id="V1", person=person).accept()
+    assert action(page) == "drop"
+    return patient, page
+
+
+def change_potassium(net, patient, change):
+    net.publish("h1", [rows(patient)[0] | change])
+
+
+def action(page):
+    return page.sign()["lines"][0]["action"]
+
+
+def test_the_signature_undoes_it_after_more_than_a_minute(net, clock, gained):
+    patient, page = accept(net)
+    change_potassium(net, patient, WITHDRAWN)
+    assert gained() == 1
+    clock.advance(seconds=70)
+    assert action(page) == action(page) == "keep" and gained() == 0
+    net.run("h2", "audit", "verify")
+
+
+def test_another_line_stays_accepted(net, gained):
+    patient, page = accept(net, ["钾", "钠"])
+    change_potassium(net, patient, WITHDRAWN)
+    first = page.sign()
+    assert first["settled"] and [line["action"] for line in first["lines"]] == ["keep", "drop"]
+    assert page.sign() == page.load(page.url).sign() == first and gained() == 1
+
+
+def test_a_reload_undoes_nothing(net, gained):
+    patient, page = accept(net)
+    change_potassium(net, patient, WITHDRAWN)
+    assert "撤回" in page.load(page.url).text and gained() == 1
+
+
+def test_the_other_values_of_its_line_count_only_if_she_accepts_them_again(net, gained):
+    patient, page = accept(net, ["钾+钠"])
+    assert gained() == 2
+    change_potassium(net, patient, WITHDRAWN)
+    assert action(page) == "keep" and gained() == 0
+    assert action(page.load(page.url).accept()) == "keep_parts" and gained() == 1
+
+
+def test_a_corrected_value_that_she_accepts_counts_once(net, gained):
+    patient, page = accept(net)
+    change_potassium(net, patient, CORRECTED)
+    page.load(page.url)
+    page.load(urllib.parse.urljoin(page.action, "undo"), urllib.parse.urlencode(page.fields).encode())
+    assert action(page.accept()) == "drop" and gained() == 1
+
+
+def test_a_repeat_from_another_screen_stays(net, gained):
+    _, page = accept(net)
+    net.call("h2", "outcome", decision=page.sign()["recognized"][0]["decision"], what="repeated", codes=["NEG.EMERGENCY"])
+    assert action(page) == "keep" and (gained(), gained("repeated")) == (0, 1)
+
+
+def test_the_correction_is_told_as_long_as_after_any_acceptance(net, clock):
+    def notices():
+        return [use for row in net.call("h2", "recall", cursor="start") for use in row.get("uses", []) if use["person"] == "D9"]
+
+    patient, page = accept(net, person="D9")
+    change_potassium(net, patient, WITHDRAWN)
+    assert action(page) == "keep"
+    until("the notice arrives", notices)
+    clock.advance(days=30)
+    assert [use["outcome"] for use in notices()] == [None]
