@@ -115,6 +115,26 @@ def test_an_opt_out_is_overridden_only_after_its_own_question(net, clerk):
     assert grants(net, patient) == [f"R{patient.serial}-24"]
 
 
+def test_a_revocation_that_is_sent_twice_spares_the_next_grant(net, clerk):
+    patient = with_two_reports(net, "--hold")
+    revoking = filled(rights(clerk, patient)).send().form(REVOKE)
+    filled(revoking.send()).send()
+    assert revoking.send().status == 409 and grants(net, patient)
+
+
+def test_the_page_lists_each_current_report_once_with_its_own_grants(net, clerk):
+    patient = net.patient()
+    sodium = patient.row("钠", "140", 1, 互认项目代码="LAB.NA", 单位="mmol/L")
+    reports = [potassium(patient, "4.11", days) for days in (1, 2, 3)]
+    for rows in reports, [sodium], [reports[2] | {"结果状态": "作废"}]:
+        net.publish("h1", rows, "--hold", settle=False)
+    page = filled(rights(clerk, patient)).send()
+    assert len(re.findall(r"name=report\d+ ", page.html)) == 2 and page.text.count("may read it until") == 1, page.text
+
+    page = page.form(GRANT).fill(**dict.fromkeys(re.findall(r"name=(report\d+) ", page.html), "1"), to="h2", days="7", consented="1").send()
+    assert page.text.count("may read it until") == 2, page.text
+
+
 def test_a_clinic_grants_only_its_own_reports(net, clerk):
     host = Node(net.home("h1"))
     doctor, operator = Session.of_new_token(host, "doctor,operator", "--member", "h3", "--name", "C1"), Session.of_new_token(host, "operator", "--name", "IT")

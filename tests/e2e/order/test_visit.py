@@ -180,6 +180,27 @@ def test_a_second_dispute_reopens_her_line_and_a_graver_one_is_sent(net):
     assert "已核对腕带" in result_in_all_reports(order(net, patient, "钾", person="D3"), "钾").text
 
 
+def test_a_dispute_tells_no_secret_beside_another_test(net):
+    def dispute_potassium(patient):
+        press(result_in_all_reports(order(net, patient, "钾"), "钾"), "doubt", reason="value")
+        net.settle()
+
+    answered, restricted = patient_with_results(net), net.patient()
+    dispute_potassium(answered)
+    assert "已对钾" in order(net, answered, "钠").text
+    [heard] = [one for one in net.run("h1", "doubt", "list", "--open", codes=(1,)) if one["report"] == answered.report()["报告单号"]]
+    net.run("h1", "doubt", "answer", heard["doubt"], "confirmed", "--note", "与 HIV 阳性的标本核对过")
+    net.settle()
+    assert "HIV" in order(net, answered, "钾").text and "HIV" not in order(net, answered, "钠").html
+
+    net.publish("h1", rows(restricted), "--hold")
+    net.run("h1", "release", "--patient", "RI:" + restricted.card, "--to", "h2")
+    net.settle()
+    dispute_potassium(restricted)
+    beside = order(net, restricted, "钠").text
+    assert "已对钾" in order(net, restricted, "钾").text and "已对" in beside and "已对钾" not in beside, beside
+
+
 def test_a_result_outside_the_rules_can_be_disputed_in_all_reports(net):
     patient = net.patient()
     net.publish("h1", [patient.examination("心电图", "窦性心律。")])

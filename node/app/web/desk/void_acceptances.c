@@ -5,9 +5,6 @@
 void
 void_acceptances_add(struct live_session *session, const struct order_row *row)
 {
-    if (row->outcome != ROW_ACCEPTED) {
-        return;
-    }
     if (session->void_acceptances == NULL) {
         session->void_acceptances = json_object();
     }

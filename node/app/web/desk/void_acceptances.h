@@ -9,7 +9,7 @@
 #include "node/app/web/turn.h"
 #include "node/exchange/order/rows.h"
 
-/* Remember the acceptance of `row`, if it has one. */
+/* Remember the decision of `row`.  It does no harm if its acceptance was never logged. */
 void void_acceptances_add(struct live_session *session, const struct order_row *row);
 
 /* Undo each remembered acceptance whose test has no outcome in `orders`, which is the answer
