@@ -81,6 +81,28 @@ def test_a_corrected_value_that_she_accepts_counts_once(net, gained):
     assert action(page.accept()) == "drop" and gained() == 1
 
 
+@pytest.mark.parametrize("is_reloaded", [False, True])
+def test_a_changed_order_undoes_it_if_it_still_has_the_test(net, gained, is_reloaded):
+    patient, page = accept(net)
+    change_potassium(net, patient, WITHDRAWN)
+    if is_reloaded:
+        page.load(page.url)
+    assert action(net.order("h2", patient, ["肌酐"], encounter_id="V1")) == "keep" and gained() == 1
+    assert action(net.order("h2", patient, ["钾", "肌酐"], encounter_id="V1").confirm()) == "keep" and gained() == 0
+
+
+def test_an_urgent_order_of_the_same_value_undoes_nothing(net, gained):
+    patient, _ = accept(net)
+    assert action(net.order("h2", patient, ["钾"], encounter_id="V1", encounter="emergency")) == "keep" and gained() == 1
+
+
+def test_her_own_undo_is_no_acceptance(net):
+    patient, page = accept(net, person="D8")
+    net.call("h2", "outcome", decision=page.sign()["recognized"][0]["decision"], what="undone")
+    change_potassium(net, patient, WITHDRAWN)
+    assert "查看，医师 D8" in net.order("h2", patient, ["钾"], person="D8").text
+
+
 def test_a_repeat_from_another_screen_stays(net, gained):
     _, page = accept(net)
     net.call("h2", "outcome", decision=page.sign()["recognized"][0]["decision"], what="repeated", codes=["NEG.EMERGENCY"])
@@ -95,5 +117,6 @@ def test_the_correction_is_told_as_long_as_after_any_acceptance(net, clock):
     change_potassium(net, patient, WITHDRAWN)
     assert action(page) == "keep"
     until("the notice arrives", notices)
+    assert "互认，医师 D9" in net.order("h2", patient, ["钾"], person="D9").text
     clock.advance(days=30)
-    assert [use["outcome"] for use in notices()] == [None]
+    assert [use["outcome"] for use in notices()] == ["recognized"]

@@ -62,6 +62,9 @@ answer(struct turn *turn, const struct web_request *request)
               "DICOM JSON, and files and frames as they are stored (transfer-syntax=*)."));
     } else if (request->why == IMAGES_NO_STUDY) {
         turn_plain(turn, 404, _("There is no such page."));
+    } else if (request->why == IMAGES_UNREACHABLE || request->why == IMAGES_SILENT) {
+        turn_plain(turn, 502,
+                   _("The hospital that has the images does not answer. Try again later."));
     } else if (request->why != IMAGES_SHOWN) {
         turn_plain(
             turn, request->why == IMAGES_BUSY ? 503 : 502,

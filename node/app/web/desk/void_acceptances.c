@@ -1,14 +1,12 @@
 #include "node/app/web/desk/void_acceptances.h"
 
+#include "node/app/web/desk/doctor.h"
 #include "proto/json/json_set.h"
 
 void
-void_acceptances_add(struct live_session *session, const struct order_row *row)
+void_acceptances_add(struct live_view *view, const struct order_row *row)
 {
-    if (session->void_acceptances == NULL) {
-        session->void_acceptances = json_object();
-    }
-    json_set_text(session->void_acceptances, row->recorded_as, row->item);
+    json_set_text(view->void_acceptances, row->recorded_as, row->item);
 }
 
 static bool
@@ -33,11 +31,9 @@ undo(struct turn *turn, const char *decision)
     return reply.code != TURN_TROUBLE;
 }
 
-void
-void_acceptances_log(struct turn *turn, const struct live_session *session,
-                     const json_t *orders)
+static void
+undo_unanswered(struct turn *turn, json_t *remembered, const json_t *orders)
 {
-    json_auto_t *remembered = json_incref(session->void_acceptances);
     json_auto_t *copy = json_copy(remembered);
     const char *decision;
     json_t *item;
@@ -50,5 +46,23 @@ void_acceptances_log(struct turn *turn, const struct live_session *session,
         if (!is_chosen_again && undo(turn, decision)) {
             json_object_del(remembered, decision);
         }
+    }
+}
+
+void
+void_acceptances_log(struct turn *turn, const struct live_session *session,
+                     const json_t *orders)
+{
+    /* The session may end during any call, so hold all that is needed of it. */
+    json_auto_t *of_views = json_array();
+    for (size_t i = 0; i < LIVE_VIEWS_MAX; i++) {
+        const struct live_view *view = doctor_order_at(session, i);
+        if (view != NULL) {
+            json_array_append(of_views, view->void_acceptances);
+        }
+    }
+
+    for (size_t i = 0; i < json_array_size(of_views); i++) {
+        undo_unanswered(turn, json_array_get(of_views, i), orders);
     }
 }

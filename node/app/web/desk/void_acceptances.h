@@ -1,5 +1,5 @@
-/* web/desk/void_acceptances.h: undoes the acceptances that Huren took back (refresh.c), so
- * that no figure or case file counts a test that was ordered after all.
+/* web/desk/void_acceptances.h: undoes the acceptances that Huren took back, so that no figure
+ * or case file counts a test that was ordered after all.
  *
  * That waits for the call `orders`.  A page that is merely reloaded after the signature cannot
  * put the test back into the order, so its acceptance was real. */
@@ -10,7 +10,7 @@
 #include "node/exchange/order/rows.h"
 
 /* Remember the decision of `row`.  It does no harm if its acceptance was never logged. */
-void void_acceptances_add(struct live_session *session, const struct order_row *row);
+void void_acceptances_add(struct live_view *view, const struct order_row *row);
 
 /* Undo each remembered acceptance whose test has no outcome in `orders`, which is the answer
  * that the hospital's system gets.  What cannot be logged is tried again at the next call.  The

@@ -40,7 +40,8 @@ bool correction_is_only_announced(const struct correction *correction);
 
 enum { RECALLED_AS_CORRECTED = 1, RECALLED_AS_WITHDRAWN }; /* `what` of a recall */
 
-/* Return what the physician chose after the decisions of a USE row, or OUTCOME_NONE. */
+/* Return what the physician chose after the decisions of a USE row, or OUTCOME_NONE.  An
+ * acceptance that Huren took back counts, because she may have acted on its value. */
 unsigned correction_outcome(const struct network *network, struct store_txn *txn,
                             const struct recall_row *use);
 
