@@ -115,6 +115,16 @@ def test_an_opt_out_is_overridden_only_after_its_own_question(net, clerk):
     assert grants(net, patient) == [f"R{patient.serial}-24"]
 
 
+def test_what_the_node_refuses_is_not_shown_as_done(net, clerk):
+    def status_of(path, form, **changes):
+        return Page(clerk, clerk.post(path, **{name: value for name, value in form.fields if name != "proof"} | changes)).status
+
+    patient = with_two_reports(net, "--hold")
+    assert status_of(GRANT, filled(rights(clerk, patient)), to="h9") in (409, 422) and not grants(net, patient)
+    revoking = filled(rights(clerk, patient)).send().form(REVOKE)
+    assert status_of(REVOKE, revoking, leaf="9999") in (409, 422) and grants(net, patient)
+
+
 def test_a_revocation_that_is_sent_twice_spares_the_next_grant(net, clerk):
     patient = with_two_reports(net, "--hold")
     revoking = filled(rights(clerk, patient)).send().form(REVOKE)
@@ -135,6 +145,13 @@ def test_the_page_lists_each_current_report_once_with_its_own_grants(net, clerk)
     assert page.text.count("may read it until") == 2, page.text
 
 
+def test_a_report_that_waits_cannot_be_granted(net, clerk):
+    patient = net.patient()
+    net.publish("h1", [potassium(patient, "4.11", 1) | {"结果状态": "Q7"}], "--hold", codes=(1, 2))
+    assert net.ask("h2", "lookup", patient, ["钾"])["results"], "its stand-in is published"
+    assert GRANT not in rights(clerk, patient).html
+
+
 def test_a_clinic_grants_only_its_own_reports(net, clerk):
     host = Node(net.home("h1"))
     doctor, operator = Session.of_new_token(host, "doctor,operator", "--member", "h3", "--name", "C1"), Session.of_new_token(host, "operator", "--name", "IT")
@@ -150,3 +167,14 @@ def test_a_clinic_grants_only_its_own_reports(net, clerk):
     filled(rights(doctor, patient)).send()
     assert grants(net, patient, "--member", "h3") == [f"R{patient.serial}-C"] and not grants(net, patient)
     assert REVOKE not in rights(clerk, patient).html
+
+
+def test_an_erased_report_and_an_ended_grant_are_not_listed(net, clerk, clock):
+    erased, granted = with_two_reports(net, "--hold"), with_two_reports(net, "--hold")
+    net.run("h1", "erase", "--patient", "RI:" + erased.card, "--reason", "wish", "--yes")
+    assert GRANT not in rights(clerk, erased).html
+    assert REVOKE in filled(rights(clerk, granted)).send().html
+
+    clock.advance(days=9)
+    page = rights(Session.of_new_token(Node(net.home("h1")), "affairs", "--name", "Y7"), granted)
+    assert GRANT in page.html and REVOKE not in page.html, page.text

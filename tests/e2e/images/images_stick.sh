@@ -181,7 +181,7 @@ json "all were copied" "(o['done'], o['total'], o['state']) == (60, 60, 'done')"
 
 # -- who is erased has no images here either ------------------------------------------------------------------------
 # shellcheck disable=SC2086
-viewer_is_closed() { expect 2 --home "$A/h2" images $door --slice 0; err_has "no longer gives this result"; }
+viewer_is_closed() { expect 2 --home "$A/h2" images $door --slice 0; err_has "Hospital 1 no longer gives this result"; }
 look 1
 opened
 slice --slice 0

@@ -105,3 +105,10 @@ for path in studies "studies/$uid.1" "studies/$uid.1/metadata" study.zip viewer 
     [ "$(curl -s --noproxy '*' -o /dev/null -w '%{http_code}' "$root/$path")" = 410 ] || fail "$path after the erasure"
 done
 [ "$(download -H 'Accept: image/png' "$root/studies/$uid.1/metadata")" = "410 0" ] || fail "a refusal confirms an erased study"
+
+look 4
+expect 0 --json "${result[@]}"
+root=${root%/*}/$(member 'o["door"]')
+scripts/alliance.sh stop "$A/h1"
+[ "$(download -H 'Accept-Language: en' "$root/study.zip")" = "502 0" ] || fail "a ZIP from a stopped hospital"
+grep -q "does not answer" "$work/download" || fail "the refusal blames this node: $(cat "$work/download")"
