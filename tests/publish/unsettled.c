@@ -42,6 +42,8 @@ a_lasting_mark_gets_a_row(void **)
         {"the last value's correction waits", "K=4 NA=140; NA=141 waits", "1:24h"},
         {"another patient's version waits", "K=4; K=4 waits other-card", "1:0h"},
         {"two patients have the report", "K=4 undated; K=4 other-card undated", "1:0h 2:0h"},
+        {"one of them gets another value", "K=4 undated; K=4 other-card undated; K=5 2m",
+         "1:0h 2:0h"},
         {"one of them loses it",
          "K=4 undated; K=4 other-card undated; K=4 other-card void undated", "1:0h 2:0h"},
     };

@@ -45,7 +45,7 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
     json_array_extend(all, json_object_get(q, "also"));
     JSON_EACH (one, all) {
         if (strcmp(json_string_value(one), refused) == 0) {
-            reply->why = strdup("corrected: 4.1 → 6.9");
+            reply->why = strdup(words_english() ? "corrected: 4.1 → 6.9" : "已更正为 6.9");
             return 1;
         }
     }
@@ -761,6 +761,19 @@ test_a_value_corrected_after_the_click_keeps_its_line(void **state)
 }
 
 static void
+test_the_reason_for_a_kept_line_follows_the_language(void **)
+{
+    three_results();
+    json_set_number(answer, "entries", 1);
+    launch();
+    post("/take", "choice0=accept&choice1=accept", 303);
+    refused = "d/1";
+    json_set_number(answer, "entries", 2);
+    shows("", "4.1 → 6.9", 1);
+    expect(ask(view, "lang=zh", "", NULL), 200, "已更正为 6.9", NULL);
+}
+
+static void
 test_an_advised_repeat_has_its_cause_and_no_verdict(void **state)
 {
     (void)state;
@@ -1030,6 +1043,10 @@ test_an_acceptance_since_the_page_opened_is_no_earlier_order(void **state)
     shows("", "Already accepted", 0);
     launch();
     shows("", "Already accepted", 1);
+
+    json_object_del(potassium, "accepted_at");
+    log_says("LAB.K", NO_WORD, 0);
+    shows("", "Already accepted", 0);
 }
 
 /* In each row she confirms the page and opens a tab.  Then she speaks elsewhere, and confirms
@@ -1195,6 +1212,7 @@ main(void)
         TEST(test_a_result_repeated_on_its_own_page_stays_ordered),
         TEST(test_a_refused_recheck_confirms_no_acceptance),
         TEST(test_a_value_corrected_after_the_click_keeps_its_line),
+        TEST(test_the_reason_for_a_kept_line_follows_the_language),
         TEST(test_an_advised_repeat_has_its_cause_and_no_verdict),
         TEST(test_a_doubt_ends_a_kept_acceptance),
         TEST(test_a_page_records_only_its_own_decisions),

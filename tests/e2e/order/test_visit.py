@@ -128,6 +128,7 @@ def test_a_child_under_her_mothers_card_has_a_folder_of_her_own(net):
     mother = net.patient()
     assert enter_paper(order(net, mother, "尿酸", name=mother.name + "之女"), 0, "P1", "301").accepts
     assert not order(net, mother, "尿酸").accepts and order(net, mother, "尿酸", name=mother.name + "之女").accepts
+    assert not order(net, mother, "尿酸", name=mother.name + "之子").accepts, "her twin has another folder"
 
 
 def test_a_card_names_the_paper_report(net):
@@ -199,6 +200,12 @@ def test_a_dispute_tells_no_secret_beside_another_test(net):
     dispute_potassium(restricted)
     beside = order(net, restricted, "钠").text
     assert "已对钾" in order(net, restricted, "钾").text and "已对" in beside and "已对钾" not in beside, beside
+
+    refusing = patient_with_results(net)
+    dispute_potassium(refusing)
+    net.run("h1", "optout", "out", "--patient", "RI:" + refusing.card)
+    net.settle()
+    assert "已对钾" not in order(net, refusing, "钠").text
 
 
 def test_a_result_outside_the_rules_can_be_disputed_in_all_reports(net):
