@@ -86,9 +86,9 @@ class His(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def send(site, method, path, body=None, token=None):
+def send(site, method, path, body=None, token=None, **headers):
     c = http.client.HTTPSConnection("localhost", site.port, context=ssl.create_default_context(cafile=work / "portal.pem"), timeout=60)
-    c.request(method, path, json.dumps(body) if isinstance(body, dict) else body, {"Authorization": "Bearer " + token} if token else {})
+    c.request(method, path, json.dumps(body) if isinstance(body, dict) else body, headers | ({"Authorization": "Bearer " + token} if token else {}))
     r = c.getresponse()
     return Reply(r.status, r.headers, r.read().decode(errors="replace"))
 
@@ -212,14 +212,12 @@ def physician(node, site, b):
     orders = call(site, "orders", {"page": one["page"]})
     assert orders["settled"] and [[x["item"] for x in orders[k]] for k in ("recognized", "order")] == [["LAB.K"], ["LAB.NA"]], ("the HIS learns what is left", orders)
     cookies = b.call("Network.getAllCookies")["cookies"]
-    assert len(cookies) == 8 and all(c["secure"] and (c["path"] + "/").startswith(site.prefix + "/") for c in cookies), ("cookies are secure and stay under the prefix", cookies)
+    assert len(cookies) == 4 and all(c["secure"] and (c["path"] + "/").startswith(site.prefix + "/") for c in cookies), ("cookies are secure and stay under the prefix", cookies)
 
-    for c in cookies:
-        if c.get("sameSite") == "None":  # Chromium 51 to 66 would have rejected it.
-            b.call("Network.deleteCookies", **{k: c[k] for k in ("name", "domain", "path", "partitionKey") if k in c})
-    assert len(b.call("Network.getAllCookies")["cookies"]) == 6, "two cookies were deleted"
-    b.open(page)
-    shows(card(site.first + 1)[-4:])
+    opened = send(site, "POST", site.prefix + "/open", "ticket=" + launch(site, site.first + 1)["url"].partition("#")[2])
+    kept = [cookie.partition(";")[0] for cookie in opened.headers.get_all("Set-Cookie") if "SameSite=None" not in cookie]
+    assert len(kept) == 2 and send(site, "GET", opened.headers["Location"], Cookie="; ".join(kept)).status in (200, 303), "Chromium 51 to 66 rejects SameSite=None"
+    assert send(site, "GET", opened.headers["Location"]).status not in (200, 303), "without any cookie, the page stays closed"
 
     before = len(site.log.read_text())
     His.link = launch(site, site.first)["url"]
