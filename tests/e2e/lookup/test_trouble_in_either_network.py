@@ -5,6 +5,7 @@ import os
 
 import pytest
 
+import last_word
 import split_trouble
 from network import ago
 from second_network import FIRST, SECOND
@@ -42,6 +43,36 @@ def test_a_relaunch_keeps_the_acceptances_of_both_networks(net):
     signed = page.sign()
     assert signed["settled"] and [line["action"] for line in signed["lines"]] == ["drop", "drop", "keep"], signed
     assert (signed["record"].count("4.1"), len(signed["recognized"])) == (1, 2), signed
+
+
+def test_a_repeat_there_ends_only_the_visits_last_acceptance_of_its_test(net):
+    def visit(number, lines):
+        return net.order("h2", patient, lines, person="D5", encounter_id=number)
+
+    patient = net.patient()
+    publish(net, "h1", FIRST, patient, K=4.1, NA=140)
+    publish(net, "h4", SECOND, patient, 1.2, K=4.4)
+    visit("V1", ["钾"]).confirm(**split_trouble.REPEAT)
+    last_word.choices(visit("V1", ["钾"])).accept()
+    visit("V1", ["钠"]).accept()
+    net.order("h2", patient, ["钾"], person="D5", encounter_id="V2", encounter="emergency").accept()
+    assert figures_of(net, "D5")["recognized"] == 3
+
+    visit("V1", ["钾"]).switch(SECOND).confirm(**split_trouble.REPEAT)
+    figures = figures_of(net, "D5")
+    assert (figures["recognized"], figures["justified"]) == (2, 1), figures
+
+
+def test_a_repeat_that_needs_no_reason_there_is_justified_here(net):
+    patient, visit = net.patient(), dict(person="D6", encounter_id="V1")
+    publish(net, "h1", FIRST, patient, UREA=5.1)
+    publish(net, "h4", SECOND, patient, 1.2, UREA=5.2)
+    net.order("h2", patient, ["尿素"], **visit).accept()
+    assess(net, SECOND, "h4", "LAB.UREA", "provincial", ago(2)[:10], "no")
+    there = net.ask("h2", "lookup", patient, ["尿素"], network=SECOND, **visit)["results"][0]
+    net.call("h2", "outcome", decision=there["decisions"][0]["decided"], what="repeated", person="D6")
+    figures = figures_of(net, "D6")
+    assert (figures["recognized"], figures["justified"]) == (0, 1), figures
 
 
 def test_an_unconfirmed_repeat_there_ends_her_acceptance(net):
@@ -89,6 +120,19 @@ def test_a_suspension_counts_while_its_hospital_is_silent(net):
 
 def test_the_law(net):
     assert_holds(net, split_trouble, TROUBLED)
+
+
+@pytest.mark.parametrize("minutes, recognized", [(0, 0), (75, 1)])
+def test_a_repeat_on_a_page_of_one_network_ends_an_acceptance_within_an_hour(net, minutes, recognized):
+    patient = net.patient()
+    visit = dict(person=f"D{patient.serial}", encounter_id="V1")
+    publish(net, "h1", FIRST, patient, K=4.1)
+    publish(net, "h4", SECOND, patient, 1.2, K=4.4)
+    net.order("h2", patient, ["钾"], **visit).accept()
+    if minutes:
+        net.advance(minutes * 60)
+    net.order("h2", patient, ["钾"], network=SECOND, **visit).confirm(**split_trouble.REPEAT)
+    assert figures_of(net, visit["person"])["recognized"] == recognized
 
 
 def test_the_last_release_accepts_both_logs(net):
