@@ -5,7 +5,6 @@ import os
 
 import pytest
 
-import last_word
 import split_trouble
 from network import ago
 from second_network import FIRST, SECOND
@@ -45,22 +44,36 @@ def test_a_relaunch_keeps_the_acceptances_of_both_networks(net):
     assert (signed["record"].count("4.1"), len(signed["recognized"])) == (1, 2), signed
 
 
-def test_a_repeat_there_ends_only_the_visits_last_acceptance_of_its_test(net):
-    def visit(number, lines):
-        return net.order("h2", patient, lines, person="D5", encounter_id=number)
+def decide(net, patient, test, network, person):
+    return net.ask("h2", "lookup", patient, [test], network=network, person=person, encounter_id="V1")["results"][0]["decisions"][0]["decided"]
 
+
+def record(net, decision, person, what, **more):
+    net.call("h2", "outcome", decision=decision, person=person, what=what, **more)
+
+
+def test_a_repeat_there_ends_only_the_visits_last_acceptance_of_its_test(net):
     patient = net.patient()
     publish(net, "h1", FIRST, patient, K=4.1, NA=140)
     publish(net, "h4", SECOND, patient, 1.2, K=4.4)
-    visit("V1", ["钾"]).confirm(**split_trouble.REPEAT)
-    last_word.choices(visit("V1", ["钾"])).accept()
-    visit("V1", ["钠"]).accept()
-    net.order("h2", patient, ["钾"], person="D5", encounter_id="V2", encounter="emergency").accept()
-    assert figures_of(net, "D5")["recognized"] == 3
+    earlier, later = (decide(net, patient, "钾", FIRST, "D5") for _ in range(2))
+    record(net, later, "D5", "repeated", codes=["NEG.CONDITION_CHANGED"])
+    record(net, earlier, "D5", "recognized")
+    sodium = net.order("h2", patient, ["钠"], person="D5", encounter_id="V1").accept()
+    assert figures_of(net, "D5")["recognized"] == 2
 
-    visit("V1", ["钾"]).switch(SECOND).confirm(**split_trouble.REPEAT)
+    record(net, decide(net, patient, "钾", SECOND, "D5"), "D5", "repeated", codes=["NEG.EMERGENCY"])
     figures = figures_of(net, "D5")
-    assert (figures["recognized"], figures["justified"]) == (2, 1), figures
+    assert (figures["recognized"], figures["justified"]) == (1, 1) and sodium.sign()["lines"][0]["action"] == "drop", figures
+
+
+def test_a_repeat_there_excuses_no_repeat_here(net):
+    patient = net.patient()
+    publish(net, "h1", FIRST, patient, K=4.1)
+    publish(net, "h4", SECOND, patient, 1.2, K=4.4)
+    net.run("h2", "outcome", decide(net, patient, "钾", FIRST, "D7"), "repeated", "--anyway", "--person", "D7")
+    record(net, decide(net, patient, "钾", SECOND, "D7"), "D7", "repeated", codes=["NEG.EMERGENCY"])
+    assert figures_of(net, "D7")["justified"] == 0
 
 
 def test_a_repeat_that_needs_no_reason_there_is_justified_here(net):
@@ -69,8 +82,7 @@ def test_a_repeat_that_needs_no_reason_there_is_justified_here(net):
     publish(net, "h4", SECOND, patient, 1.2, UREA=5.2)
     net.order("h2", patient, ["尿素"], **visit).accept()
     assess(net, SECOND, "h4", "LAB.UREA", "provincial", ago(2)[:10], "no")
-    there = net.ask("h2", "lookup", patient, ["尿素"], network=SECOND, **visit)["results"][0]
-    net.call("h2", "outcome", decision=there["decisions"][0]["decided"], what="repeated", person="D6")
+    record(net, decide(net, patient, "尿素", SECOND, "D6"), "D6", "repeated")
     figures = figures_of(net, "D6")
     assert (figures["recognized"], figures["justified"]) == (0, 1), figures
 
