@@ -1,6 +1,5 @@
 #include "node/app/web/desk/void_acceptances.h"
 
-#include "node/app/web/desk/doctor.h"
 #include "proto/json/json_set.h"
 
 void
@@ -56,10 +55,7 @@ void_acceptances_log(struct turn *turn, const struct live_session *session,
     /* The session may end during any call, so hold all that is needed of it. */
     json_auto_t *of_views = json_array();
     for (size_t i = 0; i < LIVE_VIEWS_MAX; i++) {
-        const struct live_view *view = doctor_order_at(session, i);
-        if (view != NULL) {
-            json_array_append(of_views, view->void_acceptances);
-        }
+        json_array_append(of_views, session->views[i].void_acceptances);
     }
 
     for (size_t i = 0; i < json_array_size(of_views); i++) {

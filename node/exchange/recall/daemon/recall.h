@@ -45,10 +45,6 @@ MUST_USE enum status engine_note_result_use(struct network *n, struct store_txn 
 /* Find the newest leaf that corrects or withdraws this one.  False: none is known here. */
 bool engine_newest_recall(const struct network *n, struct store_txn *txn, const char *origin,
                           uint64_t leaf, uint64_t *by);
-/* What followed the decisions of a USE row: its first OUTCOME or READ.  False: nothing. */
-bool engine_after_use(const struct network *n, struct store_txn *txn,
-                      const struct recall_row *use, enum recall_kind kind,
-                      struct recall_row *out);
 
 /* Fail if recalls may be due that cannot be listed (recall_scan_check). */
 MUST_USE enum status engine_recall_check(const struct network *n, struct store_txn *txn);
