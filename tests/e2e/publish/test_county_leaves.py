@@ -280,8 +280,8 @@ def the_page_agrees_with_the_order(net):
     town_publishes(net, COUNTY, rows([patient], status="cancelled", 钾=4.2, 钠=141))
     assert "3 项照常开单， 0 项不再开单" in order.load(done).text and "钾 已被出具机构撤回" in order.text, order.text
     assert [line["action"] for line in order.sign()["lines"]] == ["keep"] * 3
-    expect(net, COUNTY, recognized=1, repeated=1)
-    expect(net, CITY, recognized=1)
+    expect(net, COUNTY, unrecorded=1, repeated=1)
+    expect(net, CITY, unrecorded=1)
 
 
 def a_change_may_arrive_in_one_network_first(net):
