@@ -91,6 +91,31 @@ def test_a_changed_order_undoes_it_if_it_still_has_the_test(net, gained, is_relo
     assert action(net.order("h2", patient, ["钾", "肌酐"], encounter_id="V1").confirm()) == "keep" and gained() == 0
 
 
+@pytest.mark.parametrize("peek", [True, False])
+def test_a_link_that_she_never_opens_undoes_it_once_it_has_looked(net, gained, peek):
+    def sign_unopened(lines):
+        link = net.ask("h2", "launch", patient, lines, peek=peek, encounter_id="V1")
+        return net.call("h2", "orders", page=link["page"])["lines"][0]["action"]
+
+    patient, _ = accept(net)
+    assert sign_unopened(["钾"]) == "keep" and gained() == 1, "she may still open it"
+    change_potassium(net, patient, WITHDRAWN)
+    assert sign_unopened(["肌酐"]) == "keep" and gained() == 1
+    assert sign_unopened(["钾", "肌酐"]) == "keep" and gained() == (0 if peek else 1)
+
+
+def test_a_changed_order_undoes_it_while_the_issuer_is_silent(net, gained):
+    patient, first = accept(net)
+    net.stop("h1")
+    try:
+        assert action(net.order("h2", patient, ["钾", "肌酐"], encounter_id="V1").confirm()) == "keep"
+    finally:
+        net.start("h1")
+    assert gained() == 0 and action(first) == "keep"
+    again = net.order("h2", patient, ["钾"], encounter_id="V1")
+    assert action(again.accept()) == "drop" and gained() == 1
+
+
 def test_an_urgent_order_of_the_same_value_undoes_nothing(net, gained):
     patient, _ = accept(net)
     assert action(net.order("h2", patient, ["钾"], encounter_id="V1", encounter="emergency")) == "keep" and gained() == 1

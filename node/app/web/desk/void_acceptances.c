@@ -30,8 +30,8 @@ undo(struct turn *turn, const char *decision)
     return reply.code != TURN_TROUBLE;
 }
 
-static void
-undo_unanswered(struct turn *turn, json_t *remembered, const json_t *orders)
+void
+void_acceptances_undo(struct turn *turn, json_t *remembered, const json_t *orders)
 {
     json_auto_t *copy = json_copy(remembered);
     const char *decision;
@@ -49,8 +49,8 @@ undo_unanswered(struct turn *turn, json_t *remembered, const json_t *orders)
 }
 
 void
-void_acceptances_log(struct turn *turn, const struct live_session *session,
-                     const json_t *orders)
+void_acceptances_undo_all(struct turn *turn, const struct live_session *session,
+                          const json_t *orders)
 {
     /* The session may end during any call, so hold all that is needed of it. */
     json_auto_t *of_views = json_array();
@@ -59,6 +59,6 @@ void_acceptances_log(struct turn *turn, const struct live_session *session,
     }
 
     for (size_t i = 0; i < json_array_size(of_views); i++) {
-        undo_unanswered(turn, json_array_get(of_views, i), orders);
+        void_acceptances_undo(turn, json_array_get(of_views, i), orders);
     }
 }
