@@ -38,15 +38,16 @@ def run_together(net, visits):
 class Visit:
     """`said` maps a test to her last word: "accept" or "repeat", or else "disputed", "corrected" or "removed" for an acceptance that this followed.
     `source` maps a test to its report's number and its value, and `disputed` maps a report to the gravest reason so far.
+    `beyond_orders` has the tests with an acceptance that no open order holds, so that no signature can undo it.
     With a `token` she has no HIS, and types her orders."""
 
     def __init__(self, net, patient, chance, token=None):
-        self.ordered_after_all = set()  # the accepted tests that the last signature has kept
         self.net, self.patient, self.chance, self.token, self.steps = net, patient, chance, token, []
         self.desk, self.kind = own_browser(net), chance.choice(["outpatient", "outpatient", "inpatient"])
         self.number = "" if token and chance.random() < 0.5 else "V1"
         self.said, self.disputed, self.outdated, self.corrections = {}, {}, set(), []
-        self.is_up, self.is_reworded = True, False
+        self.is_up, self.is_reworded, self.beyond_orders = True, False, set()
+        self.unheard = None  # the report that was disputed after its issuer had stopped
         self.source = {test: (patient.report(days)["报告单号"], f"{value} {unit}") for test, (_, value, unit, _, days) in ONLINE.items()}
 
     def tell(self, *fault):
@@ -55,6 +56,9 @@ class Visit:
 
     def issuer_state(self):
         return ISSUER_RUNS if self.is_up else ISSUER_STOPS
+
+    def tests_with(self, word):
+        return {test for test in self.said if self.said[test] == word}
 
     def result(self, page, test):
         return result_in_all_reports(page, test, self.source[test][1].split()[0])
@@ -91,9 +95,12 @@ class Visit:
             if selected == "accept" and self.said.get(test) != "accept":
                 assert test not in self.said and self.source[test][0] not in self.disputed, self.tell("Accept is selected against her word", test)
             own = selected if selected and self.chance.random() < 0.7 else self.chance.choice(["accept", "accept", "repeat"])
+            if self.source[test][0] == self.unheard:  # No new look-up can open it, and an older one cannot accept it.
+                own = "repeat"
             self.said[test] = typed[field] = "accept" if test == accepts else own
             typed["code" + line] = REASON["code"]
         assert "name=hospital" not in page.confirm(**typed, informed="patient").html, self.tell(page.text)
+        self.beyond_orders -= self.tests_with("repeat")
         return dict(self.said)
 
     def decide_elsewhere(self):
@@ -111,6 +118,7 @@ class Visit:
         else:
             return None
         self.said[test] = "accept" if what == "recognized" else "repeat"
+        self.beyond_orders = (self.beyond_orders | {test}) - self.tests_with("repeat")
         return test, what
 
     def confirm_in_old_tab(self):
@@ -137,7 +145,7 @@ class Visit:
             return None
         result = self.result(self.page if self.chance.random() < 0.6 else self.colleagues_page([test], "V2"), test)
         if self.chance.random() < 0.5:
-            self.is_up = False
+            self.is_up, self.unheard = False, report
             yield ISSUER_STOPS
         press(result, "doubt", reason=reason)
         self.disputed[report] = reason
@@ -145,7 +153,7 @@ class Visit:
         return report, reason, self.issuer_state()
 
     def issuer(self):
-        self.is_up = not self.is_up
+        self.is_up, self.unheard = not self.is_up, None
         yield self.issuer_state()
         return self.issuer_state()
 
@@ -193,6 +201,7 @@ class Visit:
 
     def restart(self):
         yield RESTART
+        self.beyond_orders |= self.tests_with("accept")
         yield self.issuer_state()
         return self.reopen()
 
@@ -222,6 +231,10 @@ class Visit:
             dropped = {test for test in self.lines if re.search(f"【{test}】|[：，；\\s]{test} ?\\d", record)}
             return dict(asks="name=hospital" in page.html, dropped=dropped, record=record, whys=[])
         answer = self.page.sign()
+        kept = {test for test, line in zip(self.lines, answer["lines"]) if line["action"] == "keep"}
+        for test in kept & self.tests_with("accept") - self.beyond_orders:
+            self.steps.append(["the signature undoes", test])
+            del self.said[test]
         return dict(asks=not answer["settled"] or answer.get("interrupt"), record=answer["record"] * answer["settled"],
                     dropped={test for test, line in zip(self.lines, answer["lines"]) if answer["settled"] and line["action"] == "drop"},
                     whys=[line.get("why", "") for line in answer["lines"]])
@@ -234,15 +247,11 @@ class Visit:
 
     def check_orders(self):
         """Return whether she would be sent to the page.  While the issuer is silent, a new order can only keep its tests."""
-        answer = self.sign()
+        accepted, answer = self.tests_with("accept"), self.sign()
         for test in self.lines:
-            is_dropped, is_accepted = test in answer["dropped"], self.said.get(test) == "accept"
+            is_dropped, is_accepted = test in answer["dropped"], test in accepted
             assert is_accepted or not is_dropped, self.tell("dropped against her word", test)
             assert is_dropped or answer["asks"] or not is_accepted or test in ONLINE and not self.is_up, self.tell("her acceptance is lost", test)
-            if is_dropped:
-                self.ordered_after_all.discard(test)
-            elif is_accepted:
-                self.ordered_after_all.add(test)
             if test in self.source:
                 report, value = self.source[test]
                 quoted = [report in paragraph for paragraph in answer["record"].splitlines() if value in paragraph]
@@ -255,8 +264,6 @@ class Visit:
         listed = case_file(self.page.load(self.page.url))
         for test in *ONLINE, *ON_PAPER:
             own, word = listed.get(test, []), self.said.get(test)
-            if test in self.ordered_after_all and not own:
-                continue  # The signature has undone her acceptance.
             if word == "accept":
                 report, value = self.source[test]
                 assert [report in row[2] for row in own if value in row[1]] == [True], self.tell("the case file lacks it", test, own)
