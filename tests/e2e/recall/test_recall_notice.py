@@ -112,6 +112,7 @@ def test_notices_of_a_corrected_panel(net):
     assert len(answer["corrections"]) == sum("acknowledge" in caveat for caveat in answer["caveats"]) == 4, answer
     tables = table(physician, "/corrections"), table(physician, "/recalls")
     assert all(shown.split("<table")[1].count(words) == 1 for shown, _ in tables for words in (TELEPHONE, "has a critical value")), tables
+    assert "corrected it; the notice came on" in tables[1][0], "the node does not know when the issuer acted"
 
     # The value arrives while these three pages are open, and after a program has polled.
     uses = polled(net)
