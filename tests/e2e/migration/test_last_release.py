@@ -84,6 +84,22 @@ def add_paper_report(net, patient):
     assert "139" in page.text and page.accepts, page.text
 
 
+def undo_by_signature(net, clock):
+    """A withdrawal takes an acceptance back, and the signature undoes it later than a physician may."""
+    patient = net.patient()
+    net.publish("h1", [patient.row("钾", "4.8", 单位="mmol/L")])
+    page = net.order("h2", patient, ["钾"], encounter_id="V1").accept()
+    net.publish("h1", [patient.row("钾", "4.8", 单位="mmol/L", 状态="作废")])
+    clock.advance(seconds=65)
+    assert page.sign()["lines"][0]["action"] == "keep"
+    net.settle()
+
+
+def recognized(net, name, clock):
+    rows = net.run(name, "audit", "report", "--month", f"{clock.now():%Y-%m}")
+    return next(row["recognized"] for row in rows if row.get("institution") == "h2")
+
+
 def there_and_back(net, old, first):
     confidential = publish_confidential(net)
     net.stop("h1", "h2")
@@ -123,6 +139,25 @@ def there_and_back(net, old, first):
 
 def test_an_update_and_its_rollback(net, old):
     there_and_back(net, old, accept(net, "4.1"))
+
+
+def test_the_last_release_audits_a_late_undo_and_opens_its_store(net, old, clock):
+    net.settle()
+    before = recognized(net, "h2", clock)
+    undo_by_signature(net, clock)
+    net.stop("h2")
+    net.run("h2", "rollback")
+
+    os.environ["HUREN"] = old
+    try:
+        for audit in "verify", "replay", "reconcile", "find":
+            assert not [row for row in net.run("regulator", "audit", audit) if "finding" in row], net.last.stdout
+        net.run("h2", "audit", "verify")
+        assert recognized(net, "h2", clock) == recognized(net, "regulator", clock) == before
+        assert "4.8 mmol/L" in [use["value"] for row in net.run("h2", "recall", "list", codes=(0, 1)) for use in row.get("uses", [])]
+    finally:
+        os.environ["HUREN"] = HUREN
+        net.start("h2")
 
 
 def test_a_peer_before_the_last_release_is_served_and_named(net, old):

@@ -2,11 +2,13 @@
 # Goal: the node remembers a visit's paper reports, scanned codes and disputes, and shows them only where they belong.
 # Method: each story takes one door that the seeded visits of test_last_word.py do not.  h2 hosts the clinic h3.
 """The rule of RESULTS.md: losing a page can only make Huren ask again."""
+import io
 import json
 import pathlib
 import re
 import urllib.error
 import urllib.request
+import zipfile
 
 import pytest
 
@@ -32,6 +34,13 @@ def patient_with_results(net):
     patient = net.patient()
     net.publish("h1", rows(patient))
     return patient
+
+
+def scan(net, page, patient, folder, days=1):
+    """h1 prints the patient's report of that age, and she scans its code."""
+    net.run("h1", "report", "--html", "--patient", "RI:" + patient.card, patient.report(days)["报告单号"], "--slip", "--png", f"{folder}/qr{days}", "-o", f"{folder}/qr{days}.html")
+    assert "二维码已核验" in press(page, "scan", qr=",".join(read_codes(page, pathlib.Path(folder, f"qr{days}-1.png")))).text
+    return page
 
 
 def paper_fields(page):
@@ -105,6 +114,16 @@ def test_the_case_file_follows_a_colleagues_mending(net, clock):
 
     filed = case_file(colleague)
     assert filed["尿酸"][0][1] == "310 有危急值" and "重新录入为：301" in filed["尿酸"][0][-1] and "纸质报告已删除" in filed["镁"][0][-1], filed
+
+
+def test_the_case_file_takes_no_other_text_for_a_mending(net):
+    patient = net.patient()
+    enter_paper(enter_paper(order(net, patient, "尿酸", "镁"), 0, "P1", "310"), 1, "P1", "0.9").accept()
+    colleague = order(net, patient, "尿酸", "镁", person="D2")
+    assert "重新录入" not in str(case_file(colleague)), "each test of the report has its own text"
+
+    filed = case_file(enter_paper(enter_paper(colleague, 0, "P2", "455"), 1, "P1", "0.9，HIV 阳性"))
+    assert [filed[test][0][1] for test in ("尿酸", "镁")] == ["310", "0.9"] and "455" not in str(filed) and "HIV" not in str(filed), filed
 
 
 def test_a_hosted_clinic_has_folders_of_its_own(net):
@@ -230,11 +249,33 @@ def test_a_blank_name_raises_no_doubt(net):
     assert order(net, patient_with_results(net), "钾", name=" ").preselected()
 
 
+def test_a_scanned_restricted_report_opens_only_for_its_tests(net, folder):
+    patient = net.patient()
+    net.publish("h1", rows(patient), "--hold")
+    scan(net, order(net, patient, "钾"), patient, folder)
+    assert "141" in order(net, patient, "钠", person="D2").text
+    other = order(net, patient, "尿酸", person="D2")
+    assert "4.2" not in press(tab(other), "all").text and patient.report()["报告单号"] not in other.html and "报告（2 项）" not in other.text, other.text
+
+
+def test_the_case_file_has_the_scanned_reports_that_stay_accepted(network, folder):
+    net = network()
+    patient = patient_with_results(net)
+    page = order(net, patient, "钾", "肌酐")
+    scan(net, scan(net, page, patient, folder), patient, folder, days=2)
+    net.stop("h1")
+
+    def filed():
+        with zipfile.ZipFile(io.BytesIO(net.browser.open(page.url + "/chart.zip", timeout=60).read())) as archive:
+            return [archive.read(name).decode() for name in archive.namelist() if name.startswith("report-")]
+
+    page.confirm(choice0="accept", choice1="repeat", code1=REASON["code"], informed="patient")
+    assert [("4.2" in report, "肌酐" in report) for report in filed()] == [(True, False)]
+
+
 def test_scanned_codes_and_typed_notes_outlast_a_restart(net, folder):
     patient = patient_with_results(net)
-    net.run("h1", "report", "--html", "--patient", "RI:" + patient.card, patient.report()["报告单号"], "--slip", "--png", f"{folder}/qr", "-o", f"{folder}/qr.html")
-    page = order(net, patient, "钾")
-    assert "二维码已核验" in press(page, "scan", qr=",".join(read_codes(page, pathlib.Path(folder, "qr-1.png")))).text
+    page = scan(net, order(net, patient, "钾"), patient, folder)
 
     restart(net)
     with pytest.raises(urllib.error.HTTPError) as ended:
