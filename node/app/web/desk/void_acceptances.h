@@ -3,7 +3,7 @@
  *
  * That waits for the call `orders`.  A page that is merely reloaded after the signature cannot
  * put the test back into the order, so its acceptance was real.  For the same reason, nothing
- * is undone after a typed order or a CDS Hooks card, where the confirmation is the last step. */
+ * is undone after a typed order or a CDS Hooks card, which have no such call. */
 #ifndef NODE_WEB_DESK_VOID_ACCEPTANCES_H
 #define NODE_WEB_DESK_VOID_ACCEPTANCES_H
 
