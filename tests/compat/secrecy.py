@@ -179,8 +179,8 @@ def check():
         holds(f"the fourteenth set's {home} is sound", lambda: huren(home, "audit", "verify"))
     holds("a result that contradicts its order is not eligible, also in a recount", lambda: figures(month) == e["figures"] == recount())
     holds("its decision replays, as do those on paper", lambda: huren("office", "audit", "replay"))
-    holds("an unanswered column of secrecy is a task, and a declined one is not",
-          lambda: [task["about"] for task in huren("a", "todo", must=False) if task["kind"] == "source_secrecy"] == ["obeyed"])
+    holds("an unanswered column of secrecy is an urgent task, and a declined one is none",
+          lambda: [[task["about"], task["level"]] for task in huren("a", "todo", must=False) if task["kind"] == "source_secrecy"] == [["obeyed", "now"]])
     holds("a waiting table has all its rows but the erased patient's", lambda: [card(n) in waiting() for n in (21, 22, 23)] == [True, False, True])
     holds("two disputes outlast their corrections at both hospitals", lambda: disputes("b") == e["disputes"] and len(disputes("a")) == 2)
     holds("their corrected values are not preselected", lambda: seen(31, "preselected") == seen(32, "preselected") == [["4.30", False]])

@@ -267,7 +267,7 @@ def check():
     if clerk:
         holds("a draft keeps its edited conclusion", lambda: all(text in html.unescape(clerk.report(25)) for text in (FINDINGS, "窦性心动过缓")))
         holds("a withdrawn report's unchanged row revives nothing", lambda: uploaded(None) == [])
-        holds("its changed row is published once she has saved it", lambda: uploaded("4.40", saves=True) == ["4.40"] or age >= 14)
+        holds("its changed row is published only once she has saved it", lambda: [uploaded("4.40"), uploaded("4.40", saves=True)] == [[], ["4.40"]] or age >= 14)
         holds("the disputed report can be withdrawn", lambda: clerk.withdraws(23, "misfiled") or until(lambda: "请核对姓名" not in clerk.send("/today"), 20))
     stop()
     courier()

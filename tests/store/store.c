@@ -94,10 +94,10 @@ test_what_is_no_store_is_refused(void **state)
 static void
 test_a_store_of_a_later_release_is_refused(void **state)
 {
-    static const char later[] = "huren store 18";
+    static const char later[] = "huren store 19";
     struct test_dir dir = dir_make();
     uint8_t row[8 + sizeof later - 1];
-    MDB_val k = {6, (void *)(uintptr_t) "format"}, v = {sizeof row, row};
+    MDB_val k = {6, (void *)(uintptr_t)"format"}, v = {sizeof row, row};
     struct hash check;
     MDB_env *env;
     MDB_txn *txn;

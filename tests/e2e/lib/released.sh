@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-LAST_RELEASE=0.16.0 # CI builds only this one.  A test that needs an older release belongs in the full tier.
+LAST_RELEASE=0.17.0 # CI builds only this one.  A test that needs an older release belongs in the full tier.
 RELEASE_TABLE=$(realpath "${BASH_SOURCE[0]%/*}/../../../node/manual/en/upgrade.md")
 
 # release_commit RELEASE prints the commit of a version, from the table in the manual.  Any other word is taken as a commit.
@@ -8,7 +8,7 @@ release_commit() {
 }
 
 # released RELEASE prints the path of an earlier release's program.  It builds that program from the history of this
-# repository into build/released, where it stays for the next run.  Call it as `old=$(released 0.16.0) || exit`:
+# repository into build/released, where it stays for the next run.  Call it as `old=$(released 0.17.0) || exit`:
 # the status is 77 (skipped) if the clone lacks the commit, and 1 if the build fails.
 # HR_RELEASED_PRESET=unoptimized builds in half the time, which suits tests but no benchmark.
 released() {

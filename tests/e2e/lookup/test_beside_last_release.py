@@ -9,45 +9,11 @@ import unittest.mock
 import both_releases
 from further_reports import TESTS
 from network import Network
-from same_advice import CHANGING
 from second_network import in_two_networks
 from twins import seeded
 
-
-def is_changing(story, number):
-    return story["orders"][number].get("department") in CHANGING or story.get("age", 70) < 14
-
-
-def has_later_version(story, number):
-    return any(report.get("versions") for report in story["reports"])
-
-
-def has_waiting_version(story, number):
-    return any("waits_for" in version for report in story["reports"] for version in report.get("versions", []))
-
-
-def has_restricted_culture_with_versions(story, number):
-    return any(".CULT." in TESTS[report["test"]].item and report.get("restricted") and report["versions"] for report in story["reports"])
-
-
-def has_own_restricted_report_without_a_code(story, number):
-    return any(report.get("restricted") and report.get("item") == "" and report["at"] == "h3" for report in story["reports"])
-
-
 # Each change has the orders that it may concern, and the kinds of difference that it may make there.
-INTENDED = {
-    "Nothing is preselected for a child, or in a department whose patients change quickly": (
-        is_changing, r"line's offer: \('preselected', 'none'\) > \('acceptable', '(department|child)'\)"
-                     r"|page's preselection: True > None|result's preselected: True > False"),
-    "The page prints a critical value that was rechecked": (lambda story, number: len(story["reports"]) > 1, r"page's value: None > True"),
-    "A result says that its correction waits at the issuer": (has_waiting_version, r"result's caveat note: None > True"),
-    "A version whose value the log confirms is unchanged": (has_later_version, r"result's change: none > unchanged|result's caveat corrected: True > None"),
-    "A label restricts the later versions of a culture too": (
-        has_restricted_culture_with_versions, r"closed results: .* > \[('(held by the issuer|withdrawn)'(, )?)+\]"
-                                              r"|(result|FHIR's report): True > None|item's state: not_asked > nothing_found|launch's complete: False > True"),
-    "A restricted report that may be opened counts as unmapped if it has no code": (
-        has_own_restricted_report_without_a_code, r"(caveat unseen|warning card): None > True|launch's (show|interrupt): False > True|launch's complete: True > False"),
-}
+INTENDED = {}
 IN_TWO_NETWORKS = {}
 
 

@@ -2,7 +2,7 @@
 # Tier: change
 # Goal: what every release stored opens whole: results, corrections, decisions, backups, evidence and charter.
 # Method: their frozen data directories in tests/compat, run with the new program, and each value is compared.
-# Of a release before the last, it opens only the set that this release introduced, unless HR_ALL_SETS=1.
+# It opens those of the first format and of the last release, or all with HR_ALL_SETS=1.
 # Their ports are fixed (27481 to 27484), so each runs in a network namespace or, where none can be made, under a lock.
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/released.sh
@@ -13,10 +13,9 @@ opened=0
 for folder in "$frozen"/*/; do
     [ -f "$folder/homes.tar.xz" ] || continue
     release=$(basename "$folder")
-    extent=(--introduced)
-    if [ -n "${HR_ALL_SETS:-}" ] || [ "$release" = "$(release_commit "$LAST_RELEASE")" ]; then extent=(); fi
+    [[ -n ${HR_ALL_SETS:-} || $release = 84ed75c || $release = "$(release_commit "$LAST_RELEASE")" ]] || continue
     # The last line is "N of N" checks.
-    if "${apart[@]}" bash "$frozen/check.sh" "$HUREN" "$folder" "${extent[@]}" >"$work/said" 2>&1 && tail -1 "$work/said" | has -xE '([1-9][0-9]*) of \1'; then
+    if "${apart[@]}" bash "$frozen/check.sh" "$HUREN" "$folder" >"$work/said" 2>&1 && tail -1 "$work/said" | has -xE '([1-9][0-9]*) of \1'; then
         echo "$release: $(tail -1 "$work/said")"
         opened=$((opened + 1))
     else
@@ -24,4 +23,4 @@ for folder in "$frozen"/*/; do
         grep -v '^ok ' "$work/said" || true
     fi
 done
-[ "$opened" -gt 0 ] || fail "no release was opened from $frozen"
+[ "$opened" -ge 2 ] || fail "only $opened releases were opened from $frozen"

@@ -164,7 +164,7 @@ def test_a_peer_before_the_last_release_is_served_and_named(net, old):
     def named():
         return [(task["about"], "0.14.0" in task["text"]) for task in net.todo("h1") if task["kind"] == "old_release"]
 
-    assert [task["about"] for task in net.todo("h1") if task["kind"] == "upgrade"] == ["findings"]
+    assert [task["about"] for task in net.todo("h1") if task["kind"] == "upgrade" and task["about"] in ("findings", "texts")] == [], "these concern earlier releases"
     assert named() == [], "the authority and the regulator still run the last release"
     version = run_command([HUREN, "--version"]).stdout.split()[1].encode()
     older = pathlib.Path(WORK, "older")

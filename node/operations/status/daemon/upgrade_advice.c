@@ -11,7 +11,7 @@
 #include "store/kv.h"
 #include "store/log.h"
 
-enum { ADVICE_S = 30 * 86400, WHOLE_TEXTS_SINCE = 16 };
+enum { ADVICE_S = 30 * 86400, WHOLE_TEXTS_SINCE = 16, OWN_FINDINGS_SINCE = 17 };
 
 static struct warning
 advice(const char *about, const char *command)
@@ -73,16 +73,20 @@ advise_officials(const struct network *network, json_t *status)
 static void
 advise_issuer(struct store_txn *txn, json_t *status)
 {
-    warning_raise(
-        status, ENDS_BY_NOTED, advice("findings", "huren help upgrade"),
-        _("Releases before 0.17.0 could publish a referrer's diagnosis as the finding "
-          "of an examination, and ignored a word such as void in a file name in GBK. "
-          "Withdraw such reports and send them again, and import such files again."));
-
     uint64_t format;
     if (store_kv_get_u64(txn, SPACE_HOME, text_view(""), text_view(UPDATED_FROM_NAME),
-                         &format) == STATUS_OK &&
-        format < WHOLE_TEXTS_SINCE) {
+                         &format) != STATUS_OK) {
+        return;
+    }
+
+    if (format < OWN_FINDINGS_SINCE) {
+        warning_raise(
+            status, ENDS_BY_NOTED, advice("findings", "huren help older"),
+            _("Releases before 0.17.0 could publish a referrer's diagnosis as the finding "
+              "of an examination, and ignored a word such as void in a file name in GBK. "
+              "Withdraw such reports and send them again, and import such files again."));
+    }
+    if (format < WHOLE_TEXTS_SINCE) {
         warning_raise(
             status, ENDS_BY_NOTED, advice("texts", "huren help older"),
             _("Releases before 0.16.0 could drop signs and exponents from RTF or HTML, "
