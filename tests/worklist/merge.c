@@ -240,17 +240,16 @@ only_a_changed_result_is_sent_as_corrected(void **state)
 }
 
 static void
-the_previous_release_gets_parts_that_join_again(void **state)
+the_parts_that_an_old_release_stored_join(void **state)
 {
     (void)state;
-    json_auto_t *entry = entry_from(HEADINGS K("4.2") NA("140"), "{'value 1':'139'}");
-    json_auto_t *none = parts_split(entry);
-    assert_true(json_is_array(none) && json_array_size(none) == 0);
-    (void)merge(entry, HEADINGS ROW("氯,100,mmol/L,血清") K("4.9"), false);
-    json_set_text(json_object_get(entry, "edits"), "value 2", "101");
+    json_auto_t *first = entry_from(HEADINGS K("4.2") NA("140"), "{'value 1':'139'}");
+    json_auto_t *second =
+        entry_from(HEADINGS ROW("氯,100,mmol/L,血清") K("4.9"), "{'value 0':'101'}");
+    assert_false(parts_belong_together(first, second));
 
-    json_auto_t *parts = parts_split(entry);
-    json_t *first = json_array_get(parts, 0), *second = json_array_get(parts, 1);
+    json_set_flag(json_object_in(first, "ceded"), "钾", true);
+    assert_int_equal(worklist_review(&options, first, NULL, NULL), STATUS_OK);
     const struct sent one = sent_by(first), other = sent_by(second);
     assert_string_equal(one.text, "[ 钠=139 ]");
     assert_string_equal(other.text, "[ 氯=101 钾=4.9 ]");
@@ -259,12 +258,6 @@ the_previous_release_gets_parts_that_join_again(void **state)
     assert_int_equal(parts_absorb(&options, first, second), STATUS_OK);
     const struct sent joint = sent_by(first);
     assert_string_equal(joint.text, "[ 钠=139 氯=101 钾=4.9 ]");
-
-    /* The previous release cannot keep one result of a name and drop another. */
-    json_auto_t *twins = entry_from(
-        HEADINGS ROW("中性粒细胞,60,%,全血") ROW("中性粒细胞,3.6,10^9/L,全血"), NULL);
-    (void)merge(twins, HEADINGS ROW("中性粒细胞,3.9,10^9/L,全血"), false);
-    assert_null(parts_split(twins));
 }
 
 int
@@ -275,6 +268,6 @@ main(void)
         cmocka_unit_test(a_table_changes_only_what_it_has_changed),
         cmocka_unit_test(a_replaced_value_comes_back_only_with_a_question),
         cmocka_unit_test(only_a_changed_result_is_sent_as_corrected),
-        cmocka_unit_test(the_previous_release_gets_parts_that_join_again)};
+        cmocka_unit_test(the_parts_that_an_old_release_stored_join)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

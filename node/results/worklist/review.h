@@ -21,7 +21,6 @@
  *   follows, misfiled    it replaces a withdrawn report; it is withdrawn as another patient's
  *   packed               in place of rows, a report from the log; this is never stored
  *   ceded, revision      the tests that another route has changed (logged.h); what a form sends
- *   key, prints          only the previous release reads these (parts.h)
  * The daemon sets these whenever it lists the entry:
  *   is_head, lacks_head  it is only a head (head.h); an earlier release has stored it
  *   unmapped, doubtful,  how other hospitals see the published version

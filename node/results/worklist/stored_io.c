@@ -2,9 +2,7 @@
 
 #include "node/results/publish/sealed_io.h"
 #include "node/results/worklist/head.h"
-#include "node/results/worklist/parts.h"
-#include "node/results/worklist/saved_io.h"
-#include "store/cursor.h"
+#include "store/kv.h"
 
 #define KEY_LABEL "huren worklist v1"
 
@@ -65,11 +63,14 @@ stored_get(const struct stored_place *place, const char *member, const char *id,
     return stored_open(place, row, true, entry);
 }
 
-/* Store an entry after its `head`, which may be NULL. */
-static enum status
-put(const struct stored_place *place, const char *member, const json_t *entry,
-    const json_t *head)
+enum status
+stored_put(const struct stored_place *place, const char *member, const json_t *entry)
 {
+    if (!json_has_text(entry, "id") || json_flag(entry, "is_head")) {
+        return STATUS_MALFORMED;
+    }
+
+    json_auto_t *head = head_of(entry);
     char *body = json_dumps(entry, JSON_COMPACT);
     char *first = head == NULL ? NULL : json_dumps(head, JSON_COMPACT);
     if (body == NULL || (head != NULL && first == NULL)) {
@@ -96,43 +97,8 @@ put(const struct stored_place *place, const char *member, const json_t *entry,
 }
 
 enum status
-stored_put(const struct stored_place *place, const char *member, const json_t *entry)
-{
-    if (!json_has_text(entry, "id") || json_flag(entry, "is_head")) {
-        return STATUS_MALFORMED;
-    }
-    json_auto_t *head = head_of(entry);
-    return put(place, member, entry, head);
-}
-
-enum status
 stored_drop(const struct stored_place *place, const char *member, const char *id)
 {
     return none_is_fine(store_kv_drop(place->txn, SPACE_WORKLIST, text_view(place->network),
                                       text_view(name_of(member, id).text)));
-}
-
-enum status
-stored_hand_back(const struct stored_place *place, bool dry_run, size_t *refused)
-{
-    struct cursor cursor =
-        cursor_under(place->txn, SPACE_WORKLIST, place->network, text_view(""));
-    while (cursor_next(&cursor)) {
-        json_auto_t *entry = NULL;
-        TRY(stored_open(place, cursor.value, true, &entry));
-        if (entry == NULL || json_flag(entry, "lacks_head")) {
-            continue;
-        }
-
-        struct row_name member;
-        text_show(cursor.name, member.text, sizeof member.text);
-        member.text[strcspn(member.text, "/")] = '\0';
-        json_auto_t *parts = parts_split(entry);
-        *refused += parts == NULL;
-        JSON_EACH (part, dry_run ? NULL : parts) {
-            TRY(put(place, member.text, part, NULL));
-            TRY(saved_note_change(place->txn));
-        }
-    }
-    return cursor.status;
 }

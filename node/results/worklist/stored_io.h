@@ -28,8 +28,4 @@ enum status stored_drop(const struct stored_place *place, const char *member, co
 enum status stored_get(const struct stored_place *place, const char *member, const char *id,
                        json_t **entry);
 
-/* Rewrite the entries that the previous release would misread (parts.h), or with `dry_run` only
- * check that this is possible.  Add the number of those that it cannot express to *refused. */
-enum status stored_hand_back(const struct stored_place *place, bool dry_run, size_t *refused);
-
 #endif

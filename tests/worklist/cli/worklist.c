@@ -220,7 +220,7 @@ a_report_that_still_stands_is_not_called_withdrawn(void **state)
 }
 
 #define TABLE(test, specimen, conclusion)                                                      \
-    "报告单号,身份证号,姓名,采样时间,项目名称,标本类型,检查结论\n"   \
+    "报告单号,身份证号,姓名,采样时间,项目名称,标本类型,检查结论\n"                             \
     "R1,110105194912310029,林小禾,2025-03-01 08:00," test "," specimen "," conclusion "\n"
 
 static void

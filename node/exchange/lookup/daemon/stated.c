@@ -63,8 +63,9 @@ hash_texts(struct network *n, struct stated *s)
     hash_text(n, s, KEPT_ORDER, s->order, s->hashes[KEPT_ORDER]);
     hash_text(n, s, KEPT_PERSON, s->person, s->hashes[KEPT_PERSON]);
 
-    memcpy(s->spellings[0], s->hashes[KEPT_ENCOUNTER], SHORT_HASH_BYTES);
-    hash_text(n, s, KEPT_ENCOUNTER, visit_number_fold(s->encounter).text, s->spellings[1]);
+    memcpy(s->spellings[SPELLING_STATED], s->hashes[KEPT_ENCOUNTER], SHORT_HASH_BYTES);
+    hash_text(n, s, KEPT_ENCOUNTER, visit_number_fold(s->encounter).text,
+              s->spellings[SPELLING_FOLDED]);
 }
 
 void

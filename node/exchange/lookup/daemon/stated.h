@@ -7,7 +7,7 @@
 #include "node/core/engine/core.h"
 #include "node/core/logs/kept.h"
 
-enum { STATED_SPELLINGS = 2 };
+enum { SPELLING_STATED, SPELLING_FOLDED, STATED_SPELLINGS };
 
 struct stated {
     /* As given; they belong to the arguments of the call.  "": not stated. */
@@ -18,7 +18,8 @@ struct stated {
     uint32_t purpose, title, informed; /* the numbers of log.proto; 0: not stated */
     uint8_t hashes[KEPT_PERSON + 1][SHORT_HASH_BYTES]; /* by enum kept_what */
     /* The hashes of the visit's number as it was stated, and folded (logs/visit_number.h).  A
-     * row that names a visit stands under both, because older releases know only the first. */
+     * row that names a visit stands under the second, or under the first if an older release
+     * wrote it. */
     uint8_t spellings[STATED_SPELLINGS][SHORT_HASH_BYTES];
 };
 

@@ -9,7 +9,6 @@
 #include "node/results/worklist/kin.h"
 #include "node/results/worklist/logged.h"
 #include "node/results/worklist/merge.h"
-#include "node/results/worklist/parts.h"
 #include "node/results/worklist/review.h"
 #include "node/results/worklist/services.h"
 #include "node/results/worklist/tables.h"
@@ -166,7 +165,6 @@ merge_into(struct intake *intake, json_t *entry, const struct merge_request *req
     } else {
         json_array_append(intake->docket->changed, entry);
     }
-    parts_note_version(next, request->table, true);
     json_object_clear(entry);
     json_object_update(entry, next);
     TRY(worklist_review(request->options, entry, NULL, NULL));
@@ -279,7 +277,6 @@ make_entry(struct intake *intake, json_t *table, json_t *added)
                          json_sprintf("%08x%08x", randombytes_random(), randombytes_random()),
                          "added", (json_int_t)docket->in.options.now_s, "edits"));
     kin_note(entry, table);
-    parts_note_version(entry, table, true);
 
     const json_t *latest = NULL;
     TRY(find_entries(docket, table, entries, withdrawn));
