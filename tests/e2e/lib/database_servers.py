@@ -11,18 +11,21 @@ import sqlite3
 import subprocess
 import tempfile
 import threading
+import time
 from collections.abc import Iterator
 
 from nodes import until
 
 PASSWORD = "s3cr;t+%41 pw"
+MYSQL = pathlib.Path(__file__).parents[3] / "build/mysql"  # scripts/setup.sh installs it there.
+MYSQLD, MYSQL_DRIVER = MYSQL / "bin/mysqld", next(MYSQL.glob("lib/libmyodbc*w.so"), None)
 
 
 class Line:
-    """Forwards connections to a port.  It cuts each one after `limit` bytes from the server."""
+    """Forwards connections to a port.  Each one waits `greeting_s` seconds, and is cut after `limit` bytes from the server."""
 
     def __init__(self, target: int) -> None:
-        self.target, self.limit, self.cuts, self.connections = target, 1 << 60, 0, 0
+        self.target, self.limit, self.cuts, self.connections, self.greeting_s = target, 1 << 60, 0, 0, 0
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
@@ -34,6 +37,7 @@ class Line:
     def forward(self, client: socket.socket) -> None:
         left = self.limit
         self.connections += 1
+        time.sleep(self.greeting_s)
         with contextlib.suppress(OSError), client, socket.create_connection(("127.0.0.1", self.target)) as server:
             while data := (ready := select.select([client, server], [], [])[0][0]).recv(65536):
                 if ready is client:
@@ -57,7 +61,7 @@ class Database:
         self.client = {"PostgreSQL": ["psql", "-qXAt", "-F\t", "-v", "ON_ERROR_STOP=1", "-h", str(folder), "-p", str(port), "-U", "postgres"],
                        "MariaDB": mariadb, "MySQL": mariadb}.get(kind, [])
         if kind == "MySQL":
-            self.connection = self.connection.replace("MySQL Unicode", os.environ["HR_MYODBC"]) + ";NO_CACHE=1"
+            self.connection = self.connection.replace("MySQL Unicode", str(MYSQL_DRIVER)) + ";NO_CACHE=1"
         if kind == "SQLite":
             self.connection = f"Driver=SQLite3;Database={folder}/lis.db"
 
@@ -81,7 +85,7 @@ def start(kind: str) -> Iterator[Database]:
         if kind == "SQLite":
             yield db
             return
-        user = "nobody" if os.getuid() == 0 else None
+        user = "nobody" if os.getuid() == 0 and kind != "MySQL" else None  # That user may be unable to reach the build folder.
         if user:
             shutil.chown(folder, user)
         if kind == "PostgreSQL":
@@ -90,7 +94,7 @@ def start(kind: str) -> Iterator[Database]:
             serve = [f"{programs}/postgres", "-FD", data, "-p", str(port), "-h", "127.0.0.1", "-k", folder]
             first, account = "postgres", f"CREATE DATABASE lis; CREATE USER huren SUPERUSER PASSWORD '{PASSWORD}';"
         elif kind == "MySQL":
-            options = [os.environ["HR_MYSQLD"], "--no-defaults", f"--datadir={data}", "--skip-name-resolve", f"--log-error={folder}/log"]
+            options = [MYSQLD, "--no-defaults", "--user=root", f"--datadir={data}", "--skip-name-resolve", f"--log-error={folder}/log"]
             create = [*options, "--initialize-insecure"]
             serve = [*options, f"--port={port}", "--bind-address=127.0.0.1", f"--socket={folder}/socket", "--loose-mysqlx=0", "--skip-log-bin"]
             first, account = "mysql", f"CREATE DATABASE lis; CREATE USER huren IDENTIFIED BY '{PASSWORD}'; GRANT ALL ON lis.* TO huren;"

@@ -3,6 +3,9 @@
 # Method: real PostgreSQL and MariaDB servers, whose own lists of sessions are the oracle.
 import contextlib
 import json
+import os
+import pathlib
+import select
 import signal
 import subprocess
 
@@ -45,6 +48,30 @@ def guarded_by(lab, condition):
     until("the source is read again", lambda: "unchanged" in lab.run(ok=(0, 1, 2)))
 
 
+def descendants(pid):
+    found = []
+    with contextlib.suppress(OSError):
+        for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+            for child in map(int, children.read_text().split()):
+                found += [child, *descendants(child)]
+    return found
+
+
+def stop_as_systemd_does():
+    """With KillMode=mixed, the service's other processes are killed as soon as the daemon has ended."""
+    pid, others = int((ISSUER / "serve.pid").read_text()), []
+    main = os.pidfd_open(pid)
+    for child in descendants(pid):
+        with contextlib.suppress(ProcessLookupError):
+            others.append(os.pidfd_open(child))
+    signal.pidfd_send_signal(main, signal.SIGTERM)
+    assert select.select([main], [], [], 90)[0], "the daemon does not stop"
+    for process in main, *others:
+        with contextlib.suppress(ProcessLookupError):
+            signal.pidfd_send_signal(process, signal.SIGKILL)
+        os.close(process)
+
+
 def test_a_transaction_that_is_rolled_back_publishes_nothing(lab):
     if not is_postgres(lab):
         lab.db.sql("SET GLOBAL tx_isolation = 'READ-UNCOMMITTED';")
@@ -69,7 +96,9 @@ def test_an_abandoned_query_is_cancelled(lab, ending):
     with guarded_by(lab, "pg_sleep(600)::text = ''" if is_postgres(lab) else "BENCHMARK(1e11, id) = 0"):
         if ending == "node":
             until("the query runs", running, 90)
-            daemon("stop")
+            lab.db.line.greeting_s = 1  # A busy server is slow to accept the connection that cancels.
+            stop_as_systemd_does()
+            lab.db.line.greeting_s = 0
         else:
             with subprocess.Popen([HUREN, "--home", str(ISSUER), "source", "run", lab.name]) as command:
                 until("the query runs", running)

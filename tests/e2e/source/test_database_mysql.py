@@ -1,17 +1,18 @@
 # Tier: full
 # Goal: with MySQL's own server and driver, a query that fails among its rows is an error with its cause, and no report vanishes.
-# Method: Debian has neither, so HR_MYSQLD names the server's program, and HR_MYODBC the library of the Unicode driver.
+# Method: Debian has neither, so `scripts/setup.sh tools` installs those of conda-forge.
 import os
+import shutil
 
 import pytest
 
-from database_servers import start
+from database_servers import MYSQL_DRIVER, start
 from network import Network
 from nodes import run_at
 from twins import moment
 from typed_tables import POTASSIUM, View
 
-pytestmark = pytest.mark.skipif(not {"HR_MYSQLD", "HR_MYODBC"} <= set(os.environ), reason="HERE: HR_MYSQLD and HR_MYODBC name no MySQL")
+pytestmark = pytest.mark.skipif(not MYSQL_DRIVER, reason="no MySQL (scripts/setup.sh tools)" if shutil.which("micromamba") else "HERE: MySQL needs micromamba")
 
 
 @pytest.fixture(scope="module")
@@ -23,7 +24,7 @@ def net(work):
 
 @pytest.fixture(scope="module")
 def db():
-    os.environ["LD_LIBRARY_PATH"] = os.path.dirname(os.environ["HR_MYODBC"])  # The manual advises this for a driver with its own OpenSSL.
+    os.environ["LD_LIBRARY_PATH"] = str(MYSQL_DRIVER.parent)  # The manual advises this for a driver with its own OpenSSL.
     with start("MySQL") as database:
         yield database
 
