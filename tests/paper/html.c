@@ -434,7 +434,7 @@ many_rows_stand_in_one_table_whose_head_repeats(void **state)
     assert_int_equal(times(page, "<thead>"), 1);
     assert_int_equal(times(page, "<tr><td>"), 200);
     has(page, "<td>200</td>");
-    has(page, "thead{display:table-header-group}\ntr{break-inside:avoid}");
+    has(page, "thead{display:table-header-group}\ntr{page-break-inside:avoid}");
     has(page, "@page{size:A4");
     assert_true(strstr(page, "姓名") <
                 strstr(page, "</thead>")); /* who it is, on every sheet */

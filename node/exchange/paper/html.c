@@ -380,7 +380,7 @@ put_caveats(struct page *p, const struct report_form *f, const Hr__Item *item,
 {
     struct pb_box box;
     Hr__Item alone = *item;
-    alone.note = alone.specimen_state = (char *)(uintptr_t) "";
+    alone.note = alone.specimen_state = (char *)(uintptr_t)"";
     /* The few caveats of one value need no budget, and none of them may be lost. */
     pb_arena_init(&box.arena, box.memory, sizeof box.memory, SIZE_MAX / 2);
     const struct assessment assessed = value_assess(&f->clinical, f->report, item);
@@ -615,7 +615,7 @@ put_examination(struct page *p, const struct report_form *f)
     put_top(p, f, imaging ? _("Examination Report") : _("Pathology Report"));
     put_examination_head(p, f, imaging);
     page_html(p,
-              "</th></tr>\n</thead>\n<tbody>\n<tr style=\"break-inside:auto\"><td "
+              "</th></tr>\n</thead>\n<tbody>\n<tr style=\"page-break-inside:auto\"><td "
               "style=\"border-top:.4mm solid;border-bottom:0\">\n<h2>%s</h2>\n",
               _("examinations"));
     for (size_t i = 0; i < r->n_items; i++) {
