@@ -269,28 +269,16 @@ up() {
     done
     [ -z "${HR_BEFORE_START:-}" ] || "$HR_BEFORE_START" "$dir"
     for h in "${names[@]}"; do start "$dir/$h"; done
-    wait_ready "$dir" "${names[@]}"
+    wait_ready "${names[@]/#/$dir/}"
     say "$n hospitals, an authority and a regulator run in $dir (network $NETWORK); stop them with"
     say "  scripts/alliance.sh down $dir"
 }
 
-# Ready: everybody has all four documents and their packs, may sign, and listens for HTTP and MLLP if it should.
-wait_ready() {
-    local dir=$1 h status waiting=" ${*:2}"
-    local ready='"signing":\{"pub":\{"state":"open"[^}]*\},"exch":\{"state":"open".*"charter":\{("[a-z]+":\{[^}]*\},?){4}\}'
-    local lacks_pack='"annex":false,"in_force_from":"[^"]*","state":"missing"' # A node of another release has to fetch it.
-    for _ in {1..600}; do
-        set -- $waiting
-        waiting=
-        for h in "$@"; do
-            status=$("$HUREN" --home "$dir/$h" --json status 2>/dev/null) || true
-            [[ $status =~ $ready && ! $status =~ $lacks_pack && $status != *'"failed":["'* ]] || waiting="$waiting $h"
-        done
-        [ -z "$waiting" ] && return 0
-        sleep 0.1
-    done
-    say "alliance.sh: not ready after a minute:$waiting"
-    for h in $waiting; do say "--- $h"; tail -5 "$dir/$h/serve.log" >&2; done
+wait_ready() { # HOME...
+    local late home
+    late=$(HUREN=$HUREN python3 -S "$here/tests/e2e/lib/control.py" ready 120 "$@") && return 0
+    say "alliance.sh: not ready after two minutes:"
+    while IFS= read -r home; do say "--- $home"; tail -5 "$home/serve.log" >&2; done <<<"$late"
     return 1
 }
 

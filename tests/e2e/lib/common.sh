@@ -19,6 +19,7 @@ export HUREN
 source_tree=$PWD
 lib=tests/e2e/lib
 export PYTHONPATH=${PYTHONPATH:+$PYTHONPATH:}$source_tree/$lib
+export PYTHONPYCACHEPREFIX=$source_tree/build/pycache PYTHONDONTWRITEBYTECODE=
 shared=${HUREN_SHARED:-$source_tree/../shared}
 export HR_HTTP=${HR_HTTP:-no} # few scenarios need the processes that answer browsers ...
 export HR_MLLP=${HR_MLLP:-no} # ... or laboratory systems
@@ -171,22 +172,8 @@ if not good:
 # Wait until an expression over the status of a home (s, and n for its only
 # network) holds, at most so many seconds.
 wait_status() { # HOME SECONDS EXPRESSION
-    python3 -S -c '
-import json, os, subprocess, sys, time
-home, seconds, expression = sys.argv[1:]
-until = time.monotonic() + 3 * int(seconds)  # a loaded machine gets three times as long
-while time.monotonic() < until:
-    try:
-        status = [os.environ["HUREN"], "--home", home, "--json", "status"]
-        s = json.loads(subprocess.run(status, capture_output=True, check=True).stdout)
-        n = s["networks"][0]
-        log = {l["origin"].split("/", 1)[1].split("/")[0] + "/" + l["origin"].split("/")[2]: l for l in n["logs"]}
-        if eval("(" + expression + ")"):
-            sys.exit(0)
-    except Exception:
-        pass  # it does not say so yet
-    time.sleep(0.1)
-sys.exit(1)' "$@" && return 0
+    # A loaded machine gets three times as long.
+    python3 -S "$source_tree/$lib/control.py" until $((3 * $2)) "$1" "$3" && return 0
     fail "$1 did not come to: $3"
     "$HUREN" --home "$1" --json status | head -c 3000
     return 0

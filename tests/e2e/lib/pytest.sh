@@ -5,7 +5,7 @@
 python_scenario=$(basename "${2##*/test_}" .py)
 . tests/e2e/lib/common.sh
 . tests/e2e/lib/clock.sh
-export HR_WORK=$work HR_BEGUN PYTHONDONTWRITEBYTECODE=1
+export HR_WORK=$work HR_BEGUN
 
 code=0
 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 /usr/bin/python3 -m pytest "${@:2}" || code=$?

@@ -5,13 +5,13 @@ usage: settle.py FOLDER [SECONDS]      The program is $HUREN.  Exit code 1 follo
 A node that is stopped, paused, offline or no member takes no part, and nobody owes it anything.
 """
 import glob
-import json
 import os
 import socket
 import struct
-import subprocess
 import sys
 import time
+
+from control import status_of
 
 
 def answers(home):
@@ -91,14 +91,6 @@ def missing_entries(name, node, nodes):
             cosigners = max(copy.get(f"{head}_by", 0) * (copy.get(f"{head}_size") == signed["head"]) for head in ("cosigned", "offered"))
             if kind == "pub" and cosigners < min(witnesses(other, cosigning)):
                 yield f"lacks cosignatures of {other[kind]}"
-
-
-def status_of(home):
-    """A command refuses the daemon of another release, which is then asked by its own program."""
-    done = subprocess.run([os.environ["HUREN"], "--home", home, "--json", "status"], capture_output=True)
-    if not done.stdout and os.path.exists(own := f"/proc/{answers(home)}/exe"):
-        done = subprocess.run([os.path.realpath(own), "--home", home, "--json", "status"], capture_output=True)
-    return done.stdout and json.loads(done.stdout)
 
 
 def pending(homes):
