@@ -5,13 +5,12 @@
 #   scripts/lint.sh [SINCE]               all files that were added since then (default 6e2e3b35)
 #   scripts/lint.sh --changed [COMMIT]    those of them that differ from COMMIT (default: the last release).  Every C file that
 #                                         differs, old or new, also meets clang-format and clang's warnings.  Run it before a commit.
-#   scripts/lint.sh --unchanged [COMMIT]  those that --changed leaves out
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . tests/e2e/lib/released.sh
 since=6e2e3b35 mode=all base=$(release_commit "${2:-$LAST_RELEASE}")
 case ${1:-} in
-    --changed | --unchanged) mode=${1#--} ;;
+    --changed) mode=changed ;;
     -*) sed -n '2,/^set /s/^# \{0,1\}//p' scripts/lint.sh && exit 2 ;;
     ?*) since=$1 ;;
 esac
@@ -21,17 +20,14 @@ scripts/build.sh dev hr_schema translations >/dev/null # clang needs its own fla
 
 untracked=$(git ls-files --others --exclude-standard)
 changed=$(git diff --name-only --diff-filter=d "$base" -- && echo "$untracked")
-case $mode in
-    changed) added=$(grep -Fxf <(echo "$changed") <<<"$added" || true) ;;
-    unchanged) added=$(grep -vFxf <(echo "$changed") <<<"$added" || true) ;;
-esac
+[ "$mode" != changed ] || added=$(grep -Fxf <(echo "$changed") <<<"$added" || true)
 new() { grep -E "$1" <<<"$added" || true; }
 differing() { grep -E "$1" <<<"$changed" || true; }
 
 code=0
 if [ "$mode" = changed ]; then
     echo "clang-format and clang -fsyntax-only: $(differing '\.[ch]$' | wc -l) files"
-    differing '\.[ch]$' | xargs -r clang-format --dry-run --Werror || code=1
+    differing '\.[ch]$' | xargs -r clang-format-22 --dry-run --Werror || code=1
     differing '\.[ch]$' | xargs -r python3 scripts/check_syntax.py build/dev || code=1
 fi
 echo "clang-tidy: $(new '\.c$' | wc -l) files"

@@ -10,6 +10,11 @@ permissions:
 
 jobs:
   debian:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The second job runs the unit tests that .ci/run does not run under sanitizers.
+        command: [.ci/run, scripts/test.sh --all asan]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
@@ -32,4 +37,4 @@ jobs:
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$PWD"
-          .ci/run
+          ${{ matrix.command }}
