@@ -3,6 +3,6 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh lint
-git ls-files '*.c' '*.h' | xargs clang-format --dry-run --Werror
+git ls-files '*.c' '*.h' | xargs clang-format-22 --dry-run --Werror
 python3 scripts/check_functions.py
 python3 scripts/check_html.py

@@ -14,7 +14,7 @@ enum {
 
 #define DECIDES_IN(log, flags_)                                                                \
     SAYS(TRAIL_DECISION, ROLE_DECIDED, log), .flags = (flags_), .codes = EMERGENCY,            \
-                                             .noted = EMERGENCY | OTHER
+        .noted = EMERGENCY | OTHER
 #define DECIDES(flags_) DECIDES_IN(H0, flags_)
 #define OUTCOME(flags_) SAYS(TRAIL_DECISION, ROLE_OUTCOME, H0), .flags = (flags_)
 #define ACCEPTS OUTCOME(FACT_RECOGNIZED)
@@ -415,7 +415,7 @@ the_form_reads_no_entry_a_second_time(void **state)
     SAYS(TRAIL_DATED, ROLE_DATED, H2), .number = (size), .since_ms = (before), .at_ms = (now)
 #define USES(size, examined, now)                                                              \
     SAYS(TRAIL_DATED, ROLE_DATED, H0), .peer = H1, .content = 1, .number = (size),             \
-                                       .since_ms = (examined), .at_ms = (now)
+        .since_ms = (examined), .at_ms = (now)
 #define BACKDATED ENTRY(SEES(10, -HOUR, 0)), ENTRY(USES(10, -61 * DAY, HOUR))
 
 static const struct story publications[] = {

@@ -90,8 +90,8 @@ static struct fixture_doc
 policy_document(enum text text)
 {
     static const char *const from[TEXTS] = {[BEGAN_LATER] = "2025-01-01", [NO_BEGINNING] = ""};
-    static const char *const to[TEXTS] = {
-        [ENDED_YESTERDAY] = "2027-01-14", [ENDS_TODAY] = "2027-01-15"};
+    static const char *const to[TEXTS] = {[ENDED_YESTERDAY] = "2027-01-14",
+                                          [ENDS_TODAY] = "2027-01-15"};
     uint8_t hash[HASH_BYTES];
     Hr__PolicyRow row = HR__POLICY_ROW__INIT;
     write_hash(text != OTHER_RULES, hash);
@@ -374,10 +374,7 @@ check(const struct row *row)
         }                                                                                      \
     }
 
-#define GIVEN(...)                                                                             \
-    {                                                                                          \
-        .is_given = true, __VA_ARGS__                                                          \
-    }
+#define GIVEN(...) {.is_given = true, __VA_ARGS__}
 /* The log has adopted version 1, which has this text. */
 #define ADOPTED(text) GIVEN(.now = 1, .here = {text})
 /* The log adopted version 2 so long before the decision. */

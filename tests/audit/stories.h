@@ -476,10 +476,7 @@ story_tell(const struct story *row)
     }
 
 /* Other macros list entries with this one. */
-#define ENTRY(...)                                                                             \
-    {                                                                                          \
-        __VA_ARGS__                                                                            \
-    }
+#define ENTRY(...) {__VA_ARGS__}
 /* These designators begin a struct said, and a member of `logs`. */
 #define SAYS(topic_, role_, log_) .topic = (topic_), .role = (role_), .log = (log_)
 #define RESTORED(hospital) .exists = true, .of = (hospital), .is_restored = true

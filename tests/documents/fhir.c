@@ -9,17 +9,17 @@
 #define PATIENT(id)                                                                            \
     "{\"resourceType\":\"Patient\"," id                                                        \
     "\"identifier\":[{\"system\":\"urn:oid:2.16.156.10011.1.3\",\"value\":\"" CARD             \
-    "\"},{\"value\":\"17\"}],\"name\":[{\"family\":\"张\",\"given\":[\"建国\"]}],"          \
+    "\"},{\"value\":\"17\"}],\"name\":[{\"family\":\"张\",\"given\":[\"建国\"]}],"             \
     "\"gender\":\"female\",\"birthDate\":\"1949-12-31\"}"
 #define POTASSIUM(id, status)                                                                  \
     "{\"resourceType\":\"Observation\"," id "\"status\":\"" status                             \
     "\",\"code\":{\"coding\":[{\"system\":\"urn:his\",\"code\":\"77\"},{\"system\":"           \
-    "\"http://loinc.org\",\"code\":\"2823-3\",\"display\":\"钾\"}]},\"valueQuantity\":{"      \
+    "\"http://loinc.org\",\"code\":\"2823-3\",\"display\":\"钾\"}]},\"valueQuantity\":{"       \
     "\"value\":6.50,\"unit\":\"mmol/L\"},\"referenceRange\":[{\"low\":{\"value\":3.50},"       \
     "\"high\":{\"value\":5.30}}],\"interpretation\":[{\"coding\":[{\"code\":\"H\"}]}]}"
 #define REPORT(status, subject, result, more)                                                  \
     "{\"resourceType\":\"DiagnosticReport\",\"identifier\":[{\"value\":\"R1\"}],\"status\":"   \
-    "\"" status "\",\"code\":{\"text\":\"电解质\"},\"effectiveDateTime\":"                  \
+    "\"" status "\",\"code\":{\"text\":\"电解质\"},\"effectiveDateTime\":"                     \
     "\"2026-12-03T08:15:00.5+08:00\",\"issued\":\"2026-12-03T02:00:00Z\",\"subject\":" subject \
     ",\"result\":[{\"reference\":\"" result "\"}]" more "}"
 #define BUNDLE(entries)                                                                        \

@@ -52,9 +52,9 @@ decode_changed(size_t at, uint8_t byte)
 static void
 each_predictor_follows_table_h_1(void **state)
 {
-    static const uint16_t last_two[][2] = {
-        [1] = {509, 509}, [2] = {1, 3},     [3] = {65534, 3}, [4] = {512, 512},
-        [5] = {510, 510}, [6] = {256, 129}, [7] = {255, 129}};
+    static const uint16_t last_two[][2] = {[1] = {509, 509}, [2] = {1, 3},     [3] = {65534, 3},
+                                           [4] = {512, 512}, [5] = {510, 510}, [6] = {256, 129},
+                                           [7] = {255, 129}};
     (void)state;
     for (uint8_t predictor = 1; predictor <= 7; predictor++) {
         const uint16_t expected[] = {

@@ -4,7 +4,7 @@
 
 #define MSH(pointer) "MSH|^~\\&#|RIS|H|||20240301120000||ORU^R01|7|P|2.7|" pointer "\r"
 #define HEAD                                                                                   \
-    "PID|1||11010519491231002X^^^^NNCHN||张晋\r"                                             \
+    "PID|1||11010519491231002X^^^^NNCHN||张晋\r"                                               \
     "OBR|1||X1|CT1^头颅CT平扫|||20240301070000|||||||||||||||||CT|F\r"
 #define FINDINGS "OBX|1|TX|SJ^检查所见||两肺清晰。"
 #define REST "右上肺见结节。||||||F\rOBX|2|TX|ZD^影像诊断||肺结节。||||||F\r"

@@ -7,7 +7,7 @@
 #define ROW "E1,11010519491231002X,CT.CHEST.PLAIN,正常,2027-01-11 23:30,"
 #define MESSAGE(obr18)                                                                         \
     "MSH|^~\\&|RIS|1|HIS|1|20240301||ORU^R01|1|P|2.5.1\r"                                      \
-    "PID|1||11010519491231002X^^^^NNCHN||张晋\r"                                             \
+    "PID|1||11010519491231002X^^^^NNCHN||张晋\r"                                               \
     "OBR|1|Q1|CT77|CT.CHEST.PLAIN^胸部CT平扫|||20240301100000|||||||||||" obr18                \
     "||||20240301110000||CT|F\r"                                                               \
     "OBX|1|TX|CT.CHEST.PLAIN&IMP^印象||未见异常||||||F\r"

@@ -7,8 +7,8 @@
 #include "node/results/import/measurements.h"
 #include "tests/whole/rows.h"
 
-#define HEAD                                                                                                          \
-    "报告单号,身份证号,采样时间,service,kind,标本类型,项目名称,结果,互认项目代码,状态," \
+#define HEAD                                                                                   \
+    "报告单号,身份证号,采样时间,service,kind,标本类型,项目名称,结果,互认项目代码,状态,"        \
     "检查结论\n"
 /* `report` is the title, kind and specimen, and `result` the name, value, item and status. */
 #define LINE(report, result) "R1,110105194912310029,2025-03-01 08:00," report "," result ",\n"

@@ -25,7 +25,7 @@ enum { PAGE_BYTES = 4096, SLOTS = 1 << 22, RECENT = 16, NEAR_PAGES = 32 };
 
 static struct counts {
     _Atomic uint64_t bytes, seeks, main_bytes;
-} * counts;
+} *counts;
 static uint32_t cache_pages, stamps[SLOTS], now;
 static uintptr_t recent[RECENT];
 static _Atomic long ahead_ms;

@@ -88,7 +88,7 @@ a_specimen_or_a_bare_remark_states_a_meal(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         Hr__Report report = HR__REPORT__INIT;
         Hr__Item item = HR__ITEM__INIT;
-        item.code = (char *)(uintptr_t) "LAB.GLU";
+        item.code = (char *)(uintptr_t)"LAB.GLU";
         report.specimen = (char *)(uintptr_t)rows[i].of_report;
         item.specimen = (char *)(uintptr_t)rows[i].specimen;
         item.specimen_state = (char *)(uintptr_t)rows[i].condition;

@@ -59,7 +59,7 @@ could_be_test(const char *code, struct printed p)
 {
     Hr__Report report = HR__REPORT__INIT;
     Hr__Item item = HR__ITEM__INIT;
-    report.kind = (char *)(uintptr_t) "laboratory";
+    report.kind = (char *)(uintptr_t)"laboratory";
     report.specimen = (char *)(uintptr_t)p.specimen;
     report.service = (char *)(uintptr_t)p.title;
     item.name = (char *)(uintptr_t)p.name;

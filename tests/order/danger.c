@@ -68,8 +68,8 @@ static void
 publish_later(struct asked *s, unsigned patient, int earlier_day, struct value v,
               enum later how)
 {
-    static const char *const statuses[LATERS] = {
-        [CORRECTED] = "corrected", [PRELIMINARY] = "preliminary"};
+    static const char *const statuses[LATERS] = {[CORRECTED] = "corrected",
+                                                 [PRELIMINARY] = "preliminary"};
     if (how == NONE) {
         return;
     }

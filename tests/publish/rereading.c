@@ -103,7 +103,7 @@ narrative_read(const char *const texts[3], Hr__Report *report, Hr__Item *item)
 {
     hr__report__init(report);
     hr__item__init(item);
-    item->value_type = (char *)(uintptr_t) "report-text";
+    item->value_type = (char *)(uintptr_t)"report-text";
     item->value = (char *)(uintptr_t)texts[0];
     report->findings = (char *)(uintptr_t)texts[1];
     report->impression = (char *)(uintptr_t)texts[2];
@@ -138,7 +138,7 @@ test_another_choice_between_the_same_texts_is_no_new_result(void **state)
         assert_row(rereading_is_same(&said, &stands, VERSION_SAME), row->is_same);
 
         /* A report that is issued again or newly restricted is always news. */
-        reports[1].reported_at = (char *)(uintptr_t) "2024-03-30T09:00:00+08:00";
+        reports[1].reported_at = (char *)(uintptr_t)"2024-03-30T09:00:00+08:00";
         assert_row(rereading_is_same(&said, &stands, VERSION_NEWER), false);
         reports[1].held = true;
         assert_row(rereading_is_same(&said, &stands, VERSION_SAME), false);

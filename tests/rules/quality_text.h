@@ -19,7 +19,7 @@ quality_of(const char *text)
     ProtobufCMessage *list[ROUNDS_MAX] = {NULL};
     size_t count = 0;
     for (size_t i = 0; text[0] != '\0'; i++, text = strchr(text, ';') + 1) {
-        char(*w)[WORD_CHARS] = words[i];
+        char (*w)[WORD_CHARS] = words[i];
         assert_int_equal(sscanf(text, "%39s %39s %39s %39[a-z]", w[0], w[1], w[2], w[3]), 4);
         if (i == 0 || strcmp(words[i - 1][0], w[0]) != 0) {
             row = &rows[count];

@@ -54,10 +54,7 @@ cells_that_are_valid_in_both_encodings_follow_their_source(void **state)
     rows_free(&rows);
 }
 
-#define BYTES(literal)                                                                         \
-    {                                                                                          \
-        (const uint8_t *)(literal), sizeof(literal) - 1                                        \
-    }
+#define BYTES(literal) {(const uint8_t *)(literal), sizeof(literal) - 1}
 
 static void
 bytes_are_read_only_if_they_are_text(void **state)

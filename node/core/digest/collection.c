@@ -454,7 +454,7 @@ look_into(struct store_txn *txn, struct view network, const struct where *where,
 static void
 warm_sets(struct store_txn *txn, struct view network, const struct search *search)
 {
-    uint8_t(*bytes)[NAME_BYTES] = xcalloc(search->count + 1, sizeof *bytes);
+    uint8_t (*bytes)[NAME_BYTES] = xcalloc(search->count + 1, sizeof *bytes);
     struct view *names = xcalloc(search->count + 1, sizeof *names);
     for (size_t i = 0; i < search->count; i++) {
         names[i] =

@@ -17,7 +17,7 @@ static struct shown {
     _Atomic uint64_t done, all;
     _Atomic int64_t begun_s;
     atomic_bool over;
-} * shown;
+} *shown;
 static pthread_t thread;
 
 static int64_t

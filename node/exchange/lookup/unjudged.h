@@ -28,7 +28,7 @@ struct ordered_studies {
     struct ordered_study {
         size_t ordered; /* the index in question.items */
         struct result result;
-    } * at;
+    } *at;
     size_t count, room;
 };
 

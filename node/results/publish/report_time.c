@@ -15,7 +15,7 @@ struct namesakes {
         const struct ledger_row *row;
         const Hr__Identifier *id;
         const Hr__Report *report;
-    } * at;
+    } *at;
     size_t count;
     struct rows rows; /* the ledger rows with this report number, of any patient */
 };

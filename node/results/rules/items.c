@@ -8,9 +8,7 @@
 enum { CODE_HASH_BYTES = 6, NUMBER_FIRST = 100000000, NUMBER_RANGE = 899999999 };
 
 #define FIELD(name)                                                                            \
-    {                                                                                          \
-#name, offsetof(struct network_item, name), sizeof((struct network_item *)0)->name     \
-    }
+    {#name, offsetof(struct network_item, name), sizeof((struct network_item *)0)->name}
 static const struct {
     const char *column;
     size_t at, size;

@@ -3,10 +3,7 @@
 
 #include "node/results/import/codes/matcher.h"
 
-#define RESULT(...)                                                                            \
-    {                                                                                          \
-        __VA_ARGS__, .kind = "laboratory"                                                      \
-    }
+#define RESULT(...) {__VA_ARGS__, .kind = "laboratory"}
 
 struct example {
     const char *code; /* "" means that the matcher must not decide. */

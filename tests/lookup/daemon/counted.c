@@ -17,7 +17,7 @@
 
 #define DAY HEADCOUNT_DAY_MS
 #define SECOND INT64_C(1000)
-#define MARCH(day) (INT64_C(1803830400000) + ((day)-1) * DAY) /* its start in 2027, UTC+8 */
+#define MARCH(day) (INT64_C(1803830400000) + ((day) - 1) * DAY) /* its start in 2027, UTC+8 */
 #define NOW MARCH(28)
 
 extern const struct lookup_watcher lookup_rate_watcher;

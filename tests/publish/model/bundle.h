@@ -138,7 +138,7 @@ write_bundle(struct run *r, struct node *n, const char *path)
     strcpy(label.maker, n->name);
     randombytes_buf(random, sizeof random);
     bundle_base_add(base, NULL);
-    OK(bundle_writer_open(&label, (const uint8_t(*)[KEY_BYTES])(uintptr_t)box, 1, random,
+    OK(bundle_writer_open(&label, (const uint8_t (*)[KEY_BYTES])(uintptr_t)box, 1, random,
                           put_bytes, file, &w));
     OK(bundle_make(&making, w, &done));
     OK(bundle_writer_close(w, false));

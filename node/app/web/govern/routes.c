@@ -306,9 +306,7 @@ get_draft(struct turn *turn)
 }
 
 #define ROW(method, path, answer, title)                                                       \
-    {                                                                                          \
-        method, path, ROUTE_FOR(LIVE_OFFICIAL), answer, title, NULL                            \
-    }
+    {method, path, ROUTE_FOR(LIVE_OFFICIAL), answer, title, NULL}
 
 const struct route govern_routes[] = {
     {ROUTE_GET, "/govern", ROUTE_FOR(LIVE_OFFICIAL), get_page, N_("Admission"),

@@ -312,7 +312,7 @@ void
 dictionary_post(struct turn *turn)
 {
     char changed[FIELD_CHARS];
-    char(*texts)[2][FIELD_CHARS] = xcalloc(DICTIONARY_QUESTIONS_SHOWN, sizeof *texts);
+    char (*texts)[2][FIELD_CHARS] = xcalloc(DICTIONARY_QUESTIONS_SHOWN, sizeof *texts);
     const char *cells[DICTIONARY_QUESTIONS_SHOWN * CODEMAP_CELLS];
     const json_t *seen[DICTIONARY_QUESTIONS_SHOWN];
     json_auto_t *revisions = turn_revision(turn);

@@ -15,7 +15,7 @@ struct grouping {
     struct grouped_row *rows; /* the results that are shown, in the answer's order */
     struct grouped_report {
         struct grouped_row *first, *last;
-    } * reports;
+    } *reports;
     size_t *verdicts; /* for each verdict, the first result that has it */
     const struct caveat **caveats;
     const ProtobufCMessage **compared; /* scratch array for comparing rows, one slot per row */

@@ -173,7 +173,7 @@ set_typed_fate(const struct lookup_run *run, const struct visit_outcome *outcome
         to->new_value = (char *)(uintptr_t)printed;
     }
     if (to->value[0] != '\0' && shares_text_with_sensitive_test(run->lookup, outcome)) {
-        to->value = to->new_value = (char *)(uintptr_t) "";
+        to->value = to->new_value = (char *)(uintptr_t)"";
     }
 }
 

@@ -127,7 +127,7 @@ describe(const struct lookup_run *run, struct store_txn *txn,
 
     const bool is_own_test = result->item != NULL && strcmp(result->code, dispute->item) == 0;
     if (!is_own_test && !may_be_shown(lookup, leaf, dispute)) {
-        dispute->item = dispute->answer_note = (char *)(uintptr_t) "";
+        dispute->item = dispute->answer_note = (char *)(uintptr_t)"";
     }
     return dispute;
 }

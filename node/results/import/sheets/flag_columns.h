@@ -11,7 +11,7 @@ enum column_flag {
     FLAGS_SECRET,    /* "Yes" restricts the report, as under 保密标志 or 拒绝共享. */
     FLAGS_SENSITIVE, /* So does 是否敏感, except in a drug's row, where it is a susceptibility.
                       */
-    FLAGS_SHARED, /* Anything but "yes" restricts the report, as under 是否共享 or 患者同意. */
+    FLAGS_SHARED,  /* Anything but "yes" restricts the report, as under 是否共享 or 患者同意. */
     FLAGS_UNCLEAR, /* "No" makes the row wait, because 是否上传 may only mean "not yet". */
     FLAGS_CRITICAL
 };

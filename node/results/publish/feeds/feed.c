@@ -40,7 +40,7 @@ feed_note(struct feed *feed, int64_t now_s)
         feed->first = now;
     } else {
         for (uint64_t step = feed->last + 1; step < now; step++) {
-            feed->steps[step % FEED_STEPS / 8] &= (uint8_t) ~(1 << step % 8);
+            feed->steps[step % FEED_STEPS / 8] &= (uint8_t)~(1 << step % 8);
         }
     }
 
