@@ -23,8 +23,13 @@ start=$(sed -n 's/^# Start: //p' "${HR_HEAD:-$1}")
 [ -z "$start" ] || export HR_START=$start
 if [ "${HR_START:=2026-12-28 10:00}" != now ]; then
     offset=$(($(TZ=Asia/Shanghai date -d "$HR_START" +%s) - $(date +%s)))
-    export HR_DATE_LIBRARY=$HR_ISOLATED/start_date.so
-    (umask 022 && cc -shared -fPIC -DOFFSET_S="$offset" -o "$HR_DATE_LIBRARY" tests/inject/start_date.c)
+    export HR_DATE_LIBRARY=$HR_ISOLATED/start_date@$offset.so
+    if [ ! build/start_date.so -nt tests/inject/start_date.c ]; then # Scenarios that begin together may each compile it.
+        mkdir -p build
+        cc -shared -fPIC -o "build/start_date.$$.so" tests/inject/start_date.c
+        mv "build/start_date.$$.so" build/start_date.so
+    fi
+    install -m 755 build/start_date.so "$HR_DATE_LIBRARY"
     export LD_PRELOAD=${LD_PRELOAD:+$LD_PRELOAD:}$HR_DATE_LIBRARY
 fi
 
