@@ -62,9 +62,9 @@ PUBLISHED = (
     Row("slice_jpeg_ls", "The same in JPEG-LS", CPU, "Orthanc", 1.25),
     Row("slice_jpeg_2000", "The same in JPEG 2000", CPU, "Orthanc", 1.25),
     Row("first_load", "Load 1.4 million rows: peak memory", MIB, goal=256),
-    Row("day_hospital_cpu", "A large hospital: processes", CORE, "released"),
-    Row("day_hospital_writes", "A large hospital: disk writes in a day", GB, "released"),
-    Row("day_hospital_traffic", "A large hospital: traffic in a day", GB, "released"),
+    Row("day_hospital_cpu", "A city's hospital: processes", CORE, "released"),
+    Row("day_hospital_writes", "A city's hospital: disk writes in a day", GB, "released"),
+    Row("day_hospital_traffic", "A city's hospital: traffic in a day", GB, "released"),
     Row("county_hospital_writes", "A county's hospital: disk writes in a day", GB, "released"),
     Row("county_hospital_traffic", "A county's hospital: traffic in a day", GB, "released"),
 )
