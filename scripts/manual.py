@@ -204,9 +204,22 @@ def read(language):
     return pages, listed
 
 
+def chapters(page: list[Block]) -> list[list[Block]]:
+    """Split a page before a section that gives the options and exit codes which the subcommands after it share."""
+    heads = [n for n, b in enumerate(page) if b[0] == "head"]
+    starts = [0]
+    for start, end in zip(heads, heads[1:]):
+        section = page[start:end]
+        has_usage = any(kind == "usage" for kind, _ in section)
+        precedes_subcommand = page[end][1].startswith("huren ")
+        if precedes_subcommand and not has_usage and any(map(lists_options, section)) and any(map(gives_exit_codes, section)):
+            starts.append(start)
+    return [page[start:end] for start, end in zip(starts, starts[1:] + [len(page)])]
+
+
 def parts(name, page):
-    """(name, blocks) of the page, and of each part that describes a subcommand: "charter build"."""
-    at = [n for n, b in enumerate(page) if b[0] == "head" and b[1].startswith(f"huren {name} ")]
+    """(name, blocks) of the page, and of each part that describes a subcommand: "charter build".  A page of several chapters stays whole."""
+    at = [n for n, b in enumerate(chapters(page)[0]) if b[0] == "head" and b[1].startswith(f"huren {name} ")]
     yield name, page[:at[0]] if at else page
     for start, end in zip(at, at[1:] + [len(page)]):
         yield page[start][1].removeprefix("huren "), page[start:end]
@@ -318,10 +331,11 @@ def texts():
                     if width(line) > COLUMNS:
                         sys.exit(f"{FOLDER}/{language}/{name}.md: wider than {COLUMNS}: {line}")
                 yield f"manual/{language}/{part}", text
-                helps[part] = usage(part, found, page + examples), part
+                helps[part] = usage(part, chapters(found)[0], chapters(page)[0] + examples), part
             if any(kind in ("title", "head") and value.startswith("huren ") for kind, value in page):
-                for command, found in subcommands(page, examples):
-                    helps.setdefault(command, (found, name))
+                for chapter in chapters(page):
+                    for command, found in subcommands(chapter, examples):
+                        helps.setdefault(command, (found, name))
         for command, (found, name) in helps.items():
             others = other_subcommands(command, found, list(helps), language)
             found = pages[name] if command == "huren" else [*found, *others, ("text", MORE[language].format(name))]

@@ -130,7 +130,7 @@ before() { # COMMAND
         "regulator: huren audit"*) "$HUREN" --home "$A/h3" log tiles exch exchange-log >/dev/null ;;
         "log: huren log tiles"*) rm -r exchange-log ;; # that of another hospital
         "serve: "*) "$top/scripts/alliance.sh" stop "$A/h2" ;;
-        "official: huren network approve"*) # a network of two officials, and a hospital that has applied
+        "network: huren network approve"*) # a network of two officials, and a hospital that has applied
             rm ./*.key ./*.pub
             "$HUREN" network create --name a --region 420581 --offline --no-service --no-passphrase --official li --official wang
             "$HUREN" network invite 420581002 --name b
@@ -172,14 +172,15 @@ after() { # CODE PROMISED PLACE COMMAND
 write() { [[ $1 == *.xlsx ]] || cat >"$1"; } # FILE: as the page shows it; `before` makes the workbooks
 
 # -- the pages ------------------------------------------------------------------------------------
-run_page() { # PAGE HOME
+run_page() { # PAGE HOME [FILE...]
     local -x page=$1
-    local desk=$work/desk/$1 port
+    local desk=$work/desk/$1 port file
+    [ $# -gt 2 ] || set -- "$@" "node/manual/en/$page.md"
     mkdir -p "$work/desk"
     cp -a "$files" "$desk"
     cd "$desk"
     port=$(free_port)
-    python3 "$top/$lib/manual.py" script "$top/${3:-node/manual/en/$page.md}" |
+    for file in "${@:3}"; do python3 "$top/$lib/manual.py" script "$top/$file"; done |
         sed "s#=2680#=\$heard#; s#/var/lib/huren#$desk/home#g; s#/mnt/stick#$desk/stick#g; s#/usr/local#$desk/usr#g
              s#build/dev/#build/#g
              s#10\.1\.0\.[0-9]*:7411#127.0.0.1:$port#g; s#1f2e3d4c/17#\$decision#g; s#5a6b7c8d/40#\$doubt#g; s#=4821[-0-9]*#=\$first#; s#=3305[-0-9]*#=\$second#" >page.sh
@@ -197,7 +198,7 @@ run_page() { # PAGE HOME
     for kept in demo trial; do [ ! -d $kept ] || "$HUREN" demo --stop $kept >/dev/null 2>&1; done
     exit $((failed > 0))
 }
-page() { # PAGE HOME [FILE]
+page() { # PAGE HOME [FILE...]
     [ -z "${wanted:-}" ] || [[ " $wanted " == *" $1 "* ]] || return 0
     echo "== $1"
     (trap - EXIT ERR; run_page "$@") || fail "page $1"
@@ -214,8 +215,8 @@ done
 page readme "" README.md
 page trial ""
 page hospital ""
-page county ""
-page official ""
+page county "" node/manual/en/{county,governing}.md
+page network ""
 page offline ""
 page regulator "$A/regulator"
 for one in huren help token connect console import move quarantine report recall release log audit status resume backup bundle; do page $one "$A/h1"; done

@@ -1,5 +1,5 @@
 /* Goal: an order's page fetches and prints what up to five recent examinations found, and
- * nothing intimate, doubted or withheld (impressions.h and physician.md).  Method: tables of
+ * nothing intimate, doubted or withheld (impressions.h and order.md).  Method: tables of
  * inventories, and of fetched reports in the words of pages.h.  The lists of intimate words are
  * model-labelled. */
 #include <setjmp.h>

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "node/app/web/help.h"
+#include "node/app/web/help_link.h"
 #include "node/core/charter/hosts.h"
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/paper/watermark.h"
@@ -247,43 +247,6 @@ put_tabs(struct page *p, const struct html_frame *f)
     page_html(p, count > 0 ? "</nav>" : "");
 }
 
-/* Return the name of the manual's page about the page at `path`.  `s` may be NULL. */
-static const char *
-help_page_of(const char *path, const struct live_session *s)
-{
-    /* The first row with which the path begins decides. */
-    static const char *const pages[][2] = {{"/govern", "official"},
-                                           {"/commission|/affairs", "offices"},
-                                           {"/drive", "offline"},
-                                           {"/today", "clinic"},
-                                           {"/reports", "report"},
-                                           {"/todo", "todo"},
-                                           {"/setup", "hospital"},
-                                           {"/sources", "source"},
-                                           {"/codes|/dictionary", "map"},
-                                           {"/quarantine", "quarantine"},
-                                           {"/recalls", "recall"},
-                                           {"/doubts", "doubt"},
-                                           {"/erase", "erase"},
-                                           {"/state", "status"},
-                                           {"/network", "ping"},
-                                           {"/tokens|/login", "accounts"},
-                                           {"/events", "events"},
-                                           {"/oversight|/verify", "regulator"},
-                                           {"/access/emergencies", "emergency"},
-                                           {"/access/patient", "optout"},
-                                           {HELP_PATH, "all"}};
-    for (size_t i = 0; i < sizeof pages / sizeof *pages; i++) {
-        if (text_begins_any(text_view(path), pages[i][0]) > 0) {
-            return pages[i][1];
-        }
-    }
-    if (s == NULL) {
-        return "accounts";
-    }
-    return live_session_is_doctor(s) ? "physician" : "county";
-}
-
 static void
 put_user(struct page *p, const struct html_frame *f)
 {
@@ -300,7 +263,7 @@ put_user(struct page *p, const struct html_frame *f)
     }
     /* The manual opens beside the page, so that a half-filled form is not lost. */
     page_html(p, "<a href=\"/help/%s\" target=_blank rel=noopener>%s</a>",
-              help_page_of(f->path, f->s), _("Help"));
+              help_link_of(f->path, f->s), _("Help"));
     page_html(
         p,
         f->saves_form

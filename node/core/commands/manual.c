@@ -58,7 +58,8 @@ manual_page_of(const char *topic)
                 {"api|API|http|HTTP|his|HIS", "connect"},
                 {"dicom|DICOM|pacs|PACS", "images"},
                 {"usb|USB|drive", "offline"},
-                {"service|start|stop|restart|install|uninstall", "hospital"}};
+                {"install", "hospital"},
+                {"service|start|stop|restart|uninstall", "serve"}};
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         if (text_is_any(text_view(topic), rows[i].topics)) {
             return rows[i].page;

@@ -1,4 +1,4 @@
-"""A consortium follows county.md, and puts its townships under the duty.
+"""A consortium follows county.md and governing.md, and puts its townships under the duty.
 
 `county` hosts `clinic`, and the township `t1` exchanges by drive.  The second hospital, `t2`, is an auditor of the last release."""
 import base64
@@ -15,7 +15,7 @@ from drive_steps import sign, tasks, use_release
 from messages import card
 from nodes import free_port
 
-PAGE = (guide.MANUAL / "zh/county.md").read_text(encoding="utf-8")
+PAGE = "".join((guide.MANUAL / f"zh/{page}.md").read_text(encoding="utf-8") for page in ("county", "governing"))
 NAME.update(clinic="石桥镇卫生院", t1="柳林镇卫生院", t2="某县中医医院")
 K, NA, XRAY = "LAB.K", "LAB.NA", "DR.CHEST"
 

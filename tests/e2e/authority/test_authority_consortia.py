@@ -1,5 +1,5 @@
 # Tier: full
-# Goal: county.md also puts the townships of Hubei and Hunan under the duty to recognize, and the pages offer its steps.
+# Goal: governing.md also puts the townships of Hubei and Hunan under the duty to recognize, and the pages offer its steps.
 # Method: the other cases of test_authority_consortium.py.
 import pytest
 

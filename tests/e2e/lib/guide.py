@@ -55,7 +55,7 @@ def of_today(cell: str) -> str:
 
 
 def workbooks(language: str, folder: str) -> None:
-    for page in ("county", "hospital"):
+    for page in ("county", "governing", "hospital"):
         text = (MANUAL / language / f"{page}.md").read_text(encoding="utf-8")
         for name, table in re.findall(r"(?m)^```table (\S+)\n([^`]*)", text):
             rows = [[of_today(cell) for cell in re.split("  +", line)] for line in table.splitlines()]

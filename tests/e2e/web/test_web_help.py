@@ -10,12 +10,20 @@ import urllib.request
 import pytest
 
 from harness import WORK, expect
+from http_node import Node
 from network import Network
+from session import Session
 
 
 @pytest.fixture(scope="module")
 def net():
-    return Network(WORK, 1)
+    net = Network(WORK, 1)
+    net.configure("authority", "http: 127.0.0.1:0")
+    return net
+
+
+def read(url, language, **headers):
+    return urllib.request.urlopen(urllib.request.Request(url, headers={"Accept-Language": language, **headers})).read().decode()
 
 
 def test_the_served_pages_equal_the_manual(net):
@@ -23,8 +31,7 @@ def test_the_served_pages_equal_the_manual(net):
     for language in "zh", "en":
         pages = {}
         for source in pathlib.Path("node/manual", language).glob("*.md"):
-            request = urllib.request.Request(f"{url}/help/{source.stem}", headers={"Accept-Language": language})
-            page = pages[source.stem] = urllib.request.urlopen(request).read().decode().partition('class="card manual"')[2]
+            page = pages[source.stem] = read(f"{url}/help/{source.stem}", language).partition('class="card manual"')[2]
             text = source.read_text()
             assert (page.count("<h2"), page.count("<table")) == (text.count("\n## "), text.count("\n|---")), source
             assert "**" not in re.sub(r"(?s)<code.*?</code>", "", page), source
@@ -36,10 +43,25 @@ def test_the_served_pages_equal_the_manual(net):
         assert pages["all"].count("<a ") > 50
 
 
+@pytest.mark.parametrize("node, role, path, headings", [
+    ("authority", "official", "/govern/quality", ("Enter a quality round", "录入质评成绩")),
+    ("authority", "official", "/govern/items", ("Change the item list", "更换项目清单")),
+    ("authority", "official", "/govern/documents", ("Renew the documents", "文件续期")),
+    ("h1", "affairs", "/affairs/tables", ("Names and prices", "名称和价格")),
+    ("h1", "affairs", "/affairs/form", ("Documents", "文书"))])
+def test_help_opens_the_section_about_its_page(net, node, role, path, headings):
+    user = Session.of_new_token(Node(net.home(node)), role)
+    for language, heading in zip(("en", "zh"), headings):
+        link, = re.findall(r'href="(/help/[^"]+)" target=_blank', read(user.node.url + path, language, Cookie=user.cookie))
+        page, _, anchor = link.partition("#")
+        assert f'<h2 id="{anchor}">{heading}</h2>' in read(user.node.url + page, language)
+
+
 def test_words_without_a_home():
     assert expect(0, "--version").splitlines()[0] in expect(0, "version")
     assert "ORU^R01" in expect(0, "help", "hl7")
     assert "CDS Hooks" in expect(0, "help", "fhir")
+    assert "systemctl stop huren" in expect(0, "help", "stop")
     assert "LAB.NA" in expect(0, "catalog", "sodium")
 
 

@@ -282,7 +282,7 @@ void
 office_end(struct office *office)
 {
     if (office->view.updated_s != 0) {
-        page_html(&office->out, "<footer><p>%p <a href=/help/offices>%s</a></p></footer>",
+        page_html(&office->out, "<footer><p>%p <a href=/help/figures>%s</a></p></footer>",
                   office_currency(office).html, _("How the figures are counted"));
     }
     page_html(&office->out, "</div>");

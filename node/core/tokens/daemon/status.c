@@ -167,7 +167,7 @@ add_unknown_codes(json_t *status, const struct usage *usage)
     if (set_codes(status, "unmapped_departments", &usage->departments, codes)) {
         warning_raise(
             status, ENDS_ON("/todo/departments"),
-            (struct warning){WARNING_SOON, "departments", .command = "huren help connect"},
+            (struct warning){WARNING_SOON, "departments", .command = "huren help launch"},
             _("Calls were logged without a department, because departments.csv lacks these "
               "codes or cannot be read: %s"),
             codes);

@@ -34,7 +34,7 @@ static struct warning
 question_about(const char *source, const char *kind)
 {
     return (struct warning){WARNING_SOON, kind, .about = source,
-                            .command = "huren help source"};
+                            .command = "huren help profile"};
 }
 
 static void
@@ -65,7 +65,7 @@ ask_open_questions(json_t *status, const struct profile *profile, const json_t *
         warning_raise(
             status, ENDS_ON("/sources"),
             (struct warning){WARNING_SOON, "source_numbers", .about = profile->name,
-                             .command = "huren help source", .advice = true},
+                             .command = "huren help profile", .advice = true},
             _("The source %s has patient numbers but no names, and its numbers are taken for "
               "the hospital's. If it counts its own patients, import its patient table. "
               "Otherwise confirm: huren source add %s --hospital-numbers"),
@@ -159,7 +159,7 @@ ask_for_old_files(json_t *status, const struct profile *profile, const json_t *s
     const struct shell_word source = shell_word(profile->name);
     ask(status, described,
         (struct warning){WARNING_NOW, "source_resend", .about = profile->name,
-                         .command = "huren help source"},
+                         .command = "huren help profile"},
         json_sprintf(_("Releases before 0.16.0 ignored the column '%s' of the source %s, so "
                        "its confidential reports from that time are open until you import "
                        "their files again. "
@@ -240,13 +240,13 @@ ask_about_unread_columns(const char *source, const json_t *described, json_t *st
     if (source_columns_text(source, described, UNREAD_UNEXPLAINED, text)) {
         warning_raise(status, ENDS_ON("/sources"),
                       (struct warning){WARNING_NOW, "source_unexplained", .about = source,
-                                       .command = "huren help source"},
+                                       .command = "huren help profile"},
                       "%s", text);
     }
     if (source_columns_text(source, described, UNREAD_NO_TEXT, text)) {
         warning_raise(status, ENDS_ON("/sources"),
                       (struct warning){WARNING_SOON, "source_no_text", .about = source,
-                                       .command = "huren help source", .advice = true},
+                                       .command = "huren help profile", .advice = true},
                       "%s", text);
     }
 }
