@@ -213,7 +213,8 @@ def write(page: pathlib.Path, rows: dict[str, str]) -> None:
         places = [at for at, old in enumerate(lines) if old.startswith(line(task))]
         if len(places) != 1:
             sys.exit(f"bench_table.py: {page} needs exactly one row that begins with {line(task)}")
-        lines[places[0]] = new
+        has_baseline_column = lines[places[0]].count("|") == new.count("|")
+        lines[places[0]] = new if has_baseline_column else new.removesuffix("  |  |")
     page.write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 

@@ -25,7 +25,7 @@ entries both 1.2 25
 audit both 200 40 40000 67
 """
 # These figures are unlike any that the page may have, so that each of their rows changes.
-PUBLISHED = ("| 10 a second | PostgreSQL: 800 | 80 |", "| 1 ms CPU |  |  |", "| 1,400 ms CPU |  |  |", "| 300 MiB |  |  |")
+PUBLISHED = ("| 10 a second | PostgreSQL: 800 | 80 |", "| 1 ms CPU |", "| 1,400 ms CPU |", "| 300 MiB |  |  |")
 PRINTED = ("| 1 ms CPU | the last release: 4 | 0.25 |  | 1.3 |", "| the last release: 1,000 | 1.4 |  | 1.3, **worse** |",
            "| 300 MiB |  |  |  | 256, **missed** |", "month | 11 ms CPU | a tenth: 10 | 1.1 |  | 1.2 |",
            "most | 30 ms CPU | a tenth: 10 | 3 |  | 1.2, **missed** |", "| 12 ms CPU | one HTTP client: 2 | 6 |",
