@@ -173,6 +173,36 @@ test_findings_and_impression_come_whole(void **state)
 }
 
 static void
+test_only_pathology_is_dated_by_its_specimen(void **)
+{
+    static const struct {
+        const char *name, *sampled, *examined_at;
+    } rows[] = {{"胸部CT平扫", "NA", "2026-12-03T09:30:00+08:00"},
+                {"胸部CT平扫", "19000101", "2026-12-03T09:30:00+08:00"},
+                {"头颅MRI平扫", "20261126080000", "2026-12-03T09:30:00+08:00"},
+                {"胃镜活检", "20261126080000", "2026-11-26T08:00:00+08:00"},
+                {"常规病理", "20261126080000", "2026-11-26T08:00:00+08:00"}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        char more[600];
+        struct entries e = {.count = 0};
+        snprintf(more, sizeof more,
+                 "<effectiveTime value='20261203093000'/><value>%s</value><entryRelationship>"
+                 "<observation><code code='DE04.50.134.00' displayName='标本类别'/>"
+                 "<effectiveTime><low value='%s'/></effectiveTime><value/></observation>"
+                 "</entryRelationship>",
+                 rows[i].name, rows[i].sampled);
+        add_element(&e, "DE04.30.019.00", "检查项目代码", more);
+        add_element(&e, "DE04.50.132.00", "检查报告结果-主观提示", "<value>良性病变。</value>");
+
+        char *text = document("C0006", card, e.text);
+        struct outcome o = read_text(text_view(text));
+        EXPECT(&o, "0.examined_at", rows[i].examined_at);
+        outcome_free(&o);
+        free(text);
+    }
+}
+
+static void
 test_the_card_of_a_guardian_is_not_the_patients(void **state)
 {
     (void)state;
@@ -252,6 +282,7 @@ main(void)
         cmocka_unit_test(test_results_are_whole_in_groups_and_one_after_another),
         cmocka_unit_test(test_words_are_the_result_where_no_quantity_is),
         cmocka_unit_test(test_findings_and_impression_come_whole),
+        cmocka_unit_test(test_only_pathology_is_dated_by_its_specimen),
         cmocka_unit_test(test_the_card_of_a_guardian_is_not_the_patients),
         cmocka_unit_test(test_documents_are_found_in_any_wrapping),
         cmocka_unit_test(test_what_is_no_report_is_refused_in_words),
