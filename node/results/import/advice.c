@@ -52,9 +52,8 @@ fits(const struct profile *source, const json_t *headings)
     return absent == 0;
 }
 
-/* Is the source meant for the files of `member`?  The host is NULL or "". */
-static bool
-is_for(const struct profile *source, const char *member)
+bool
+advice_is_for(const struct profile *source, const char *member)
 {
     return member != NULL && member[0] != '\0' ? profile_serves(source, member)
                                                : source->constants[FIELD_INSTITUTION] == NULL;
@@ -66,7 +65,7 @@ advice_fitting_source(const struct import_options *options, enum profile_kind ki
 {
     const struct profiles *all = options->profiles;
     for (size_t i = 0; all != NULL && options->sender == NULL && i < all->count; i++) {
-        if (all->at[i]->kind == kind && is_for(all->at[i], options->institution) &&
+        if (all->at[i]->kind == kind && advice_is_for(all->at[i], options->institution) &&
             fits(all->at[i], headings)) {
             return all->at[i];
         }

@@ -18,6 +18,9 @@ const char *advice_command(struct import_run *run, struct advised_row row, bool 
  * that row and the command that adds it. */
 const char *advice_row(struct import_run *run, const char *reason, struct advised_row row);
 
+/* Is the source meant for the files of `member`?  The host is NULL or "". */
+bool advice_is_for(const struct profile *source, const char *member);
+
 /* Return the saved source that knows all these `headings` and reads no others, or NULL.  A
  * second source for the same files would publish their reports twice.  An import that names its
  * sender gets none, and nobody gets another institution's source. */

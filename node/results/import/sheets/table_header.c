@@ -10,6 +10,7 @@
 #include "node/results/import/advice.h"
 #include "node/results/import/issuer.h"
 #include "node/results/import/sheets/headings.h"
+#include "node/results/import/sheets/numbering.h"
 #include "node/results/import/specimen.h"
 #include "proto/memory.h"
 #include "proto/text.h"
@@ -315,6 +316,33 @@ fitting_source(const struct import_options *options, const struct view *cells, s
                : NULL;
 }
 
+/* Refuse a usable header if its reports would stand beside those of a saved source.  A page's
+ * drafts are exempt, because they are read again each time that they are shown. */
+static bool
+refuse_doubling(struct table *table, const struct table_part *part)
+{
+    const struct import_options *options = table->run->o;
+    if (options->cell_read != NULL || issuer_acting_clinic(options) != NULL) {
+        return false;
+    }
+    const struct profile *source = numbering_other_source(options, &part->header);
+    if (source == NULL) {
+        return false;
+    }
+
+    table->known = SIZE_MAX; /* Keep this error: no later line may replace it. */
+    table->missing = NULL;
+    snprintf(
+        table->error, sizeof table->error,
+        source->kind == PROFILE_DATABASE
+            ? _("would be published twice, because a saved source takes its report numbers "
+                "from another column; read its database with: huren source run %.200s")
+            : _("would be published twice, because a saved source takes its report numbers "
+                "from another column; read it with: huren source add %.200s FILE"),
+        shell_word(source->name).text);
+    return true;
+}
+
 /* Read a row as headings, combined with the row above if `joins` is set.  Return false if they
  * do not form a usable header. */
 static bool
@@ -348,12 +376,12 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
     part->fitting_source = fitting_source(table->run->o, cells, row->count);
     const size_t known = columns_read(&csv_wanted, cells, row->count, &part->header);
     if (csv_is_wide(&part->header) && is_wide(table, row->line, part)) {
-        return true;
+        return !refuse_doubling(table, part);
     }
 
     headings_complete(&part->header);
     if (!columns_lack(&csv_wanted, &part->header, missing)) {
-        return true;
+        return !refuse_doubling(table, part);
     }
 
     if (table->part == NULL && part->fitting_source != NULL) {
