@@ -132,25 +132,6 @@ an_unexplained_code_casts_doubt_on_what_it_may_concern(void **)
     assert_phrases(rows, objections);
 }
 
-static void
-repeated(const char *given)
-{
-    char *rest, *published = strtok_r(phrase_copy(given), ";", &rest);
-    see_word(objection_repeats_values(phrase_report(rest), phrase_report(published)) ? "yes"
-                                                                                     : "no");
-}
-
-static void
-a_version_repeats_a_report_if_all_shared_values_agree(void **)
-{
-    static const struct phrase_row rows[] = {
-        {"one shared test agrees", "K=4 NA=140; K=4 CL=99", "yes"},
-        {"a second one differs", "K=4 NA=140; K=4 NA=141", "no"},
-        {"no test is shared", "K=4; NA=4", "no"},
-    };
-    assert_phrases(rows, repeated);
-}
-
 int
 main(void)
 {
@@ -159,7 +140,6 @@ main(void)
         cmocka_unit_test(a_new_flag_or_note_is_a_doubt),
         cmocka_unit_test(what_is_uncertain_causes_no_notice),
         cmocka_unit_test(an_unexplained_code_casts_doubt_on_what_it_may_concern),
-        cmocka_unit_test(a_version_repeats_a_report_if_all_shared_values_agree),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

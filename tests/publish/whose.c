@@ -27,6 +27,7 @@ struct message {
     /* The values of potassium, sodium and chloride.  "" leaves potassium out, and a leading '!'
      * marks a value as corrected. */
     const char *k, *na, *cl;
+    const char *drawn; /* another time of collection */
     bool no_hour, no_day, unreported, renamed, polled, withdraws, whole;
 };
 
@@ -56,6 +57,9 @@ make_report(const struct message *m, struct world_report *r)
     r->report.corrects = text_or(m->replaces, "");
     if (m->no_hour || m->no_day) {
         r->report.examined_at = text_of(m->no_day ? "" : "2027-01-11");
+    }
+    if (m->drawn != NULL) {
+        r->report.examined_at = text_of(m->drawn);
     }
     if (m->unreported) {
         r->report.reported_at = text_of("");
@@ -309,6 +313,70 @@ two_versions_of_one_report_under_two_patients_are_both_marked(void **state)
           {OTHER_CARD, .number = "12", .k = "!5.1"}}},
     };
     (void)state;
+    FOR_ROWS (rows) {
+        play(row);
+    }
+}
+
+#define SAME_DAY "2027-01-11T06:30:00+08:00"
+#define DAY_BEFORE "2027-01-10T23:59:00+08:00"
+#define UNIQUE "R2701110001"
+
+static void
+a_correction_needs_the_time_or_the_values_of_another_patients_report(void **)
+{
+    static const struct story rows[] = {
+        {"only the time differs",
+         "C?O?",
+         {{.patient = CARD}, {OTHER_CARD, .k = "!4.1", .drawn = SAME_DAY}}},
+        {"it does so under a counter",
+         "C?O?",
+         {{CARD, .number = "12"},
+          {OTHER_CARD, .number = "12", .k = "!4.1", .drawn = SAME_DAY}}},
+        {"the time and one of three values differ",
+         "C?O?",
+         {{CARD, .na = "140", .cl = "99"},
+          {OTHER_CARD, .k = "!5.0", .na = "140", .cl = "99", .drawn = SAME_DAY}}},
+        {"only the values differ",
+         "C?O?",
+         {{CARD, .na = "140", .cl = "99"},
+          {OTHER_CARD, .k = "!5.0", .na = "135", .cl = "104"}}},
+        {"both differ",
+         "CO",
+         {{.patient = CARD}, {OTHER_CARD, .k = "!5.0", .drawn = SAME_DAY}}},
+        {"a stranger has the same value",
+         "CO",
+         {{.patient = CARD}, {OTHER_CARD, .drawn = SAME_DAY}}},
+        {"a stranger's own report is corrected to it",
+         "CO",
+         {{CARD, .number = "12"},
+          {OTHER_CARD, .number = "12", .k = "5.0", .drawn = SAME_DAY},
+          {OTHER_CARD, .number = "12", .k = "!4.1", .drawn = SAME_DAY}}},
+        {"both files come again",
+         "C?O?",
+         {{CARD, .number = "12"},
+          {OTHER_CARD, .number = "12", .k = "!4.1", .drawn = SAME_DAY},
+          {OTHER_CARD, LATE, .number = "12", .k = "!4.1", .drawn = SAME_DAY},
+          {CARD, LATE, .number = "12"}}},
+
+        {"the day differs",
+         "C?O?",
+         {{CARD, .number = UNIQUE},
+          {OTHER_CARD, .number = UNIQUE, .k = "!4.1", .drawn = DAY_BEFORE}}},
+        {"the first version comes again",
+         "C?O?",
+         {{CARD, .number = UNIQUE},
+          {OTHER_CARD, .number = UNIQUE, .k = "!4.1", .drawn = DAY_BEFORE},
+          {CARD, LATE, .number = UNIQUE}}},
+        {"the first version is withdrawn",
+         "O",
+         {{CARD, .number = UNIQUE},
+          {OTHER_CARD, .number = UNIQUE, .k = "!4.1", .drawn = DAY_BEFORE},
+          {CARD, .number = UNIQUE, .withdraws = true}}},
+        {"the number may recur daily",
+         "CO",
+         {{.patient = CARD}, {OTHER_CARD, .k = "!4.1", .drawn = DAY_BEFORE}}},
+    };
     FOR_ROWS (rows) {
         play(row);
     }
@@ -659,6 +727,7 @@ main(void)
         cmocka_unit_test(the_same_values_belong_to_the_patient_who_was_named_last),
         cmocka_unit_test(another_program_moves_a_result_only_if_chance_is_ruled_out),
         cmocka_unit_test(two_versions_of_one_report_under_two_patients_are_both_marked),
+        cmocka_unit_test(a_correction_needs_the_time_or_the_values_of_another_patients_report),
         cmocka_unit_test(an_outdated_version_stays_under_no_identifier),
         cmocka_unit_test(a_withdrawal_without_a_patient_takes_only_what_it_must_mean),
         cmocka_unit_test(a_patient_number_decides_a_withdrawal_if_its_holder_had_the_report),

@@ -113,6 +113,29 @@ channels_rows(struct publisher *publisher, const Hr__Report *report, struct rows
 }
 
 enum status
+channels_rows_of_other_days(struct publisher *publisher, const Hr__Report *report,
+                            struct rows *rows)
+{
+    /* Even a number such as SH0017 may begin anew each day. */
+    enum { PADDED_COUNTER_CHARS = 6 };
+    uint16_t day;
+    if (strlen(report->report_id) <= PADDED_COUNTER_CHARS || !publish_day(report, &day)) {
+        return STATUS_OK;
+    }
+
+    for (int other = day - CORRECTION_DAYS; other <= day + CORRECTION_DAYS; other++) {
+        if (other != day && other > 0 && other < UINT16_MAX) {
+            uint8_t handle[HANDLE_BYTES];
+            identity_number(publish_identity_key(publisher->context),
+                            report->sending_application, report->report_id, (uint16_t)other,
+                            handle);
+            TRY(standing_rows(publisher, handle, rows));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
 channels_join(struct publisher *publisher, const struct publish_message *message,
               const Hr__Identifier *id, struct found *found)
 {

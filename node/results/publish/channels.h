@@ -30,6 +30,11 @@ MUST_USE enum status channels_apply(struct publisher *publisher,
 MUST_USE enum status channels_rows(struct publisher *publisher, const Hr__Report *report,
                                    struct rows *rows);
 
+/* Add the rows that the report's program has published under its number for other days, up to
+ * CORRECTION_DAYS away.  There are none if the number is so short that it may recur daily. */
+MUST_USE enum status channels_rows_of_other_days(struct publisher *publisher,
+                                                 const Hr__Report *report, struct rows *rows);
+
 /* Add to `found` the same report of this patient, as other programs published it. */
 MUST_USE enum status channels_join(struct publisher *publisher,
                                    const struct publish_message *message,

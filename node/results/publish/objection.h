@@ -19,7 +19,4 @@ enum objection {
 enum objection objection_to(const struct publish_message *message, const struct standing *entry,
                             const Hr__Item *item, bool *opposing);
 
-/* Whether the message shares a result with `stands`, and agrees on all that it shares. */
-bool objection_repeats_values(const Hr__Report *said, const Hr__Report *stands);
-
 #endif

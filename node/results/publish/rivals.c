@@ -128,6 +128,7 @@ release_rival_of(struct publisher *publisher, uint64_t leaf)
     TRY(persons_open(publisher, &gone, &reopened));
     TRY(standing_rows(publisher, gone.handle, &rows));
     TRY(channels_rows(publisher, reopened.report, &rows));
+    TRY(channels_rows_of_other_days(publisher, reopened.report, &rows));
     for (size_t i = 0; i < rows.count; i++) {
         const struct ledger_row row = rows.at[i];
         if (!ledger_is_live(&row) || row.doubted_s != RIVALLED_S ||
