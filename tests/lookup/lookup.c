@@ -79,7 +79,8 @@ what_its_issuer_recalled_is_not_used_before_its_log_says_so(void **state)
         struct lookup *l = decide(s);
         assert_string_equal(shown(l), what == 1
                                           ? "4.2, corrected, the new version is not here yet"
-                                          : "+4.2, withdrawn");
+                                          : "4.2, withdrawn");
+        assert_true(lookup_is_in_doubt(&l->leaves[l->results[0].leaf], l->results[0].item));
         assert_int_equal(l->results[1].decision_count, 0);
         assert_int_equal(l->leaves[l->results[1].leaf].recalled, what);
         assert_int_equal(l->leaves[l->results[1].leaf].recalled_by, 9);

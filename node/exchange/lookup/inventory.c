@@ -3,6 +3,7 @@
 #include "node/core/home/preselect.h"
 #include "node/exchange/lookup/answered.h"
 #include "node/exchange/lookup/entries.h"
+#include "node/exchange/lookup/relations.h"
 #include "node/exchange/lookup/rows.h"
 #include "node/exchange/lookup/study.h"
 #include "node/results/clinical/subject.h"
@@ -16,6 +17,11 @@ static bool
 is_current_result(const struct lookup *lookup, const struct lookup_leaf *leaf,
                   const Hr__Item *item)
 {
+    const struct relation *relation = relation_of(leaf, item);
+    if (relation->twin != NULL && !relation->adds) {
+        return is_current_result(lookup, relation->twin, relation->original);
+    }
+
     for (const struct lookup_result *result = lookup->results;
          result < lookup->results + lookup->result_count; result++) {
         if (&lookup->leaves[result->leaf] != leaf || result->item == NULL || result->older) {

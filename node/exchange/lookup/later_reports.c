@@ -1,5 +1,6 @@
 #include "node/exchange/lookup/later_reports.h"
 
+#include "node/exchange/lookup/relations.h"
 #include "node/exchange/lookup/report_words.h"
 #include "node/exchange/lookup/rows.h"
 #include "node/results/clinical/subject.h"
@@ -16,7 +17,7 @@ status_of(const Hr__Report *report, const Hr__Item *item)
 static bool
 takes_part(const struct lookup_leaf *leaf, const Hr__Item *item)
 {
-    return !leaf->paper && leaf->c.waits_s == 0 &&
+    return !leaf->paper && leaf->c.waits_s == 0 && relation_of(leaf, item)->twin == NULL &&
            strcmp(status_of(leaf->report, item), "cancelled") != 0;
 }
 
@@ -154,7 +155,7 @@ later_reports_list(struct lookup *lookup, const struct lookup_leaf *leaf, const 
          other < lookup->leaves + lookup->leaf_count; other++) {
         struct later found = {.leaf = other};
         found.relation = later_report_relation(lookup, other, earlier, &found.item);
-        if (found.relation == SEQUEL_UNRELATED) {
+        if (found.relation == SEQUEL_UNRELATED || other == relation_of(leaf, item)->twin) {
             continue;
         }
         found.reported_ms = sequel_reported_ms((struct result){other->report, found.item});

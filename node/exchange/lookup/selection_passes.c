@@ -6,6 +6,7 @@
 #include "node/exchange/lookup/assays.h"
 #include "node/exchange/lookup/cautions.h"
 #include "node/exchange/lookup/later_reports.h"
+#include "node/exchange/lookup/twins.h"
 #include "node/exchange/lookup/unjudged.h"
 
 static bool
@@ -463,6 +464,97 @@ add_objections(struct selection *selection)
     }
 }
 
+/* Return whether, by their summaries, two reports may be twins (twins.h). */
+static bool
+may_be_twins(const struct report *one, const struct report *other)
+{
+    const struct candidate *first = one->choice.c, *second = other->choice.c;
+    const int days_apart_max = one->hospital == other->hospital ? 0 : 1;
+    if (abs(first->brief.day - second->brief.day) > days_apart_max ||
+        second->state != CANDIDATE_LIVE || !candidate_has_summary(second)) {
+        return false;
+    }
+
+    size_t shared = 0;
+    for (uint32_t i = 0; i < first->brief.count; i++) {
+        shared += candidate_may_hold(second, first->brief.numbers[i]);
+    }
+    return shared >= TWINS_SHARED_NUMBERS_MIN;
+}
+
+static bool
+may_recheck_critical(const struct selection *selection, const struct candidate *later)
+{
+    for (const struct report *report = selection->reports;
+         report < selection->reports + selection->report_count; report++) {
+        const struct candidate *critical = report->choice.c;
+        if (report->choice.use.critical && critical != later &&
+            critical->brief.day <= later->brief.day && choose_share_item(critical, later)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What seems to recheck a critical value may be the copy of an earlier report.  Select the
+ * reports that can be its original. */
+static void
+add_originals_of_rechecks(struct selection *selection)
+{
+    const struct report *end = selection->reports + selection->report_count;
+    /* The reports that this pass adds rank behind all others, and need no originals. */
+    const uint32_t last_rank = (uint32_t)NEED_HISTORY * CANDIDATES_MAX + LOOKUP_CRITICAL_MAX;
+    uint32_t added = 0;
+    for (const struct report *report = selection->reports; report < end; report++) {
+        if (report->choice.use.rank >= last_rank || !choose_is_final(report->choice.c) ||
+            !may_recheck_critical(selection, report->choice.c)) {
+            continue;
+        }
+        for (struct report *other = selection->reports;
+             other < end && added < LOOKUP_CRITICAL_MAX; other++) {
+            if (other->choice.use.rank == unselected && may_be_twins(report, other)) {
+                select_with_rank(other, NEED_HISTORY, LOOKUP_CRITICAL_MAX + added++);
+            }
+        }
+    }
+}
+
+static bool
+has_other_hospital_near(const struct selection *selection, const struct report *report)
+{
+    for (const struct report *other = selection->reports;
+         other < selection->reports + selection->report_count; other++) {
+        if (other->hospital != report->hospital && other->choice.use.rank != unselected &&
+            abs(other->choice.c->brief.day - report->choice.c->brief.day) <= 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Select the values that a correction left unchanged in an entry of their own.  They tell
+ * another hospital's copy of the old report from a recheck (changes_elsewhere.h). */
+static void
+add_rests_of_corrections(struct selection *selection)
+{
+    const struct report *end = selection->reports + selection->report_count;
+    for (const struct report *report = selection->reports; report < end; report++) {
+        const struct candidate *correction = report->choice.c;
+        if (report->choice.use.rank == unselected || !correction->correct ||
+            correction->confirms || !has_other_hospital_near(selection, report)) {
+            continue;
+        }
+        for (struct report *rest = selection->reports; rest < end; rest++) {
+            const struct candidate *candidate = rest->choice.c;
+            if (rest->choice.use.rank == unselected && candidate->state == CANDIDATE_LIVE &&
+                candidate_has_summary(candidate) && candidate->log == correction->log &&
+                candidate->follows == correction->replaces + 1) {
+                select_with_rank(rest, NEED_HISTORY, LOOKUP_HISTORY_MAX);
+            }
+        }
+    }
+}
+
 static void
 add_all_rechecks(struct selection *selection)
 {
@@ -487,13 +579,15 @@ selection_run_passes(struct selection *selection)
         add_unjudged,
         /* It follows the reports that the passes above have marked as critical and selected. */
         add_all_rechecks,
+        /* It follows those rechecks. */
+        add_originals_of_rechecks,
         /* It follows those marks too, and its limit counts only reports that are still unread.
          */
         add_sequels,
         /* It has no limit of its own, so it takes only what no pass above wanted. */
         add_possibly_unmarked,
-        /* It only refines what is shown beside an offered value, and so comes last. */
-        add_same_day};
+        /* These only refine what is said of other values, and so come last. */
+        add_rests_of_corrections, add_same_day};
     for (size_t i = 0; i < sizeof passes / sizeof *passes; i++) {
         passes[i](selection);
     }

@@ -24,6 +24,19 @@ has_same_susceptibilities(const Hr__Report *a, const Hr__Report *b)
     return same;
 }
 
+static bool
+stands_for_copy(const struct order_row *row, const struct order_row *copy)
+{
+    for (size_t i = 0; i < row->details->n_also_reported_by; i++) {
+        const Hr__Answer__Twin *twin = row->details->also_reported_by[i];
+        if ((long long)twin->leaf == copy->leaf && strcmp(twin->origin, copy->origin) == 0) {
+            return strcmp(row->asked, copy->asked) == 0 && strcmp(row->item, copy->item) == 0 &&
+                   fingerprint_same_text(row->value, copy->value);
+        }
+    }
+    return false;
+}
+
 /* Compare contents and not log entries, so that a value still matches after another value of
  * its report was corrected. */
 const struct order_row *
@@ -54,6 +67,13 @@ order_same_value(const struct order_values *values, const struct order_row *row)
             same = strcmp(texts[i][0], texts[i][1]) == 0;
         }
         if (same && has_same_susceptibilities(other->report, row->report)) {
+            return other;
+        }
+    }
+
+    /* A twin that arrives later may take the value's place (lookup/twins.h). */
+    ROWS_EACH (other, values->results) {
+        if (stands_for_copy(other, row) || stands_for_copy(row, other)) {
             return other;
         }
     }

@@ -172,6 +172,10 @@ read_report(const Hr__Answer__Result *other, struct order_row *row)
     read_time_and_side(row->opened ? row->report->examined_at : row->day,
                        alerts_side(row->details), row);
 
+    if (row->details->copy_of != NULL) { /* It has the time of its original. */
+        row->at_ms = other->examined_ms;
+    }
+
     row->silent = other->not_after != 0 && caveat_worst(row->caveats) < CAVEAT_CRITICAL;
     row->laboratory = strcmp(row->report->kind, "laboratory") == 0;
     row->brought = other->paper || other->brought;

@@ -43,6 +43,8 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(changed, WARNING, true, RESULT, NO, NO, NO)                                              \
     X(birth_date, WARNING, true, RESULT, NO, NO, NO)                                           \
     X(doubted, WARNING, true, RESULT, NO, NO, NO)                                              \
+    X(changed_elsewhere, WARNING, true, RESULT, NO, NO, NO)                                    \
+    X(twin_warns, WARNING, true, RESULT, NO, NO, NO)                                           \
     X(quality_failed, WARNING, true, RESULT, NO, NO, NO)                                       \
     X(doubtful, WARNING, true, RESULT, NO, NO, NO)                                             \
     X(other_test, WARNING, true, RESULT, NO, NO, NO)                                           \
@@ -64,6 +66,8 @@ enum caveat_scope { CAVEAT_OF_RESULT, CAVEAT_OF_ITEM, CAVEAT_OF_LOOKUP };
     X(history, INFO, true, RESULT, NO, NO, NO)                                                 \
     X(accepted_in_visit, INFO, false, RESULT, NO, NO, NO)                                      \
     X(same_measurement, INFO, false, RESULT, NO, NO, NO)                                       \
+    X(also_reported, INFO, false, RESULT, NO, NO, NO)                                          \
+    X(requested_by, INFO, false, RESULT, NO, NO, NO)                                           \
     X(report_corrected, INFO, false, RESULT, NO, NO, NO)                                       \
     X(former_member, INFO, false, RESULT, NO, NO, NO)                                          \
     X(late, INFO, false, RESULT, NO, NO, NO)                                                   \

@@ -96,6 +96,9 @@ void caveat_add_opposing(struct caveat_list *list, const Hr__Answer__Critical *o
 
 /* ---- caveat_recall.c ---- */
 
+/* Say which other reports tell of the value, and for whom it was made. */
+void caveat_add_relations(struct caveat_list *list, const Hr__Answer__Row *row);
+
 /* Say how the issuer has corrected or withdrawn the result, and when it was withdrawn. */
 void caveat_add_recall(struct caveat_list *list, const Hr__Answer__Lookup *answer,
                        const Hr__Answer__Result *result);

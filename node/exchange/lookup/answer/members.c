@@ -118,6 +118,7 @@ static const struct answer_member report[] = {
      "opened.",
      OPENED},
     {"report_id", "Number of the report.", ALWAYS},
+    {"requester", "The code of another member for which it was made.", IF_ANY},
     {"kind", "laboratory, imaging or another kind of report.", ALWAYS},
     {"reported_at", "When it was reported.", ALWAYS},
     {"findings", "Findings.", IF_ANY},
@@ -178,6 +179,14 @@ static const struct answer_member row[] = {
      IF_ANY},
     {"images_of", "The images of another hospital from which this report was made anew.",
      IF_ANY},
+    {"changed_elsewhere",
+     "Another member has corrected or withdrawn what may be the same value.", IF_ANY},
+    {"also_reported_by", "Other reports of the same tube or study, with this very value.",
+     IF_ANY},
+    {"copy_of",
+     "The report whose value it repeats. It is listed only for a further flag, note or image, "
+     "and has no decisions.",
+     IF_ANY},
     {0}};
 
 /* ---- nested objects ---- */
@@ -186,6 +195,22 @@ static const struct answer_member images[] = {{"issuer", "The hospital.", ALWAYS
                                               {"issuer_name", "Its name.", ALWAYS},
                                               {"report_id", "Number of its report.", ALWAYS},
                                               {0}};
+
+static const struct answer_member change_elsewhere[] = {
+    {"what", "What happened. perhaps_withdrawn: the withdrawn report's tests are unknown.",
+     ALWAYS},
+    {"issuer", "The hospital that made the change.", ALWAYS},
+    {"issuer_name", "Its name.", ALWAYS},
+    {0}};
+
+static const struct answer_member twin[] = {
+    {"issuer", "The hospital that issued it.", ALWAYS},
+    {"issuer_name", "Its name.", ALWAYS},
+    {"report_id", "Number of its report.", ALWAYS},
+    {"origin", "The log that has it.", ALWAYS},
+    {"leaf", "Its entry in that log.", ALWAYS},
+    {"warns", "It has a doubt, flag or remark that the leading report lacks.", IF_ANY},
+    {0}};
 
 static const struct answer_member later_report[] = {
     {"relation", "How it follows. perhaps_rereads: its study or specimen cannot be told.",
@@ -462,6 +487,10 @@ static const struct answer_object objects[] = {
     {"LaterReport",
      "A report that follows an examination or a pathology report.",
      {{&hr__answer__later_report__descriptor, later_report}}},
+    {"ChangeElsewhere",
+     "A correction or withdrawal by another member.",
+     {{&hr__answer__change_elsewhere__descriptor, change_elsewhere}}},
+    {"Twin", "Another report of one tube or study.", {{&hr__answer__twin__descriptor, twin}}},
     {"Images", "Whose images they are.", {{&hr__answer__images__descriptor, images}}},
     {"Person",
      "A patient, as a report names him.",

@@ -2,6 +2,7 @@
 
 #include "node/core/charter/hosts.h"
 #include "node/exchange/lookup/arena_text.h"
+#include "node/exchange/lookup/changes_elsewhere.h"
 #include "node/exchange/lookup/daemon/correction/correction.h"
 #include "node/exchange/lookup/daemon/folder_sheets.h"
 #include "node/exchange/lookup/entries.h"

@@ -24,19 +24,11 @@ struct correction_walk {
 bool correction_walk_next(const struct lookup_run *run, struct store_txn *txn,
                           struct correction_walk *walk);
 
-/* Return the version whose place `candidate` takes, or NULL. */
-const struct candidate *correction_predecessor(const struct candidates *found,
-                                               const struct candidate *candidate);
-
 /* Limit an automatic look-up to the recalled reports that its member used, and to their later
  * versions.  No physician has asked for the patient's other reports. */
 void correction_narrow(struct lookup_run *run, struct store_txn *txn);
 /* Compare what this look-up opened with the values that were used, and store the findings. */
 MUST_USE enum status correction_follow(struct lookup_run *run, struct store_txn *txn);
-/* Return whether, according to the issuer, the correction in the opened `leaf` changed
- * `item`. */
-Hr__Answer__Result__Change correction_stated(const struct lookup_leaf *leaf,
-                                             const Hr__Item *item);
 
 /* ---- answer.c ---- */
 

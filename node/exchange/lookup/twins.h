@@ -1,0 +1,22 @@
+/* twins.h: finds the reports that tell of one tube or study twice.
+ *
+ * Two laboratory reports are twins if their days are at most one apart, they share two or more
+ * numeric results, and all their shared results are equal.  Two examinations need different
+ * members, and the same day, findings and conclusion.  One member's two reports must be of one
+ * day, because its other days are other draws, and of two times, because measurement.h ranks
+ * the values of one time.  A restricted report, or one whose patient is in doubt, has no twin.
+ *
+ * One twin leads, and the shared values of the other are its copies (relations.h).  A copy has
+ * the time of its original, and rechecks nothing.  Pure. */
+#ifndef NODE_LOOKUP_TWINS_H
+#define NODE_LOOKUP_TWINS_H
+
+#include "node/exchange/lookup/relations.h"
+
+enum { TWINS_SHARED_NUMBERS_MIN = 2 };
+
+/* Note the copies among the values of the opened reports.  Call this after
+ * changes_elsewhere_find. */
+void twins_find(struct lookup *lookup);
+
+#endif
