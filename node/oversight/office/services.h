@@ -22,7 +22,8 @@ int office_keep(struct cli *cli, const struct office_query *query, unsigned file
 /* These three write to cli->bytes. office_decode writes an uploaded table as text, and
  * office_workbook a workbook. office_evidence writes a finding's proof file `number` (1 or 2),
  * or the evidence of an improper repeat. */
-int office_decode(struct cli *cli, struct view file, bool (*known)(struct view heading));
+int office_decode(struct cli *cli, struct view file, bool (*known)(struct view heading),
+                  bool all_sheets);
 int office_workbook(struct cli *cli, const struct office_sheet *sheets, size_t count);
 int office_evidence(struct cli *cli, const char *id, unsigned number, char name[64]);
 

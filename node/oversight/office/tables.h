@@ -32,10 +32,10 @@ enum {
 const char *office_list_name(enum office_list list);
 bool office_list_is_heading(struct view heading);
 
-/* Read an uploaded sheet.  `orders` resolves the names in a price list.  On success *out is a
- * new reference, even if every row was refused.  After STATUS_MALFORMED or STATUS_TOO_BIG,
+/* Read each sheet of an upload.  `orders` resolves the names in a price list.  On success *out
+ * is a new reference, even if every row was refused.  After STATUS_MALFORMED or STATUS_TOO_BIG,
  * `error` says what is wrong. */
-MUST_USE enum status office_list_read(enum office_list list, const struct sheet *sheet,
+MUST_USE enum status office_list_read(enum office_list list, const struct sheet *book,
                                       const struct ordered_book *orders, json_t **out,
                                       char error[OFFICE_ERROR_CHARS]);
 

@@ -104,13 +104,15 @@ put_rates(struct office *office, const struct office_row *row)
         return;
     }
 
+    const int adjusted = office_adjusted_rate(row);
     const struct markup counts =
         office_html(office, _("%p of %p eligible items"),
                     office_counted(office, all, row, OFFICE_BIT(OFFICE_RECOGNIZED)).html,
                     office_counted(office, all, row, OFFICE_PROMPTS).html);
     put_figure(office, _("Recognition rate"), office_rated(office, all, row),
-               office_html(office, " %s %s", _("Adjusted rate"),
-                           office_percent(office_adjusted_rate(row)).text),
+               adjusted == office_rate(row) ? NOTHING
+                                            : office_html(office, " %s %s", _("Adjusted rate"),
+                                                          office_percent(adjusted).text),
                join(office, counts, change(office)));
 }
 
@@ -217,7 +219,10 @@ figures_card(struct office *office)
     put_improper(office, row);
     put_lookups(office, row);
     put_reordered(office, row);
-    page_html(&office->out, "<p class=\"s rates\">%s</p></section>", office_rates_difference());
+    if (marks_any_adjusted(office)) {
+        page_html(&office->out, "<p class=\"s rates\">%s</p>", office_rates_difference());
+    }
+    page_html(&office->out, "</section>");
 }
 
 /* ---- twelve months ---- */
@@ -268,6 +273,18 @@ scale_of(const struct office_view *view)
     return scale;
 }
 
+static struct markup
+month_rates(struct office *office, const struct office_row *row)
+{
+    const int rate = office_rate(row), adjusted = office_adjusted_rate(row);
+    if (adjusted == rate) {
+        return office_html(office, _("%s: recognition rate %s"), row->name,
+                           office_percent(rate).text);
+    }
+    return office_html(office, _("%s: recognition rate %s, adjusted rate %s"), row->name,
+                       office_percent(rate).text, office_percent(adjusted).text);
+}
+
 static void
 put_month(struct office *office, const struct scale *scale, int month)
 {
@@ -279,11 +296,7 @@ put_month(struct office *office, const struct scale *scale, int month)
     const struct markup saved = amount(office, row->fen, scale->unit);
     page_html(&office->out, "<a href=\"%p\"%p><title>%p%p</title>",
               office_url(office, "cases", &filter, NULL).html,
-              ((struct markup){last ? " class=now" : ""}).html,
-              office_html(office, _("%s: recognition rate %s, adjusted rate %s"), row->name,
-                          office_percent(rate).text,
-                          office_percent(office_adjusted_rate(row)).text)
-                  .html,
+              ((struct markup){last ? " class=now" : ""}).html, month_rates(office, row).html,
               (office->view.prices == NULL ? NOTHING
                                            : office_html(office, _(", %p %p saved"), saved.html,
                                                          unit_name(office, scale->unit).html))

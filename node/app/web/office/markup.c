@@ -1,6 +1,7 @@
 /* web/office/markup.c: builds HTML fragments, URLs, and numbers that link to their lists of
  * cases. */
 #include "proto/base.h"
+#include <sodium.h>
 
 #include "node/app/web/office/office.h"
 
@@ -36,6 +37,20 @@ office_html(struct office *office, const char *format, ...)
     return keep(office, &page);
 }
 
+static void
+put_value(struct page *url, const char *value)
+{
+    char encoded[2 * OFFICE_KEY_CHARS];
+    if (value[strspn(value, OFFICE_URL_SIGNS)] == '\0') {
+        page_html(url, "%s", value);
+        return;
+    }
+    sodium_bin2base64(encoded, sizeof encoded, (const uint8_t *)value,
+                      strnlen(value, OFFICE_KEY_CHARS),
+                      sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+    page_html(url, "~%s", encoded);
+}
+
 struct markup
 office_url(struct office *office, const char *page, const struct office_filter *filter,
            const char *last)
@@ -49,7 +64,8 @@ office_url(struct office *office, const char *page, const struct office_filter *
     for (size_t k = 0; filter != NULL && k < OFFICE_MONTH; k++) {
         const char letter[2] = {office_key_letters[k], '\0'};
         if (filter->is[k] != NULL) {
-            page_html(&url, "/%s.%s", letter, filter->is[k]);
+            page_html(&url, "/%s.", letter);
+            put_value(&url, filter->is[k]);
         }
     }
 

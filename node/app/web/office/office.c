@@ -1,8 +1,27 @@
 #include "node/app/web/office/office.h"
 
 #include "proto/base.h"
+#include <sodium.h>
+
+#include "node/app/web/office/pages.h"
 
 enum { NAME_CHARS = 240 };
+
+/* Read a filter's value as office_url writes it. */
+static bool
+read_value(const char *text, char out[OFFICE_KEY_CHARS])
+{
+    size_t count = 0;
+    if (text[0] != '~') {
+        return snprintf(out, OFFICE_KEY_CHARS, "%s", text) < OFFICE_KEY_CHARS;
+    }
+    if (sodium_base642bin((uint8_t *)out, OFFICE_KEY_CHARS - 1, text + 1, strlen(text + 1),
+                          NULL, &count, NULL, sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0) {
+        return false;
+    }
+    out[count] = '\0';
+    return text_all_printable((struct view){(const uint8_t *)out, count});
+}
 
 static bool
 read_option(struct office *office, char letter, const char *value)
@@ -11,9 +30,8 @@ read_option(struct office *office, char letter, const char *value)
     uint32_t number = 0;
     if (key != NULL) {
         const size_t k = (size_t)(key - office_key_letters);
-        snprintf(office->values[k], sizeof office->values[k], "%.64s", value);
         office->query.filter.is[k] = office->values[k];
-        return strlen(value) < OFFICE_KEY_CHARS &&
+        return read_value(value, office->values[k]) &&
                k != (office->query.commission ? OFFICE_PERSON : OFFICE_HOSPITAL);
     }
     if (letter == 'w') {
@@ -41,9 +59,7 @@ read_option(struct office *office, char letter, const char *value)
 static bool
 read_segment(struct office *office, const char *segment)
 {
-    if (segment[strspn(segment,
-                       "._-0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")] !=
-        '\0') {
+    if (segment[strspn(segment, "~" OFFICE_URL_SIGNS)] != '\0') {
         return false;
     }
     if (segment[0] == '\0' || office_month_read(segment, &office->query.filter.month)) {
@@ -166,6 +182,7 @@ office_fetch_figures(struct office *office, unsigned parts, const char *title)
     } else if (office->view.updated_s == 0) {
         office_begin(office, title);
         office_headline(office, TEXT(title), NULL, NOTHING);
+        draft_tasks(office);
         office_put_standing(office);
         office_end(office);
     }
@@ -255,7 +272,7 @@ office_go(struct office *office, const char *page)
 }
 
 bool
-office_uploaded(struct office *office, bool (*known)(struct view heading),
+office_uploaded(struct office *office, bool (*known)(struct view heading), bool all_sheets,
                 struct site_reply *out)
 {
     struct turn *turn = office->turn;
@@ -264,7 +281,7 @@ office_uploaded(struct office *office, bool (*known)(struct view heading),
         office_refuse(office, 400, _("Choose a file first."));
         return false;
     }
-    *out = TURN_SERVICE(turn, SITE_TEXT, office_decode(turn->cli, file, known));
+    *out = TURN_SERVICE(turn, SITE_TEXT, office_decode(turn->cli, file, known, all_sheets));
     return office_succeeded(office, out, 422);
 }
 

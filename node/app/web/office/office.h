@@ -3,7 +3,9 @@
  *
  * A URL is /affairs/PAGE/... or /commission/PAGE/...  The segments that follow, in any order,
  * are a month (2026-11), filters (d.03.01 for a department, s.4 for a set of states), a page
- * number (n.2), a record's ID (x.ID), a network (w.NAME) and one word, such as a file type. */
+ * number (n.2), a record's ID (x.ID), a network (w.NAME) and one word, such as a file type.
+ * A filter's value that has other signs than OFFICE_URL_SIGNS, such as an alliance's Chinese
+ * name, is "~" and its base64url, which no proxy or redirect changes. */
 #ifndef NODE_LIVE_OFFICE_OFFICE_H
 #define NODE_LIVE_OFFICE_OFFICE_H
 
@@ -12,6 +14,8 @@
 #include "node/oversight/office/view.h"
 
 enum { OFFICE_PAGE_ROWS = 200 };
+
+#define OFFICE_URL_SIGNS "._-0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 struct office {
     struct turn *turn;
@@ -54,10 +58,10 @@ MUST_USE bool office_save_document(struct office *office, const char *name, json
 /* Redirect to a page of the same month. */
 void office_go(struct office *office, const char *page);
 /* Decode the uploaded table into out->text; out->why says what was not read.  Use the sheet
- * with `known` headings, or the first if `known` is NULL.  On failure, set an error response
- * and return false. */
+ * with `known` headings, or the first if `known` is NULL; with `all_sheets`, each that has a
+ * table.  On failure, set an error response and return false. */
 MUST_USE bool office_uploaded(struct office *office, bool (*known)(struct view heading),
-                              struct site_reply *out);
+                              bool all_sheets, struct site_reply *out);
 
 /* Answer with a workbook, and release the sheets. */
 void office_give_workbook(struct office *office, const char *name, struct office_sheet *sheets,

@@ -49,8 +49,8 @@ put_headline(struct office *office)
 
 /* The subjects of each office's tasks, the most pressing first. */
 static office_page *const commission_subjects[] = {
-    reach_task, silent_tasks, document_tasks, mark_tasks, quality_tasks, answers_task,
-    audit_task, ledger_task,  duty_tasks,     forms_task, NULL};
+    draft_tasks,  reach_task, silent_tasks, document_tasks, mark_tasks, quality_tasks,
+    answers_task, audit_task, ledger_task,  duty_tasks,     forms_task, NULL};
 static office_page *const affairs_subjects[] = {
     reach_task,  office_put_standing, form_tasks,  mark_tasks,
     notice_task, duty_tasks,          ledger_task, NULL};

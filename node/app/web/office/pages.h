@@ -33,8 +33,8 @@ bool audit_has_letter(const struct office *office, const char *hospital);
 void audit_put_orders(struct office *office, const json_t *problem);
 
 /* Each of these writes the overview's tasks about one subject, or notes that all is well. */
-office_page mark_tasks, duty_tasks, reach_task, silent_tasks, answers_task, quality_tasks,
-    document_tasks, audit_task, ledger_task, form_tasks, forms_task, notice_task;
+office_page draft_tasks, mark_tasks, duty_tasks, reach_task, silent_tasks, answers_task,
+    quality_tasks, document_tasks, audit_task, ledger_task, form_tasks, forms_task, notice_task;
 /* Return the monthly form's deadline in words, such as "due by 2026-12-15, 5 d left". */
 struct markup form_deadline(struct office *office);
 /* Return the label of the form's line for a column, or `column` itself if there is none. */
@@ -65,6 +65,11 @@ void cases_give(struct office *office, const char *name, const struct office_she
 struct markup lookup_rate(struct office *office, const struct office_row *row);
 
 /* ---- the words for marks (marks.c) ---- */
+
+/* Whether the adjusted rate differs from the plain one in this row, and whether it does in the
+ * total or any row of the overview's table. */
+bool marks_is_adjusted(const struct office_row *row);
+bool marks_any_adjusted(const struct office *office);
 
 /* The tag behind a row's name if its adjusted rate is low, high or in doubt; else NOTHING. */
 struct markup marks_tag(struct office *office, const struct office_row *row);

@@ -1,8 +1,10 @@
 /* web/office/tasks.c: the parts of the overview's list of what to do, and the tasks about
- * recognition marks. */
+ * drafts and recognition marks. */
 #include "proto/base.h"
 
-#include "node/app/web/office/office.h"
+#include "node/app/web/govern/shared_forms.h"
+#include "node/app/web/office/pages.h"
+#include "node/core/net/todo.h"
 
 enum { TASKS_OF_A_KIND = 3, NOTICE_DAYS = 31 };
 
@@ -48,6 +50,32 @@ office_all_clear(struct office *office, struct markup clause)
             : office_html(office, _("%p; %p"), ((struct markup){office->all_clear}).html,
                           clause.html)
                   .html;
+}
+
+void
+draft_tasks(struct office *office)
+{
+    struct turn *turn = office->turn;
+    if (!office->query.commission ||
+        (live_token_roles(&turn->token) & ROUTE_FOR(LIVE_OFFICIAL)) == 0) {
+        return;
+    }
+
+    json_auto_t *status = turn_rows(turn_call(turn, "status", json_object()), NULL);
+    json_auto_t *tasks = todo_list(json_array_get(status, 0));
+    JSON_EACH (task, tasks) {
+        enum charter_kind kind;
+        if (!json_says(task, "kind", "draft") ||
+            !charter_kind_parse(text_view(json_text(task, "about")), &kind)) {
+            continue;
+        }
+        const struct markup url =
+            office_html(office, "%s#%s", screen_draft_page(kind), charter_kind_text(kind));
+        office_task(office, "warn",
+                    office_html(office, _("%s: a draft waits for you"), document_title(kind)),
+                    TEXT(_("Nothing changes until the draft is signed and published.")),
+                    office_button(office, url, _("See its draft"), false));
+    }
 }
 
 /* Whether a reminder is about a mark that is lost only after more than a month. */

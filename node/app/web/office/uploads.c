@@ -237,7 +237,7 @@ uploads_post(struct office *office)
         office_refuse(office, 400, _("Choose a file first."));
         return;
     }
-    if (!office_uploaded(office, office_list_is_heading, &file)) {
+    if (!office_uploaded(office, office_list_is_heading, list == OFFICE_PRICES, &file)) {
         return;
     }
 
