@@ -153,6 +153,41 @@ test_a_telephone_of_a_list_is_kept_if_it_can_be_called(void **state)
     fixture_doc_free(&before);
 }
 
+static void
+test_the_heading_of_consortia_implies_their_kind(void **state)
+{
+    static const char *const refused[] = {"医院名称,医联体\nA Hospital,城东医联体\n",
+                                          "医院名称,医共体\nA Hospital,是\n",
+                                          "医院名称,医共体\nA Hospital,成员单位\n"};
+    static const char *const taken[][2] = {
+        {"医院名称,所属医共体\nA Hospital,城东医共体\n", "county_group"},
+        {"医院名称,医共体\nA Hospital,城东医共体:other\n", "other"},
+        {"医院名称,医共体\nA Hospital,无\n", NULL}};
+    (void)state;
+    unlink(in_folder("network-keys-yx.cn"));
+    put_join("h1.join", "h1", "yx.cn", 1);
+    put("m.yaml", HEAD "members:\n" MEMBER("h1.join"));
+    struct fixture_doc first = build(CHARTER_MEMBERS, "m.yaml", FIXTURE_NOW, false), next;
+    for (size_t i = 0; i < sizeof refused / sizeof *refused; i++) {
+        assert_int_equal(add_table(&first, refused[i], &next), STATUS_MALFORMED);
+        assert_non_null(strstr(error, "is not a name with its kind"));
+    }
+    for (size_t i = 0; i < sizeof taken / sizeof *taken; i++) {
+        assert_int_equal(add_table(&first, taken[i][0], &next), STATUS_OK);
+        fixture_decode(&next);
+        struct charter *c = charter_of(&next);
+        const Hr__MemberRow *member = charter_member(c, "h1");
+        assert_int_equal(member->n_alliances, taken[i][1] != NULL);
+        if (taken[i][1] != NULL) {
+            assert_string_equal(member->alliances[0]->id, "城东医共体");
+            assert_string_equal(member->alliances[0]->kind, taken[i][1]);
+        }
+        charter_free(c);
+        fixture_doc_free(&next);
+    }
+    fixture_doc_free(&first);
+}
+
 /* Lists as offices type them: what a word means is understood, or shown with those that would
  * do. */
 static void
@@ -248,6 +283,7 @@ main(void)
         cmocka_unit_test(test_a_table_takes_a_member_off_all_lists),
         cmocka_unit_test(test_a_table_changes_neither_of_two_members_with_one_name),
         cmocka_unit_test(test_a_telephone_of_a_list_is_kept_if_it_can_be_called),
+        cmocka_unit_test(test_the_heading_of_consortia_implies_their_kind),
         cmocka_unit_test(test_a_list_of_hospitals_is_read_as_it_is_typed)};
     return cmocka_run_group_tests(tests, make_folder, remove_folder);
 }

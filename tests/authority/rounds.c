@@ -17,6 +17,8 @@
 #include "node/core/charter/quality_row.h"
 #include "node/core/home/embedded.h"
 #include "node/oversight/authority/grow.h"
+#include "node/oversight/authority/strangers.h"
+#include "node/oversight/authority/table_record.h"
 #include "proto/text.h"
 
 enum { NOW = 1800000000, OUT_CHARS = 4096 }; /* 2027-01-15 */
@@ -272,8 +274,8 @@ test_a_heading_of_failures_lists_no_passed_items(void **state)
     }
     reads("医院,合格检测项目,不合格检测项目,不合格项目数\n江城县医院,钾,钠,1\n", MAY,
           "h3 LAB.K national 2026-05-20 yes; h3 LAB.NA national 2026-05-20 no");
-    /* 是 means failed here: it is asked. */
-    reads("医院,项目,不合格情况\n江城县医院,钾,是\n", MAY, "? item 不合格情况");
+    /* 是 means failed here. */
+    refuses("医院,项目,不合格情况\n江城县医院,钾,是\n", MAY, "no column gives its result");
     refuses("医院,第一次不合格项目,第二次不合格项目\n江城县医院,钾,钠\n", MAY,
             "for the same field");
     refuses("医院,项目,结果,不合格项目\n江城县医院,钾,不合格,\n", MAY, "say the same");
@@ -870,7 +872,7 @@ test_only_an_answer_that_decides_is_noted_as_used(void **state)
                      STATUS_OK);
     assert_int_equal(names_answer(names, NAME_RESULT, "yes", "no", NAME_REMEMBERED), STATUS_OK);
     for (uint32_t i = 0; i < sizeof uses / sizeof *uses; i++) {
-        names_note_use(names, NAME_RESULT, uses[i], 1 + i, false);
+        names_note_use(names, NAME_RESULT, uses[i], "", 1 + i, false);
     }
 
     const struct name *one;
@@ -886,6 +888,171 @@ test_only_an_answer_that_decides_is_noted_as_used(void **state)
     names = shared;
 }
 
+static void
+test_no_row_of_a_member_is_lost(void **state)
+{
+    static const char *const unread[] = {"序号,医院名称,项目名称\n1,江城县医院,氯\n",
+                                         "序号,医院名称\n1,江城县医院\n",
+                                         "医院名称,须整改内容\n江城县医院,氯\n",
+                                         "机构代码,项目\nh3,氯\n",
+                                         "医院,项目,测定值\n江城县医院,氯,98\n",
+                                         "医院,项目,评价等级\n江城县医院,氯,不合格\n",
+                                         "序号,须整改者\n1,江城县医院\n",
+                                         "医院名称,项目名称\n省人民医院,氯\n江城县医院,\n",
+                                         "项目名称,不合格单位\n氯,省人民医院、江城县医院\n",
+                                         "项目名称,不合格单位\n钠,无\n氯,江城县医院\n"};
+    char table[400];
+    (void)state;
+    for (size_t i = 0; i < sizeof unread / sizeof *unread; i++) {
+        snprintf(table, sizeof table, "\x10甲\n医院,钾\nh1,合格\n\x10乙\n%s", unread[i]);
+        refuses(table, MAY, "t.csv[乙]:");
+        assert_non_null(strstr(error, "under 不合格项目 if they failed"));
+    }
+    refuses("\x10甲\n医院,钾\nh1,合格\n\x10*乙\n名单\n1.江城县医院（氯）\n", MAY, "t.csv[乙]:");
+    refuses("序号,医院,钾\n1,h1,合格\n（二）,江城县医院,不合格\n", MAY, "begins with '（二）'");
+    refuses("序号,医院,钾\n1,h1,合格\n#2,江城县医院,不合格\n", MAY, "begins with '#2'");
+
+    static const char *const harmless[] = {
+        "医院名称,项目名称\n江城县医院,无\n", "医院名称,项目名称\n江城县医院,/\n",
+        "医院名称,项目名称\n省人民医院,氯\n", "序号,医院名称,项目名称\n1,无,无\n",
+        "医院名称,项目名称\n无,\n",           "医院名称,不合格项目\n江城县医院,无\n"};
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
+        snprintf(table, sizeof table, "\x10Sheet1\n医院,钾\nh1,合格\n\x10Sheet2\n%s",
+                 harmless[i]);
+        reads(table, MAY, K_YES);
+    }
+    reads("\x10Sheet1\n医院,钾\nh1,合格\n\x10*封面\n江城县医院\n", MAY, K_YES);
+
+    reads("\x10Sheet1\n医院,钾\nh1,合格\n\x10Sheet2\n序号,须整改者\n1,无\n", MAY,
+          K_YES "; ? note Sheet2 序号 须整改者 无");
+    reads("医院,项目,钾,某酶\nh1,常规化学,合格,合格\n", MAY, K_YES "; ? item 某酶");
+
+    /* A hospital that is not known may be a member. */
+    reads("医院名称,项目名称\n县医院,氯\n", MAY, "? institution 县医院");
+}
+
+static void
+test_a_signature_hides_no_note(void **state)
+{
+    static const char *const signatures[] = {"制表人：王芳 审核人：刘建国",
+                                             "制表人：王芳审核人：刘建国",
+                                             "填表人: 李 明　　复核：欧阳晓明",
+                                             "批准人：赵强,2026年6月1日",
+                                             "经办人：孙丽、周小平 联系电话：0717-1234567",
+                                             "审核人（签字）：______",
+                                             "制表：陈晨 打印时间：2026-06-01 10:30"};
+    static const char *const notes[] = {
+        "制表人：王芳 不合格项目", "制表人：王芳不合格项目", "审核人：未通过",
+        "制表人：王芳 停",         "未审核：王芳",           "制表人：王芳 注：本轮作废"};
+    char table[200], expected[200];
+    (void)state;
+    for (size_t i = 0; i < sizeof signatures / sizeof *signatures; i++) {
+        snprintf(table, sizeof table, "医院,钾\nh1,合格\n%s\n", signatures[i]);
+        reads(table, MAY, K_YES);
+    }
+    for (size_t i = 0; i < sizeof notes / sizeof *notes; i++) {
+        snprintf(table, sizeof table, "医院,钾\nh1,合格\n%s\n", notes[i]);
+        snprintf(expected, sizeof expected, K_YES "; ? note %s", notes[i]);
+        reads(table, MAY, expected);
+    }
+}
+
+static void
+test_a_labelled_date_dates_its_sheet(void **state)
+{
+    static const char *const dating[] = {"评价日期：2026年5月20日", "质评时间:,2026/5/20",
+                                         "日期：2026-05-20",
+                                         "室间质评结果（考核日期：2026.5.20）",
+                                         "打印日期：2026年6月1日 评价日期：2026年5月20日"};
+    static const char *const others[] = {"打印日期：2026年5月20日",
+                                         "制表人：王芳 日期：2026年5月20日",
+                                         "2026年5月20日",
+                                         "有效日期：2026年5月20日",
+                                         "评价日期：2026年5月",
+                                         "评价日期：2026年5月20日 至 2026年5月22日",
+                                         "检测日期：2026年5月2日 评价日期：2026年5月20日"};
+    const struct rounds_fixed undated = {.organiser = "national"};
+    char table[400], out[OUT_CHARS];
+    (void)state;
+    for (size_t i = 0; i < sizeof dating / sizeof *dating; i++) {
+        snprintf(table, sizeof table, "%s\n医院,钾\nh1,合格\n", dating[i]);
+        reads(table, undated, K_YES);
+    }
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        snprintf(table, sizeof table, "%s\n医院,钾\nh1,合格\n", others[i]);
+        refuses(table, undated, "--date");
+    }
+
+#define TWO_SHEETS(label, second)                                                              \
+    "\x10一\n" label "：2025-11-02\n医院,钾\nh1,合格\n\x10二\n" label                          \
+    "：2026-05-10\n医院," second "\nh1,合格\n"
+    assert_int_equal(grow_with(TWO_SHEETS("评价日期", "钾"), undated, false, out), STATUS_OK);
+    assert_string_equal(out, "h1 LAB.K:2;");
+    assert_int_equal(grow(TWO_SHEETS("评价日期", "钾"), false, out), STATUS_MALFORMED);
+    assert_non_null(strstr(error, "would become one round"));
+    assert_int_equal(grow(TWO_SHEETS("寄样日期", "钾"), false, out), STATUS_MALFORMED);
+    assert_int_equal(grow(TWO_SHEETS("评价日期", "钠"), false, out), STATUS_OK);
+    assert_int_equal(grow(TWO_SHEETS("打印日期", "钾"), false, out), STATUS_OK);
+}
+
+static void
+read_rounds(const char *table, struct rounds *out)
+{
+    struct sheet sheet;
+    assert_int_equal(sheet_read(text_view(table), "t.csv", &sheet, error, sizeof error),
+                     STATUS_OK);
+    assert_int_equal(rounds_read(&sheet, "t.csv", names, &MAY, NOW, out, error, sizeof error),
+                     STATUS_OK);
+    sheet_free(&sheet);
+}
+
+static void
+test_a_question_knows_its_sheet_and_passes(void **state)
+{
+    static const char table[] =
+        "\x10生化\n医院,钾,钠,氯,备注\n一、待定,,,,\n（一）常规化学,,,,\n"
+        "h1,合格,合格,不合格,氯已整改\n二、常规化学,,,,\nh2,合格,不合格,不合格,\n"
+        "\x10补测\n医院,钙\nh3,合格\n";
+    static const char *const expected[][3] = {
+        {"生化", "一、待定",
+         "Also fail these passes: 江城市第一人民医院 (2): Potassium, Sodium"},
+        {"补测", "补测", "Also fail these passes: 江城县医院 (1): Calcium (total)"},
+        {"生化", "氯已整改",
+         "Also fail these passes: 江城市第一人民医院 (2): Potassium, Sodium"}};
+    struct rounds r;
+    (void)state;
+    read_rounds(table, &r);
+    assert_int_equal(r.unknown_count, 3);
+    for (size_t i = 0; i < r.unknown_count; i++) {
+        struct round_text text;
+        assert_true(rounds_text(&r, r.unknown[i].text, &text));
+        char *effect = record_effect(text.passes);
+        assert_string_equal(r.unknown[i].sheet, expected[i][0]);
+        assert_string_equal(text.said, expected[i][1]);
+        assert_string_equal(effect, expected[i][2]);
+        free(effect);
+    }
+    rounds_free(&r);
+}
+
+static void
+test_a_name_like_a_members_is_asked_first(void **state)
+{
+    struct rounds r;
+    (void)state;
+    read_rounds(
+        "医院,钾\n青山市第一人民医院,合格\n白水市第一人民医院,合格\n临湖市第一人民医院,合格\n"
+        "长岭市第一人民医院,合格\n江城一院,不合格\n",
+        &r);
+    json_t *absent = json_pack("[s]", "江城市第一人民医院");
+    strangers_sort(&r, absent);
+    assert_int_equal(r.unknown_count, 5);
+    assert_string_equal(r.unknown[0].text, "江城一院");
+    assert_string_equal(r.unknown[1].text, "青山市第一人民医院");
+    json_decref(absent);
+    rounds_free(&r);
+}
+
 int
 main(void)
 {
@@ -899,6 +1066,11 @@ main(void)
         cmocka_unit_test(test_an_answer_governs_its_rows),
         cmocka_unit_test(test_a_mark_is_remembered_only_with_its_note),
         cmocka_unit_test(test_the_rest_are_not_ours),
+        cmocka_unit_test(test_no_row_of_a_member_is_lost),
+        cmocka_unit_test(test_a_signature_hides_no_note),
+        cmocka_unit_test(test_a_labelled_date_dates_its_sheet),
+        cmocka_unit_test(test_a_question_knows_its_sheet_and_passes),
+        cmocka_unit_test(test_a_name_like_a_members_is_asked_first),
         cmocka_unit_test(test_a_column_for_each_item_or_hospital),
         cmocka_unit_test(test_the_cells_tell_a_timed_item_from_a_date),
         cmocka_unit_test(test_lists_of_items),

@@ -3,6 +3,8 @@
 #ifndef NODE_AUTHORITY_CHANGES_H
 #define NODE_AUTHORITY_CHANGES_H
 
+#include <jansson.h>
+
 #include "node/core/charter/charter.h"
 
 struct policy_set;
@@ -37,12 +39,14 @@ struct changes {
 };
 
 /* Describe how `draft` differs from the document of its kind in `before`, in the user's
- * language.  `policy` holds the item lists that either version names.  Call changes_free on
- * *out whatever the status. */
+ * language.  `policy` holds the item lists that either version names.  `records` is
+ * the array of the records of the draft's tables (table_record.h), or NULL.  Call changes_free
+ * on *out whatever the status. */
 MUST_USE enum status changes_describe(const struct charter *before,
                                       const struct charter_document *draft,
-                                      const struct policy_set *policy, int64_t now_s,
-                                      struct changes *out, char reason[CHARTER_REASON_CHARS]);
+                                      const json_t *records, const struct policy_set *policy,
+                                      int64_t now_s, struct changes *out,
+                                      char reason[CHARTER_REASON_CHARS]);
 
 /* Describe which hospitals' results lose recognition (CHANGE_WARNING) or gain it
  * (CHANGE_RECOGNIZED) through `draft`, worst first.  For a draft of the member list, the

@@ -6,8 +6,8 @@
 #include "proto/list.h"
 
 struct review_question *
-review_ask(struct review *review, uint32_t line, const char *subject, const char *text,
-           const char *question)
+review_ask(struct review *review, const char *sheet, uint32_t line, const char *subject,
+           const char *text, const char *question)
 {
     for (size_t i = 0; i < review->question_count; i++) {
         if (review->questions[i].subject == subject &&
@@ -21,6 +21,7 @@ review_ask(struct review *review, uint32_t line, const char *subject, const char
     *review_question =
         (struct review_question){.line = line, .subject = subject, .question = question};
     snprintf(review_question->text, sizeof review_question->text, "%s", text);
+    text_show(text_view(sheet), review_question->sheet, sizeof review_question->sheet);
     return review_question;
 }
 
@@ -35,16 +36,25 @@ review_offer(struct review_question *question, const char *means, const char *la
     if (question->choice_count < REVIEW_CHOICES_MAX) {
         snprintf(question->choices[question->choice_count].means, REVIEW_CODE_BYTES, "%s",
                  means);
-        snprintf(question->choices[question->choice_count++].label, REVIEW_TEXT_BYTES, "%s",
-                 label);
+        question->choices[question->choice_count++].label = xstrdup(label);
     }
+}
+
+void
+review_offer_correction(struct review_question *question)
+{
+    review_offer(question, REVIEW_CORRECT, _("It changes some rows; I will correct the table"));
 }
 
 void
 review_drop_questions(struct review *review)
 {
     while (review->question_count > 0) {
-        free(review->questions[--review->question_count].said);
+        struct review_question *question = &review->questions[--review->question_count];
+        free(question->said);
+        for (size_t i = 0; i < question->choice_count; i++) {
+            free(question->choices[i].label);
+        }
     }
 }
 

@@ -8,6 +8,7 @@
 #include "node/core/charter/quality_row.h"
 #include "node/core/home/embedded.h"
 #include "node/core/table/sheet.h"
+#include "node/oversight/authority/other_texts.h"
 #include "node/results/rules/pack/table.h"
 #include "proto/base.h"
 #include "proto/imaging.h"
@@ -57,6 +58,39 @@ compare(const void *a, const void *b)
     return c != 0 ? c : (x->line > y->line) - (x->line < y->line);
 }
 
+/* Refuse two results of one round that contradict each other, or that only a date which was
+ * given for the whole table has made one. */
+static enum status
+check_repeat(const struct grower *g, const struct quality_result *before,
+             const struct quality_result *one)
+{
+    const struct row_prefix place = other_row_prefix(g->name, one->sheet, one->line);
+    if (before->sheet_day[0] != '\0' && one->sheet_day[0] != '\0' &&
+        strcmp(before->sheet_day, one->sheet_day) != 0) {
+        snprintf(
+            g->error, g->error_bytes,
+            _("%sthis sheet is dated %s, and the sheet %s is dated %s, but they would become "
+              "one round. Give no date for the whole table, and label each sheet's date %s."),
+            place.text, one->sheet_day, before->sheet, before->sheet_day, "评价日期");
+        return STATUS_MALFORMED;
+    }
+    if (before->passed == one->passed) {
+        return STATUS_OK;
+    }
+
+    if (strcmp(before->sheet, one->sheet) != 0) {
+        snprintf(g->error, g->error_bytes,
+                 _("%s%s %s is passed and failed in one round (see line %u of the sheet %s)"),
+                 place.text, one->institution, one->item, (unsigned)before->line,
+                 before->sheet);
+    } else {
+        snprintf(g->error, g->error_bytes,
+                 _("%s%s %s is passed and failed in one round (see line %u)"), place.text,
+                 one->institution, one->item, (unsigned)before->line);
+    }
+    return STATUS_MALFORMED;
+}
+
 /* Sort the results, and leave each of them only once. */
 static enum status
 sort(const struct grower *g, struct rounds *r)
@@ -68,12 +102,8 @@ sort(const struct grower *g, struct rounds *r)
         const struct quality_result *before = kept == 0 ? NULL : &r->results[kept - 1];
         if (before == NULL || compare_rounds(before, one) != 0) {
             r->results[kept++] = *one;
-        } else if (before->passed != one->passed) {
-            snprintf(g->error, g->error_bytes,
-                     _("%s%s %s is passed and failed in one round (see line %u)"),
-                     sheet_row_prefix(g->name, one->line).text, one->institution, one->item,
-                     (unsigned)before->line);
-            return STATUS_MALFORMED;
+        } else {
+            TRY(check_repeat(g, before, one));
         }
     }
     r->count = kept;
@@ -94,7 +124,7 @@ correct(const struct grower *g, struct quality_result *one)
                              : _("%s%s %s is FAILED here, but was passed so far (%s "
                                  "%s); if the centre corrected it, say that this table "
                                  "corrects earlier results (--corrects)"),
-                 sheet_row_prefix(g->name, one->line).text, one->institution,
+                 other_row_prefix(g->name, one->sheet, one->line).text, one->institution,
                  quality_item(one->item), one->organiser, one->date);
         return STATUS_REFUSED;
     }

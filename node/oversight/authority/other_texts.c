@@ -6,6 +6,7 @@
 #include "node/core/table/columns.h"
 #include "node/core/table/notes_mark.h"
 #include "node/core/table/spreadsheet.h"
+#include "node/oversight/authority/signature.h"
 #include "proto/bigend.h"
 #include "proto/page.h"
 
@@ -23,6 +24,18 @@ other_key(const char *text, const char *beside, char out[OTHER_KEY_BYTES])
 
     text_show(text_view(text), shown, sizeof shown);
     snprintf(out, OTHER_KEY_BYTES, "%s #%08" PRIx32, shown, get_be32(hash.bytes));
+}
+
+struct view
+other_key_text(const char *key)
+{
+    struct view text = text_view(key);
+    const size_t hash_bytes = strlen(" #01234567");
+    if (text.count > hash_bytes &&
+        text_begins(view_from(text, text.count - hash_bytes), " #")) {
+        text.count -= hash_bytes;
+    }
+    return text;
 }
 
 bool
@@ -109,9 +122,40 @@ bool
 other_is_note(const char *text)
 {
     const struct view view = text_view(text);
-    return columns_is_sum(view) || text_is_any(view, "注|平均|平均分|平均值") ||
+    return columns_is_sum(view) || signature_length(view) > 0 ||
+           text_is_any(view, "注|平均|平均分|平均值") ||
            text_begins_any(view, "注：|注:|注 |注1|注2|注3|备注|说明|制表|填表|填报|审核|联系|"
                                  "抄送") > 0;
+}
+
+const char *
+other_first(const struct sheet *sheet, size_t row)
+{
+    size_t column = 0;
+    while (column < sheet->rows[row].count && sheet_cell(sheet, row, column)[0] == '\0') {
+        column++;
+    }
+    return sheet_cell(sheet, row, column);
+}
+
+bool
+other_is_signature(const struct sheet *sheet, size_t row)
+{
+    return signature_length(text_view(other_first(sheet, row))) > 0;
+}
+
+struct row_prefix
+other_row_prefix(const char *file, const char *sheet, uint32_t line)
+{
+    char place[SHEET_PLACE_CHARS];
+    if (file != sheet_upload_name() || sheet[0] == '\0') {
+        return sheet_row_prefix(sheet_place(file, sheet, place), line);
+    }
+
+    struct row_prefix prefix;
+    snprintf(prefix.text, sizeof prefix.text, _("Sheet %.200s, row %u: "), sheet,
+             (unsigned)line);
+    return prefix;
 }
 
 size_t
@@ -119,7 +163,7 @@ other_last_data(const struct sheet *sheet)
 {
     struct view cells[CSV_COLUMNS_MAX];
     for (size_t row = sheet->row_count; row-- > 0;) {
-        if (sheet_filled(sheet, row) > 1 &&
+        if (sheet_filled(sheet, row) > 1 && !other_is_signature(sheet, row) &&
             !columns_is_note(cells, sheet_cells(sheet, row, cells))) {
             return row;
         }

@@ -2,9 +2,10 @@
 
 #include "proto/base.h"
 
+#include "node/oversight/authority/signature.h"
+
 enum {
     PLAIN_BYTES_MAX = 600, /* A longer text is never plain. */
-    HAN_BYTES = 3,
     PLACE_BYTES_MAX = 8 * HAN_BYTES
 };
 
@@ -20,19 +21,6 @@ add_word(struct plain_words *words, struct view stem, const char *end)
     if (words->further.size == 0 || !text_is_any(text_view(place), words->further.bytes)) {
         page_put(&words->further, "%s%s", words->further.size == 0 ? "" : "|", place);
     }
-}
-
-/* Return the length of the Chinese characters that begin `text`. */
-static size_t
-han_length(struct view text)
-{
-    size_t length = 0;
-    uint32_t point;
-    while (length < text.count && text_next(text, length, &point) == HAN_BYTES &&
-           point >= 0x4E00 && point <= 0x9FFF) {
-        length += HAN_BYTES;
-    }
-    return length;
 }
 
 void
@@ -98,10 +86,6 @@ match_sign(struct view text, char sign)
         const bool is_year = text_begins_any(text, "19|20") > 0 && number_length(text) == 4;
         return is_year ? 4 : 0;
     }
-    if (sign == '?') {
-        const size_t length = han_length(text);
-        return length < 3 * HAN_BYTES ? length : 3 * HAN_BYTES;
-    }
 
     const uint8_t byte = text.count == 0 ? 0 : text.bytes[0];
     const bool differs_in_case = text_is_letter(byte) && (byte ^ 0x20) == (uint8_t)sign;
@@ -125,15 +109,19 @@ mark_ends(struct view text, size_t at, const char *words, bool *is_reached)
     }
 }
 
-/* Copy a text in narrow characters, and without blanks and quotation marks. */
+/* Copy a text in narrow characters, and without blanks and quotation marks.  A title or note
+ * also loses its signatures. */
 static struct view
-squeeze(struct view text, uint8_t out[PLAIN_BYTES_MAX])
+squeeze(struct view text, enum plain_role role, uint8_t out[PLAIN_BYTES_MAX])
 {
     const struct view narrow = {out, text_narrow(text, out)};
     size_t count = 0;
     for (size_t at = 0; at < narrow.count;) {
-        const size_t skipped =
-            text_begins_any(view_from(narrow, at), " |\t|\r|\n|\u00A0|\"|“|”|《|》");
+        const struct view rest = view_from(narrow, at);
+        size_t skipped = text_begins_any(rest, " |\t|\r|\n|\u00A0|\"|“|”|《|》");
+        if (skipped == 0 && (role == PLAIN_TITLE || role == PLAIN_NOTE)) {
+            skipped = signature_length(rest);
+        }
         if (skipped == 0) {
             out[count++] = out[at++];
         }
@@ -153,7 +141,7 @@ plain_is(const struct plain_words *words, enum plain_role role, const char *text
     }
 
     uint8_t room[PLAIN_BYTES_MAX];
-    const struct view squeezed = squeeze(text_view(text), room);
+    const struct view squeezed = squeeze(text_view(text), role, room);
     const bool has_further =
         words->further.size > 0 && (role & (PLAIN_TITLE | PLAIN_NOTE | PLAIN_NAME)) != 0;
     bool is_reached[PLAIN_BYTES_MAX + 1] = {true};

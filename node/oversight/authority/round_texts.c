@@ -4,6 +4,7 @@
 
 #include "node/oversight/authority/headings.h"
 #include "node/oversight/authority/other_texts.h"
+#include "proto/json/json_set.h"
 #include "proto/list.h"
 
 enum { QUESTIONS_MAX = 2000 /* Further ones are asked once these are answered. */ };
@@ -17,7 +18,9 @@ round_texts_open(struct round_texts *texts, struct names *names, struct rounds *
     *texts = (struct round_texts){.names = names,
                                   .out = out,
                                   .plain = {.table = PLAIN_ROUND},
-                                  .plain_roles = json_object()};
+                                  .plain_roles = json_object(),
+                                  .titles = json_array(),
+                                  .remarks = json_array()};
     for (size_t i = 0; names_member(names, i, &code, &name); i++) {
         plain_add_places(&texts->plain, name);
     }
@@ -30,6 +33,8 @@ round_texts_close(struct round_texts *texts)
     free(texts->legend.bytes);
     free(texts->heading.bytes);
     json_decref(texts->plain_roles);
+    json_decref(texts->titles);
+    json_decref(texts->remarks);
 }
 
 bool
@@ -37,7 +42,8 @@ rounds_text(const struct rounds *rounds, const char *name, struct round_text *ou
 {
     const json_t *text = json_object_get(rounds->texts, name);
     *out = (struct round_text){(enum round_question)json_number(text, "question"),
-                               json_text(text, "said"), json_text(text, "beside")};
+                               json_text(text, "said"), json_text(text, "beside"),
+                               json_text(text, "sheet"), json_object_get(text, "passes")};
     return text != NULL;
 }
 
@@ -53,38 +59,42 @@ fits(enum round_question question, const char *answer)
     return question == ROUND_MARK || !is_dismissed;
 }
 
-/* Return the answer about a text of this row, or "" after adding the question. */
-static const char *
-ask(struct round_texts *texts, size_t row, struct round_text text)
+/* Return the question about a text of this row, whose "answer" is "" while it is open.  Returns
+ * NULL if too many are open. */
+static json_t *
+ask(struct round_texts *texts, size_t row, enum round_question question, const char *said,
+    const char *beside)
 {
     static const char *const scopes[] = {[ROUND_SECTION] = "section", [ROUND_NOTE] = "note"};
     char key[OTHER_KEY_BYTES], answer[NAME_CODE_BYTES];
-    other_key(text.said, text.question == ROUND_MARK ? text.beside : scopes[text.question],
-              key);
+    other_key(said, question == ROUND_MARK ? beside : scopes[question], key);
     struct rounds *out = texts->out;
-    const json_t *known = json_object_get(out->texts, key);
-    if (known != NULL) {
-        return json_text(known, "answer");
+    json_t *asked = json_object_get(out->texts, key);
+    if (asked != NULL) {
+        return asked;
     }
 
     const uint32_t line = texts->sheet->rows[row].line;
-    if (names_find(texts->names, NAME_RESULT, key, 0, answer) && fits(text.question, answer)) {
-        names_note_use(texts->names, NAME_RESULT, key, line, true);
+    if (names_find(texts->names, NAME_RESULT, key, 0, answer) && fits(question, answer)) {
+        names_note_use(texts->names, NAME_RESULT, key, texts->sheet->name, line, true);
     } else if (out->unknown_count < QUESTIONS_MAX) {
         answer[0] = '\0';
+    } else {
+        return NULL;
+    }
+
+    asked = json_pack("{s:i,s:s,s:s,s:s,s:s}", "question", (int)question, "said", said,
+                      "beside", beside, "sheet", texts->sheet->name, "answer", answer);
+    json_object_set_new(out->texts, key, asked);
+    if (answer[0] == '\0') {
         list_grow(&out->unknown, &out->unknown_room, out->unknown_count + 1,
                   sizeof *out->unknown);
         struct unknown_name *unknown = &out->unknown[out->unknown_count++];
-        *unknown = (struct unknown_name){.kind = NAME_RESULT, .line = line};
+        *unknown = (struct unknown_name){
+            .kind = NAME_RESULT, .sheet = json_text(asked, "sheet"), .line = line};
         snprintf(unknown->text, sizeof unknown->text, "%s", key);
-    } else {
-        return "";
     }
-
-    json_t *asked = json_pack("{s:i,s:s,s:s,s:s}", "question", (int)text.question, "said",
-                              text.said, "beside", text.beside, "answer", answer);
-    json_object_set_new(out->texts, key, asked);
-    return json_text(asked, "answer");
+    return asked;
 }
 
 static bool
@@ -122,21 +132,31 @@ add_to_legend(struct round_texts *texts, const char *text)
 }
 
 static enum ruling
-ask_about_section(struct round_texts *texts, size_t row, const char *text)
+ruling_of(const json_t *asked)
 {
-    const char *answer = ask(texts, row, (struct round_text){ROUND_SECTION, text, ""});
+    const char *answer = json_text(asked, "answer");
     if (answer[0] == '\0') {
         return RULING_OPEN;
     }
     return strcmp(answer, "no") == 0 ? RULING_NO : RULING_YES;
 }
 
+/* Add the question about a text to the array `governing`, and return whether it fails passes.
+ */
+static bool
+is_denied(struct round_texts *texts, size_t row, const char *text, json_t *governing)
+{
+    json_t *asked = ask(texts, row, ROUND_SECTION, text, "");
+    json_array_append(governing, asked);
+    return ruling_of(asked) == RULING_NO;
+}
+
 static void
 check_note(struct round_texts *texts, size_t row, const char *text)
 {
-    if (!is_plain(texts, PLAIN_NOTE, text)) {
+    if (strcmp(text, "无") != 0 && !is_plain(texts, PLAIN_NOTE, text)) {
         add_to_legend(texts, text);
-        (void)ask(texts, row, (struct round_text){ROUND_NOTE, text, ""});
+        (void)ask(texts, row, ROUND_NOTE, text, "");
     }
 }
 
@@ -147,7 +167,7 @@ check_title(struct round_texts *texts, size_t row, const char *text)
         check_note(texts, row, text);
     } else if (!is_plain(texts, PLAIN_TITLE, text) && !is_member(texts, text)) {
         add_to_legend(texts, text);
-        texts->is_denied |= ask_about_section(texts, row, text) == RULING_NO;
+        texts->is_denied |= is_denied(texts, row, text, texts->titles);
     }
 }
 
@@ -210,7 +230,7 @@ check_column(struct round_texts *texts, size_t column)
     }
     char *text = other_of_column(texts->sheet, columns->begin, column, heading);
     if (text != NULL) {
-        (void)ask(texts, columns->row, (struct round_text){ROUND_NOTE, text, ""});
+        (void)ask(texts, columns->row, ROUND_NOTE, text, "");
     }
     free(text);
 }
@@ -248,6 +268,8 @@ round_texts_begin(struct round_texts *texts, const struct sheet *sheet,
     texts->heading.size = 0;
     texts->is_denied = false;
     texts->denial = (struct denial){0};
+    json_array_clear(texts->titles);
+    memset(texts->headings, 0, sizeof texts->headings);
 
     check_title(texts, 0, sheet->name);
     for (size_t row = 0; row < columns->begin; row++) {
@@ -299,8 +321,16 @@ check_heading(struct round_texts *texts, size_t row, const char *text)
     const bool needs_answer = !is_harmless || denial_may_cover(&texts->denial, text);
     texts->heading.size = 0;
     page_put(&texts->heading, "%s", needs_answer ? text : "");
+
+    /* Only a numbered heading reaches beyond the next one, as far as denial_covers says. */
+    const unsigned depth = section_depth(text_view(text));
+    texts->headings[0] = NULL;
+    for (unsigned inner = depth; inner <= SECTION_DEPTH_MAX; inner++) {
+        texts->headings[inner] = NULL;
+    }
+    texts->headings[depth] = needs_answer ? ask(texts, row, ROUND_SECTION, text, "") : NULL;
     denial_enter(&texts->denial, text,
-                 needs_answer ? ask_about_section(texts, row, text) : RULING_YES);
+                 needs_answer ? ruling_of(texts->headings[depth]) : RULING_YES);
 }
 
 bool
@@ -313,6 +343,7 @@ round_texts_enter(struct round_texts *texts, size_t row)
         return true;
     }
     const bool is_other = columns_is_note(cells, sheet_cells(sheet, row, cells)) ||
+                          other_is_signature(sheet, row) ||
                           (lone != NULL && !is_lone_data(texts, row, lone));
     if (!is_other) {
         return false;
@@ -388,6 +419,7 @@ find_governing(struct round_texts *texts, struct round_cell cell,
 bool
 round_texts_fail(struct round_texts *texts, struct round_cell cell)
 {
+    json_array_clear(texts->remarks);
     if (texts->is_denied || texts->denial.is_active) {
         return true;
     }
@@ -396,9 +428,42 @@ round_texts_fail(struct round_texts *texts, struct round_cell cell)
     const size_t count = find_governing(texts, cell, governing);
     bool fails = false;
     for (size_t i = 0; i < count; i++) {
-        fails |= ask_about_section(texts, cell.row, governing[i]) == RULING_NO;
+        fails |= is_denied(texts, cell.row, governing[i], texts->remarks);
     }
     return fails;
+}
+
+static const char *
+name_of(const struct round_texts *texts, enum name_kind kind, const char *code, bool english)
+{
+    const char *name = names_text(texts->names, kind, code, english);
+    return name[0] != '\0' ? name : code;
+}
+
+static void
+add_pass(const struct round_texts *texts, json_t *asked, const struct quality_result *pass)
+{
+    if (asked != NULL) {
+        json_t *items =
+            json_object_in(json_object_in(asked, "passes"),
+                           name_of(texts, NAME_INSTITUTION, pass->institution, false));
+        json_set_text(items, name_of(texts, NAME_ITEM, pass->item, false),
+                      name_of(texts, NAME_ITEM, pass->item, true));
+    }
+}
+
+void
+round_texts_note_pass(struct round_texts *texts, const struct quality_result *pass)
+{
+    for (size_t i = 0; i < json_array_size(texts->titles); i++) {
+        add_pass(texts, json_array_get(texts->titles, i), pass);
+    }
+    for (size_t depth = 0; depth <= SECTION_DEPTH_MAX; depth++) {
+        add_pass(texts, texts->headings[depth], pass);
+    }
+    for (size_t i = 0; i < json_array_size(texts->remarks); i++) {
+        add_pass(texts, json_array_get(texts->remarks, i), pass);
+    }
 }
 
 const char *
@@ -420,8 +485,7 @@ round_texts_mark(struct round_texts *texts, struct round_cell cell, const char *
     }
     page_put(&beside, "%s", texts->legend.size > 0 ? texts->legend.bytes : "");
     const char *said = mark[0] != '\0' ? mark : "空白 (blank)";
-    const char *answer =
-        ask(texts, cell.row, (struct round_text){ROUND_MARK, said, beside.bytes});
+    const json_t *asked = ask(texts, cell.row, ROUND_MARK, said, beside.bytes);
     free(beside.bytes);
-    return answer;
+    return json_text(asked, "answer");
 }

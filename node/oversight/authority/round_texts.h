@@ -27,6 +27,9 @@ struct round_texts {
     struct page heading; /* the heading row in force, if it needs an answer */
     bool is_denied;      /* The official has said that a title fails the sheet's passes. */
     struct denial denial;
+    /* The questions that govern the current cell: arrays of those about titles and about its
+     * own row and column, and one for each depth of headings, which may be NULL. */
+    json_t *titles, *remarks, *headings[SECTION_DEPTH_MAX + 1];
 };
 
 void round_texts_open(struct round_texts *texts, struct names *names, struct rounds *out);
@@ -53,6 +56,9 @@ struct round_cell {
 
 /* Whether the official has said that a text which governs this pass fails it. */
 bool round_texts_fail(struct round_texts *texts, struct round_cell cell);
+
+/* Add a pass of the cell that round_texts_fail has just seen to the texts that govern it. */
+void round_texts_note_pass(struct round_texts *texts, const struct quality_result *pass);
 
 /* Return what a mark for "no result" means in this cell: "yes", "no", NAME_NONE, or "" if that
  * has yet to be answered.  The legend must be complete, so go through all sheets first. */

@@ -3,7 +3,8 @@
  * Such tables have one row for each result, or a row for each hospital with a column for each
  * item (or the other way round), or lists of the items that were passed.  Above the headings
  * may stand a title; an empty cell of a merged column repeats the one above.  Each text that is
- * neither data nor plain needs an answer (round_texts.h).  Pure. */
+ * neither data nor plain needs an answer (round_texts.h).  Each row that names a member ends as
+ * a result, as "no result", or as a refusal.  Pure. */
 #ifndef NODE_AUTHORITY_ROUNDS_H
 #define NODE_AUTHORITY_ROUNDS_H
 
@@ -21,12 +22,16 @@ struct quality_result {
     bool passed;
     bool copied, entered; /* as in Round of charter.proto */
     uint32_t line;        /* of the table */
+    /* the name of that line's sheet, and the day above its table (title_date.h); either may be
+     * "" */
+    const char *sheet, *sheet_day;
     enum news news;
 };
 
 /* A name that has to be answered first (names_answer). */
 struct unknown_name {
     enum name_kind kind;
+    const char *sheet;
     uint32_t line;
     char text[NAME_BYTES_MAX + 1];
 };
@@ -49,6 +54,7 @@ struct rounds {
     json_t *members;     /* the set of the codes of the members that have a row */
     json_t *strangers;   /* the set of the names that `rest_not_ours` has dismissed */
     json_t *texts;       /* for rounds_text */
+    json_t *kept;        /* owns the sheets' names and days */
     char said[COLUMNS_SAID_CHARS]; /* which part of the sheet was read, as columns_say */
 };
 
@@ -64,6 +70,10 @@ struct round_text {
     enum round_question question;
     const char *said;   /* the whole text */
     const char *beside; /* for a mark, the texts that may define it; otherwise "" */
+    const char *sheet;  /* the first that has the text */
+    /* The members' passes that a section governs, or NULL.  It maps each hospital's name to an
+     * object that maps the Chinese names of its items to the English ones. */
+    json_t *passes;
 };
 
 /* If `name` is the key by which a text of the table is asked and answered, describe that text.

@@ -18,10 +18,8 @@ section_numbering(struct view text)
     return at == open || length == 0 || digit_follows ? 0 : at + length;
 }
 
-/* Official documents nest their numbering as 一、, （一）, 1. and （1）.  Return the place in
- * that order from 1, or 0 without numbering. */
-static unsigned
-depth_of(struct view text)
+unsigned
+section_depth(struct view text)
 {
     if (section_numbering(text) == 0) {
         return 0;
@@ -34,7 +32,7 @@ depth_of(struct view text)
 bool
 section_is_likely(struct view text)
 {
-    return depth_of(text) == 1 || text_begins_any(text, "附件|附表") > 0 ||
+    return section_depth(text) == 1 || text_begins_any(text, "附件|附表") > 0 ||
            text_has_any(text, "以下|下列|如下") ||
            text_ends_any(text, "项）|项)|家）|家)|类|：|:|项目|清单|目录|名单|机构|单位") > 0;
 }
@@ -43,19 +41,19 @@ bool
 denial_covers(const struct denial *denial, const char *heading)
 {
     return denial->is_active && denial->depth > 0 &&
-           depth_of(text_view(heading)) > denial->depth;
+           section_depth(text_view(heading)) > denial->depth;
 }
 
 bool
 denial_may_cover(const struct denial *denial, const char *heading)
 {
-    return denial->is_active && (denial->depth == 0 || depth_of(text_view(heading)) == 0);
+    return denial->is_active && (denial->depth == 0 || section_depth(text_view(heading)) == 0);
 }
 
 void
 denial_enter(struct denial *denial, const char *heading, enum ruling ruling)
 {
-    const unsigned depth = depth_of(text_view(heading));
+    const unsigned depth = section_depth(text_view(heading));
     if (ruling == RULING_YES) {
         denial->is_active = false;
     } else if (ruling == RULING_NO && (!denial->is_active || depth < denial->depth)) {

@@ -12,6 +12,11 @@ enum ruling { RULING_OPEN, RULING_YES, RULING_NO };
  * "3.", or 0 if there is none. */
 size_t section_numbering(struct view text);
 
+/* Official documents nest their numbering as 一、, （一）, 1. and （1）.  Return the place in
+ * that order from 1, or 0 without numbering. */
+unsigned section_depth(struct view text);
+enum { SECTION_DEPTH_MAX = 4 };
+
 /* Whether the only text of a row looks like a heading, although it stands among names. */
 bool section_is_likely(struct view text);
 

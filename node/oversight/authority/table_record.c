@@ -3,26 +3,24 @@
 #include "proto/base.h"
 
 #include "node/oversight/authority/items/list.h"
+#include "proto/json/json_set.h"
 #include "proto/list.h"
 #include "proto/page.h"
 
-/* Return the array with this name, which is added if it is missing. */
-static json_t *
-array_in(json_t *object, const char *name)
-{
-    if (json_object_get(object, name) == NULL) {
-        json_object_set_new(object, name, json_array());
-    }
-    return json_object_get(object, name);
-}
+enum { HOSPITALS_NAMED = 50 };
 
 void
 record_answer(json_t *record, const char *text, const char *means)
 {
-    if (json_object_get(record, "answers") == NULL) {
-        json_object_set_new(record, "answers", json_object());
-    }
-    json_set_text(json_object_get(record, "answers"), text, means);
+    json_set_text(json_object_in(record, "answers"), text, means);
+}
+
+void
+record_ruling(json_t *record, const char *sheet, const char *text, json_t *failed)
+{
+    json_array_append_new(
+        json_array_in(record, "rulings"),
+        json_pack("{s:s,s:s,s:O*}", "sheet", sheet, "text", text, "failed", failed));
 }
 
 void
@@ -40,19 +38,23 @@ record_list(json_t *record, const struct item_preview *preview)
         if (row->fate == ITEM_OTHER) {
             continue;
         }
-        json_array_append_new(array_in(record, "items"),
-                              json_pack("{s:s,s:s,s:s,s:s,s:b,s:i,s:s}", "sheet", row->sheet,
-                                        "section", row->section, "text", row->text, "item",
-                                        row->code, "excluded", row->fate == ITEM_EXCLUDED,
-                                        "limit_days", (int)row->limit_days, "remark",
-                                        row->remark));
+        json_t *item = json_pack("{s:s,s:s,s:s,s:s,s:b,s:i,s:s}", "sheet", row->sheet,
+                                 "section", row->section, "text", row->text, "item", row->code,
+                                 "excluded", row->fate == ITEM_EXCLUDED, "limit_days",
+                                 (int)row->limit_days, "remark", row->remark);
+        json_set_stated(item, "perhaps", row->suggestion);
+        if (row->fate != ITEM_EXCLUDED &&
+            json_object_get(preview->answers, row->remark) != NULL) {
+            json_set_flag(item, "unchecked", true);
+        }
+        json_array_append_new(json_array_in(record, "items"), item);
     }
 }
 
 void
 record_absent(json_t *record, const char *member)
 {
-    json_array_append_new(array_in(record, "absent"), json_string(member));
+    json_array_append_new(json_array_in(record, "absent"), json_string(member));
 }
 
 /* ---- in words ---- */
@@ -67,11 +69,69 @@ say_page(struct changes *out, enum change_kind kind, struct page *page)
     *page = (struct page){0};
 }
 
+static void
+put_passes(struct page *page, const char *hospital, json_t *items)
+{
+    const char *chinese;
+    json_t *english;
+    size_t count = 0;
+    page_put(page, _("%s (%zu): "), hospital, json_object_size(items));
+    json_object_foreach(items, chinese, english)
+    {
+        const char *name = words_english() ? json_string_value(english) : chinese;
+        page_put(page, "%s%s", count++ == 0 ? "" : _(", "),
+                 name[0] != '\0' ? name : _("the whole institution"));
+    }
+}
+
+char *
+record_effect(json_t *failed)
+{
+    if (json_object_size(failed) == 0) {
+        return xstrdup(_("Keep the results as written"));
+    }
+
+    struct page page = {0};
+    const char *hospital;
+    json_t *items;
+    size_t count = 0;
+    page_put(&page, "%s", _("Also fail these passes: "));
+    json_object_foreach(failed, hospital, items)
+    {
+        page_put(&page, "%s", count == 0 ? "" : _("; "));
+        if (count++ == HOSPITALS_NAMED) {
+            page_put(&page, _("and those of %zu more hospitals"),
+                     json_object_size(failed) - HOSPITALS_NAMED);
+            break;
+        }
+        put_passes(&page, hospital, items);
+    }
+    return page_take(&page);
+}
+
+static void
+describe_rulings(const json_t *rulings, struct changes *out)
+{
+    JSON_EACH (ruling, rulings) {
+        struct page page = {0};
+        char *effect = record_effect(json_object_get(ruling, "failed"));
+        page_put(&page, "\"");
+        page_put_foreign(&page, json_text(ruling, "text"));
+        page_put(&page, "\"%s", json_has_text(ruling, "sheet") ? _(", on the sheet ") : "");
+        page_put_foreign(&page, json_text(ruling, "sheet"));
+        page_put(&page, "%s%s", _(": "), effect);
+        say_page(out, CHANGE_ANSWER, &page);
+        free(effect);
+    }
+}
+
 static const char *
 label_of(enum charter_kind kind, const char *means)
 {
     static const char *const rulings[CHARTER_KIND_COUNT][2] = {
-        [CHARTER_POLICY] = {N_("Answered as recognized"), N_("Answered as NOT recognized")},
+        [CHARTER_POLICY] = {N_("Answered as recognized, although Huren checks no condition "
+                               "that such a text states"),
+                            N_("Answered as NOT recognized")},
         [CHARTER_QUALITY] = {N_("Answered as passed"), N_("Answered as FAILED")},
         [CHARTER_MEMBERS] = {N_("Answered as applying as it stands"),
                              N_("Answered as left out")}};
@@ -96,7 +156,7 @@ describe_answers(json_t *answers, enum charter_kind kind, const struct policy_se
     json_object_foreach(answers, answered, answer)
     {
         if (json_is_string(answer)) {
-            json_array_append_new(array_in(by_meaning, json_string_value(answer)),
+            json_array_append_new(json_array_in(by_meaning, json_string_value(answer)),
                                   json_string(answered));
         }
     }
@@ -137,7 +197,8 @@ static void
 put_place(struct page *page, const json_t *item)
 {
     page_put(page, "%s",
-             json_flag(item, "excluded") ? _("NOT recognized") : _("To be recognized"));
+             json_flag(item, "excluded") ? _("NOT recognized by this list")
+                                         : _("To be recognized"));
     if (json_has_text(item, "sheet")) {
         page_put(page, "%s", _(", on the sheet "));
         page_put_foreign(page, json_text(item, "sheet"));
@@ -165,7 +226,8 @@ put_item(struct page *page, const json_t *item, const struct policy_set *policy)
     if (json_has_text(item, "remark")) {
         page_put(page, " [");
         page_put_foreign(page, json_text(item, "remark"));
-        page_put(page, "]");
+        page_put(page, "%s]",
+                 json_flag(item, "unchecked") ? _("; Huren does not check this") : "");
     }
 }
 
@@ -191,6 +253,7 @@ void
 record_describe(const json_t *record, enum charter_kind kind, const struct policy_set *policy,
                 struct changes *out)
 {
+    describe_rulings(json_object_get(record, "rulings"), out);
     describe_answers(json_object_get(record, "answers"), kind, policy, out);
     describe_items(json_object_get(record, "items"), policy, out);
 

@@ -17,7 +17,14 @@ void record_answer(json_t *record, const char *text, const char *means);
 #define RECORD_NO_RESULT "(no result)"
 #define RECORD_NOT_OURS "(not ours)"
 
-/* Add a list's answers, and its items under their sheets and sections. */
+/* Add the answer about a round's title, heading, remark or note.  `failed` is the passes that
+ * it overturns (round_text.passes), or NULL. */
+void record_ruling(json_t *record, const char *sheet, const char *text, json_t *failed);
+/* Return what such an answer does, in the words of both its choice and the draft. */
+NEW_MEMORY char *record_effect(json_t *failed);
+
+/* Add a list's answers, and its items under their sheets and sections.  The caller adds "pack".
+ */
 void record_list(json_t *record, const struct item_preview *preview);
 /* Add the name of a member for which a round has no row. */
 void record_absent(json_t *record, const char *member);

@@ -1,6 +1,6 @@
 # Tier: change
 # Goal: an item that a list's further sheet excludes, and a failure that only a round's footnote states, reach the physician's verdict.
-# The second signer sees what the uploader saw.
+# So does a sheet of failures.  The second signer sees what the uploader saw.  A second consortium, made on a page, gets its figures.
 # Method: a network of two hospitals and two signers, whose officials work in Chromium.
 """SHOTS, in the environment: a folder that gets a picture of each page."""
 import base64
@@ -13,7 +13,7 @@ import pytest
 from browser import SIZES, Browser, shown
 from founded import Founded
 from harness import needs
-from network import ago
+from network import BEGUN, ago
 from nodes import until
 
 pytestmark = needs("chromium")
@@ -38,11 +38,11 @@ class Desk(Browser):
         super().__init__(pathlib.Path(net.work, "profile"))
         self.net, self.url = net, net.system("authority")[0].rstrip("/")
 
-    def sign_in(self, language):
+    def sign_in(self, language, role="official"):
         self.language = language
         self.call("Network.clearBrowserCookies")
         self.open(f"{self.url}/{language}")
-        self.fill(token=self.net.run("authority", "token", "new", "--role", "official")[0]["token"])
+        self.fill(token=self.net.run("authority", "token", "new", "--role", role)[0]["token"])
         self.click("form[action='/login'] button")
 
     def fill(self, **fields):
@@ -154,6 +154,80 @@ def test_a_footnoted_failure_is_not_recognized(net, desk):
     draft = second_signer_reads(net, desk, "quality")
     assert note in draft and "h2院" in draft, draft
     assert verdicts(net, "h1", "h2", "LAB.K", "LAB.NA") == {"LAB.K": False, "LAB.NA": True}
+
+
+def test_a_sheet_of_failures_reaches_the_physician(net, desk):
+    def upload(heading):
+        book = openpyxl.Workbook()
+        book.active.append(["医院名称", "合格项目"])
+        book.active.append(["h2院", "钠"])
+        sheet = book.create_sheet("附件2")
+        for row in ["未过关名单"], ["序号", "医院名称", heading], [1, "h1院", "钠"], ["制表人：何平 审核人：马文静"]:
+            sheet.append(row)
+        book.save(f"{net.work}/round.xlsx")
+        desk.choose("input[name=file]", f"{net.work}/round.xlsx")
+        desk.fill(organiser="provincial", date=ago(2)[:10])
+        desk.click(".form > button")
+
+    desk.sign_in("zh")
+    desk.open(desk.url + "/govern/quality")
+    desk.value("document.querySelector('details.upload').open = true")
+    upload("项目名称")
+    refusal = desk.look("failures-refused")
+    assert "工作表“附件2”第 3 行" in refusal and "不合格项目" in refusal, refusal
+    upload("不合格项目")
+    assert len(desk.questions()) == 1 and "附件2 第 1 行" in " ".join(desk.look("failures-question").split())
+    desk.answer("未过关名单", "yes")
+    desk.click(".acts button")
+    assert "读取了哪些行" in (draft := desk.value("document.body.innerText")) and "表格从" not in draft
+    desk.look("failures-draft")
+    desk.sign("official")
+
+    desk.sign_in("zh", "official,commission")
+    assert "有草稿等待您签署" in desk.look("failures-task")
+    desk.click("main a[href$='#quality']")
+    assert "h1院 的钠" in desk.look("failures-second")
+    desk.sign("wang")
+    net.settle()
+    assert verdicts(net, "h1", "h2", "LAB.NA") == {"LAB.NA": False}
+
+
+def test_a_second_consortium_gets_its_figures(net, desk):
+    names = {"h1": "城东医共体", "h2": "西乡/南岭 医共体（二）"}
+    desk.sign_in("zh", "official,commission")
+    for code, name in names.items():
+        desk.open(f"{desk.url}/govern/member/{code}")
+        desk.fill(new_alliance="甲、乙")
+        desk.click("button[value=edit]")
+        assert "不能含有" in desk.look("alliance-refused")
+        desk.fill(new_alliance=name)
+        desk.click("button[value=edit]")
+    assert all(name in desk.look("alliance-draft") for name in names.values())
+    desk.sign("official")
+    desk.sign("wang")
+    net.settle()
+
+    patient = net.patient()
+    net.publish("h1", [patient.row("胱抑素C", "0.8", 互认项目代码="LAB.CYSC", 单位="mg/L", 标本类型="血清")])
+    decision = net.ask("h2", "lookup", patient, ["LAB.CYSC"], person="D1")["results"][0]["decisions"][0]
+    net.call("h2", "outcome", decision=decision["decided"], person="D1", what="recognized")
+
+    def is_counted():
+        net.run("authority", "figures", "--update", codes=(0, 1))
+        rows = net.run("authority", "figures", "--month", f"{BEGUN:%Y-%m}", "--by", "alliance", codes=(0, 1))
+        return any(row.get("alliance") == names["h2"] and row["recognized"] == 1 for row in rows)
+    until("the acceptance is counted", is_counted)
+
+    desk.open(desk.url + "/commission")
+    assert "调整后" not in desk.look("overview")
+    desk.click("a[href$='/alliance']")
+    link = desk.value(f"[...document.querySelectorAll('tbody th a')].find(a => a.innerText.startsWith({names['h2']!r})).getAttribute('href')")
+    desk.click(f"a[href='{link}']")
+    assert names["h2"] in desk.look("alliance-figures")
+    hospitals = desk.value("[...document.querySelectorAll('tbody th')].map(cell => cell.innerText).join()")
+    assert "h2院" in hospitals and "h1院" not in hospitals
+    desk.click("tbody a.n")
+    assert names["h2"] in (cases := desk.look("alliance-cases")) and "胱抑素" in cases, cases
 
 
 def test_a_members_remark_governs_its_row(net):

@@ -179,7 +179,7 @@ def test_an_untitled_list_is_asked_for_its_citation_once(net):
 def test_of_two_columns_of_limits_one_can_be_left_out(net):
     official = offices.Office("authority", "official")
     page = official.upload("/govern/table", "项目名称,互认时限,时限\n钾,3天,7天\n".encode(), page="items", citation="第1号")
-    assert "Two columns are for the same field" in page.text and re.findall(r'name=choice0 value="(.*?)"', page.html) == ["-"]
+    assert "Two columns are for the same field" in page.text and re.findall(r'name=choice0 value="(.*?)"', page.html) == ["-", "correct"]
     assert "did not settle" not in page.text and "new ones; questions" in page.text
     page = answer(official, page, {"时限": "limit_days"})
     assert "did not settle" in page.text

@@ -143,7 +143,6 @@ read_hospital(const struct turn *turn, struct govern_hospital *hospital)
     turn_field(turn, "institution", hospital->institution, sizeof hospital->institution);
     turn_field(turn, "level", hospital->level, sizeof hospital->level);
     turn_field(turn, "ownership", hospital->ownership, sizeof hospital->ownership);
-    turn_field(turn, "alliances", hospital->alliances, sizeof hospital->alliances);
     turn_field(turn, "telephone", hospital->telephone, sizeof hospital->telephone);
     turn_field(turn, "territory", hospital->territory, sizeof hospital->territory);
 }
@@ -186,6 +185,16 @@ read_change(const struct turn *turn, struct change_fields *fields,
 }
 
 static void
+refuse_alliance(struct turn *turn, enum govern_page page)
+{
+    turn->a->status = 422;
+    show(turn, page,
+         (struct govern_notice){.trouble =
+                                    _("Give the alliance a name of at most 21 Chinese "
+                                      "characters, without commas, colons or semicolons.")});
+}
+
+static void
 post_action(struct turn *turn)
 {
     char name[GOVERN_WORD_BYTES], hash[GOVERN_HASH_CHARS], heard[GOVERN_WORD_BYTES];
@@ -214,6 +223,11 @@ post_action(struct turn *turn)
     request.action = actions[i].action;
     read_hospital(turn, &hospital);
     read_change(turn, &fields, &request);
+    request.edit.cells[MEMBER_CELL_ALLIANCES] = hospital.alliances;
+    if (!screen_read_alliances(turn, hospital.alliances)) {
+        refuse_alliance(turn, page);
+        return;
+    }
 
     /* The secrets are not copied: they stay in the request's body, which the server wipes. */
     (void)turn_file(turn, "key", &request.key);

@@ -25,6 +25,7 @@ struct govern_notice {
     /* A failed action on the members, which the page offers to retry with an official's key. */
     const char *retry;
     const char *remarks; /* further notes, such as which sheets of a workbook were not read */
+    const char *extent;  /* where an uploaded table lies in its sheets; it is folded away */
     bool needs_drive;    /* The next step is to write the USB drive. */
 };
 
@@ -73,6 +74,8 @@ void screen_key_fields(struct screen *screen);
 void screen_change_buttons(struct screen *screen, const char *action, const char *label);
 /* Write the drop-down list of alliances.  `present` is the current one as ID:KIND, or "". */
 void screen_alliances(struct screen *screen, const char *present);
+/* Read those fields as ID:KIND, "none" or "".  Returns false if a new name cannot be an ID. */
+MUST_USE bool screen_read_alliances(const struct turn *turn, char out[GOVERN_CELL_BYTES]);
 /* Return an official's name.  The default names "official" and "recovery" get an
  * explanation. */
 const char *screen_official(const char *name);

@@ -8,6 +8,7 @@
 #include "node/core/home/file_io.h"
 #include "node/core/table/open_io.h"
 #include "node/core/table/write_io.h"
+#include "node/oversight/authority/other_texts.h"
 #include "node/oversight/authority/table_record.h"
 #include "node/results/rules/cli/packs.h"
 #include "proto/text.h"
@@ -74,34 +75,79 @@ put_quoted(struct page *page, const char *before, const char *text)
     page_put(page, "\"");
 }
 
-/* Write a text of the table with the question about it. */
-static void
-put_text_question(struct page *page, uint32_t line, const struct round_text *text)
+static bool
+has_open_names(const struct rounds *rounds)
 {
-    static const char *const questions[] = {
-        [ROUND_SECTION] = N_("Do the passes that this text governs stand? yes: they stand; no: "
-                             "they are failed"),
-        [ROUND_NOTE] =
-            N_("Huren does not act on this text. If it changes a filled cell, correct "
-               "the table; otherwise answer -"),
-        [ROUND_MARK] = N_("What does this mark mean in this table? yes: passed; no: failed; -: "
-                          "no result")};
-    page_put(page, _("Line %u: "), (unsigned)line);
-    put_quoted(page, "", text->said);
-    if (text->beside[0] != '\0') {
-        put_quoted(page, _(", beside "), text->beside);
+    for (size_t i = 0; i < rounds->unknown_count; i++) {
+        if (!rounds_text(rounds, rounds->unknown[i].text, &(struct round_text){0})) {
+            return true;
+        }
     }
-    page_put(page, "%s%s", _(": "), _(questions[text->question]));
+    return false;
+}
+
+/* Return what the answer "no" to a section does, or NULL if it has no pass to fail. */
+static char *
+effect_of_denial(const struct rounds *rounds, const struct round_text *text)
+{
+    const bool may_be_more = has_open_names(rounds);
+    if (text->passes == NULL) {
+        return may_be_more ? xstrdup(_("Also fail any passes that it governs, once the other "
+                                       "questions are answered"))
+                           : NULL;
+    }
+
+    struct page page = {0};
+    char *effect = record_effect(text->passes);
+    page_put(&page, "%s%s", effect,
+             may_be_more ? _("; and any that it governs once the other questions are answered")
+                         : "");
+    free(effect);
+    return page_take(&page);
 }
 
 static void
-print_text_question(FILE *out, uint32_t line, const struct round_text *text, const char *end)
+print_sheet(FILE *out, const char *sheet)
+{
+    char shown[NAME_SHEET_BYTES];
+    if (text_show(text_view(sheet), shown, sizeof shown) > 0) {
+        fprintf(out, "[%s] ", shown);
+    }
+}
+
+/* Write a text of the table with the question about it. */
+static void
+print_text_question(FILE *out, const struct rounds *rounds, uint32_t line,
+                    const struct round_text *text, const char *end)
 {
     struct page page = {0};
-    put_text_question(&page, line, text);
+    page_put(&page, _("Line %u: "), (unsigned)line);
+    put_quoted(&page, "", text->said);
+    if (text->beside[0] != '\0') {
+        put_quoted(&page, _(", beside "), text->beside);
+    }
+
+    page_put(&page, "%s", _(": "));
+    char *denial = text->question == ROUND_SECTION ? effect_of_denial(rounds, text) : NULL;
+    if (text->question == ROUND_MARK) {
+        page_put(&page, "%s",
+                 _("What does this mark mean in this table? yes: passed; no: failed; -: "
+                   "no result"));
+    } else if (denial != NULL) {
+        page_put(&page, _("What follows from this text? yes: %s. no: %s"),
+                 _("Keep the results as written"), denial);
+    } else {
+        page_put(&page,
+                 _("Huren does not act on this text. If it changes a filled cell, correct "
+                   "the table; otherwise answer %s"),
+                 text->question == ROUND_NOTE ? NAME_NONE : "yes");
+    }
+
+    print_sheet(out, text->sheet);
     fprintf(out, "%s%s", page.bytes, end);
     fflush(out);
     free(page.bytes);
+    free(denial);
 }
 
 static void
@@ -110,6 +156,7 @@ print_question(struct cli *cli, const struct names *names, const struct unknown_
 {
     char text[NAME_BYTES_MAX * 2];
     text_show(text_view(u->text), text, sizeof text);
+    print_sheet(cli->out, u->sheet);
     cli_print(
         cli,
         u->kind == NAME_INSTITUTION
@@ -151,7 +198,7 @@ ask(struct cli *cli, struct names *names, const struct rounds *rounds,
     const char *proposal = names_suggest(names, u->kind, u->text);
     for (;;) {
         if (rounds_text(rounds, u->text, &text)) {
-            print_text_question(cli->out, u->line, &text, ": ");
+            print_text_question(cli->out, rounds, u->line, &text, ": ");
         } else {
             print_question(cli, names, u, proposal);
         }
@@ -207,11 +254,12 @@ list(struct cli *cli, const struct names *names, const struct rounds *rounds)
         struct round_text text;
         const bool is_text = rounds_text(rounds, u->text, &text);
         if (is_text) {
-            print_text_question(cli->err, u->line, &text, "\n");
+            print_text_question(cli->err, rounds, u->line, &text, "\n");
         }
         if (cli->json) {
-            json_t *o = json_pack("{s:s,s:s,s:s,s:i}", "unknown", names_kind(u->kind), "name",
-                                  u->text, "proposal", proposal, "line", (int)u->line);
+            json_t *o = json_pack("{s:s,s:s,s:s,s:s,s:i}", "unknown", names_kind(u->kind),
+                                  "name", u->text, "proposal", proposal, "sheet", u->sheet,
+                                  "line", (int)u->line);
             if (is_text) {
                 json_set_text(o, "text", text.said);
             }
@@ -282,13 +330,18 @@ answers_record(const struct names *names, const struct rounds *rounds, json_t *r
 
         struct round_text text;
         const bool is_text = rounds_text(rounds, one->text, &text);
-        const bool is_note = is_text && text.question == ROUND_NOTE;
-        const char *means = is_note ? NAME_NONE : one->code;
+        if (is_text && text.question != ROUND_MARK) {
+            record_ruling(record, text.sheet, text.said,
+                          strcmp(one->code, "no") == 0 ? text.passes : NULL);
+            continue;
+        }
+
+        const char *means = one->code;
         if (strcmp(means, NAME_NONE) != 0 && one->kind == NAME_INSTITUTION) {
             means = label_of(names, one->kind, means);
         } else if (one->kind == NAME_INSTITUTION) {
             means = RECORD_NOT_OURS;
-        } else if (strcmp(means, NAME_NONE) == 0 && one->kind == NAME_RESULT && !is_note) {
+        } else if (strcmp(means, NAME_NONE) == 0 && one->kind == NAME_RESULT) {
             means = RECORD_NO_RESULT;
         }
 
@@ -312,38 +365,42 @@ answers_record(const struct names *names, const struct rounds *rounds, json_t *r
 /* ---- on a page -------------------------------------------------------------- */
 
 static struct review_question *
-review_text(uint32_t line, const char *key, const struct round_text *text,
-            struct review *review)
+review_text(const struct rounds *rounds, uint32_t line, const char *key,
+            const struct round_text *text, struct review *review)
 {
     static const char *const questions[] = {
-        [ROUND_SECTION] = N_("Do the passes that this title, heading or remark governs stand?"),
-        [ROUND_NOTE] =
-            N_("Huren does not act on this text. If it changes a filled cell, correct "
-               "the table, and upload it again."),
+        [ROUND_SECTION] = N_("What follows from this title, heading or remark?"),
+        [ROUND_NOTE] = N_("Huren does not act on this text. Does it change a filled cell?"),
         [ROUND_MARK] = N_("What does this mark mean in this table?")};
-    struct review_question *q =
-        review_ask(review, line, names_kind(NAME_RESULT), key, _(questions[text->question]));
+    struct review_question *q = review_ask(review, text->sheet, line, names_kind(NAME_RESULT),
+                                           key, _(questions[text->question]));
     q->is_closed = true;
     free(q->said);
     q->said = xstrdup(text->said);
     text_show(text_view(text->beside), q->row, sizeof q->row);
-    if (text->question == ROUND_NOTE) {
-        review_offer(q, NAME_NONE, _("It changes no filled cell"));
-    } else if (text->question == ROUND_SECTION) {
-        review_offer(q, "yes", _("They stand"));
-        review_offer(q, "no", _("They are failed"));
-    } else {
+    if (text->question == ROUND_MARK) {
         review_offer(q, "yes", _("passed"));
         review_offer(q, "no", _("FAILED"));
         review_offer(q, NAME_NONE, _("No result"));
+        return q;
     }
+
+    const bool is_section = text->question == ROUND_SECTION;
+    char *denial = is_section ? effect_of_denial(rounds, text) : NULL;
+    review_offer(q, is_section ? "yes" : NAME_NONE, _("Keep the results as written"));
+    if (denial != NULL) {
+        review_offer(q, "no", denial);
+    }
+    review_offer_correction(q);
+    free(denial);
     return q;
 }
 
 /* Ask what a name means.  `proposal` is a code to offer, or "". */
 static struct review_question *
 review_name(const struct names *names, const struct rounds *rounds, enum name_kind kind,
-            uint32_t line, const char *text, const char *proposal, struct review *review)
+            const char *sheet, uint32_t line, const char *text, const char *proposal,
+            struct review *review)
 {
     static const char *const questions[NAME_KINDS] = {
         [NAME_INSTITUTION] = N_("Which hospital is this?"),
@@ -354,11 +411,11 @@ review_name(const struct names *names, const struct rounds *rounds, enum name_ki
         [NAME_RESULT] = N_("Does this mean passed?")};
     struct round_text other;
     if (rounds_text(rounds, text, &other)) {
-        return review_text(line, text, &other, review);
+        return review_text(rounds, line, text, &other, review);
     }
 
     struct review_question *q =
-        review_ask(review, line, names_kind(kind), text, _(questions[kind]));
+        review_ask(review, sheet, line, names_kind(kind), text, _(questions[kind]));
     if (kind == NAME_ORGANISER) {
         review_offer(q, "national", _("The national centre"));
         review_offer(q, "provincial", _("The provincial centre"));
@@ -373,6 +430,9 @@ review_name(const struct names *names, const struct rounds *rounds, enum name_ki
         review_offer(q, proposal, label_of(names, kind, proposal));
     }
     review_offer(q, NAME_NONE, _("It does not count here"));
+    if (kind == NAME_ITEM) {
+        review_offer(q, REVIEW_CORRECT, _("It is several items; I will correct the table"));
+    }
     return q;
 }
 
@@ -388,8 +448,8 @@ review_used(const struct names *names, const struct rounds *rounds, bool of_fail
         if (one->used_at == 0 || one->decides_failure != of_failures) {
             continue;
         }
-        struct review_question *q =
-            review_name(names, rounds, one->kind, one->used_at, one->text, one->code, review);
+        struct review_question *q = review_name(names, rounds, one->kind, one->sheet,
+                                                one->used_at, one->text, one->code, review);
         is_unseen |= one->source == NAME_REMEMBERED;
 
         /* The same note may concern other cells in this table, so it is asked anew. */
@@ -415,7 +475,7 @@ answers_review(const struct names *names, const struct rounds *rounds, struct re
     const bool hides_failure = review_used(names, rounds, true, review);
     for (size_t i = 0; i < rounds->unknown_count; i++) {
         const struct unknown_name *u = &rounds->unknown[i];
-        (void)review_name(names, rounds, u->kind, u->line, u->text,
+        (void)review_name(names, rounds, u->kind, u->sheet, u->line, u->text,
                           names_suggest(names, u->kind, u->text), review);
     }
     if (!review_used(names, rounds, false, review) && !hides_failure &&
@@ -431,6 +491,10 @@ answers_take(struct cli *cli, struct names *names, const char *map,
 {
     char code[NAME_CODE_BYTES], before[NAME_CODE_BYTES];
     for (size_t i = 0; i < count; i++) {
+        if (strcmp(answers[i].means, REVIEW_CORRECT) == 0) {
+            continue;
+        }
+
         enum name_kind kind = NAME_INSTITUTION;
         while (kind < NAME_KINDS && strcmp(names_kind(kind), answers[i].subject) != 0) {
             kind++;
@@ -453,4 +517,34 @@ answers_take(struct cli *cli, struct names *names, const char *map,
         }
     }
     return count == 0 || keep(cli, names, map);
+}
+
+bool
+answers_go_on(struct cli *cli, enum charter_kind kind, const struct review_answer *answers,
+              size_t count)
+{
+    struct page texts = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(answers[i].means, REVIEW_CORRECT) == 0) {
+            const struct view text = other_key_text(answers[i].text);
+            page_put(&texts, "%s\"%.*s\"", texts.size == 0 ? "" : _("; "), (int)text.count,
+                     (const char *)text.bytes);
+        }
+    }
+
+    const bool goes_on = texts.size == 0;
+    if (!goes_on && kind == CHARTER_QUALITY) {
+        cli_error(cli, CLI_NO,
+                  "Nothing was entered. For each test that %s concerns, write %s or %s into a "
+                  "cell of its own. Then upload the table again.",
+                  texts.bytes, "合格", "不合格");
+    } else if (!goes_on) {
+        cli_error(
+            cli, CLI_NO,
+            "Nothing was entered. In each row that %s concerns, write %s under the heading "
+            "%s, or correct its time limit. Then upload the table again.",
+            texts.bytes, "否", "是否互认");
+    }
+    free(texts.bytes);
+    return goes_on;
 }

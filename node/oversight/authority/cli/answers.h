@@ -37,5 +37,9 @@ bool answers_review(const struct names *names, const struct rounds *rounds,
  */
 MUST_USE bool answers_take(struct cli *cli, struct names *names, const char *map,
                            const struct review_answer *answers, size_t count, bool has_draft);
+/* Return false, after saying which cells to fill in, if an answer about a round or list is
+ * REVIEW_CORRECT. */
+MUST_USE bool answers_go_on(struct cli *cli, enum charter_kind kind,
+                            const struct review_answer *answers, size_t count);
 
 #endif

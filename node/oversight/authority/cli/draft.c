@@ -385,7 +385,9 @@ describe_draft(struct drafts *drafts, const struct charter_document *draft, stru
     struct policy_set *set = NULL;
     char error[ERROR_CHARS] = "";
     struct charter *planned = NULL;
+    json_auto_t *records = NULL;
     int code = load_rules(drafts, draft, &set);
+    code = code == CLI_YES ? draft_tables_read(drafts, draft, &records) : code;
     if (code == CLI_YES && draft->header.kind == CHARTER_POLICY) {
         code = explain_failure(
             drafts,
@@ -400,8 +402,8 @@ describe_draft(struct drafts *drafts, const struct charter_document *draft, stru
                            charter_document(drafts->charter, CHARTER_POLICY)->header.version;
     if (code == CLI_YES) {
         code = explain_failure(drafts,
-                               changes_describe(waits ? planned : drafts->charter, draft, set,
-                                                (int64_t)time(NULL), out, error),
+                               changes_describe(waits ? planned : drafts->charter, draft,
+                                                records, set, (int64_t)time(NULL), out, error),
                                error);
     }
     if (code == CLI_YES && waits) {
@@ -411,7 +413,6 @@ describe_draft(struct drafts *drafts, const struct charter_document *draft, stru
                     (unsigned long long)base->header.version);
     }
 
-    code = code == CLI_YES ? draft_tables_describe(drafts, draft, set, out) : code;
     charter_free(planned);
     policy_set_free(set);
     return code;

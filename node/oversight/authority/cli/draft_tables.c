@@ -5,7 +5,6 @@
 
 #include "node/core/home/state_file_io.h"
 #include "node/oversight/authority/cli/draft_file.h"
-#include "node/oversight/authority/table_record.h"
 
 enum { FILE_BYTES_MAX = 256 * 1024 * 1024 };
 
@@ -17,9 +16,8 @@ path_of(const struct drafts *drafts, enum charter_kind kind, char out[FILE_PATH_
     drafts_path(drafts, name, out);
 }
 
-/* Set *out to a new reference to the array of the draft's records, or to NULL. */
-static int
-read_records(struct drafts *drafts, const struct charter_document *draft, json_t **out)
+int
+draft_tables_read(struct drafts *drafts, const struct charter_document *draft, json_t **out)
 {
     char path[FILE_PATH_CHARS_MAX], error[FILE_ERROR_CHARS], hash[GOVERN_HASH_CHARS];
     json_auto_t *all = NULL;
@@ -60,7 +58,7 @@ draft_tables_save(struct drafts *drafts, const struct charter_next *next, struct
 {
     json_auto_t *earlier = NULL, *all = json_object(), *records = json_array();
     if (next->draft.bytes != NULL &&
-        read_records(drafts, &next->draft.doc, &earlier) != CLI_YES) {
+        draft_tables_read(drafts, &next->draft.doc, &earlier) != CLI_YES) {
         return CLI_TROUBLE;
     }
 
@@ -82,18 +80,6 @@ draft_tables_save(struct drafts *drafts, const struct charter_next *next, struct
         return CLI_YES;
     }
     return write_records(drafts, all, file, records);
-}
-
-int
-draft_tables_describe(struct drafts *drafts, const struct charter_document *draft,
-                      const struct policy_set *policy, struct changes *out)
-{
-    json_auto_t *records = NULL;
-    const int code = read_records(drafts, draft, &records);
-    JSON_EACH (record, records) {
-        record_describe(record, draft->header.kind, policy, out);
-    }
-    return code;
 }
 
 void

@@ -11,8 +11,9 @@
  * the draft is stored. */
 MUST_USE int draft_tables_save(struct drafts *drafts, const struct charter_next *next,
                                struct view file);
-MUST_USE int draft_tables_describe(struct drafts *drafts, const struct charter_document *draft,
-                                   const struct policy_set *policy, struct changes *out);
+/* Set *out to a new reference to the array of the draft's records, or to NULL. */
+MUST_USE int draft_tables_read(struct drafts *drafts, const struct charter_document *draft,
+                               json_t **out);
 void draft_tables_forget(const struct drafts *drafts, enum charter_kind kind);
 
 #endif

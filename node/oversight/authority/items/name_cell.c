@@ -3,6 +3,7 @@
 #include "proto/base.h"
 
 #include "node/oversight/authority/items/limit.h"
+#include "node/oversight/authority/items/narrower.h"
 
 static void
 read_limit(const struct reading *reading, const struct block *block,
@@ -98,24 +99,47 @@ read_terms(const struct reading *reading, const struct block *block,
     row->doubts[DOUBT_CITATION] = citation[0] == '\0' ? "" : NULL;
 }
 
+/* If the row's remark is only a qualifier that the name could have, move it there: 葡萄糖 with
+ * the remark 空腹 is 葡萄糖（空腹）. */
+static void
+qualify(const struct reading *reading, struct item_cells *cells, char name[ITEM_TEXT_BYTES])
+{
+    char qualified[2 * ITEM_TEXT_BYTES];
+    const char *remark = cells->cell[COLUMN_REMARK];
+    const struct view qualifier = item_remark_qualifier(remark);
+    if (qualifier.count == 0 || item_answer(&reading->answers, name) != NULL ||
+        item_ruling(&reading->answers, remark) == RULING_NO) {
+        return;
+    }
+
+    snprintf(qualified, sizeof qualified, "%s（%.*s）", name, (int)qualifier.count,
+             (const char *)qualifier.bytes);
+    if (item_is_plainly_known(reading->names, cells, qualified)) {
+        reading_copy_text(text_view(qualified), name);
+        cells->cell[COLUMN_REMARK] = "";
+    }
+}
+
 /* Add one row for a name, or one for each item of the panel or class that it stands for. */
 static void
-add_item(struct reading *reading, const struct block *block, const struct item_cells *cells,
+add_item(struct reading *reading, const struct block *block, const struct item_cells *printed,
          struct view name)
 {
     char text[ITEM_TEXT_BYTES];
     struct item_group group;
+    struct item_cells cells = *printed;
     reading_copy_text(name, text);
-    if (!item_expand(reading->names, cells, text, &group) || group.may_be_heading) {
-        struct item_row *row = reading_add_row(reading, name);
-        item_identify(reading->names, cells, row);
-        read_terms(reading, block, cells, row);
+    qualify(reading, &cells, text);
+    if (!item_expand(reading->names, &cells, text, &group) || group.may_be_heading) {
+        struct item_row *row = reading_add_row(reading, text_view(text));
+        item_identify(reading->names, &cells, row);
+        read_terms(reading, block, &cells, row);
         return;
     }
     for (size_t i = 0; i < group.count; i++) {
-        struct item_row *row = reading_add_row(reading, name);
-        item_take_member(reading->names, cells, group.items[i], row);
-        read_terms(reading, block, cells, row);
+        struct item_row *row = reading_add_row(reading, text_view(text));
+        item_take_member(reading->names, &cells, group.items[i], row);
+        read_terms(reading, block, &cells, row);
     }
 }
 

@@ -13,19 +13,63 @@ struct extension {
     const struct item_row **printed;
 };
 
+/* Cut the next qualifier's words off the text of qualifiers.csv.  Begin with a zeroed `rest`.
+ */
+static bool
+next_qualifier(struct view *rest, char words[ITEM_TEXT_BYTES])
+{
+    struct view line;
+    if (rest->bytes == NULL) {
+        *rest = embedded_find("policy/catalog/qualifiers.csv")->data;
+        (void)text_next_line(rest, &line); /* Skip the line of headings. */
+    }
+    if (!text_next_line(rest, &line)) {
+        return false;
+    }
+    text_show(line, words, ITEM_TEXT_BYTES);
+    return true;
+}
+
 static bool
 has_qualifiers(const char *name, const char *printed)
 {
-    struct view rest = embedded_find("policy/catalog/qualifiers.csv")->data, line;
-    (void)text_next_line(&rest, &line); /* Skip the line of headings. */
-    while (text_next_line(&rest, &line)) {
-        char words[ITEM_TEXT_BYTES];
-        text_show(line, words, sizeof words);
+    char words[ITEM_TEXT_BYTES];
+    for (struct view rest = {0}; next_qualifier(&rest, words);) {
         if (text_has_any(text_view(printed), words) && !text_has_any(text_view(name), words)) {
             return false;
         }
     }
     return true;
+}
+
+struct view
+item_remark_qualifier(const char *remark)
+{
+    struct view text = text_view(remark);
+    text = view_from(text, text_begins_any(text, "仅限|只限|限|仅|必须|须|需要|需|要求|应"));
+    text.count -= text_ends_any(text, "。");
+    text.count -= text_ends_any(text, "采血|抽血|采样|标本|状态|检测|结果");
+
+    char words[ITEM_TEXT_BYTES];
+    for (struct view rest = {0}; next_qualifier(&rest, words);) {
+        const size_t length = text_begins_any(text, words);
+        if (length > 0 && (length == text.count || text_is(view_from(text, length), "重建"))) {
+            return text;
+        }
+    }
+    return text_view("");
+}
+
+/* Whether the qualifiers in the row's remark narrow it.  An exclusion stays whole, and a remark
+ * such as 无需空腹 or 空腹或餐后均可 demands nothing. */
+static bool
+is_narrowed_by_remark(const struct item_row *row)
+{
+    if (row->fate == ITEM_EXCLUDED) {
+        return false;
+    }
+    return !text_has_any(text_view(row->remark),
+                         "非|无需|无须|不需|不必|不限|不要求|或|均可|除外");
 }
 
 static struct examination
@@ -51,7 +95,8 @@ has_what_row_names(const struct hr_item *item, const struct hr_item *wider,
     snprintf(wider_name, sizeof wider_name, "%.*s", (int)wider->name_zh.size,
              wider->name_zh.bytes);
     const bool is_named = !row->of_group && !hr_text_is(wider->code, row->text);
-    if (!has_qualifiers(name, is_named ? row->text : wider_name)) {
+    if (!has_qualifiers(name, is_named ? row->text : wider_name) ||
+        (is_narrowed_by_remark(row) && !has_qualifiers(name, row->remark))) {
         return false;
     }
     if (!is_named || item->kind != HR_IMAGING) {
@@ -73,9 +118,9 @@ has_what_row_names(const struct hr_item *item, const struct hr_item *wider,
            (!names_one_part || examinations_could_be(&study, &listed));
 }
 
-static bool
-is_narrower(const struct hr_catalog *catalog, const struct hr_item *item,
-            const struct hr_item *wider)
+bool
+item_is_narrower(const struct hr_catalog *catalog, const struct hr_item *item,
+                 const struct hr_item *wider)
 {
     size_t count;
     const struct relation_row *row = hr_catalog_relations(catalog, item, &count);
@@ -84,7 +129,7 @@ is_narrower(const struct hr_catalog *catalog, const struct hr_item *item,
             continue;
         }
         const struct hr_item *next = hr_catalog_by_code(catalog, row[i].to);
-        if (next == wider || is_narrower(catalog, next, wider)) {
+        if (next == wider || item_is_narrower(catalog, next, wider)) {
             return true;
         }
     }
@@ -95,7 +140,7 @@ static bool
 stands_for(const struct extension *extension, size_t wider, const struct hr_item *item)
 {
     return extension->printed[wider] != NULL &&
-           is_narrower(extension->catalog, item, &extension->catalog->items[wider]) &&
+           item_is_narrower(extension->catalog, item, &extension->catalog->items[wider]) &&
            has_what_row_names(item, &extension->catalog->items[wider],
                               extension->printed[wider]);
 }
@@ -109,8 +154,8 @@ has_nearer_row(const struct extension *extension, size_t wider, const struct hr_
     for (size_t i = 0; i < extension->catalog->count; i++) {
         if (extension->printed[i] != NULL && !extension->printed[i]->of_group &&
             stands_for(extension, i, item) &&
-            is_narrower(extension->catalog, &extension->catalog->items[i],
-                        &extension->catalog->items[wider])) {
+            item_is_narrower(extension->catalog, &extension->catalog->items[i],
+                             &extension->catalog->items[wider])) {
             return true;
         }
     }

@@ -44,6 +44,10 @@ void item_names_free(struct item_names *item_names);
 bool item_is_known(const struct item_names *names, const struct item_cells *cells,
                    const char *name);
 
+/* Return whether `name` identifies a catalog item, and has no word that might say more. */
+bool item_is_plainly_known(const struct item_names *names, const struct item_cells *cells,
+                           const char *name);
+
 /* Identify the item that row->text names.  Sets the row's `fate`, `code`, `suggestion` and
  * `item` as they apply, and raises doubts. */
 void item_identify(const struct item_names *names, const struct item_cells *cells,

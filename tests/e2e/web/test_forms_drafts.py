@@ -1,0 +1,176 @@
+# Tier: change
+# Goal: the law of forms for drafts.  No test that a draft calls failed or not recognized is preselected,
+# unless the draft names the rule that prevails; and then it is preselected.
+# Method: an official of a county in Hubei uploads tables, and signs.  The oracle is the page of a physician at the other hospital.
+import html
+import io
+import pathlib
+import re
+
+import openpyxl
+import pytest
+
+from form_filling import Page
+from founded import Founded
+from http_node import Node
+from network import ago
+from nodes import until
+from session import Session
+
+TESTS = {"Potassium": ("钾", "LAB.K", "4.2", "mmol/L", "3.5-5.3"), "Sodium": ("钠", "LAB.NA", "140", "mmol/L", "137-147"),
+         "Chloride": ("氯", "LAB.CL", "103", "mmol/L", "99-110"), "Uric acid": ("尿酸", "LAB.UA", "300", "umol/L", "155-357"),
+         "Cystatin C": ("胱抑素C", "LAB.CYSC", "0.8", "mg/L", "0.6-1.0"), "Creatinine": ("肌酐", "LAB.CREA", "70", "umol/L", "41-81")}
+LIST = [("项目名称", "互认时限"), ("钾", "3天")]
+
+
+@pytest.fixture(scope="module")
+def net(work):
+    net = Founded(work)
+    for name in "h1", "h2":
+        net.invite(name, "420581")
+    net.admit("h1", "h2")
+    net.assess(["h1", "h2"], [test[1] for test in TESTS.values()])
+    return net
+
+
+@pytest.fixture(scope="module")
+def official(net):
+    return Session.of_new_token(Node(net.home("authority")), "official,commission")
+
+
+def workbook(**sheets):
+    book, out = openpyxl.Workbook(), io.BytesIO()
+    book.remove(book.active)
+    for name, rows in sheets.items():
+        sheet = book.create_sheet(name)
+        for row in rows:
+            sheet.append([row] if isinstance(row, str) else row)
+    book.save(out)
+    return out.getvalue()
+
+
+def send_round(official, organiser="provincial", days=2, **sheets):
+    form = Page(official, "/govern/quality").form("/govern/table")
+    return form.fill(file=workbook(**sheets), organiser=organiser, date=ago(days)[:10], limit="80").send()
+
+
+def send_list(official, **sheets):
+    form = Page(official, "/govern/items").form("/govern/table", "list")
+    return form.fill(file=workbook(**sheets), territory="420581", mark="县HR", citation="第1号").send()
+
+
+def choices(page):
+    """Map each answer of the page's only question to its label."""
+    assert "name=choice1" not in page.html, page.text
+    return {value: html.unescape(label).strip() for value, label in re.findall(r'name=choice0 value="(.*?)"[^>]*>(.*?)</label>', page.html)}
+
+
+def answer(page, means):
+    return page.form("/govern/table", "upload").fill(choice0=means).send()
+
+
+def confirm(page):
+    return page.form("/govern/table", "upload").fill(announced="on").press("new_items").send()
+
+
+def lines_of(draft):
+    return [html.unescape(line) for line in re.findall(r"<li><span class=\"tag.*?</span><span>(.*?)</span>", draft.html)]
+
+
+def sign(net, draft):
+    signed = draft.form("/govern/do", "sign").fill(do="sign", key=pathlib.Path(net.work, "official.key").read_bytes()).send()
+    assert signed.status == 200, signed.text
+    net.settle()
+    until("all hold the rules", lambda: net.network("h2")["packs"] == net.network("h1")["packs"] == net.network("authority")["packs"])
+
+
+def preselections(net, tests):
+    """Publish a result of each test at h1, and order it at h2."""
+    patients = {test: net.patient() for test in tests}
+    net.publish("h1", [patients[test].row(name, value, 0.2, 互认项目代码=code, 单位=unit, 参考区间=interval, 标本类型="血清")
+                       for test, (name, code, value, unit, interval) in TESTS.items() if test in tests])
+    return {test: bool(net.order("h2", patient, [TESTS[test][0]], encounter_id="V1", encounter="outpatient").preselected())
+            for test, patient in patients.items()}
+
+
+def obeys_the_law(net, draft):
+    """Sign the draft.  Map each test that it denies to whether it names a prevailing rule."""
+    lines = lines_of(draft)
+
+    def named(test, pattern):
+        return any(re.search(pattern, line) and (test in line or TESTS[test][0] in line) for line in lines)
+
+    denied = {test: named(test, "rules .*Hubei.* still") for test in TESTS if named(test, "h1院 failed|NOT recognized|Also fail")}
+    sign(net, draft)
+    assert preselections(net, denied) == denied, lines
+    return denied
+
+
+def test_an_exclusion_holds_or_the_draft_names_the_province(net, official):
+    sign(net, confirm(send_list(official, Sheet1=[*LIST, ("胱抑素C", "3天")])))
+    assert all(preselections(net, TESTS).values()), "at first each test is preselected"
+
+    page = send_list(official, 互认项目=LIST, 另议=[("序号", "项目名称"), (1, "钠"), (2, "胱抑素C"), (3, "氯（自费）")])
+    assert obeys_the_law(net, confirm(answer(page, "no"))) == {"Sodium": True, "Chloride": True, "Cystatin C": False}
+
+
+def test_a_failure_holds_or_the_draft_says_what_prevails(net, official):
+    def failed(name):
+        return [("医院名称", "不合格项目"), ("h1院", name)]
+
+    send_round(official, Sheet1=failed("尿酸"))
+    send_round(official, "county", Sheet1=failed("钠"))
+    draft = send_round(official, days=25, Sheet1=failed("氯"))
+    assert "prevail over a local one: Sodium" in draft.text and "a later round was passed: Chloride" in draft.text
+    assert obeys_the_law(net, draft) == {"Uric acid": False, "Sodium": True, "Chloride": True}
+
+
+def test_the_draft_repeats_the_words_of_a_choice(net, official):
+    page = send_round(official, 生化=[("医院名称", "钾", "肌酐", "备注"), ("h1院", 100, 60, "肌酐须整改")])
+    offered = choices(page)
+    assert "生化 row 2 肌酐须整改" in page.text and offered["no"] == "Also fail these passes: h1院 (1): Potassium"
+
+    draft = answer(page, "no")
+    assert any(line.endswith(offered["no"]) for line in lines_of(draft)), draft.text
+    until("the overview has the task", lambda: "Quality record: a draft waits for you" in Page(official, "/commission").text)
+    assert "a draft waits" not in Page(Session.of_new_token(Node(net.home("authority")), "commission"), "/commission").text
+    assert obeys_the_law(net, draft) == {"Potassium": False, "Creatinine": False}
+    assert "a draft waits" not in Page(official, "/commission").text
+
+
+def test_a_note_that_changes_rows_ends_the_upload(official):
+    for page, cell in [(send_round(official, days=1, Sheet1=[("医院名称", "钠"), ("h1院", "合格"), "注：加粗者另计"]), "不合格"),
+                       (send_list(official, Sheet1=[*LIST, "注：加粗者另计"]), "是否互认")]:
+        assert list(choices(page)) == ["-", "correct"]
+        ended = answer(page, "correct")
+        assert ended.status == 422 and '"注：加粗者另计"' in ended.text and cell in ended.text and not lines_of(ended), ended.text
+
+
+def test_a_table_without_a_members_result_is_not_refused(official):
+    for row in ("h1院", "无"), ("无", "无"):
+        page = send_round(official, Sheet1=[("医院名称", "不合格项目"), row])
+        assert page.status == 200 and "nothing is new" in page.text, page.text
+
+
+def test_a_remark_narrows_an_item_or_is_said_to_be_unchecked(net, official):
+    page = send_list(official, Sheet1=[("项目名称", "互认时限", "备注"), ("葡萄糖", "3天", "须空腹"), ("血红蛋白", "3天", "术前另测")])
+    assert "术前另测" in page.text and "Huren does not check this condition" in choices(page)["yes"]
+    draft = confirm(answer(page, "yes"))
+    assert "[术前另测; Huren does not check this]" in draft.text
+    sign(net, draft)
+
+    def is_listed(code):
+        return net.run("authority", "policy", "facts", "--issuer", "h1", "--item", code, "--pack", "list-420581")[0]["annex"]["listed"]
+    assert is_listed("LAB.GLU") and not is_listed("LAB.GLU.PP2H")
+
+
+def test_a_price_list_may_have_several_sheets(official):
+    def upload(**sheets):
+        form = Page(official, "/commission/tables").form("/commission/tables")
+        return form.fill(file=workbook(**{name: [("项目名称", "价格"), *rows] for name, rows in sheets.items()})).send()
+
+    stored = upload(化验=[("钾", 4.5)], 放射=[("胸部CT平扫", 185), ("某某检查", 9)])
+    assert "4.50" in stored.text and "185.00" in stored.text and "放射 某某检查" in stored.text, stored.text
+    refused = upload(甲类=[("钾", 5), ("钠", 5)], 乙类=[("钾", 4)])
+    assert refused.status == 422 and "甲类 钾 5" in refused.text and "乙类 钾 4" in refused.text, refused.text
+    assert "185.00" in Page(official, "/commission/tables").text
