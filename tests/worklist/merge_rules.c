@@ -57,7 +57,10 @@ merge(const struct story *story, json_t *entry, const char *rows)
     enum merge_outcome outcome;
     json_auto_t *table = table_from(rows, story->is_typed), *next = json_deep_copy(entry);
     json_auto_t *taken = story->taken == NULL ? NULL : quoted_json(story->taken);
-    const struct merge_request request = {&options, table, taken, story->drops_omitted};
+    const struct merge_request request = {.options = &options,
+                                          .table = table,
+                                          .taken = taken,
+                                          .drops_omitted = story->drops_omitted};
     assert_int_equal(merge_table(&request, next, &outcome), STATUS_OK);
     if (outcome != MERGE_APART) {
         json_object_clear(entry);

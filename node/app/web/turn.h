@@ -20,6 +20,7 @@ struct site {
     struct gate gate;
     struct visits visits;
     json_t *recalls;                   /* by member: the counts of desk/corrections.c */
+    json_t *unsaved_forms;             /* by author: see clinic/unsaved.h */
     json_t *members;                   /* see turn_members */
     int64_t members_s;                 /* when they were asked for */
     const struct route *const *routes; /* the tables of web/route.h; NULL ends the list */
@@ -39,6 +40,7 @@ struct turn {
     const char *act; /* Static.  It puts a request that no table has into the event log. */
     bool expired, guessed; /* the token that was shown has expired, or is unknown */
     bool is_unanswered;    /* The daemon left a question unanswered, so a retry may succeed. */
+    bool keeps_form;       /* No session vouches for its form, which waits for its author. */
     char session_id[LIVE_ID_CHARS];
     char back[64];   /* the page from which it was asked; "": the first one */
     struct cli *cli; /* valid only inside TURN_SERVICE */

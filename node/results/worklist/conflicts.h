@@ -20,9 +20,14 @@ bool conflicts_reuses_number(const json_t *draft, const json_t *other);
  * second sample, or a correction of the other's time, specimen or ID number. */
 bool conflicts_shares_number(const json_t *draft, const json_t *other);
 
-/* Set the obstacle of a reviewed draft that a restore holds, whose report was withdrawn, that
- * has a replaced value again, or that clashes with one of the `others` by its patient's name or
- * its number; or of a correction that empties a published part. */
+/* Return the first of the `others` that came before the draft, and may be its twin (twins.h);
+ * or NULL. */
+json_t *conflicts_twin(const json_t *draft, const json_t *others);
+
+/* Set the obstacle of a reviewed draft that a restore holds, whose report was withdrawn or
+ * deleted, that has a replaced value again, that may repeat one of the `others`, or that
+ * clashes with one by its patient's name or its number; or of a correction that empties a
+ * published text. */
 void conflicts_mark(json_t *entry, const json_t *others, const json_t *withdrawn);
 
 #endif

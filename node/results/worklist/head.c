@@ -26,7 +26,7 @@ head_of(const json_t *entry)
 {
     static const char *const of_entry[] = {"id",     "changed",   "sent",     "published",
                                            "issued", "withdrawn", "misfiled", "said",
-                                           "known",  NULL};
+                                           "known",  "discarded", NULL};
     static const char *const of_view[] = {"report_id", "program", "type",     "number",
                                           "name",      "service", "specimen", "examined_at",
                                           "panel",     NULL};

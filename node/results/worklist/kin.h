@@ -12,6 +12,15 @@
 /* Add to entry.known what the result of worklist_review_as_sent states. */
 void kin_note(json_t *entry, const json_t *as_sent);
 
+/* Note that the entry is also known by the number and the program of its twin (twins.h). */
+void kin_note_twin(json_t *entry, const json_t *table);
+bool kin_has_twin(const json_t *entry);
+
+/* Whether both are of one patient and day, and one of them may have been typed. */
+bool kin_may_be_twins(const json_t *a, const json_t *b);
+
+bool kin_have_one_day(const json_t *a, const json_t *b);
+
 /* Whether `entry` has the "patient", "name" or "time" of `old`, or one that `old` has had. */
 bool kin_knows(const json_t *old, const json_t *entry, const char *fact);
 
@@ -24,8 +33,8 @@ bool kin_mends(const json_t *draft, const json_t *entry);
 /* Whether both have one report number, and the patient's name or a number in common. */
 bool kin_shares_number(const json_t *a, const json_t *b);
 
-/* Return a new set of texts.  Two entries have one in common if any function above holds for
- * them, or if they have one ID number. */
+/* Return a new set of texts.  Two entries have one in common if they may be one report, share a
+ * number, or have one ID number. */
 json_t *kin_keys(const json_t *entry);
 
 /* Whether `text` and this member of an object are equal, or one of them is not stated. */

@@ -23,6 +23,24 @@ find_equal(const json_t *results, const json_t *result)
     return NULL;
 }
 
+static bool
+is_open_in_log(const json_t *entry, const json_t *result)
+{
+    JSON_EACH (logged, json_object_get(entry, "stands")) {
+        if (json_says(logged, "name", json_text(result, "name"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+logged_is_restricted(const json_t *entry, const json_t *result)
+{
+    return json_flag(result, "restricted") ||
+           (json_flag(entry, "restricted") && !is_open_in_log(entry, result));
+}
+
 void
 logged_follow(json_t *entry)
 {
@@ -33,11 +51,11 @@ logged_follow(json_t *entry)
     }
 
     const json_t *stands = json_object_get(entry, "stands");
-    const bool is_open = !json_flag(entry, "restricted") && !json_flag(entry, "opted_out");
-    const bool is_comparable = stands != NULL && json_flag(entry, "published") && is_open;
+    const bool is_comparable =
+        stands != NULL && json_flag(entry, "published") && !json_flag(entry, "opted_out");
     JSON_EACH (result, results_of(entry)) {
         if (is_comparable && json_has_text(result, "value") &&
-            find_equal(stands, result) == NULL) {
+            !logged_is_restricted(entry, result) && find_equal(stands, result) == NULL) {
             json_set_flag(json_object_in(entry, "ceded"), json_text(result, "name"), true);
         }
     }
@@ -46,17 +64,20 @@ logged_follow(json_t *entry)
                                      json_object_size(json_object_get(entry, "ceded"))));
 }
 
-/* The name of the order and the importer's warnings may say what was tested. */
+/* The name of the order, the report's texts and the importer's warnings may say what was
+ * tested. A text without a cell gets no box, so saving the form cannot empty it. */
 static void
-hide_texts(json_t *view, const json_t *result)
+hide_texts(json_t *view)
 {
     static const char *const texts[] = {"findings", "impression"};
     json_object_del(view, "service");
     json_object_del(view, "warnings");
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         json_set_text(view, texts[i], "");
-        json_set_text(json_object_get(view, "cells"),
-                      worklist_cell_name(texts[i], json_number(result, "at")).text, "");
+        for (long long slot = 0; slot < json_number(view, "slot_count"); slot++) {
+            json_object_del(json_object_get(view, "cells"),
+                            worklist_cell_name(texts[i], slot).text);
+        }
     }
 }
 
@@ -65,24 +86,27 @@ logged_show(json_t *entry, bool any_report)
 {
     json_t *view = json_object_get(entry, "view"), *shown = json_array();
     const bool is_published = json_flag(entry, "published");
-    const bool hides_all = json_flag(entry, "restricted") && !json_flag(view, "restricted");
-    json_set_flag(view, "restricted", hides_all || json_flag(view, "restricted"));
+    const bool is_restricted = json_flag(entry, "restricted") || json_flag(view, "restricted");
+    json_set_flag(view, "restricted", is_restricted);
     if (is_published) {
         json_object_clear(json_object_get(view, "mistakes"));
     }
 
+    bool hides = is_published && is_restricted;
     json_auto_t *own = json_object();
     JSON_EACH (result, results_of(entry)) {
         if (json_flag(json_object_get(entry, "ceded"), json_text(result, "name"))) {
             continue;
         }
         json_set_flag(own, json_text(result, "name"), true);
-        const bool is_restricted = hides_all || json_flag(result, "restricted");
-        if (is_restricted && !is_published && worklist_stands(entry, result)) {
-            hide_texts(view, result);
-        } else {
-            json_array_append(shown, result);
-        }
+        const bool is_hidden = logged_is_restricted(entry, result) &&
+                               (is_published || worklist_stands(entry, result));
+        hides |= is_hidden;
+        json_array_append(shown, is_hidden ? NULL : result);
+    }
+    json_set_flag(view, "hides", hides);
+    if (hides) {
+        hide_texts(view);
     }
 
     const bool shows_log =

@@ -12,9 +12,13 @@
  * `revision`. */
 void logged_follow(json_t *entry);
 
+/* Whether a result of the entry is restricted.  If the log restricts any part of the report, so
+ * is each result that it does not hold openly. */
+bool logged_is_restricted(const json_t *entry, const json_t *result);
+
 /* Prepare the view of an entry for a page.  It loses the ceded results, and with `any_report`
- * gets those that only the log has.  A correction does not disclose the restricted results that
- * it leaves as they are. */
+ * gets those that only the log has.  A restricted result is shown only until it is published;
+ * after that, the view says that it `hides` something. */
 void logged_show(json_t *entry, bool any_report);
 
 #endif

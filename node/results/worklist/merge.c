@@ -7,6 +7,7 @@
 #include "node/results/worklist/pairing.h"
 #include "node/results/worklist/review.h"
 #include "node/results/worklist/tables.h"
+#include "node/results/worklist/twins.h"
 #include "proto/bigend.h"
 #include "proto/json/json_set.h"
 
@@ -18,6 +19,7 @@ struct merge {
     json_t *slots;  /* those of the new table */
     long long next_slot;
     bool is_typed;
+    bool has_twin;    /* The entry unites a form and an upload, or is about to. */
     bool at_any_time; /* The tables' times are wrong, so they identify no sample. */
     bool is_outdated; /* The table was reported before the entry. */
     bool takes_all;   /* Even an unchanged row is read from the new table. */
@@ -204,15 +206,6 @@ follow_form(struct merge *merge, long long slot, const json_t *old, const json_t
     return differs ? MERGE_CHANGED : MERGE_NOTHING;
 }
 
-/* Whether the row only lists a test that has no result yet. */
-static bool
-is_blank(const json_t *row)
-{
-    const bool has_text = json_has_text(row, "value") || json_has_text(row, "observation") ||
-                          json_has_text(row, "findings") || json_has_text(row, "impression");
-    return !has_text && json_says(row, "status", "final");
-}
-
 static bool
 lacks_cells_of(const json_t *row, json_t *old)
 {
@@ -221,14 +214,78 @@ lacks_cells_of(const json_t *row, json_t *old)
     return json_object_size(both) > json_object_size(row);
 }
 
+static const json_t *
+present_result(const struct merge *merge, long long slot)
+{
+    JSON_EACH (result, json_object_get(merge->view, "results")) {
+        if (json_number(result, "at") == slot) {
+            return result;
+        }
+    }
+    return NULL;
+}
+
+/* Whether the row says something that nobody may miss, and that the `old` one does not say. */
+static bool
+adds_warning(const json_t *row, const json_t *old)
+{
+    const json_t *now = json_object_get(row, "result"),
+                 *before = json_object_get(old, "result");
+    return !text_is_any(text_view(json_text(row, "status")), "final|preliminary|corrected") ||
+           (json_has_text(row, "condition") && !has_same_cell(row, old, "condition")) ||
+           (json_has_text(row, "note") && !has_same_cell(row, old, "note")) ||
+           (json_flag(now, "restricted") && !json_flag(before, "restricted"));
+}
+
+/* Whether a twin's row brings no news.  Its names and intervals differ as a matter of course,
+ * and a test that the analyser has not done may have been typed from another device. */
+static bool
+repeats_twin(const struct merge *merge, const json_t *row, long long slot, const json_t *old)
+{
+    const json_t *result = json_object_get(row, "result");
+    const json_t *as_sent = json_object_get(old, "result"),
+                 *present = present_result(merge, slot);
+    if (!merge->has_twin || merge->is_typed == json_flag(old, "is_typed") ||
+        adds_warning(row, old)) {
+        return false;
+    }
+    if (!worklist_has_value(json_object_get(merge->request->table, "view"), result)) {
+        return true;
+    }
+    if (twins_have_one_value(result, present)) {
+        return json_flag(present, "critical") || !json_flag(result, "critical");
+    }
+    return !merge->is_typed && twins_have_one_value(result, as_sent);
+}
+
+/* The node knows a result by its name, so it keeps that when a twin's row takes its slot. */
+static void
+keep_test(struct merge *merge, long long slot, const json_t *row, const json_t *old)
+{
+    const struct cell_name name = worklist_cell_name("item_name", slot);
+    if (merge->is_typed == json_flag(old, "is_typed") ||
+        strcmp(pairing_test(row), pairing_test(old)) == 0 ||
+        json_object_get(merge->edits, name.text) != NULL) {
+        return;
+    }
+    json_set_text(merge->edits, name.text, pairing_test(old));
+    json_set_stated(merge->edits, worklist_cell_name("item", slot).text,
+                    json_text(old, "item"));
+}
+
 /* Merge a row that states the result in `slot` again.  Return whether that result is from now
  * on read from the new table. */
 static bool
 merge_known_row(struct merge *merge, json_t *row, long long slot)
 {
     json_t *old = json_array_get(member_of(merge->before, "sent"), (size_t)slot);
-    if (is_blank(row) && !is_blank(old)) {
+    if (json_flag(row, "is_blank") && !json_flag(old, "is_blank")) {
         return merge->request->drops_omitted;
+    }
+    if (repeats_twin(merge, row, slot, old)) {
+        /* Once the value is replaced, this row must not bring it back unasked. */
+        add_former(merge->entry, hash_of(row).text);
+        return merge->takes_all;
     }
 
     const enum merge_outcome outcome = merge->is_typed ? follow_form(merge, slot, old, row)
@@ -240,7 +297,10 @@ merge_known_row(struct merge *merge, json_t *row, long long slot)
 
     note_replaced(merge, slot, old, row, outcome);
     if (outcome == MERGE_CHANGED) {
-        json_object_del(json_object_get(merge->entry, "ceded"), pairing_test(old));
+        json_t *ceded = json_object_get(merge->entry, "ceded");
+        json_object_del(ceded, pairing_test(old));
+        json_object_del(ceded,
+                        json_text(merge->edits, worklist_cell_name("item_name", slot).text));
     }
     return true;
 }
@@ -254,11 +314,15 @@ merge_row(struct merge *merge, json_t *row, long long slot)
         if (!merge_known_row(merge, row, slot)) {
             return json_string(test);
         }
+        keep_test(merge, slot, row,
+                  json_array_get(member_of(merge->before, "sent"), (size_t)slot));
         tables_release(merge->tables, slot, test);
         return json_integer(slot);
     }
 
-    if (json_object_get(merge->request->taken, test) != NULL) {
+    const json_t *taken = merge->request->taken;
+    if (json_object_get(taken, test) != NULL ||
+        json_flag(taken, json_text(json_object_get(row, "result"), "item"))) {
         return json_string(test);
     }
     note(merge, MERGE_CHANGED);
@@ -410,6 +474,18 @@ merge_other_cells(struct merge *merge)
     }
 }
 
+/* The node knows the report by its program and panel, whichever twin its rows now come from.  A
+ * sensitive panel's name must not reach open results. */
+static void
+keep_order(struct merge *merge)
+{
+    json_t *heading = json_object_in(merge->entry, "heading");
+    json_set_text(heading, "program", json_text(merge->view, "program"));
+    if (!json_flag(merge->view, "restricted")) {
+        json_set_stated(heading, "service", json_text(merge->view, "service"));
+    }
+}
+
 static void
 merge_heading(struct merge *merge)
 {
@@ -418,7 +494,14 @@ merge_heading(struct merge *merge)
     merge_identity(merge, "name", "name");
     merge_identity(merge, "examined_at", "time");
     merge_reported_at(merge);
-    merge_other_cells(merge);
+    if (merge->has_twin) {
+        keep_order(merge);
+    }
+
+    /* A form has no further cells, so those of its twin correct nothing. */
+    if (!merge->has_twin || merge->is_typed || json_has_text(merge->entry, "file")) {
+        merge_other_cells(merge);
+    }
 
     /* A report stays confidential if a later table lacks the column that said so. */
     if (json_flag(view, "confidential") || json_flag(merge->view, "confidential")) {
@@ -453,6 +536,7 @@ prepare(struct merge *merge)
     const json_t *table = merge->request->table, *view = json_object_get(table, "view");
     const char *reported_at = json_text(view, "reported_at");
     merge->is_typed = !json_has_text(table, "file");
+    merge->has_twin = merge->request->is_twin || kin_has_twin(merge->entry);
     merge->next_slot = json_number(merge->view, "slot_count");
     merge->at_any_time = json_object_get(merge->edits, "examined_at") != NULL ||
                          !kin_knows(merge->before, table, "time");
@@ -494,6 +578,10 @@ merge_table(const struct merge_request *request, json_t *entry, enum merge_outco
     tables_set(entry, tables);
     merge_heading(&merge);
     kin_note(entry, request->table);
+    if (request->is_twin) {
+        kin_note_twin(entry, request->table);
+        note(&merge, MERGE_QUIET);
+    }
 
     /* An examination's texts belong together, so no table can change only some of them. */
     const bool has_examination = json_flag(merge.view, "is_examination") ||

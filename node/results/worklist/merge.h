@@ -24,8 +24,10 @@ enum merge_outcome {
 struct merge_request {
     const struct import_options *options;
     json_t *table; /* from worklist_review_as_sent, with its `known` */
-    /* The set of the tests that belong to other entries, and are not added here; or NULL. */
+    /* The names or items of the tests that belong to other entries, and are not added here, as
+     * a set; or NULL. */
     const json_t *taken;
+    bool is_twin;       /* The table repeats the entry under another number (twins.h). */
     bool drops_omitted; /* Keep only the results that the table has. */
 };
 

@@ -24,6 +24,13 @@ have_one_test(const json_t *a, const json_t *b)
     if (json_object_size(a) == 0 || json_object_size(b) == 0) {
         return false;
     }
+
+    /* The form calls potassium 钾, and an analyser may call it K. */
+    const char *item = json_text(json_object_get(a, "result"), "item");
+    if (json_flag(a, "is_typed") != json_flag(b, "is_typed") && item[0] != '\0' &&
+        json_says(json_object_get(b, "result"), "item", item)) {
+        return true;
+    }
     if (json_has_text(a, "local_code") && json_has_text(b, "local_code")) {
         return json_says(a, "local_code", json_text(b, "local_code"));
     }

@@ -6,18 +6,22 @@
  *   slots, later
  *   edits                {CELL: text}; a cell is a field, followed by " N" for the slot N
  *   known                how its tables have identified it (kin.h)
- *   heading              its `report_id` or `service`, if its tables would now give it another
- *   former, returned     its replaced values, and those that a table has brought back (merge.h)
- *   published, issued    this version is published; some version has been
- *   confirmed            the doctor has confirmed its unlikely values, or its reused number
- *   revived              she has saved it after the withdrawal of its report
- *   sent                 the time of its last correction
- *   first, outcome       it was last sent as a first version; what the node answered
+ *   heading              its `report_id`, `service` or `program`, if its tables would give
+ * another former, returned     its replaced values, and those that a table has brought back
+ * (merge.h) published, issued    this version is published; some version has been confirmed the
+ * doctor has confirmed its unlikely values, or its reused number revived              she has
+ * saved it after the withdrawal of its report sent                 the time of its last
+ * correction first, outcome       it was last sent as a first version; what the node answered
  *   previous             the published version, without its view, while a correction waits
  *   stood, uncorrected   of the version that this one corrects: its `filled`, and
  *                        {a result's `print`: whether it was not marked as corrected}
  *   declined, said       the node did not take this version; its warning or reason
  *   withdrawn            it has left the page
+ *   discarded            it is what remains of a deleted draft (cli/drafts.h)
+ *   deleted_as           the id of such a remainder, whose report a table has brought back
+ *   attempted            its `versions` when Publish began; it is stored until the outcome is
+ *   stood_values, upload the values of the version that it corrects (changes.h); the `at_ms` of
+ *                        the last table that changed it, and its values `before` that table
  *   follows, misfiled    it replaces a withdrawn report; it is withdrawn as another patient's
  *   packed               in place of rows, a report from the log; this is never stored
  *   ceded, revision      the tests that another route has changed (logged.h); what a form sends
@@ -25,6 +29,8 @@
  *   is_head, lacks_head  it is only a head (head.h); an earlier release has stored it
  *   unmapped, doubtful,  how other hospitals see the published version
  *   gone
+ *   versions             how many entries the log has of its report
+ *   origin, leaves       these entries, if the report was changed after its publication
  *   other_host           another node serves the clinic on the day of the examination
  *   missing, held,       after a restore: the node lacks the current report, the draft may be
  *   resend               outdated, or it has to be resent
@@ -37,15 +43,17 @@
  *   identifier           the patient's first number, which may be wrong or the clinic's own
  *   restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
  *   confidential         a cell restricts the whole report, and not only its sensitive tests
- *   filled               {findings, impression or a result's name: whether it has a text}
+ *   filled               {findings, impression or a result's name: whether it has a result}
+ *   twin                 of a draft that may repeat another report: that one's `report_id` and
+ *                        `examined_at`, and whether she `can_merge` them (twins.h)
  *   panel                a hash of the items that have a reference interval
  *   warnings, remarks    the sets of the importer's warnings about the report, and its table
  *   cells, slot_count    {CELL: text}, for the cells that can be corrected; 1 + the last slot
  *   mistakes             {CELL: enum entry_mistake}
  *   results              [{at (its slot, or -1), item, name, value, unit, units, reference,
- *                          collected_at, specimen, print (a hash), corrected, restricted,
- *                          rating (enum value_rating), side (enum value_side), critical,
- *                          misfit (its unit, interval or kind does not fit its item)}] */
+ *                          collected_at, specimen, moment, print (a hash), corrected,
+ * restricted, rating (enum value_rating), side (enum value_side), critical, misfit (its unit,
+ * interval or kind does not fit its item)}] */
 #ifndef NODE_WORKLIST_REVIEW_H
 #define NODE_WORKLIST_REVIEW_H
 
@@ -84,7 +92,9 @@ enum entry_obstacle {
     ENTRY_NUMBER_TAKEN,
     ENTRY_NUMBER_SHARED,
     ENTRY_RETURNED,
-    ENTRY_TWO_NAMES
+    ENTRY_TWO_NAMES,
+    ENTRY_DELETED,
+    ENTRY_TWIN
 };
 
 typedef enum status report_taker(void *user, const struct imported *imported);
@@ -97,7 +107,8 @@ enum status worklist_review(const struct import_options *options, json_t *entry,
 /* Set *as_sent to a new entry with the same tables and no edits.  Its view also has `header`,
  * which is {field: text} for the whole report, and `sent`, which has the same for each slot.  A
  * slot without a result is empty.  The others also have what the importer made of the row:
- * `test`, `status`, `note`, `condition`, and the facts of its `sample`. */
+ * `test`, `status`, `note`, `condition`, the facts of its `sample`, its `result`, and whether
+ * it `is_typed`. */
 enum status worklist_review_as_sent(const struct import_options *options, const json_t *entry,
                                     json_t **as_sent);
 
@@ -107,6 +118,13 @@ void worklist_note_stood(json_t *entry, const json_t *published);
 
 /* Whether the version that a draft corrects has this result too. */
 bool worklist_stands(const json_t *entry, const json_t *result);
+
+/* Whether one of a view's `results` has a value, and not an empty cell or a word such as 未做.
+ */
+bool worklist_has_value(const json_t *view, const json_t *result);
+
+/* Whether a view's results were sampled at different times, as in a glucose tolerance test. */
+bool worklist_has_several_draws(const json_t *view);
 
 /* Describe an item as one of a view's `results`, without cells. */
 json_t *worklist_result(const struct clinical_table *table, const Hr__Report *report,

@@ -17,17 +17,22 @@ struct cli;
  * the time as `now` and `now_ms`, and when today `begins_ms`.  After a restore it sets its time
  * `restored_s`, the backup's `backup_s`, and `saved_s` for saved entries.  A table gets
  * `intervals`: the last result with an interval for each item and an adult of each sex, as
- * {"LAB.K 1": ...}. */
+ * {"LAB.K 1": ...}.  Each of the page's `calls`, the rows of the RPC recall-calls, gets its
+ * report's `entry` if there is one. */
 int worklist_show(struct cli *cli, json_t *page);
 
-/* Add a file, or typed rows if `name` is "". */
-int worklist_add(struct cli *cli, const char *name, struct view file);
+/* Add a file, or typed rows if `name` is "".  The entries that this makes or changes get *at_ms
+ * in their `upload`. */
+int worklist_add(struct cli *cli, const char *name, struct view file, int64_t *at_ms);
 
-/* Carry out {edits: {ID: {CELL: text}}, save: ID, remove: ID, misfiled: ID, publish: the page's
- * `now_ms`}.  `misfiled` withdraws a report as another patient's.  `skipped` is set in the
- * request if `publish` has left out a draft that is newer than the page.  The request also has
- * `any_report`, the entries' `revision` and the values that were `seen`, by ID, and as `typed`
- * those edits that she has changed. */
+/* Carry out {edits: {ID: {CELL: text}}, save: ID, remove: ID, misfiled: ID, merge: ID, publish:
+ * the page's `now_ms`}.  `misfiled` withdraws a report as another patient's, and `merge` merges
+ * a draft into its twin.  The request also has `any_report`, the entries' `revision` and the
+ * values that were `seen`, by ID, and as `typed` those edits that she has changed.
+ *
+ * `publish` sets `skipped` in the request if it has left out a draft that is newer than the
+ * page, and counts as `only_saved` the drafts that it has left out because the request edits
+ * them. */
 int worklist_act(struct cli *cli, json_t *request);
 
 /* Resend the reports that a restore has put back.  This is `huren restore --resend`. */

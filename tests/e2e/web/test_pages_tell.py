@@ -291,7 +291,8 @@ def test_a_confidential_draft_stays_restricted(net, clerk):
     upload(clerk, table(*rows(screened, 钾="3.9", HIV抗体="阴性")))
     day = upload(clerk, table(*rows(secret, 钾="4.3"), *rows(screened, 钾="4.0")))
     assert day.text.count("Will be restricted") == 2, "the shorter table leaves the sensitive test"
-    assert publish(day).text.count("Restricted, and not shown") == 2
+    day = publish(day)
+    assert day.text.count("Restricted, and not shown") == day.text.count("Restricted results are not shown") == 1
     assert (seen(net, secret, codes=(2,)), seen(net, screened, codes=(0, 2))) == ([], ["4.0"])
 
     upload(clerk, table(*rows(screened, 钾="4.1")))

@@ -407,18 +407,25 @@ def test_entries_survive_an_update_and_its_rollback(network, old, monkeypatch):
     clerk.upload(*lines(draft2, CL="102"), *lines(asked, K="4.4"))
     for value in "4.9", "4.4":
         clerk.upload(*lines(asked, K=value))
+    deleted, twin, emptied = (visitor(net) for _ in range(3))
+    clerk.type(twin, K="4.4", NA="140")
+    clerk.upload(*lines(deleted, **MORNING), *lines(twin, **MORNING), *lines(emptied, **MORNING))
+    clerk.press(clerk.report(deleted), "remove")
+    clerk.press(clerk.report(emptied), "save", CL="")
     net.stop("h1")
     net.run("h1", "rollback")
 
     clerk = run(old)
     assert clerk.values(parted2) == merged
-    clerk.upload(*lines(withdrawn2, **MORNING))
+    assert clerk.states(deleted) == []
+    clerk.upload(*lines(withdrawn2, **MORNING), *lines(deleted, **MORNING))
     clerk.publish()
     net.settle()
     assert seen(net, parted) == [("CL", "101"), *merged[1:]] and seen(net, parted2) == merged
     assert seen(net, draft) == [("CA", "2.3"), ("CL", "100"), ("K", "5.1"), ("NA", "140")]
     assert seen(net, draft2) == mended
-    assert seen(net, withdrawn) == seen(net, withdrawn2) == seen(net, asked) == []
+    assert seen(net, withdrawn) == seen(net, withdrawn2) == seen(net, asked) == seen(net, deleted) == []
+    assert seen(net, twin) == sorted(MORNING.items()) and seen(net, emptied) == [("K", "4.4"), ("NA", "140")]
     net.stop("h1")
 
     clerk = run(HUREN)

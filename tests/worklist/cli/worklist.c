@@ -1,4 +1,5 @@
-/* Goal: an outdated form changes no entry, and a withdrawal takes only its report's drafts.
+/* Goal: an outdated form changes no entry, a withdrawal takes only its report's drafts, and a
+ * Publish that is cut short is not forgotten.
  * Method: tables of requests.  The test answers for the daemon, and notes what is stored.  The
  * expectations are model-labelled. */
 #include "tests/import/fixture.h"
@@ -17,15 +18,22 @@
 static struct {
     json_t *entries;
     bool finds_nothing; /* A withdrawal matches no published result. */
-    json_t *stored;     /* maps an ID to "saved", "withdrawn" or "deleted" */
+    bool dies;          /* The node dies during the call that publishes. */
+    json_t *stored;     /* maps an ID to what became of its entry */
 } owner;
 
 static void
 note_stored(const json_t *entry)
 {
-    const char *fate = json_flag(entry, "withdrawn") ? "withdrawn" : "saved";
-    json_set_text(owner.stored, json_text(entry, "id"),
-                  json_flag(entry, "deleted") ? "deleted" : fate);
+    static const char *const fates[] = {"deleted", "discarded", "withdrawn", "attempted"};
+    json_set_text(owner.stored, json_text(entry, "id"), "saved");
+    for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
+        const json_t *member = json_object_get(entry, fates[i]);
+        if (member != NULL && !json_is_false(member)) {
+            json_set_text(owner.stored, json_text(entry, "id"), fates[i]);
+            return;
+        }
+    }
 }
 
 /* The linker sends each call of caller_run here. */
@@ -46,6 +54,8 @@ answer_call(struct caller *caller, const struct call *call, struct call_sink *si
         JSON_EACH (entry, json_object_get(call->args, "entries")) {
             note_stored(entry);
         }
+    } else if (strcmp(call->command, "publish") == 0 && owner.dies) {
+        return CLI_TROUBLE;
     } else if (strcmp(call->command, "publish") == 0) {
         for (size_t i = 0; i < call->blob_count; i++) {
             sink->data(sink->ctx,
@@ -219,6 +229,38 @@ a_report_that_still_stands_is_not_called_withdrawn(void **state)
     owner.finds_nothing = false;
 }
 
+static void
+the_attempt_is_stored_before_a_report_is_sent(void **)
+{
+    char said[SAID_CHARS];
+    json_auto_t *request = quoted_json("{'publish':9000000000000}");
+    (void)hold("a", "R1", "钾,4.4", "{'edits':{'resident_card':'110105195001010020'}}");
+    owner.dies = true;
+    const int code = act(request, said);
+    owner.dies = false;
+    assert_int_equal(code, CLI_TROUBLE);
+    assert_true(has_stored("{'a':'attempted'}"));
+}
+
+static void
+deleting_withdraws_only_what_an_attempt_has_published(void **)
+{
+    static const struct {
+        const char *situation, *members, *stored;
+    } rows[] = {
+        {"it has arrived", "{'attempted':0,'versions':1}", "{'a':'withdrawn'}"},
+        {"it has not", "{'attempted':0,'versions':0}", "{'a':'discarded'}"},
+        {"another route was first", "{'attempted':1,'versions':1}", "{'a':'discarded'}"},
+        {"it was never sent", "{'versions':1}", "{'a':'discarded'}"}};
+    FOR_ROWS (rows) {
+        char said[SAID_CHARS];
+        json_auto_t *request = quoted_json("{'remove':'a'}");
+        (void)hold("a", "R1", "钾,4.4", row->members);
+        assert_row(act(request, said), CLI_YES);
+        assert_row(has_stored(row->stored), true);
+    }
+}
+
 #define TABLE(test, specimen, conclusion)                                                      \
     "报告单号,身份证号,姓名,采样时间,项目名称,标本类型,检查结论\n"                             \
     "R1,110105194912310029,林小禾,2025-03-01 08:00," test "," specimen "," conclusion "\n"
@@ -245,7 +287,8 @@ an_earlier_release_leaves_enough_to_judge_a_correction(void **state)
         json_object_del(view, "specimen");
 
         json_object_clear(owner.stored);
-        assert_row(worklist_add(&cli, "day.csv", text_view(row->uploaded)), CLI_YES);
+        assert_row(worklist_add(&cli, "day.csv", text_view(row->uploaded), &(int64_t){0}),
+                   CLI_YES);
         assert_row(json_object_size(owner.stored), row->replaces ? 1 : 2);
         assert_row(json_says(owner.stored, "a", "saved"), true);
         json_array_clear(owner.entries);
@@ -258,6 +301,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_outdated_form_leaves_its_entry_alone),
         cmocka_unit_test(a_withdrawn_examination_leaves_the_correction_of_another),
+        cmocka_unit_test(the_attempt_is_stored_before_a_report_is_sent),
+        cmocka_unit_test(deleting_withdraws_only_what_an_attempt_has_published),
         cmocka_unit_test(a_wrong_patient_keeps_no_draft_of_the_report),
         cmocka_unit_test(a_report_that_still_stands_is_not_called_withdrawn),
         cmocka_unit_test(an_earlier_release_leaves_enough_to_judge_a_correction),

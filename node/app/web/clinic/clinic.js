@@ -60,6 +60,12 @@
     askForUsual(form.elements.panel.value);
   };
 
+  // A form that has come back keeps its intervals as if she had just typed them.
+  each("#typing input[data-male]", function (input) {
+    if (input.defaultValue) input.value = input.defaultValue;
+  });
+  if (form.elements.number.value) form.oninput();
+
   // Enter in the patient's boxes moves on too, because a card reader ends with it.
   each("#typing .fields input", function (input) {
     input.onkeydown = function (event) {

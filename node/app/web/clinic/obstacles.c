@@ -43,6 +43,11 @@ obstacle_of(const json_t *entry)
         [ENTRY_EMPTIED] =
             N_("A published result or text cannot be left empty. Write what holds now, or "
                "withdraw the report."),
+        [ENTRY_DELETED] =
+            N_("You deleted this report, and a table has it again. It is not published unless "
+               "you press Save. Check its patient and values first, or delete it again."),
+        [ENTRY_TWIN] = N_("Another report of this patient and day has the same values, so both "
+                          "may be of one sample. If this is a second sample, press Save."),
         [ENTRY_OTHER_NAME] =
             N_("Another report has this ID number and time, but another name. Withdraw or "
                "delete the wrong one."),
@@ -77,6 +82,8 @@ today_asks_to_save(const json_t *entry)
     }
     switch (json_number(json_object_get(entry, "view"), "obstacle")) {
     case ENTRY_WITHDRAWN:
+    case ENTRY_DELETED:
+    case ENTRY_TWIN:
     case ENTRY_RETURNED:
     case ENTRY_NUMBER_TAKEN:
     case ENTRY_NUMBER_SHARED:
@@ -103,6 +110,24 @@ put_returned(struct page *page, const json_t *entry)
     }
 }
 
+static void
+put_twin(struct page *page, const json_t *entry)
+{
+    const json_t *twin = json_object_get(json_object_get(entry, "view"), "twin");
+    if (twin == NULL) {
+        return;
+    }
+
+    page_html(page, _("<br>The other report is %s, sampled at "), json_text(twin, "report_id"));
+    html_time(page, json_text(twin, "examined_at"));
+    if (json_flag(twin, "can_merge")) {
+        page_html(page, "<br><button class=small name=merge value=\"%s\">%s</button>",
+                  json_text(entry, "id"), _("One sample: merge them"));
+    } else {
+        page_html(page, "<br>%s", _("If it is the same sample, delete one of the two."));
+    }
+}
+
 void
 today_put_obstacle(struct page *page, const json_t *entry)
 {
@@ -116,5 +141,6 @@ today_put_obstacle(struct page *page, const json_t *entry)
     page_html(page, "<p class=\"ask hint\">%s ", obstacle_of(entry));
     advice_put(page, json_text(entry, "said"));
     put_returned(page, entry);
+    put_twin(page, entry);
     page_html(page, "</p>");
 }

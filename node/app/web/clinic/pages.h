@@ -11,6 +11,8 @@
  * service failed or the session has ended, it sets the response and returns false. */
 json_t *today_load(struct turn *turn, json_t *request);
 bool today_done(struct turn *turn, struct site_reply reply);
+/* Say why a service has failed.  The text may be the reply's. */
+const char *today_failure(struct turn *turn, struct site_reply *reply);
 /* Whether the user may also open and print reports that were not added on this page.  An
  * operator may not, except at a hosted clinic, whose operator is its physician. */
 bool today_may_open_all(const struct turn *turn);
@@ -29,6 +31,10 @@ bool today_put_cell(struct page *page, const json_t *entry, const char *field,
 bool today_asks_to_save(const json_t *entry);
 /* Say why a draft cannot be published, unless its marked cells do. */
 void today_put_obstacle(struct page *page, const json_t *entry);
+/* Whether a published report has only restricted results. */
+bool today_hides_all(const json_t *entry);
+/* If the entry has results that are not shown, say so in a paragraph of the class `look`. */
+void today_put_hidden(struct page *page, const json_t *entry, const char *look);
 void today_end(struct turn *turn, struct page *page);
 void today_report(struct turn *turn);
 /* Show the report whose ID begins `path`.  `refused` is NULL, or a request of worklist_act with
@@ -40,7 +46,18 @@ void today_get(struct turn *turn);
 void today_act(struct turn *turn);
 void today_upload(struct turn *turn);
 
-/* typing.c has the form for typed results, and the template. */
+/* news.c says what a form has done, and what Publish will do.  The first two functions lead to
+ * the table, on which news_put_outcome then says what the upload or form of `at_ms` has
+ * changed, or how many edited reports Publish has only saved. */
+void news_go_added(struct turn *turn, int64_t at_ms);
+void news_go_saved(struct turn *turn, long long count);
+void news_put_outcome(struct page *page, const struct turn *turn, const json_t *entries);
+/* If a draft corrects a published report, list its changes in a paragraph of the class `look`.
+ */
+void news_put_correction(struct page *page, const json_t *entry, const char *look);
+
+/* typing.c has the form for typed results, and the template.  If the request's body is such a
+ * form, the new one is filled with it. */
 void typing_put_form(struct page *page, const struct turn *turn, const json_t *intervals,
                      const char *now);
 void typing_post(struct turn *turn);

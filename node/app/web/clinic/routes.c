@@ -137,6 +137,7 @@ const struct route clinic_routes[] = {
     {ROUTE_GET, "/today", OPERATORS, today_get, N_("Today's reports"), NULL},
     {ROUTE_POST, "/today", OPERATORS, today_get, NULL, NULL},
     {ROUTE_GET, "/today/day/", OPERATORS, today_get, NULL, NULL},
+    {ROUTE_GET, "/today/after/", OPERATORS, today_get, NULL, NULL},
     {ROUTE_GET, "/today/report/", OPERATORS, today_report, NULL, NULL},
     {ROUTE_GET, "/today/template", OPERATORS, typing_template, NULL, NULL},
     {ROUTE_UPLOAD, "/today/upload", OPERATORS, today_upload, NULL, NULL},

@@ -125,6 +125,21 @@ sign_in_proxied_account(struct turn *turn)
                            turn->q->proxy_user);
 }
 
+/* Say what became of a form that was sent without a session, or return NULL. */
+static const char *
+loss_of(const struct turn *turn)
+{
+    if (turn->keeps_form) {
+        return _(
+            "Your session had ended, so nothing was saved. Sign in within half an hour, and "
+            "open \"Today's reports\": the form there has what you typed.");
+    }
+    if (turn->q->post && strcmp(turn->q->path, "/logout") != 0) {
+        return _("Your session had ended, so nothing was saved. Sign in, and enter it again.");
+    }
+    return NULL;
+}
+
 bool
 sign_in_by_proxy(struct turn *turn)
 {
@@ -135,12 +150,7 @@ sign_in_by_proxy(struct turn *turn)
 
         /* The first page gets status 200, because browsers would report a 401 as an error. */
         turn->a->status = strcmp(turn->q->path, "/") == 0 ? 200 : 401;
-        const bool is_lost = turn->q->post && strcmp(turn->q->path, "/logout") != 0;
-        forms_sign_in(turn,
-                      is_lost ? _("Your session had ended, so nothing was saved. Sign in, and "
-                                  "enter it again.")
-                              : NULL,
-                      NULL);
+        forms_sign_in(turn, loss_of(turn), NULL);
         return false;
     }
 

@@ -1,9 +1,9 @@
-/* worklist/cli/adding.c: takes an upload or a form, and gives each report to its entry. */
-#include "proto/base.h"
+#include "node/results/worklist/cli/adding.h"
 
 #include <sodium.h>
 
 #include "node/results/import/cli/command.h"
+#include "node/results/worklist/changes.h"
 #include "node/results/worklist/cli/drafts.h"
 #include "node/results/worklist/conflicts.h"
 #include "node/results/worklist/kin.h"
@@ -12,6 +12,7 @@
 #include "node/results/worklist/review.h"
 #include "node/results/worklist/services.h"
 #include "node/results/worklist/tables.h"
+#include "node/results/worklist/twins.h"
 #include "proto/hl7/hl7v2.h"
 #include "proto/json/json_set.h"
 
@@ -23,7 +24,8 @@ struct splitting {
     const struct import_options *options;
     json_t *found;
     size_t reports;
-    char refusal[600]; /* names the columns that the file lacks */
+    char missing[600]; /* the columns that the file lacks */
+    char cause[900];   /* why its first record was refused, unless it lacks columns */
 };
 
 /* Add a table of these rows, unless they repeat the previous one: a report with
@@ -58,8 +60,10 @@ on_problem(void *user, const struct problem *problem)
     struct splitting *splitting = user;
     splitting->reports += problem->legible != NULL;
     if (problem->missing_columns != NULL) {
-        text_show(text_view(problem->missing_columns), splitting->refusal,
-                  sizeof splitting->refusal);
+        text_show(text_view(problem->missing_columns), splitting->missing,
+                  sizeof splitting->missing);
+    } else if (problem->kind == PROBLEM_REFUSED && splitting->cause[0] == '\0') {
+        text_show(text_view(problem->reason), splitting->cause, sizeof splitting->cause);
     }
 
     return problem->kind == PROBLEM_REFUSED ? add_rows(splitting, problem->file, problem->raw)
@@ -132,6 +136,35 @@ keep_panel(const struct import_options *options, json_t *entry, const json_t *ol
     return worklist_review(options, entry, NULL, NULL);
 }
 
+/* Keep the values that the entry had before this file, which may have its report twice. */
+static void
+note_upload(const struct intake *intake, json_t *next, const json_t *entry)
+{
+    if (json_object_get(intake->changed, json_text(entry, "id")) == NULL) {
+        json_object_set_new(next, "upload",
+                            json_pack("{s:I,s:o}", "at_ms", (json_int_t)intake->docket->now_ms,
+                                      "before", changes_values(entry)));
+    }
+}
+
+/* Have the entry wait for her Save if the table has a draft that she has deleted.  Nobody types
+ * one by accident.  A deleted twin matters only while she has not typed it anew. */
+static enum status
+note_deletion(struct docket *docket, json_t *entry, const json_t *table, bool is_new)
+{
+    json_auto_t *near = json_array(), *withdrawn = json_array();
+    TRY(tables_has_upload(table) ? docket_neighbours(docket, table, near, withdrawn)
+                                 : STATUS_OK);
+    JSON_EACH (old, withdrawn) {
+        if (json_flag(old, "discarded") &&
+            (kin_is_same_report(old, table) ||
+             (is_new && twins_compare(old, table) != TWINS_NOT))) {
+            json_set_text(entry, "deleted_as", json_text(old, "id"));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* Merge a table into an entry, and set *fits unless it turns out to be another report. */
 static enum status
 merge_into(struct intake *intake, json_t *entry, const struct merge_request *request,
@@ -161,6 +194,8 @@ merge_into(struct intake *intake, json_t *entry, const struct merge_request *req
         drafts_reopen(next, entry);
         json_object_del(next, "confirmed");
         json_object_del(next, "revived");
+        note_upload(intake, next, entry);
+        TRY(note_deletion(intake->docket, next, request->table, false));
         json_object_set(intake->changed, json_text(entry, "id"), entry);
     } else {
         json_array_append(intake->docket->changed, entry);
@@ -171,8 +206,19 @@ merge_into(struct intake *intake, json_t *entry, const struct merge_request *req
     return keep_panel(request->options, entry, json_object_get(next, "view"));
 }
 
-/* Find the entries of the table's report.  Panels that came apart may now come as one report.
- */
+static bool
+overlaps_any(const json_t *entry, const json_t *others)
+{
+    JSON_EACH (other, others) {
+        if (other == entry || twins_overlap(entry, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Find the entries of the table's report.  Panels that came apart, or were typed one by one,
+ * may now come as one report. */
 static enum status
 find_entries(struct docket *docket, const json_t *table, json_t *entries, json_t *withdrawn)
 {
@@ -181,11 +227,36 @@ find_entries(struct docket *docket, const json_t *table, json_t *entries, json_t
     JSON_EACH (entry, near) {
         json_array_append(entries, kin_is_same_report(entry, table) ? entry : NULL);
     }
+    JSON_EACH (entry, near) {
+        if (twins_compare(entry, table) == TWINS_CERTAIN && !overlaps_any(entry, entries)) {
+            json_array_append(entries, entry);
+        }
+    }
     JSON_EACH (old, near_withdrawn) {
         const bool is_same = json_has_text(old, "rows") && kin_is_same_report(old, table);
         json_array_append(withdrawn, is_same ? old : NULL);
     }
     return STATUS_OK;
+}
+
+static bool
+is_twin_of(const json_t *entry, const json_t *table)
+{
+    return kin_has_twin(entry) || !kin_is_same_report(entry, table);
+}
+
+/* Add the entry's tests to a set.  A twin names them differently, so its items are added too.
+ */
+static void
+add_tests(json_t *taken, const json_t *entry, const json_t *table)
+{
+    const json_t *view = json_object_get(entry, "view");
+    json_object_update(taken, json_object_get(view, "filled"));
+    JSON_EACH (result, is_twin_of(entry, table) ? json_object_get(view, "results") : NULL) {
+        if (json_has_text(result, "item")) {
+            json_set_flag(taken, json_text(result, "item"), true);
+        }
+    }
 }
 
 /* The first entry that fits takes the new tests, and each keeps its own. */
@@ -198,8 +269,7 @@ merge_known_report(struct intake *intake, json_t *table, bool *fits)
         json_auto_t *taken = json_object();
         JSON_EACH (other, entries) {
             if (other != entry) {
-                json_object_update(taken,
-                                   json_object_get(json_object_get(other, "view"), "filled"));
+                add_tests(taken, other, table);
             }
         }
         if (*fits) {
@@ -209,13 +279,16 @@ merge_known_report(struct intake *intake, json_t *table, bool *fits)
 
         /* A table that has only another sample of another entry's tests is not this one's. */
         const json_t *results = json_object_get(json_object_get(table, "view"), "results");
-        bool has_own = kin_shared_tests(entry, table) > 0 || json_array_size(results) == 0;
+        bool has_own = is_twin_of(entry, table) || kin_shared_tests(entry, table) > 0 ||
+                       json_array_size(results) == 0;
         JSON_EACH (result, results) {
             has_own |= json_object_get(taken, json_text(result, "name")) == NULL;
         }
 
-        const struct merge_request request = {
-            .options = &intake->docket->in.options, .table = table, .taken = taken};
+        const struct merge_request request = {.options = &intake->docket->in.options,
+                                              .table = table,
+                                              .taken = taken,
+                                              .is_twin = !kin_is_same_report(entry, table)};
         TRY(has_own ? merge_into(intake, entry, &request, withdrawn, fits) : STATUS_OK);
     }
     return STATUS_OK;
@@ -276,7 +349,9 @@ make_entry(struct intake *intake, json_t *table, json_t *added)
         entry, json_pack("{s:o,s:I,s:{}}", "id",
                          json_sprintf("%08x%08x", randombytes_random(), randombytes_random()),
                          "added", (json_int_t)docket->in.options.now_s, "edits"));
+    json_set_number(json_object_in(entry, "upload"), "at_ms", docket->now_ms);
     kin_note(entry, table);
+    TRY(note_deletion(docket, entry, table, true));
 
     const json_t *latest = NULL;
     TRY(find_entries(docket, table, entries, withdrawn));
@@ -305,6 +380,39 @@ unconfirm_rivals(struct docket *docket, const json_t *entry)
         }
     }
     return STATUS_OK;
+}
+
+/* ---- twins that she merges ---- */
+
+enum status
+adding_merge_twin(struct docket *docket, json_t *draft)
+{
+    json_auto_t *near = json_array(), *withdrawn = json_array();
+    TRY(docket_neighbours(docket, draft, near, withdrawn));
+    json_t *twin = conflicts_twin(draft, near);
+    const bool is_asked = json_number(json_object_get(draft, "view"), "obstacle") == ENTRY_TWIN;
+
+    bool fits = false;
+    json_auto_t *changed = json_object(), *unchanged = json_object();
+    if (is_asked && twins_can_merge(draft, twin)) {
+        json_auto_t *tables = tables_of(draft), *table = NULL;
+        json_object_del(json_array_get(tables, 0), "slots");
+        TRY(worklist_review_as_sent(&docket->in.options, json_array_get(tables, 0), &table));
+        kin_note(table, table);
+        const struct merge_request request = {
+            .options = &docket->in.options, .table = table, .is_twin = true};
+        TRY(merge_into(&(struct intake){docket, changed, unchanged}, twin, &request, NULL,
+                       &fits));
+    }
+    if (!fits) {
+        fputs(_("These reports cannot be merged. Delete this one, or save it as a second "
+                "sample."),
+              docket->cli->err);
+        return STATUS_REFUSED;
+    }
+
+    docket_touch(docket, draft, true);
+    return json_object_size(changed) > 0 ? drafts_keep(docket, twin) : STATUS_OK;
 }
 
 /* ---- the file ---- */
@@ -411,8 +519,10 @@ add_file(struct docket *docket, const char *name, struct view file)
         fputs(_("No report was found in this file. Use the template, or send the file to the "
                 "IT department, which can set up its layout."),
               docket->cli->err);
-        if (splitting.refusal[0] != '\0') {
-            fprintf(docket->cli->err, _(" (missing: %s)"), splitting.refusal);
+        if (splitting.missing[0] != '\0') {
+            fprintf(docket->cli->err, _(" (missing: %s)"), splitting.missing);
+        } else if (splitting.cause[0] != '\0') {
+            fprintf(docket->cli->err, _(" The cause: %s"), splitting.cause);
         }
         return STATUS_REFUSED;
     }
@@ -428,10 +538,11 @@ add_file(struct docket *docket, const char *name, struct view file)
 }
 
 int
-worklist_add(struct cli *cli, const char *name, struct view file)
+worklist_add(struct cli *cli, const char *name, struct view file, int64_t *at_ms)
 {
     struct docket docket;
     enum status st = docket_open(&docket, cli, NULL);
     THEN(st, add_file(&docket, name, file));
+    *at_ms = docket.now_ms;
     return docket_close(&docket, st);
 }

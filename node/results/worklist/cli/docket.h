@@ -39,6 +39,10 @@ void docket_add(struct docket *docket, json_t *entries);
 /* Have the entry stored or deleted when the docket closes. */
 void docket_touch(struct docket *docket, json_t *entry, bool is_deleted);
 
+/* Store at once that the first versions among `entries` are about to be sent.  If the node dies
+ * before their outcomes are stored, the next docket_open takes these from the log. */
+enum status docket_note_attempt(struct docket *docket, json_t *entries);
+
 /* Send the reports that wait in the importer, so that their entries get their outcomes. */
 enum status docket_flush(struct docket *docket);
 

@@ -1,6 +1,7 @@
 #include "node/results/worklist/cli/drafts.h"
 
 #include "node/results/import/cli/importer_state.h"
+#include "node/results/worklist/changes.h"
 #include "node/results/worklist/conflicts.h"
 #include "node/results/worklist/review.h"
 
@@ -13,11 +14,41 @@ drafts_reopen(json_t *entry, const json_t *before)
         json_object_del(entry, "stood");
         json_object_del(entry, "uncorrected");
         worklist_note_stood(entry, before);
+        json_object_set_new(entry, "stood_values", changes_values(before));
         json_object_set_new(entry, "previous", previous);
     }
     json_object_del(entry, "published");
     json_object_del(entry, "declined");
     json_object_del(entry, "said");
+}
+
+void
+drafts_undelete(struct docket *docket, json_t *entry)
+{
+    JSON_EACH (old, docket->withdrawn) {
+        if (json_says(entry, "deleted_as", json_text(old, "id"))) {
+            docket_touch(docket, old, true);
+        }
+    }
+    json_object_del(entry, "deleted_as");
+}
+
+void
+drafts_delete(struct docket *docket, json_t *entry)
+{
+    static const char *const dropped[] = {"rows",  "later",    "slots",
+                                          "edits", "returned", "upload"};
+    drafts_undelete(docket, entry);
+    for (size_t i = 0; i < sizeof dropped / sizeof *dropped; i++) {
+        json_object_del(entry, dropped[i]);
+    }
+    json_object_del(json_object_get(entry, "view"), "cells");
+
+    json_set_flag(entry, "discarded", true);
+    json_set_flag(entry, "published", true);
+    json_set_flag(entry, "withdrawn", true);
+    json_set_number(entry, "sent", docket->now_ms / 1000);
+    docket_touch(docket, entry, false);
 }
 
 /* Count the report if an erasure of its patient bars it.  An erasure bars only earlier

@@ -12,6 +12,14 @@ void drafts_reopen(json_t *entry, const json_t *before);
  * hospitals are told not to rely on the old value. */
 enum status drafts_keep(struct docket *docket, json_t *entry);
 
+/* Delete a draft that was never published.  Its view stays among the withdrawn entries, so that
+ * a table which has it again raises a question.  It loses its rows, so no release can send it.
+ */
+void drafts_delete(struct docket *docket, json_t *entry);
+
+/* End that question, because she has saved the entry. */
+void drafts_undelete(struct docket *docket, json_t *entry);
+
 /* Set the obstacle of a reviewed entry by the clinic's other entries (conflicts.h). */
 enum status drafts_mark(struct docket *docket, json_t *entry);
 

@@ -44,11 +44,11 @@ is_wanted(const json_t *page, const json_t *entry)
                (json_has_text(page, "report_id") &&
                 json_says(page, "report_id", json_text(view, "report_id")));
     }
-    if (!json_flag(entry, "published")) {
-        return true;
-    }
     if (json_has_text(page, "name")) {
         return strstr(json_text(view, "name"), json_text(page, "name")) != NULL;
+    }
+    if (!json_flag(entry, "published")) {
+        return true;
     }
 
     /* A report that needs her is listed whatever its day. */
@@ -204,6 +204,19 @@ open_wanted(struct docket *docket, json_t *page)
     return is_table(page) ? note_intervals(docket, page) : STATUS_OK;
 }
 
+static void
+find_called(json_t *call, json_t *entries)
+{
+    JSON_EACH (entry, entries) {
+        JSON_EACH (leaf, json_object_get(entry, "leaves")) {
+            if (json_equal(leaf, json_object_get(call, "leaf")) &&
+                json_says(entry, "origin", json_text(call, "origin"))) {
+                json_object_set(call, "entry", entry);
+            }
+        }
+    }
+}
+
 int
 worklist_show(struct cli *cli, json_t *page)
 {
@@ -212,6 +225,10 @@ worklist_show(struct cli *cli, json_t *page)
     enum status st = docket_open(&docket, cli, NULL);
     note_day(&docket, page);
     THEN(st, open_wanted(&docket, page));
+    JSON_EACH (call, json_object_get(page, "calls")) {
+        find_called(call, docket.withdrawn);
+        find_called(call, docket.entries);
+    }
 
     backup_history_read(cli->home, &history);
     json_object_update_new(page, json_pack("{s:O,s:I,s:I,s:I}", "withdrawn", docket.withdrawn,
