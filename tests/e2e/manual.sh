@@ -27,6 +27,7 @@ mkdir -p "$work/bin" "$files/scripts" "$files/drafts" "$files/stick"
 cat >"$work/bin/huren" <<END
 #!/bin/bash
 [[ "\$1" != network || \$page != county && \$page != offline ]] || exec python3 -S "$top/$lib/guide.py" type "$HUREN" "\$@"
+[[ "\$1 \$page" != "source hospital" ]] || exec python3 -S "$top/$lib/guide.py" type "$HUREN" "\$@"
 [ "\$*" != demo ] || exit 0 # it waits for a signal; tests/e2e/demo/demo.sh runs it
 exec "$HUREN" "\$@"
 END
@@ -113,12 +114,12 @@ before() { # COMMAND
         "hospital: huren join"*)
             "$HUREN" --home "$a" network invite 420581001 --name 某县人民医院 >/dev/null 2>&1
             mv invitations/* . ;;
-        "hospital: huren import results"*) # an authority that keeps its sources by hand can invite, too
+        "hospital: huren source add"*) # an authority that keeps its sources by hand can invite, too
             start_node
             list_hospital "$files"
             wait_status home 60 "n['member']"
             python3 "$top/$lib/guide.py" workbooks en . ;;
-        "hospital: huren import --dry-run"*) wait_status home 60 "all(g['state'] == 'open' for g in n['signing'].values())" ;;
+        "hospital: "*--dry-run*) wait_status home 60 "all(g['state'] == 'open' for g in n['signing'].values())" ;;
         "hospital: huren lookup"*) wait_index home h1 2 2 ;;
         "trial: huren import own"*) cp "$top"/tests/cases/trial/own.* . && sed -i "s/11010519491231002X/$newcomer/; s/2026-12-27/$(day -1)/; s/20261227/$(day -1 | tr -d -)/" own.* ;;
         "outcome: "*recognized | "doubt: "*value*) ask_h3 && learn "$work/out" ;;

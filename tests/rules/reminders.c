@@ -63,8 +63,9 @@ a_missing_round_becomes_urgent_a_month_before_the_mark_ends(void **state)
             ->header.stale_after_s = INT64_MAX;
     }
     assert_told(&w, -30, "soon unmarked last_year ;"); /* There was no round in 2025. */
-    assert_told(&w, 0, "watch round_due round_missing 2027-06-30;");
-    json_auto_t *early = reminders_after(&w, 0, "LAB.K", false);
+    assert_told(&w, 0, ""); /* The round is not due for over five months. */
+    assert_told(&w, 90, "watch round_due round_missing 2027-06-30;");
+    json_auto_t *early = reminders_after(&w, 90, "LAB.K", false);
     assert_non_null(strstr(json_text(json_array_get(early, 0), "en"), "due by 2027-06-30"));
     assert_null(strstr(json_text(json_array_get(early, 0), "en"), "not on record"));
     assert_told(&w, 150, "soon round_due round_missing 2027-06-30;");

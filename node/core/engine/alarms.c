@@ -199,7 +199,8 @@ signing_alarms(const struct network *n, int64_t now_s, json_t *o)
         warning_raise(
             o, renewal_ending(n),
             (struct warning){WARNING_SOON, "signatures", .since_s = root->header.issued_at_s,
-                             .command = "huren network renew", .in_alarms = true},
+                             .command = network_is_authority(n) ? "huren network renew" : "",
+                             .in_alarms = true},
             _("%s %" PRIu64 " has the signatures of root %" PRIu64 " only, and whoever joins "
               "or was away cannot adopt it: %" PRIu32 " of these renew it: %s"),
             charter_kind_text((enum charter_kind)k), due.version, under, due.threshold,

@@ -6,7 +6,15 @@
 #include "proto/page.h"
 
 enum { NAMES_MAX = 8 }; /* names in the sentence; `items` lists all */
-enum { DAY_S = 86400, NOTICE_DAYS = 31, HALF_YEAR_DAYS = 184, DATE_CHARS = 11 };
+/* A loss is urgent within NOTICE_DAYS.  SIGHT_DAYS leave a laboratory time to take part in a
+ * round. */
+enum {
+    DAY_S = 86400,
+    NOTICE_DAYS = 31,
+    SIGHT_DAYS = 92,
+    HALF_YEAR_DAYS = 184,
+    DATE_CHARS = 11
+};
 
 static const struct {
     const char *name, *text;
@@ -328,9 +336,9 @@ reminders_of_issuer(const struct mark_issuer_state *issuer, const struct perform
                     size_t count, json_t *list)
 {
     const int64_t next_half_s = other_half(issuer->now_s, 1);
-    int64_t later[HALF_YEAR_DAYS + 1] = {0};
+    int64_t later[SIGHT_DAYS + 1] = {0};
     size_t days = 0;
-    for (int64_t i = 1; i <= HALF_YEAR_DAYS; i++) {
+    for (int64_t i = 1; i <= SIGHT_DAYS; i++) {
         const int64_t at_s = issuer->now_s + i * DAY_S;
         const bool is_in_sight = i <= NOTICE_DAYS || at_s < next_half_s;
         if (at_s == next_half_s ||

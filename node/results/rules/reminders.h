@@ -18,8 +18,8 @@ const char *reminders_cause_text(enum mark_cause cause);
 
 /* Each further function appends objects of the schema Reminder (web/answers.json) to `list`. */
 
-/* The items that get no mark today, and those that lose it within a month or at the end of the
- * half-year. */
+/* The items that get no mark today, and those that lose it within a month or, once that is at
+ * most three months away, by the end of the half-year. */
 MUST_USE enum status reminders_of_issuer(const struct mark_issuer_state *issuer,
                                          const struct performed_item *items, size_t count,
                                          json_t *list);

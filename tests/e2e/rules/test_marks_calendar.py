@@ -20,7 +20,7 @@ TERRITORY = {"hubei-2023": "420581", "shanxi-2021": "140105", "chuanyu-2022": "5
 IMAGING = PACK == "taiyuan-2024"
 VALUES = {"CT.CHEST.PLAIN": "未见异常", "CT.HEAD.PLAIN": "未见异常"} if IMAGING else {"LAB.K": "4.1", "LAB.NA": "140", "LAB.UREA": "5.0"}
 ROUNDS = {"2027-03-10": "2027-07-10", "2027-09-10": "2027-09-20"}  # Each round has the day on which its results arrive.
-DAYS = "2026-12-28 2027-01-02 2027-03-20 2027-06-20 2027-07-01 2027-07-12 2027-09-25 2027-12-10 2027-12-30 2028-01-02 2028-02-29".split()
+DAYS = "2026-12-28 2027-01-02 2027-04-05 2027-06-20 2027-07-01 2027-07-12 2027-09-25 2027-12-10 2027-12-30 2028-01-02 2028-02-29".split()
 HEADING = "institution,item,organiser,date,passed\n"
 
 

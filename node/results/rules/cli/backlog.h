@@ -1,8 +1,7 @@
 /* rules/cli/backlog.h: warns before earlier reports are published without recognition marks,
  * which they could never get later.
  *
- * A backlog is a JSON object that names no patient: for each item and month, it holds the
- * earliest and the latest result. */
+ * A backlog is a JSON object that names no patient (rules/prospect.h). */
 #ifndef NODE_RULES_CLI_BACKLOG_H
 #define NODE_RULES_CLI_BACKLOG_H
 
@@ -23,8 +22,9 @@ MUST_USE json_t *backlog_warning_of_lapses(struct cli *cli, json_t *backlog);
  * yet? */
 bool backlog_is_first(struct cli *cli);
 
-/* At a terminal, show the warning and ask.  Returns false, after an error, if the person
- * declines. */
+/* At a terminal, show the warning and ask.  The proposal is to publish if the hospital's
+ * assessments have arrived and some results get the mark.  Returns false, after an error, if
+ * the person declines. */
 MUST_USE bool backlog_is_accepted(struct cli *cli, json_t *backlog);
 
 #endif

@@ -10,6 +10,7 @@
 #include "node/results/rules/daemon/outside_task.h"
 #include "node/results/rules/daemon/quality_task.h"
 #include "node/results/rules/facts.h"
+#include "node/results/rules/prospect.h"
 #include "node/results/rules/reminders.h"
 #include "proto/bigend.h"
 #include "proto/list.h"
@@ -196,33 +197,10 @@ remind_member(const struct network *network, const char *institution, json_t *li
     return st;
 }
 
-static enum status
-remind_of_backlog(const struct mark_issuer_state *issuer, json_t *backlog, json_t *list)
-{
-    struct items items = {0};
-    const char *code, *period;
-    json_t *periods, *one;
-    json_object_foreach(backlog, code, periods)
-    {
-        json_object_foreach(periods, period, one)
-        {
-            const struct mark_probe probe = {.at_s = json_number(one, "at"),
-                                             .detector_rows =
-                                                 (uint32_t)json_number(one, "rows"),
-                                             .names_device = json_flag(one, "device")};
-            items_add(&items, text_view(code), (struct performed_item){.probe = probe});
-        }
-    }
-
-    const enum status st = reminders_of_backlog(issuer, items.at, items.count, list);
-    free(items.at);
-    return st;
-}
-
 static void
 answer_standing(struct engine *engine, const struct call *call, struct call_sink *sink)
 {
-    json_auto_t *list = json_array();
+    json_auto_t *list = json_array(), *prospects = json_array();
     json_t *backlog = json_object_get(call->args, "backlog");
     struct items published = {0};
     enum status st = STATUS_OK;
@@ -232,7 +210,7 @@ answer_standing(struct engine *engine, const struct call *call, struct call_sink
             issuer_of(network, acting_institution(network, acting_member(call)));
         if (charter_member(network->charter, issuer.institution) != NULL) {
             THEN(st, read_performed(network, &issuer, &published));
-            THEN(st, backlog != NULL ? remind_of_backlog(&issuer, backlog, list)
+            THEN(st, backlog != NULL ? prospect_of_backlog(&issuer, backlog, list, prospects)
                                      : remind_member(network, issuer.institution, list));
         }
     }
@@ -244,8 +222,8 @@ answer_standing(struct engine *engine, const struct call *call, struct call_sink
         return;
     }
 
-    engine_answer(
-        sink, json_pack("{s:O,s:b}", "reminders", list, "has_published", published.count > 0));
+    engine_answer(sink, json_pack("{s:O,s:O,s:b}", "reminders", list, "prospects", prospects,
+                                  "has_published", published.count > 0));
     sink->done(sink->ctx, 0);
 }
 
