@@ -369,7 +369,8 @@ test_the_state_is_told_in_words(void **state)
     expect(ask("/todo", cookie, "", NULL), 200, "1 of 2 connected", "<b>yx");
     expect(ask("/todo", cookie, "", NULL), 200, "Now</p><div><p>Telephone", "<div><p>Long");
     expect(ask("/todo", cookie, "", NULL), 200, "Short</summary><p>Long", "<i>Short");
-    expect(ask("/todo", cookie, "", NULL), 200, "href=\"/erase\"", NULL);
+    expect(ask("/todo", cookie, "", NULL), 200, "href=\"/setup\"", "href=\"/erase\"");
+    expect(ask("/todo", cookie, "", NULL), 200, "Menu</summary></details><nav", NULL);
 }
 
 static void
@@ -594,6 +595,8 @@ test_sources_are_counted_in_the_network_that_gets_results(void **state)
         ""};
     expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read",
            "Records in quarantine");
+    expect(ask("/sources", cookie, "", NULL), 200, "<b>7</b> reports read",
+           "reports waiting in");
 }
 
 static void

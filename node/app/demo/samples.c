@@ -119,6 +119,18 @@ demo_results_clinics(FILE *out, int64_t now_s)
             day, day);
 }
 
+void
+demo_clinic_day(FILE *out, int64_t now_s)
+{
+    char day[CHARTER_DATE_CHARS];
+    charter_date(now_s, day);
+    fprintf(out,
+            "报告单号,身份证号,姓名,项目名称,结果,单位,参考区间,采样时间\n"
+            "T1,11010519491231002X,周桂英,钾,4.2,mmol/L,3.5-5.3,%s\n"
+            "T1,11010519491231002X,周桂英,钠,141,mmol/L,137-147,%s\n",
+            day, day);
+}
+
 /* The invented repeats of h3 cite this result (figures/history.h).  Nobody looks its patient
  * up. */
 void

@@ -28,6 +28,7 @@ demo_sample demo_results_h1;      /* a blood count, a chemistry panel and an ECG
 demo_sample demo_results_h2;      /* a newer blood count, an older chemistry panel and a CT */
 demo_sample demo_results_h3;      /* one result of a third patient */
 demo_sample demo_results_clinics; /* one table for both clinics, with equal report numbers */
+demo_sample demo_clinic_day;      /* the reports that a clinic has yet to publish today */
 demo_sample demo_visitor_h1;      /* DEMO_VISITOR's three laboratory reports and a CT */
 demo_sample demo_visitor_h2;      /* DEMO_VISITOR's critical potassium, ECG and old HbA1c */
 demo_sample demo_correction;      /* h1 corrects its potassium from 4.7 to 6.9 */

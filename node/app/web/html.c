@@ -202,6 +202,9 @@ put_menu(struct page *p, const struct html_frame *f)
     enum { SHORT_MENU_MAX = 4 }; /* In English, a longer one gets its own row. */
     const struct route_menu menu = route_menu(f->routes, f->s->roles);
     const char *current = entry_of(f);
+    if (menu.count > SHORT_MENU_MAX) {
+        page_html(p, "<details class=menu><summary>%s</summary></details>", _("Menu"));
+    }
     page_html(p, "<nav%s aria-label=\"%s\">", menu.count > SHORT_MENU_MAX ? " class=long" : "",
               _("pages"));
     size_t folded = 0;

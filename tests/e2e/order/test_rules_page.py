@@ -48,6 +48,7 @@ def test_a_line_with_two_verdicts_stands_in_both_groups(net, patient):
     assert verdict == "非互认项目" and list(lines) == ["血常规"]
     assert "中性粒细胞百分比" in lines["血常规"] and "血红蛋白" not in markup
     assert CHARGED in clauses and NO_CHARGE not in clauses and "应互相认可" not in clauses
+    assert "不在这两家医院之间的互认项目清单内" in clauses and "附件1" in clauses and "颈部CT" not in clauses
 
     assert "糖化血红蛋白" in nothing[3] and nothing[2] == ""
 

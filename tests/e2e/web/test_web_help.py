@@ -57,6 +57,15 @@ def test_help_opens_the_section_about_its_page(net, node, role, path, headings):
         assert f'<h2 id="{anchor}">{heading}</h2>' in read(user.node.url + page, language)
 
 
+def test_the_form_for_tokens_is_folded_where_people_have_accounts(net):
+    node = Node(net.home("regulator"))
+    folded = "<details><summary>Sign in with a token"
+    assert "name=token" in node.send("GET", "/").text and folded not in node.send("GET", "/").text
+    Session.of_new_token(node, "auditor")
+    assert folded in node.send("GET", "/").text
+    assert "<details open><summary>Sign in with a token" in node.send("POST", "/login", "token=wrong").text
+
+
 def test_words_without_a_home():
     assert expect(0, "--version").splitlines()[0] in expect(0, "version")
     assert "ORU^R01" in expect(0, "help", "hl7")

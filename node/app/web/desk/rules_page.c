@@ -59,19 +59,34 @@ limits_verdict(const struct hr_decision *decision, unsigned check)
            decision->caps[check] == decision->verdict;
 }
 
+/* The clause of the item list may name other items, so it is cited and not quoted. */
+static void
+put_unlisted(struct page *page, const char *label, const struct hr_rule *rule)
+{
+    page_html(page, "<div class=clause><span class=s>%s</span><p>%s <small>", label,
+              _("This test is not on the list of recognized items for these hospitals."));
+    page_put_html(page, rule_view(rule->citation));
+    page_html(page, "</small></p></div>");
+}
+
 /* Write the clauses that keep the verdict from being stronger.  If the item list is one of
  * them, the others only follow from it. */
 static void
 put_obstacles(struct page *page, const struct order_row *row)
 {
     const struct hr_decision *decision = row->rules;
-    const bool is_unlisted = decision->checks[HR_ITEM_LISTED] == HR_FALSE &&
-                             limits_verdict(decision, HR_ITEM_LISTED);
+    const char *label = decision->shown >= HR_SHOULD ? _("However") : _("Grounds");
+    const struct hr_rule *list_rule = hr_pack_check_rule(row->pack, HR_ITEM_LISTED);
+    if (list_rule != NULL && decision->checks[HR_ITEM_LISTED] == HR_FALSE &&
+        limits_verdict(decision, HR_ITEM_LISTED)) {
+        put_unlisted(page, label, list_rule);
+        return;
+    }
+
     for (unsigned check = 0; check < HR_CHECK_COUNT; check++) {
         const struct hr_rule *rule = hr_pack_check_rule(row->pack, (enum hr_check)check);
-        if (rule != NULL && limits_verdict(decision, check) &&
-            (!is_unlisted || check == HR_ITEM_LISTED)) {
-            put_clause(page, decision->shown >= HR_SHOULD ? _("However") : _("Grounds"),
+        if (rule != NULL && limits_verdict(decision, check)) {
+            put_clause(page, label,
                        decision->checks[check] == HR_FALSE ? _("not met: ") : _("not known: "),
                        rule);
         }

@@ -90,6 +90,25 @@ put_institutions(struct turn *turn, struct page *page)
     page_html(page, "</select></label>");
 }
 
+/* Where people have accounts, few use a token, so its form is folded until one is tried. */
+static void
+put_token_form(const struct turn *turn, struct page *page, bool has_accounts)
+{
+    const bool was_tried = turn->q->post && strcmp(turn->q->path, "/login") == 0;
+    if (has_accounts) {
+        page_html(page, "<details%s><summary>%s</summary>", was_tried ? " open" : "",
+                  _("Sign in with a token"));
+    }
+    page_html(page,
+              "<form class=\"card fields\" method=post action=/login><label>%s<input "
+              "name=token type=password required%s autocomplete=off></label><label>%s<input "
+              "name=user maxlength=21 autocomplete=off></label><button%s>%s</button></form>%s",
+              _("Token"), has_accounts ? "" : " autofocus",
+              _("Staff number, if colleagues use the same token"),
+              has_accounts ? "" : " class=main", _("Sign in"),
+              has_accounts ? "</details>" : "");
+}
+
 void
 forms_sign_in(struct turn *turn, const char *alert, const char *done)
 {
@@ -115,14 +134,7 @@ forms_sign_in(struct turn *turn, const char *alert, const char *done)
                   _("Sign in"), _("I have an invitation"));
     }
     if (level != LEVEL_3) {
-        page_html(
-            &page,
-            "<form class=\"card fields\" method=post action=/login><label>%s<input "
-            "name=token type=password required%s autocomplete=off></label><label>%s<input "
-            "name=user maxlength=21 autocomplete=off></label><button%s>%s</button></form>",
-            _("Token"), has_accounts ? "" : " autofocus",
-            _("Staff number, if colleagues use the same token"),
-            has_accounts ? "" : " class=main", _("Sign in"));
+        put_token_form(turn, &page, has_accounts);
     }
 
     page_html(
