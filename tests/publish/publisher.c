@@ -76,7 +76,7 @@ a_message_finds_what_the_one_before_published(void **state)
 }
 
 static void
-another_order_makes_another_report_and_another_sender_does_not(void **state)
+neither_another_order_nor_another_sender_makes_another_result(void **state)
 {
     struct world *w = *state;
     struct world_report r;
@@ -93,6 +93,10 @@ another_order_makes_another_report_and_another_sender_does_not(void **state)
     r.report.report_id = text_of("R2");
     OK(world_publish(w, 0, &r, 0));
     r.report.service_code = text_of("BG");
+    OK(world_publish(w, 0, &r, 0));
+    assert_int_equal(w->result.outcome, PUBLISH_REPEAT);
+    r.report.service = text_of("电解质"); /* a title that names another specimen */
+    r.report.service_code = text_of("DJZ");
     OK(world_publish(w, 0, &r, 0));
     assert_int_equal(world_size(w, 0), 3);
     assert_true(is_live(w, 0));
@@ -319,7 +323,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_message_finds_what_the_one_before_published),
-        TEST(another_order_makes_another_report_and_another_sender_does_not),
+        TEST(neither_another_order_nor_another_sender_makes_another_result),
         TEST(two_sendings_of_one_report_in_one_batch_are_seen),
         TEST(a_bad_report_in_a_batch_leaves_the_others),
         TEST(what_was_flushed_and_not_committed_is_not_there),

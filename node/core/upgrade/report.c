@@ -6,6 +6,23 @@
 static char none[] = "";
 
 const Hr__Report *
+report_version17(struct report_arena *arena, const Hr__Report *report)
+{
+    Hr__Report *out = report_editable(arena, report);
+    if (out == NULL) {
+        return NULL;
+    }
+    out->from_table = false;
+    if (out->n_items > 0 && out->items[0]->reported_at[0] != '\0') {
+        out->reported_at = out->items[0]->reported_at;
+    }
+    for (size_t i = 0; i < out->n_items; i++) {
+        out->items[i]->service_code = out->items[i]->reported_at = none;
+    }
+    return out;
+}
+
+const Hr__Report *
 report_version2(struct report_arena *arena, const Hr__Report *report)
 {
     Hr__Report *out = report_editable(arena, report);

@@ -5,6 +5,10 @@
 #include "proto/base.h"
 #include "proto/report.h"
 
+/* Copy a table's report as releases up to 0.17.0 read it: all rows have the title and the
+ * report time of the first.  Returns NULL if the arena is full. */
+const Hr__Report *report_version17(struct report_arena *arena, const Hr__Report *report);
+
 /* Copy a report without the fields that version 2 lacked, such as specimen details, the
  * organism and the time of sending.  Returns NULL if the arena is full. */
 const Hr__Report *report_version2(struct report_arena *arena, const Hr__Report *report);

@@ -25,6 +25,8 @@ bool subject_needs_specimen(const char *code);
 bool subject_names_tissue(struct view text);
 /* Return whether a result is a pathologist's diagnosis of tissue or cells. */
 bool subject_is_tissue(const Hr__Report *report, const Hr__Item *item);
+/* Return whether both are parts or versions of one issuer's report. */
+bool subject_same_report(const Hr__Report *a, const Hr__Report *b);
 /* Return whether two results outside the laboratory state sides or sites that exclude each
  * other. */
 bool subject_is_elsewhere(const Hr__Report *report, const Hr__Item *item,

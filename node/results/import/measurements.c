@@ -94,6 +94,7 @@ add_examination_row(struct import_run *run, struct draft *draft)
     }
     row->name = report->service;
     row->status = like->status;
+    row->reported_at = like->reported_at;
     row->device = like->device;
     row->performer = like->performer;
 
@@ -112,7 +113,8 @@ void
 measurements_take_table(struct import_run *run, struct draft *draft)
 {
     Hr__Report *report = draft->report;
-    if (report->n_items == 0 || report->service[0] == '\0') {
+    if (report->n_items == 0 || report->service[0] == '\0' ||
+        report->items[0]->service_code[0] != '\0') {
         return;
     }
 

@@ -16,8 +16,8 @@ bool measurements_title_is_examination(struct import_run *run, const char *title
 void measurements_unmap(struct import_run *run, struct draft *draft, size_t from);
 
 /* A table that has a row for each measurement has none for the examination, which an order
- * looks for.  If the draft is such an examination, set its kind and add that row in front.  All
- * its rows must have the same title. */
+ * looks for.  If the draft is such an examination, set its kind and add that row in front.  A
+ * draft with several titles is left alone. */
 void measurements_take_table(struct import_run *run, struct draft *draft);
 
 #endif

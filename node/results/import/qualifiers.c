@@ -426,7 +426,10 @@ qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct v
     for (size_t i = first; i < report->n_items; i++) {
         Hr__Item *item = report->items[i];
         if (item->moment[0] == '\0') {
-            item->moment = moment(run->arena, item, service, of_service);
+            const struct view own = text_view(item->service_code);
+            item->moment = report->from_table && own.count > 0
+                               ? moment(run->arena, item, own, moment_of_event(own))
+                               : moment(run->arena, item, service, of_service);
         }
         if (item->organism[0] == '\0' && needs_organism(item)) {
             char *near = organism[0] != '\0' ? organism : organism_near(report, first, i);

@@ -5,7 +5,8 @@
  * on several orders, and send an order in parts.  So a number alone identifies nothing:
  *
  *   an order    sender, filler number, patient, service, specimen, time of collection
- *   a result    its order, then code of the test, sub-id, time of observation
+ *   a result    the same without the service (title.h), then test, time point, sub-id, and
+ *               time of observation
  *   a version   time of reporting, status, time of sending
  *
  * A field that one of two messages leaves out does not make them different.  Pure. */
@@ -83,6 +84,9 @@ bool identity_same_program(const Hr__Report *a, const Hr__Report *b);
 /* Do two results come from different specimens, body sites or studies? */
 bool identity_other_origin(const struct result *a, const struct result *b);
 
+/* Are they examinations of different sides or parts of the body? */
+bool identity_other_site(const struct result *a, const struct result *b);
+
 /* Are both one result, whichever programs sent them?  Number, time of collection and test must
  * agree.  Only for results of the same patient. */
 bool identity_same_across_channels(const struct result *a, const struct result *b);
@@ -114,7 +118,7 @@ const char *identity_collected_at(const struct result *r);
 /* The same: first and last second.  False: that is not stated. */
 bool identity_collected(const struct result *r, int64_t *first, int64_t *last);
 
-/* Are both the same test of one order?  `strictly`: their times of observation must agree,
+/* Are both the same test of one specimen?  `strictly`: their times of observation must agree,
  * too. */
 bool identity_same_result(const struct result *a, const struct result *b, bool strictly);
 
@@ -135,6 +139,9 @@ bool identity_same_observation(const struct result *a, const struct result *b);
  * its sub-ids late.  Only for results whose sender, number and patient are the same. */
 bool identity_may_mean(const struct result *said, const struct result *stands);
 
+/* The same, and can both have been collected at the same time? */
+bool identity_may_be_version(const struct result *said, const struct result *stands);
+
 /* Do both have the same value, unit, notes and findings?  The status is not compared. */
 bool identity_same_value(const struct result *a, const struct result *b);
 
@@ -149,6 +156,9 @@ enum identity_rank identity_rank(const struct result *r);
 bool identity_is_withdrawn(const Hr__Item *item);
 
 struct version identity_version(const Hr__Report *report, int64_t sent_s);
+
+/* The version of a result: that of its report, with the row's own time of reporting. */
+struct version identity_version_of(const struct result *r, const struct version *of_report);
 
 enum version_order {
     VERSION_OLDER = -1,

@@ -28,6 +28,15 @@ shares_order(const Hr__Report *said, const Hr__Report *stands)
     return false;
 }
 
+/* All rows that a table has under one number are one order, although they may be several
+ * reports. */
+static bool
+shares_table_number(const Hr__Report *said, const Hr__Report *stands)
+{
+    return said->from_table && identity_same_program(said, stands) &&
+           strcmp(said->report_id, stands->report_id) == 0;
+}
+
 static bool
 shares_result(const Hr__Report *said, const Hr__Report *stands)
 {
@@ -35,7 +44,7 @@ shares_result(const Hr__Report *said, const Hr__Report *stands)
         const struct result old = {stands, stands->items[k]};
         for (size_t i = 0; i < said->n_items; i++) {
             const struct result new = {said, said->items[i]};
-            if (identity_may_mean(&new, &old) && identity_same_moment(&new, &old)) {
+            if (identity_may_be_version(&new, &old)) {
                 return true;
             }
         }
@@ -52,7 +61,8 @@ labels_order(const struct secrecy *secrecy)
 bool
 labels_cover(const struct publish_message *message, const Hr__Report *stands)
 {
-    if (labels_order(&message->secrecy) && shares_order(message->report, stands)) {
+    if (labels_order(&message->secrecy) && (shares_table_number(message->report, stands) ||
+                                            shares_order(message->report, stands))) {
         return true;
     }
     return message->secrecy.is_labelled && shares_result(message->report, stands);
@@ -77,7 +87,10 @@ labels_of_order(struct publisher *publisher, const Hr__Report *report,
 {
     out->count = 0;
     for (const struct standing *entry = found->at; entry < found->at + found->count; entry++) {
-        if (entry->held && shares_order(report, entry->report)) {
+        /* A laboratory's panel inherits less, because its label may be that of an HIV test. */
+        const bool is_of_examinations = strcmp(entry->report->kind, "laboratory") != 0 &&
+                                        shares_table_number(report, entry->report);
+        if (entry->held && (is_of_examinations || shares_order(report, entry->report))) {
             struct causes causes;
             TRY(causes_get(publisher, entry->leaf, &causes));
             causes_join(out, &causes);

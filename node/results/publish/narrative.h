@@ -27,8 +27,8 @@ struct narrative {
 /* Return the report's texts, including those that came as observations. */
 struct narrative narrative_of(struct report_arena *arena, const Hr__Report *report);
 
-/* Return one copy of a text that consists of identical repetitions.  A table's text is stored
- * once per row, which cannot change because hashes depend on it. */
+/* Return one copy of a text that consists of identical repetitions.  Up to 0.17.0, a table's
+ * text was stored once per row. */
 const char *narrative_once(const char *text);
 
 #endif

@@ -241,6 +241,13 @@ try_report(struct matching *matching, const struct source *from, const Hr__Repor
         }
     }
 
+    if (report->from_table) {
+        TRY(try_report(matching, from, report_version17(arena, report)));
+        if (matching->done) {
+            return STATUS_OK;
+        }
+    }
+
     enum status st = try_form(matching, from, report,
                               matching->untagged ? report_version1(arena, report) : report);
     if (st != STATUS_OK || matching->done || matching->untagged) {

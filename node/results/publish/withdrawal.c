@@ -2,6 +2,7 @@
 
 #include "node/results/publish/narrative.h"
 #include "node/results/publish/spelling.h"
+#include "node/results/publish/title.h"
 #include "proto/bigend.h"
 
 static uint64_t
@@ -86,6 +87,28 @@ withdrawal_time(const Hr__Item *item)
                                                                            : 0;
 }
 
+/* Whether a withdrawal that lists its tests may mean this result under another title.  Its own
+ * title is only a hash, so the catalog item must show that it named no other specimen. */
+static bool
+outlasts_title(const struct withdrawal *w, const uint8_t ledger_key[KEY_BYTES],
+               const struct result *r)
+{
+    if (r->item == NULL || w->test_count == 0) {
+        return false;
+    }
+    if (!w->from_table && r->report->from_table &&
+        withdrawal_compare(w, ledger_key, r) == WITHDRAWN_SAME) {
+        return true;
+    }
+
+    const uint64_t item = withdrawal_item(ledger_key, r->item);
+    bool has_item = item == 0;
+    for (size_t i = 0; i < w->test_count; i++) {
+        has_item |= w->tests[i] == item;
+    }
+    return has_item && !title_identifies(r);
+}
+
 bool
 withdrawal_means(const struct withdrawal *w, const uint8_t ledger_key[KEY_BYTES],
                  const struct result *r, bool surely)
@@ -96,7 +119,8 @@ withdrawal_means(const struct withdrawal *w, const uint8_t ledger_key[KEY_BYTES]
      * results; if it lists none, it may mean another order. */
     bool other = w->program != 0 && w->program != withdrawal_program(ledger_key, r->report);
     bool by_name = !other || (surely && w->test_count == 0);
-    if ((by_name && ((w->service != 0 && service != 0 && service != w->service) ||
+    const bool has_other_title = service != 0 && service != w->service;
+    if ((by_name && ((has_other_title && !outlasts_title(w, ledger_key, r)) ||
                      !agrees(ledger_key, w->specimen, identity_specimen(r)))) ||
         !agrees(ledger_key, w->container, identity_container(r)) ||
         !identity_collected(r, &first, &last) || first > w->collected_last_s ||
@@ -105,7 +129,7 @@ withdrawal_means(const struct withdrawal *w, const uint8_t ledger_key[KEY_BYTES]
     }
     /* A result in words stands for all rows of its order, which 0.8.0 withdrew by their names.
      */
-    const bool is_whole_order = !other && service != 0 && r->item != NULL &&
+    const bool is_whole_order = !other && service != 0 && !has_other_title && r->item != NULL &&
                                 r->report->n_items == 1 && narrative_is_result(r->item) &&
                                 strcmp(r->item->name, r->report->service) == 0;
     bool means = w->test_count == 0 || is_whole_order;

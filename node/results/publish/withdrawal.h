@@ -11,6 +11,8 @@ struct withdrawal {
     uint32_t reason;
     uint64_t program; /* withdrawal_program; 0: not noted */
     bool unsaid; /* the results were only in process again: it reaches older versions alone */
+    bool
+        from_table; /* It has the title and time of its own rows, and not of a table's first. */
     uint64_t service; /* identity_service_of; 0: of any */
     int64_t collected_first_s, collected_last_s;
     uint64_t specimen, container; /* withdrawal_text of each; 0: of any */

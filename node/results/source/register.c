@@ -633,7 +633,9 @@ make_way(struct source_register *sources, const uint8_t *key, const struct sight
     const bool aged_out = next->day <= sources->aged_until_day && next->first > old->first;
     const bool is_kept =
         lost_rows && (sources->keeps_lost_rows || aged_out) && sighting_is_part(old, next);
-    if (!is_kept && !rereads_drugs(sources, old, next) && sighting_drops_results(old, next)) {
+    const bool is_reread = rereads_drugs(sources, old, next) ||
+                           (!sources->profile_changed && sighting_is_reread(old, next));
+    if (!is_kept && !is_reread && sighting_drops_results(old, next)) {
         return withdraw_entries(sources, key, false);
     }
     return STATUS_OK;
@@ -677,7 +679,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
         return STATUS_OK;
     }
 
-    TRY(next.may_replace && next.shape.count > old.shape.count
+    TRY(next.may_replace && sighting_size(&next) > sighting_size(&old)
             ? find_earlier(sources, next, out)
             : STATUS_OK);
     if (out->earlier != 0) {
@@ -690,7 +692,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
         return put_sighting(sources, key, &old);
     }
 
-    const bool lost_rows = next.shape.count > 0 && next.shape.count < old.shape.count;
+    const bool lost_rows = next.shape.count > 0 && sighting_size(&next) < sighting_size(&old);
     if (lost_rows && next.last < sources->hold_below) {
         out->held = 1;
         /* If the old version reappears, it must be sent again to clear the mark "being

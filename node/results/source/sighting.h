@@ -14,6 +14,8 @@ enum {
     SIGHTING_PLACE_BYTES = 8 + SIGHTING_KEY_BYTES,
     /* the size of a stored sighting, not counting its `shape` */
     SIGHTING_BYTES = 61,
+    /* the most that one result adds to a shape */
+    SIGHTING_RESULT_BYTES = 20,
 };
 
 struct sighting {
@@ -75,8 +77,15 @@ struct sighting sighting_of(const struct imported *imported);
 struct sighting sighting_of_problem(const struct problem *problem, const char *number);
 
 /* Write the hashes of the report's results (sighting.shape) to `out`, and return their size, at
- * most 16 * (n_items + 1) bytes. */
+ * most SIGHTING_RESULT_BYTES * (n_items + 1). */
 size_t sighting_shape(const Hr__Report *report, uint8_t *out);
+
+/* Count the hashes of the shape, of which a report that has lost rows has fewer. */
+size_t sighting_size(const struct sighting *sighting);
+
+/* Return whether a release up to 0.17.0 made `before` of the same rows as `next`.  Its time
+ * points and sites may be wrong, and the publisher mends those without a withdrawal. */
+bool sighting_is_reread(const struct sighting *before, const struct sighting *next);
 
 /* Return whether publishing `next` would leave a result of `before` current.  The publisher
  * keeps results that a message omits and ignores older versions, whereas a database always

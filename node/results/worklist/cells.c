@@ -83,11 +83,10 @@ note_sent(struct review *review, size_t field, long long slot, struct view text)
                                                       [COLUMN_ORDER_STATUS] = true,
                                                       [COLUMN_SPECIMEN_ID] = true,
                                                       [COLUMN_HELD] = true};
-    static const bool may_vary[COLUMN_COUNT] = {[COLUMN_SERVICE] = true,
-                                                [COLUMN_SPECIMEN] = true,
-                                                [COLUMN_DEVICE] = true,
-                                                [COLUMN_SIDE] = true,
-                                                [COLUMN_BODY_SITE] = true};
+    static const bool may_vary[COLUMN_COUNT] = {
+        [COLUMN_SERVICE] = true,  [COLUMN_SPECIMEN] = true,  [COLUMN_DEVICE] = true,
+        [COLUMN_SIDE] = true,     [COLUMN_BODY_SITE] = true, [COLUMN_STUDY_UID] = true,
+        [COLUMN_ACCESSION] = true};
     if (text.count == 0 || is_interpreted[field]) {
         return;
     }

@@ -1,5 +1,6 @@
 #include "node/results/worklist/joint.h"
 
+#include "node/results/publish/identity.h"
 #include "proto/pbcheck.h"
 #include "proto/report.h"
 
@@ -37,6 +38,22 @@ is_verified(const struct imported *imported)
            text_is_any(text_view(imported->report->status), "final|corrected");
 }
 
+/* Give the joint report the time of `later` if that is the latest.  Each result keeps its own.
+ */
+static void
+take_time(Hr__Report *report, const Hr__Report *later)
+{
+    if (identity_version(later, 0).first_s <= identity_version(report, 0).first_s) {
+        return;
+    }
+    for (size_t i = 0; i < report->n_items; i++) {
+        if (report->items[i]->reported_at[0] == '\0') {
+            report->items[i]->reported_at = report->reported_at;
+        }
+    }
+    report->reported_at = later->reported_at;
+}
+
 bool
 joint_add(struct joint *joint, const struct imported *later)
 {
@@ -61,6 +78,7 @@ joint_add(struct joint *joint, const struct imported *later)
     }
 
     const Hr__Report *copy = box->message;
+    take_time(report, copy);
     for (size_t i = 0; i < copy->n_items; i++) {
         Hr__Item *item = copy->items[i];
         if (item->collected_at[0] == '\0' &&
@@ -69,6 +87,9 @@ joint_add(struct joint *joint, const struct imported *later)
         }
         if (item->specimen[0] == '\0' && strcmp(copy->specimen, report->specimen) != 0) {
             item->specimen = copy->specimen;
+        }
+        if (item->service_code[0] == '\0' && strcmp(copy->service, report->service) != 0) {
+            item->service_code = copy->service;
         }
         report->items[report->n_items++] = item;
     }

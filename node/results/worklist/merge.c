@@ -448,6 +448,13 @@ merge_reported_at(struct merge *merge)
         adopt(merge, field);
         note(merge, is_marked(merge, field) ? MERGE_CHANGED : MERGE_NOTHING);
     }
+
+    /* An edit dates all rows, so it must have the time of the latest. */
+    const json_t *newer =
+        merge->is_outdated ? merge->view : json_object_get(merge->request->table, "view");
+    if (json_flag(newer, "has_row_times") && json_object_get(merge->edits, field) != NULL) {
+        json_set_text(merge->edits, field, json_text(newer, field));
+    }
 }
 
 static void

@@ -169,7 +169,7 @@ describe(struct report_arena *arena, const struct imported *imported, struct rea
 {
     static const uint8_t any_key[KEY_BYTES];
     const Hr__Report *report = imported->report;
-    uint8_t *shape = report_alloc(arena, 16 * (report->n_items + 1));
+    uint8_t *shape = report_alloc(arena, SIGHTING_RESULT_BYTES * (report->n_items + 1));
     if (shape == NULL) {
         return STATUS_NO_MEMORY;
     }

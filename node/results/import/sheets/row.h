@@ -2,6 +2,7 @@
 #ifndef NODE_IMPORT_SHEETS_ROW_H
 #define NODE_IMPORT_SHEETS_ROW_H
 
+#include "node/results/import/sheets/division.h"
 #include "node/results/import/sheets/table.h"
 
 /* The state of a report while its rows are read. */
@@ -10,10 +11,17 @@ struct making {
     struct table *table;
     struct draft draft;
     struct place bad;
-    const char *why;         /* why the report is refused, or NULL */
-    bool uncovered;          /* The report merely waits until its source's profile covers it. */
-    bool more_merged;        /* the report has rows with merged cells */
-    bool has_several_titles; /* The rows name different orders or panels. */
+    const char *why;   /* why the report is refused, or NULL */
+    bool uncovered;    /* The report merely waits until its source's profile covers it. */
+    bool more_merged;  /* the report has rows with merged cells */
+    char *panel;       /* The title of the current row, or else the last one above it. */
+    char order_status; /* of the current row */
+    /* For each result, what its row says of its examination. */
+    struct division_row *facts;
+    size_t facts_room;
+    /* If `division` is set, only its results of the report with the number `part` are read. */
+    const struct division_row *division;
+    size_t part, divided;
     /* The current row has merged cells, so its empty cells repeat those above. */
     bool merged;
     const char *above[COLUMN_COUNT]; /* last filled cell of each column of the report */

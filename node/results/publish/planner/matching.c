@@ -5,6 +5,13 @@
 #include "node/core/attachments/attachment.h"
 #include "node/results/publish/narrative.h"
 #include "node/results/publish/rereading.h"
+#include "node/results/publish/title.h"
+
+static bool
+has_same_label(const struct result *a, const struct result *b)
+{
+    return title_agrees(a, b) && !identity_other_site(a, b);
+}
 
 /* How many results before this one cannot be told apart from it?  If a report has the same test
  * several times, the first matches the first of the other report, and so on. */
@@ -14,10 +21,37 @@ ordinal(const Hr__Report *report, size_t at)
     const struct result this = {report, report->items[at]};
     size_t earlier = 0;
     for (size_t i = 0; i < at; i++) {
-        earlier +=
-            identity_same_result(&(struct result){report, report->items[i]}, &this, true);
+        const struct result other = {report, report->items[i]};
+        earlier += identity_same_result(&other, &this, true) && has_same_label(&other, &this);
     }
     return earlier;
+}
+
+/* Whether `said` and `row` differ in their title or site, and one of them has a partner that
+ * does not.  Two panels of a tube may list the same test. */
+static bool
+has_closer_partner(const struct planner *planner, const struct result *said,
+                   const struct row *row)
+{
+    const bool is_title_reliable = !pooled_may_be(planner, row->r.report);
+    if (!identity_other_site(said, &row->r) &&
+        (!is_title_reliable || title_agrees(said, &row->r))) {
+        return false;
+    }
+
+    for (size_t k = 0; k < planner->meant; k++) {
+        const struct result *other = &planner->rows[k].r;
+        if (identity_same_result(said, other, true) && has_same_label(said, other)) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < planner->report->n_items; i++) {
+        const struct result other = said_by(planner, i);
+        if (identity_same_result(&other, &row->r, true) && has_same_label(&other, &row->r)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool
@@ -73,6 +107,7 @@ match_result(struct planner *planner, size_t index, enum likeness how)
             done = row->said_by == NOWHERE && planner_is_like(&said, &row->r, how) &&
                    !only_accompanies(planner, &said, &row->r) &&
                    !is_of_other_isolate(planner, index, row) &&
+                   (how >= ECHO || !has_closer_partner(planner, &said, row)) &&
                    (how != VERY_SAME ||
                     ordinal(row->r.report, j) == ordinal(planner->report, index));
             row->said_by = done ? (uint32_t)index : row->said_by;
@@ -101,18 +136,6 @@ match_renamed(struct planner *planner, size_t index)
     }
 }
 
-bool
-planner_is_known_withdrawn(const struct planner *planner, const struct result *said)
-{
-    bool found = false;
-    for (size_t i = 0; !found && i < planner->in->withdrawal_count; i++) {
-        const struct withdrawal *withdrawal = &planner->in->withdrawals[i];
-        found = !withdrawal->unsaid &&
-                withdrawal_means(withdrawal, planner->in->identity_key, said, true);
-    }
-    return found;
-}
-
 /* Whether result `index` of the message may refer to the published row `row`, although it is no
  * exact match.  It must be a correction, a withdrawal, or the final version of a preliminary
  * row. */
@@ -123,8 +146,9 @@ may_mean(const struct planner *planner, size_t index, const struct row *row)
     const bool early =
         identity_rank(&row->r) == RANK_PRELIMINARY && identity_rank(&said) == RANK_FINAL;
     return (early || plan_is_marked(planner->in->message, &said)) &&
-           identity_may_mean(&said, &row->r) && identity_same_moment(&said, &row->r) &&
-           !is_of_other_isolate(planner, index, row);
+           identity_may_be_version(&said, &row->r) &&
+           !is_of_other_isolate(planner, index, row) &&
+           !has_closer_partner(planner, &said, row);
 }
 
 /* Whether a withdrawal has an observation time of its own, does not match the published result
@@ -211,6 +235,7 @@ planner_match_all(struct planner *planner)
         }
     }
 
+    pooled_match(planner);
     for (size_t i = 0; i < planner->report->n_items; i++) {
         const struct result said = said_by(planner, i);
         match_renamed(planner, i);

@@ -41,6 +41,7 @@ struct leaf_plan {
     size_t count;
     bool is_revised; /* whether the entry has a changed culture, which needs a recall */
     bool takes_new;  /* whether the message's new results join this entry's culture */
+    bool is_divided; /* whether the message takes its own rows out of a pooled entry */
 };
 
 struct planner {
@@ -134,10 +135,6 @@ void planner_match_all(struct planner *planner);
 
 bool planner_is_like(const struct result *said, const struct result *stands, enum likeness how);
 
-/* Whether an earlier withdrawal covers the result `said`.  The message is then taken to refer
- * to that withdrawn result. */
-bool planner_is_known_withdrawn(const struct planner *planner, const struct result *said);
-
 /* Mark a published result as doubtful, because a withdrawal may or may not refer to it.
  * Nothing happens if the message has a match for the result, is too old to withdraw it, or was
  * polled from the result's own database. */
@@ -158,6 +155,10 @@ struct version planner_entry_version(const struct plan_input *in, const struct s
 enum version_order planner_arrival_order(const struct plan_input *in,
                                          const struct standing *entry,
                                          const struct result *stands);
+
+/* Whether an earlier withdrawal covers the result `said`.  The message is then taken to refer
+ * to that withdrawn result. */
+bool planner_is_known_withdrawn(const struct planner *planner, const struct result *said);
 
 /* Whether an earlier withdrawal takes this version of a result, or makes it doubtful.  With
  * `surely`, a withdrawal that is dated before it or may mean another draw does not count. */
@@ -214,6 +215,26 @@ bool planner_removes_files(const struct planner *planner, const Hr__Report *stan
  * Each release recognizes more names, so a report that is merely resent keeps its published
  * items. */
 bool planner_is_read_from_name(const struct planner *planner, const Hr__Item *item);
+
+/* ---- pooled.c ---- */
+
+/* Whether the message is a table's, and `stands` is what an earlier release made of one. */
+bool pooled_may_be(const struct planner *planner, const Hr__Report *stands);
+
+/* Whether `said` states the value or texts of `stands`, which may have other texts besides. */
+bool pooled_repeats(const struct result *said, const struct result *stands);
+
+/* Match the unmatched results with rows that were published under another row's title. */
+void pooled_match(struct planner *planner);
+
+/* Whether `said` corrects or voids a row whose report time may be that of another row. */
+bool pooled_hides_time(const struct planner *planner, const struct result *said,
+                       const struct row *row);
+
+/* Return CHANGED if `said` mends a wrong time point, and NEWS if it only separates an
+ * examination from the others.  Otherwise return LEFT. */
+enum fate pooled_judge(const struct planner *planner, const struct result *said,
+                       struct row *row);
 
 /* ---- cultures.c ---- */
 

@@ -1,0 +1,160 @@
+# Tier: change
+# Goal: what a table's row says holds for that row wherever it stands, and what the last release pooled is mended when it comes again.
+# Method: each case lists its tables, and what another hospital must then see.  All cases share the files of each step.
+import dataclasses
+import itertools
+import os
+
+import pytest
+
+from export_law import Hospitals, is_warned
+from exports import EXPORTS, at, card, groups, table
+from harness import needs_odbc
+
+VOID, CORRECTED, SECRET = dict(状态="作废"), dict(状态="已更正"), dict(保密="是")
+EMPTY = dict.fromkeys("组合名称 项目名称 结果 单位 标本类型 检查部位 诊断意见 影像号 状态 医嘱状态 保密".split(), "")
+
+
+def row(title, name, value, reported=9, drawn=7.5, **columns):
+    return EMPTY | dict(组合名称=title, 项目名称=name, 结果=value, 采样时间=at(drawn * 60), 报告时间=at(reported * 60)) | columns
+
+
+def mmol(title, name, value, *times, **columns):
+    return row(title, name, value, *times, 单位="mmol/L", **columns)
+
+
+def scan(name, impression, reported=9, **columns):
+    return row("", name, "", reported, 诊断意见=impression, **columns)
+
+
+@dataclasses.dataclass
+class Case:
+    """`sees` lists the values or impressions at the end, each with its time point, accession number and any doubt.
+    A look-up ignores titles, so it doubts two values that nothing else tells apart.
+    `told` has a part of each value whose user gets a notice, if she accepted all that the first table showed."""
+    tables: list
+    sees: list
+    told: tuple = ()
+    missed: tuple = ()  # The last release takes these rows after the first table.
+
+
+K, UREA, FASTING = mmol("电解质", "钾", "4.1", 10), mmol("肾功能", "尿素", "5.2"), mmol("空腹血糖", "葡萄糖", "5.0")
+FED, UNTITLED = mmol("餐后2小时血糖", "葡萄糖", "5.9"), dict(组合名称="")
+URINE_K, SUMMARIES = mmol("尿电解质", "钾", "40"), [row("电解质", "小结", "电解质正常"), row("肾功能", "小结", "肾功能正常")]
+CHEST, HEAD = scan("胸部CT平扫", "两肺未见异常。", 影像号="A1"), scan("头颅CT平扫", "左侧腔隙灶。", 影像号="A2")
+LEFT, RIGHT = scan("膝关节MRI平扫", "半月板撕裂。", 检查部位="左膝"), scan("膝关节MRI平扫", "未见异常。", 检查部位="右膝")
+JOINT = [scan(name, "均未见异常。") for name in ("胸部CT平扫", "头颅CT平扫")]
+ECG = [row("心电图", "心率", "48", 单位="次/分"), row("心电图", "小结", "窦性心动过缓")]
+SALTS = [mmol("电解质", "钾", "4.0"), mmol("电解质", "钠", "140")]
+BOTH_SCANS = ["两肺未见异常。 A1", "左侧腔隙灶。 A2"]
+
+CASES = {
+    "each glucose has its own time point": Case([[FASTING, FED, UREA]], ["5.0 空腹", "5.9 餐后2小时", "5.2"]),
+    "a glucose after a meal replaces none without a time point": Case([[mmol("生化", "葡萄糖", "5.0")], [FED]], ["5.0?", "5.9 餐后2小时?"]),
+    "a void of the earlier panel": Case([[K | UNTITLED, UREA | UNTITLED], [UREA | UNTITLED | VOID | dict(结果="")]], ["4.1"], ["5.2"]),
+    "a correction that keeps the earlier panel's time": Case([[K, UREA], [UREA | CORRECTED | dict(结果="6.2")]], ["4.1", "6.2"], ["5.2"]),
+    "a void with a wrong time repeats the values": Case([[K, UREA], [UREA | VOID | dict(报告时间=at(8 * 60))]], ["4.1"], ["5.2"]),
+    "the morning's file revives nothing": Case([[K, UREA], [UREA | VOID], [K, UREA]], ["4.1"], ["5.2"]),
+    "nor a second draw": Case([both := [K, mmol("电解质", "钾", "4.4", 10, 9)], [one | VOID for one in both], both], [], ["4.1", "4.4"]),
+    "a void comes before its result, under another title": Case([[K | VOID | dict(组合名称="生化")], [K, UREA]], ["5.2"]),
+    "a late void leaves the reissue": Case([[K, mmol("电解质", "钠", "140", 10)], [mmol("电解质", "钾", "4.6", 12), mmol("电解质", "钠", "140", 12)],
+                                            [K | VOID, mmol("电解质", "钠", "140", 10, **VOID)]], ["4.6", "140"], ["4.1"]),
+    "each panel has its order's status": Case([[K, UREA], [K | dict(医嘱状态="已审核"), UREA | dict(医嘱状态="作废")]], ["4.1"], ["5.2"]),
+    "an unmapped test changes its title": Case([[mmol("血脂", "残粒指数", "12")], [mmol("生化", "残粒指数", "13", 12)]], ["13"]),
+    "a urine's void leaves the blood": Case([[K], [URINE_K | VOID | dict(报告时间=at(12 * 60))]], ["4.1"]),
+    "two summaries stay apart": Case([SUMMARIES[:1], SUMMARIES[1:]], ["电解质正常?", "肾功能正常?"]),
+    "so do two rows that are only called 结果": Case([[row("甲试验", "结果", "0.2")], [row("乙试验", "结果", "7.5", 12)]], ["0.2?", "7.5"]),
+    "one of two summaries is void": Case([SUMMARIES, [SUMMARIES[1] | VOID]], ["电解质正常"]),
+    "one of two panels with one test is void": Case([[K, other := mmol("生化", "钾", "4.1", 10)], [other | VOID]], ["4.1?"]),
+    "examinations keep their texts and images": Case([[CHEST, HEAD], [HEAD, CHEST]], BOTH_SCANS),
+    "a joint text is kept once": Case([JOINT], ["均未见异常。"] * 2),
+    "one knee is corrected": Case([[LEFT, RIGHT], [RIGHT | CORRECTED | dict(诊断意见="积液。")]], ["半月板撕裂。", "积液。"], ["未见异常"]),
+    "one knee is void, twice": Case([[LEFT, RIGHT], [RIGHT | VOID], [RIGHT | VOID]], ["半月板撕裂。"], ["未见异常"]),
+    "one examination's order is void": Case([[CHEST, HEAD], [HEAD | dict(医嘱状态="作废")]], BOTH_SCANS[:1], ["腔隙灶"]),
+    "a label covers the other examinations": Case([[CHEST, HEAD | SECRET]], []),
+    "also if it comes later": Case([[CHEST, HEAD], [HEAD | SECRET]], []),
+    "and one that comes later": Case([[HEAD | SECRET], [CHEST]], []),
+}
+
+# The last release takes the first table of these.
+MENDED = {
+    "a wrong time point is corrected": Case([[FASTING, FED], [FED, FASTING]], ["5.0 空腹", "5.9 餐后2小时"], ["5.9"]),
+    "so is a missing one": Case([[UREA, FED], [UREA, FED]], ["5.2", "5.9 餐后2小时"], ["5.9"]),
+    "also with another value": Case([[UREA, FED], [FED | CORRECTED | dict(结果="6.0")]], ["5.2", "6.0 餐后2小时"], ["5.9"]),
+    "examinations are separated": Case([[CHEST, HEAD], [HEAD, CHEST], [CHEST, HEAD]], BOTH_SCANS),
+    "so are two knees": Case([[LEFT, RIGHT], [RIGHT, LEFT]], ["半月板撕裂。", "未见异常。"]),
+    "and a check-up": Case([[K, *ECG], [K, *ECG]], ["4.1", "48", "窦性心动过缓"]),
+    "summaries are not doubled": Case([[K, *SUMMARIES], [*SUMMARIES[::-1], K]], ["4.1", "电解质正常", "肾功能正常"]),
+    "a urine stays beside the blood": Case([[K, URINE_K], [URINE_K, K], [URINE_K | VOID]], ["4.1"]),
+    "the earlier panel is corrected": Case([[K, UREA], [UREA | CORRECTED | dict(结果="6.2")]], ["4.1", "6.2"], ["5.2"]),
+    "a void that was taken for outdated": Case([[K, UREA], [K, UREA], [UREA | VOID]], ["4.1"], ["5.2"], [UREA | VOID]),
+    "a void that missed its panel": Case([[UREA, *SALTS], [UREA, *SALTS], void := [one | VOID for one in SALTS]], ["5.2"], ["4.0", "140"], void),
+    "a correction that stood beside": Case([[UREA, K], [UREA, K], [high := K | CORRECTED | dict(结果="6.9")]], ["5.2", "6.9"], ["4.1"], [high]),
+    "a label that missed its panel": Case([[UREA, K], [UREA, K], [K | SECRET]], [], missed=[K | SECRET]),
+    "a remembered void holds": Case([[UREA | VOID | dict(报告时间=at(11 * 60)), K | VOID], [K, UREA]], []),
+}
+IN_A_DATABASE = ["a wrong time point is corrected", "examinations are separated", "so are two knees", "and a check-up", "summaries are not doubled"]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def evening(clock):
+    clock.set(at(EXPORTS[-1] + 30))
+
+
+def described(result):
+    return " ".join(filter(None, (result["shown"], result.get("moment"), result.get("accession")))) + "?" * bool(is_warned(result))
+
+
+def play(net, cases, send, after_first=lambda: None):
+    """Return the cases that go wrong, with what was seen and told."""
+    patients = dict(zip(cases, itertools.count(1)))
+
+    def take(rows_of):
+        rows = [dict(报告单号=f"R{patients[name]:07}", 身份证号=card(patients[name]), 姓名="林小禾") | one for name, case in cases.items() for one in rows_of(case)]
+        if rows:
+            send(rows)
+            net.settle()
+
+    take(lambda case: case.tables[0])
+    accepted = {name: [(result["shown"], net.accept(result, patient)) for result in net.results(patient)] for name, patient in patients.items()}
+    take(lambda case: case.missed)
+    after_first()
+    for step in 1, 2:
+        take(lambda case: itertools.chain(*case.tables[step:step + 1]))
+
+    told, wrong = net.told(), {}
+    for name, case in cases.items():
+        seen = sorted(map(described, net.results(patients[name])))
+        notices = [value for value, decision in accepted[name] if decision in told]
+        is_told_rightly = len(notices) == len(case.told) and all(any(part in value for value in notices) for part in case.told)
+        is_closed = any(one["保密"] for one in case.tables[-1])
+        if seen != sorted(case.sees) or not (is_told_rightly or is_closed):
+            wrong[name] = seen, notices
+    return wrong
+
+
+def test_tables(folder):
+    net = Hospitals(folder)
+    assert play(net, CASES, lambda rows: net.take("", table(rows))) == {}
+
+
+def test_tables_of_the_last_release(folder, old):
+    os.environ["HUREN"] = old
+    net = Hospitals(folder)
+    assert play(net, MENDED, lambda rows: net.take("", table(rows)), net.update) == {}
+
+
+@needs_odbc("SQLite3")
+def test_a_database_of_the_last_release(folder, old):
+    """The view's rows stay as they are."""
+    os.environ["HUREN"] = old
+    net = Hospitals(folder)
+    cases = {name: dataclasses.replace(MENDED[name], tables=MENDED[name].tables[:1] * 3) for name in IN_A_DATABASE}
+
+    def poll(rows):
+        for view in groups(rows, lambda one: not one["结果"]):
+            filled = [heading for heading in view[0] if any(one[heading] for one in view)]
+            net.poll("lis" if view[0]["结果"] else "ris", table([{heading: one[heading] for heading in filled} for one in view]), EXPORTS[0])
+
+    assert play(net, cases, poll, net.update) == {}
+    assert not [notice for notice in net.run("h2", "recall", "list", codes=(0, 1)) if "withdrawn" in str(notice)]
