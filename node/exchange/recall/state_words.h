@@ -7,6 +7,9 @@
 #include "node/results/clinical/unit_text.h"
 #include "proto/page.h"
 
+/* This stands for the item of a use whose test the reader may not know. */
+#define RECALL_RESTRICTED_ITEM "restricted"
+
 /* A stored new value begins with this if the issuer has published several values and no order
  * of them, so that no reader takes one of them for the corrected value. */
 #define RECALL_CONTESTED "现已存疑："

@@ -7,6 +7,7 @@
 #include "node/core/upgrade/entry.h"
 #include "node/exchange/bundle/mail.h"
 #include "node/exchange/recall/daemon/duplicates.h"
+#include "node/exchange/recall/daemon/restricted_use.h"
 #include "node/exchange/recall/daemon/unread.h"
 #include "node/exchange/recall/phone_calls.h"
 #include "node/exchange/recall/proof.h"
@@ -262,6 +263,7 @@ list_uses_of_leaf(const struct recall_reader *reader, struct store_txn *txn,
     const bool covers_all = json_object_get(reader->args, "named_network") != NULL;
     const bool only_own = json_flag(reader->args, "only_own");
     const bool polls = json_has_text(reader->args, "cursor");
+    const bool is_for_physicians = only_own || json_flag(reader->args, "for_his");
     const json_t *unread_items = json_object_get(unread_for(network, heard, member), "items");
 
     struct recall_row use = recall_row_of(RECALL_USE, "", origin, leaf);
@@ -296,6 +298,9 @@ list_uses_of_leaf(const struct recall_reader *reader, struct store_txn *txn,
         char name[CORRECTION_NAME_BYTES];
         add_values_and_visit(&correction, correction_item_name(network, use.item, name), hidden,
                              json);
+        if (!is_for_physicians && use_is_restricted(network, txn, &use, &correction)) {
+            use_conceal(json);
+        }
 
         /* The page's banner names the visit, even though values are hidden. */
         if (json_flag(reader->args, "visits")) {

@@ -86,6 +86,7 @@ texts_of(const struct lookup *lookup, size_t leaf, struct pb_arena *memory)
         return NULL;
     }
     texts->report = report->report_id;
+    texts->restricted = lookup->leaves[leaf].c.held;
     texts->decided_value = arena_text(memory, text_view(values));
 
     /* The result that stands for a report in words is no row, so it would never be found. */
