@@ -150,16 +150,63 @@ turn_remember(struct turn *t)
     turn_set_cookie(t, name, t->session->id, "", "HttpOnly; SameSite=Lax");
 }
 
+static const char *
+long_field_words(void)
+{
+    return _("A field of this form is too long, so the form was not carried out. Use the "
+             "browser's Back button, and shorten it.");
+}
+
+static bool
+is_refused(const struct turn *t)
+{
+    return t->has_long_field != NULL && *t->has_long_field;
+}
+
+void
+turn_take_form(struct turn *t, void (*answer)(struct turn *t))
+{
+    bool has_long_field = false;
+    t->has_long_field = &has_long_field;
+    answer(t);
+    t->has_long_field = NULL;
+    if (has_long_field) {
+        t->a->location[0] = t->a->disposition[0] = '\0';
+        turn_say(t, 413, long_field_words());
+    }
+}
+
+/* Whether a field of a URL-encoded form is text, whatever its length. */
+static bool
+is_text_field(const struct turn *t, const char *name)
+{
+    char *text = xmalloc(t->q->body.count + 1);
+    const bool is_text =
+        live_form_value(t->q->body, name, 0, text, t->q->body.count + 1) != NULL;
+    free(text);
+    return is_text;
+}
+
 const char *
 turn_field(const struct turn *t, const char *name, char *out, size_t cap)
 {
     struct view part;
+    bool is_long = false;
+    out[0] = '\0';
     if (live_form_part(t->q->type, t->q->body, name, &part)) {
-        bool fits = part.count < cap && text_is_utf8(part, NULL) &&
-                    memchr(part.bytes, '\0', part.count) == NULL;
-        snprintf(out, cap, "%.*s", fits ? (int)part.count : 0, (const char *)part.bytes);
+        const bool is_text =
+            text_is_utf8(part, NULL) && memchr(part.bytes, '\0', part.count) == NULL;
+        is_long = is_text && part.count >= cap;
+        snprintf(out, cap, "%.*s", is_text && !is_long ? (int)part.count : 0,
+                 (const char *)part.bytes);
     } else if (live_form_value(t->q->body, name, 0, out, cap) == NULL) {
-        out[0] = '\0'; /* a value that is too long leaves its beginning there */
+        /* A value that is too long leaves its beginning in `out`. */
+        is_long = out[0] != '\0' && is_text_field(t, name);
+        out[0] = '\0';
+    }
+
+    if (is_long && t->has_long_field != NULL) {
+        *t->has_long_field = true;
     }
     return out;
 }
@@ -231,7 +278,9 @@ turn_ask(struct turn *t, const char *name, const json_t *question, json_t *inter
     const struct ask *a = ask_find(name);
     struct site_reply r = {.code = TURN_TROUBLE};
     struct ask_wrong wrong = {.member = ""};
-    if (!ask_check(a, question, &wrong)) {
+    if (is_refused(t)) {
+        r.why = xstrdup(long_field_words());
+    } else if (!ask_check(a, question, &wrong)) {
         r.why = xstrdup(wrong.text);
     } else if (!gate_question(t, a, question)) {
         r.why = xstrdup(gate_limit_text());
@@ -267,7 +316,7 @@ bool
 turn_service_begin(struct turn *t, enum site_form form)
 {
     const struct site_options *o = &t->site->options;
-    t->cli = o->begin(o->ctx, &t->token, form);
+    t->cli = is_refused(t) ? NULL : o->begin(o->ctx, &t->token, form);
     return t->cli != NULL;
 }
 
@@ -275,6 +324,10 @@ struct site_reply
 turn_service_end(struct turn *t, int code)
 {
     const struct site_options *o = &t->site->options;
+    if (t->cli == NULL && is_refused(t)) {
+        return (struct site_reply){.code = code, .why = xstrdup(long_field_words())};
+    }
+
     struct site_reply r = o->end(o->ctx, t->cli, come_back(t, code));
     t->a->failed |= r.code != 0 && r.why != NULL && r.why[0] != '\0';
     t->cli = NULL;

@@ -44,6 +44,7 @@ struct turn {
     char session_id[LIVE_ID_CHARS];
     char back[64];   /* the page from which it was asked; "": the first one */
     struct cli *cli; /* valid only inside TURN_SERVICE */
+    bool *has_long_field; /* valid only inside turn_take_form */
 };
 
 /* ---- the answer ---- */
@@ -84,7 +85,10 @@ void turn_remember(struct turn *t);
 
 /* ---- the question ---- */
 
-/* The value of a field of the form; "" if it has none. */
+/* Let `answer` handle a form.  Once it has read a field that is too long, its questions, RPCs
+ * and services fail, and the whole form is refused.  So read the fields before acting. */
+void turn_take_form(struct turn *t, void (*answer)(struct turn *t));
+/* The value of a field of the form; "" if it has none, or it is no text or too long. */
 const char *turn_field(const struct turn *t, const char *name, char *out, size_t cap);
 /* The same for one row of a list, whose fields have names such as "item3". */
 const char *turn_row_field(const struct turn *t, const char *name, size_t row, char *out,

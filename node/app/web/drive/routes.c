@@ -302,6 +302,16 @@ post_piece(struct turn *turn)
     site_reply_free(&reply);
 }
 
+/* A file counts as read if it was whole, or has brought something. */
+static bool
+has_been_read(const json_t *told)
+{
+    const bool is_whole = !json_flag(told, "cut") && json_number(told, "damaged") == 0;
+    const json_int_t brought = json_number(told, "entries") + json_number(told, "records") +
+                               json_number(told, "letters");
+    return !json_says(told, "state", "refused") && (is_whole || brought > 0);
+}
+
 /* Each field `file` holds the size and the name of a chosen file, in the order of the upload.
  */
 static void
@@ -326,7 +336,7 @@ post_read(struct turn *turn)
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_OBJECTS, drive_read(turn->cli, files, &visit.stop));
     JSON_EACH (told, reply.answers) {
-        visit.was_read |= reply.code < TURN_TROUBLE && !json_says(told, "state", "refused");
+        visit.was_read |= reply.code < TURN_TROUBLE && has_been_read(told);
         visit.received += (uint32_t)json_number(told, "entries");
     }
 
