@@ -76,6 +76,7 @@ retry_record(void *user, const char *file, struct view raw)
     options.sender = named != NULL ? named : importer_sender(file);
     options.live = importer_sender(file) != NULL;
     options.arrived_s = importer_arrived_s(im->importer->waited);
+    options.had_all_columns = importer_waits_for_patient(im->importer->waited);
     const char *zone = im->importer->zone;
     if (zone != NULL && !civil_parse_offset(text_view(zone), &options.offset_min)) {
         return false;

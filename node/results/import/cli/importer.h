@@ -59,6 +59,8 @@ MUST_USE enum status importer_report(struct importer *im, const struct imported 
 /* Return when the quarantined record `kept` came, in Unix seconds, or 0 if `kept` is NULL or
  * has no time. */
 int64_t importer_arrived_s(const json_t *kept);
+/* Whether a source's record has waited only for the identity of its patient. */
+bool importer_waits_for_patient(const json_t *kept);
 
 /* Let a report that waits count against its published version (publish/pending.h).
  * If it has none, it may get a stand-in, whose owner is n->raw (publish/stand_in.h).

@@ -89,17 +89,18 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
             char out[REASON_CHARS])
 {
     const char *file = json_text(record, "file");
-    const struct import_options options = {.map = q->options->map,
-                                           .profiles = q->options->profiles,
-                                           .sender = json_has_text(record, "sender")
-                                                         ? json_text(record, "sender")
-                                                         : importer_sender(file),
-                                           .institution = json_text(record, "member"),
-                                           .live = importer_sender(file) != NULL,
-                                           .offset_min = q->options->offset_min,
-                                           .today = q->options->today,
-                                           .arrived_s = importer_arrived_s(record),
-                                           .now_s = q->options->now_s};
+    const struct import_options options = {
+        .map = q->options->map,
+        .profiles = q->options->profiles,
+        .sender = json_has_text(record, "sender") ? json_text(record, "sender")
+                                                  : importer_sender(file),
+        .institution = json_text(record, "member"),
+        .live = importer_sender(file) != NULL,
+        .offset_min = q->options->offset_min,
+        .today = q->options->today,
+        .arrived_s = importer_arrived_s(record),
+        .had_all_columns = importer_waits_for_patient(record),
+        .now_s = q->options->now_s};
     if (removed_source_holds(q->cli->home, q->removals, &options, raw, out)) {
         return;
     }

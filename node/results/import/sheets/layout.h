@@ -82,4 +82,7 @@ void layout_watch(struct layout *layout, code_seen *seen, void *user);
  * otherwise an empty view.  Declined and harmless columns give no warning. */
 struct view layout_warning(struct layout *layout, size_t column);
 
+/* Let no row wait for a column that the profile has and the table lacks. */
+void layout_excuse_missing_columns(struct layout *layout);
+
 #endif

@@ -235,6 +235,9 @@ apply_profile(struct table *table, struct table_part *part)
     if (part->layout == NULL) {
         return STATUS_NO_MEMORY;
     }
+    if (table->run->o->had_all_columns) {
+        layout_excuse_missing_columns(part->layout);
+    }
 
     for (size_t i = 0; i < part->cells; i++) {
         read_heading(table, part, i);
