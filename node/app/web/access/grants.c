@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "node/app/web/newest_first.h"
 #include "node/app/web/turn.h"
 #include "proto/base.h"
 #include "proto/civil.h"
@@ -129,7 +130,8 @@ put_form(struct page *page, const struct turn *turn, const json_t *network,
     char to[FIELD_CHARS], days[FIELD_CHARS];
     begin_form(page, turn, grant_path, network);
     page_html(page, "<div class=fields><fieldset><legend>%s</legend>", _("Reports to share"));
-    JSON_EACH (report, json_object_get(network, "reports")) {
+    json_auto_t *reports = newest_first(json_object_get(network, "reports"), "day");
+    JSON_EACH (report, reports) {
         page_html(page, "<label class=tick><input type=checkbox name=report%lld value=1%s> ",
                   (long long)json_number(report, "leaf"),
                   is_sent && is_report_ticked(turn, report) ? " checked" : "");

@@ -28,7 +28,6 @@ struct quarantine {
     char last[ID_CHARS + 1]; /* the page after this one comes next */
     size_t seen;
     const struct import_options *options; /* to list records; NULL = do not */
-    size_t explained;                     /* how many of the first records get their reason */
     json_t *removals;
     json_t *listed;   /* what is known of the record that comes next */
     const char *show; /* beginning of the id of the record to print; NULL = do not */
@@ -37,6 +36,11 @@ struct quarantine {
     const char *const *beginnings; /* of them; none: all records */
     size_t beginning_count;
     const char *ambiguous; /* a beginning that several ids have */
+    /* Records that came after this time get their reason, and so do `explained` that came then.
+     */
+    char since[32];
+    size_t explained;
+    json_t *arrivals;      /* If not NULL, this gets the time of each record. */
     json_t *clinics;       /* how many of the dropped records are each hosted clinic's */
     const char *from;      /* and only records of this file or sender; NULL: of all */
 };
@@ -44,6 +48,7 @@ struct quarantine {
 struct explanation {
     char *reason;
     const char *obstacle; /* This is what the daemon found, or "". */
+    bool names_report;    /* A page cannot show the record, so a refusal names its report. */
 };
 
 static enum status
@@ -54,7 +59,16 @@ refused_reason(void *user, const struct problem *p)
     if (p->kind == PROBLEM_REFUSED && reason[0] == '\0') {
         struct problem only = *p;
         only.record = 0; /* it is alone here; the list has its place in the file */
-        problem_describe(&only, reason, REASON_CHARS);
+        char report[80] = "", text[REASON_CHARS - 100];
+        if (x->names_report && p->legible != NULL) {
+            text_show(text_view(p->legible->report->report_id), report, sizeof report);
+        }
+        if (report[0] == '\0') {
+            problem_describe(&only, reason, REASON_CHARS);
+            return STATUS_OK;
+        }
+        problem_describe(&only, text, sizeof text);
+        (void)snprintf(reason, REASON_CHARS, _("report %s: %s"), report, text);
     }
     return STATUS_OK;
 }
@@ -104,7 +118,7 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
     if (removed_source_holds(q->cli->home, q->removals, &options, raw, out)) {
         return;
     }
-    struct explanation x = {out, obstacle_text(json_number(record, "obstacle"))};
+    struct explanation x = {out, obstacle_text(json_number(record, "obstacle")), q->cli->bare};
     const struct import_handler handler = {
         .user = &x, .report = waiting_reason, .problem = refused_reason};
     struct import_counts counts;
@@ -120,11 +134,24 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
     }
 }
 
+/* Whether the record is among the newest.  Of those that came in the last second that counts,
+ * the first ones are. */
+static bool
+is_explained(struct quarantine *q, const json_t *record)
+{
+    const int order = strcmp(json_text(record, "at"), q->since);
+    if (order != 0 || q->explained == 0) {
+        return order > 0;
+    }
+    q->explained--;
+    return true;
+}
+
 static void
 list_record(struct quarantine *q, json_t *o, struct view raw)
 {
     char file[200], reason[REASON_CHARS] = "";
-    if (q->seen <= q->explained) {
+    if (is_explained(q, o)) {
         find_reason(q, o, raw, reason);
     }
     if (q->cli->json) {
@@ -159,6 +186,9 @@ take_data(void *ctx, struct view json)
     }
     memcpy(q->last, id, ID_CHARS + 1);
     q->seen++;
+    if (q->arrivals != NULL) {
+        json_array_append_new(q->arrivals, json_string(json_text(o, "at")));
+    }
     if (q->drop != NULL) {
         bool wanted =
             q->beginning_count == 0 && (q->from == NULL || json_says(o, "file", q->from));
@@ -280,6 +310,39 @@ are_ids(struct cli *cli, const char *const *ids, size_t count)
     return true;
 }
 
+static int
+later_first(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)b, *(const char *const *)a);
+}
+
+/* Make `q` explain only the newest `count` records.  The daemon lists them by their ids, so
+ * this takes a pass of its own. */
+static int
+choose_newest(struct quarantine *q, struct caller *caller, size_t count)
+{
+    json_auto_t *arrivals = json_array();
+    const int code =
+        run_with(&(struct quarantine){.cli = q->cli, .arrivals = arrivals}, caller);
+    const size_t all = json_array_size(arrivals);
+    if (code != CLI_YES || all <= count) {
+        return code;
+    }
+
+    const char **times = xcalloc(all, sizeof *times);
+    JSON_EACH (at, arrivals) {
+        times[at_at] = json_string_value(at);
+    }
+    qsort(times, all, sizeof *times, later_first);
+    snprintf(q->since, sizeof q->since, "%s", times[count - 1]);
+    q->explained = 0;
+    for (size_t i = 0; i < count; i++) {
+        q->explained += strcmp(times[i], q->since) == 0;
+    }
+    free(times);
+    return code;
+}
+
 int
 quarantine_list(struct cli *cli, size_t explained)
 {
@@ -289,7 +352,14 @@ quarantine_list(struct cli *cli, size_t explained)
                                 : NULL;
     struct quarantine q = {
         .cli = cli, .options = &in.options, .removals = removals, .explained = explained};
-    const int code = removals == NULL ? CLI_TROUBLE : run_with(&q, in.importer->caller);
+    int code = removals == NULL ? CLI_TROUBLE : CLI_YES;
+    if (explained == 0) {
+        q.since[0] = '~'; /* It sorts after every time. */
+    } else if (code == CLI_YES && explained != SIZE_MAX) {
+        code = choose_newest(&q, in.importer->caller, explained);
+    }
+
+    code = code == CLI_YES ? run_with(&q, in.importer->caller) : code;
     ingest_end(&in);
     return code;
 }
