@@ -92,6 +92,7 @@
     X(engine_targets_part) \
     X(engine_uncoded_part) \
     X(engine_meanings_part) \
+    X(engine_remap_part) \
     X(engine_review_part) \
     X(engine_quarantine_part) \
     X(engine_publishing_part) \

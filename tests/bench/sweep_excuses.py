@@ -16,7 +16,7 @@ REASONS = {
     "it needs images or attachments, which the network lacks; images.py and the row slice measure them":
         routes("GET", "/attachment/ /images/") | routes("POST", "/attachment /images /keep /fhir/ImagingStudy") | commands("images"),
     "it answers a task, finding or mishap that the network does not have":
-        routes("POST", "/todo /todo/answers /todo/cancelled /todo/contradictions /todo/limits /todo/requests /entry.proof /fork.proof /refused.note")
+        routes("POST", "/todo /todo/answers /todo/cancelled /todo/contradictions /todo/limits /todo/mappings /todo/requests /entry.proof /fork.proof /refused.note")
         | routes("GET", "/commission/evidence/") | routes("POST", "/affairs/cases/")
         | commands("log drop, log fork, log retire pub, move, optout confirm, recall done, resume, restore, source dismiss, network link"),
     "it needs a database, a PACS or a receiver of alarms":

@@ -103,7 +103,14 @@ rpc(struct cli *cli, const char *name, json_t *args)
         (void)cli;                                                                             \
         return SERVE(#name);                                                                   \
     }
-PLAIN(retry)
+
+static int
+retry(struct cli *cli, struct remap_wish wish, struct import_changes *out)
+{
+    (void)cli, (void)wish;
+    out->waiting.published = 3;
+    return SERVE("retry");
+}
 
 static int
 quarantined(struct cli *cli, size_t explained)
@@ -147,9 +154,10 @@ review(struct cli *cli, const struct review_query *q, json_t **shown)
 }
 
 static int
-exact(struct cli *cli, bool dry_run)
+exact(struct cli *cli, bool only_newest, bool dry_run)
 {
     (void)cli;
+    assert_true(only_newest);
     assert_false(dry_run);
     return SERVE("exact");
 }
@@ -209,8 +217,7 @@ read_now(struct cli *cli, const char *name, const char *vanished)
 static const struct services services = {.service_rpc = rpc,
                                          .source_read_now = read_now,
                                          .token_list_changes = no_changes,
-                                         .import_retry = retry,
-                                         .import_apply_map = retry,
+                                         .import_apply_changes = retry,
                                          .import_list_unmapped = unmapped,
                                          .map_add = map,
                                          .map_exact = exact,
@@ -300,8 +307,18 @@ test_marked_messages_are_deleted_and_no_others(void **state)
     expect(ask("/quarantine", cookie, "", form), 400, "Tick the messages", NULL);
     assert_string_equal(said, ""); /* without a name all of them would go */
     snprintf(form, sizeof form, "proof=%s&do=retry", proof);
-    answers[0] = (struct answer){"retry|", 0, "1 published\n", ""};
-    expect(ask("/quarantine", cookie, "", form), 200, "1 published", NULL);
+    expect(ask("/quarantine", cookie, "", form), 200, "3 published", NULL);
+}
+
+static void
+test_a_field_that_is_too_long_refuses_its_form(void **state)
+{
+    (void)state;
+    char cookie[100], proof[40], form[8000];
+    sign_in(LIVE_OPERATOR, cookie, proof);
+    snprintf(form, sizeof form, "proof=%s&doubt=5a6b/40&note=%07000d", proof, 0);
+    expect(ask("/doubts", cookie, "", form), 413, "too long", NULL);
+    assert_string_equal(said, "");
 }
 
 /* What needs a person is done by buttons, and an auditor has none. */
@@ -448,8 +465,7 @@ test_only_marked_codes_are_written(void **state)
              "x&item1="
              "LAB.NA&yes1=1&specimen1=urine",
              proof);
-    answers[1] = (struct answer){"retry|", 0, "3 published\n", ""};
-    expect(ask("/codes", cookie, "", form), 200, "3 published", NULL);
+    expect(ask("/codes", cookie, "", form), 200, "released: 3", NULL);
     assert_string_equal(said, "map|||--x|LAB.NA||urine|retry|");
     /* Antibiotics have a tick of their own, which keeps them in the antibiogram. */
     snprintf(form, sizeof form,
@@ -460,7 +476,7 @@ test_only_marked_codes_are_written(void **state)
     assert_string_equal(said, "map|||AMK|LAB.BACT.AST|||retry|");
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
     answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
-    expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "3 published");
+    expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "released: 3");
     snprintf(form, sizeof form, "proof=%s&exact=1", proof);
     answers[2] = (struct answer){"exact|", 1, "2 of 3 <codes>\n", ""};
     expect(ask("/codes", cookie, "", form), 200, "2 of 3 &#60;codes", "saved");
@@ -618,6 +634,7 @@ main(void)
         TEST(test_the_first_page_says_what_to_do),
         TEST(test_who_may_only_look_changes_nothing),
         TEST(test_marked_messages_are_deleted_and_no_others),
+        TEST(test_a_field_that_is_too_long_refuses_its_form),
         TEST(test_a_doubt_is_answered_and_a_physician_told_by_a_button),
         TEST(test_the_state_is_told_in_words),
         TEST(test_only_marked_codes_are_written),

@@ -5,8 +5,7 @@
 #include "proto/page.h"
 
 /* Cut the advised commands off the lines of `text`, which may be NULL, because the page has
- * buttons instead, and return it.  The quarantine shows the host's operator each reason whole.
- */
+ * buttons instead, and return it. */
 char *advice_drop_commands(char *text);
 /* Write a message without them. */
 void advice_put(struct page *page, const char *text);

@@ -31,8 +31,7 @@
     X(service_rpc) \
     X(images_copy) \
     X(import_upload) \
-    X(import_retry) \
-    X(import_apply_map) \
+    X(import_apply_changes) \
     X(import_list_unmapped) \
     X(map_add) \
     X(map_exact) \

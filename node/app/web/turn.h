@@ -42,8 +42,8 @@ struct turn {
     bool is_unanswered;    /* The daemon left a question unanswered, so a retry may succeed. */
     bool keeps_form;       /* No session vouches for its form, which waits for its author. */
     char session_id[LIVE_ID_CHARS];
-    char back[64];   /* the page from which it was asked; "": the first one */
-    struct cli *cli; /* valid only inside TURN_SERVICE */
+    char back[64];        /* the page from which it was asked; "": the first one */
+    struct cli *cli;      /* valid only inside TURN_SERVICE */
     bool *has_long_field; /* valid only inside turn_take_form */
 };
 

@@ -32,27 +32,45 @@ read_or_none(const char *home, const char *name, uint8_t **bytes)
     return is_read ? count : 0;
 }
 
-uint64_t
-codemap_edition(const char *home)
+/* Return whether EDITION_FILE is about the present code map. */
+static bool
+read_edition(const char *home, uint64_t *edition)
 {
     uint8_t *bytes;
     const size_t count = read_or_none(home, "codemap.csv", &bytes);
-    uint64_t edition = hash_of(count == 0 ? text_view("") : (struct view){bytes, count});
+    *edition = hash_of(count == 0 ? text_view("") : (struct view){bytes, count});
     free(bytes);
-    if (read_or_none(home, EDITION_FILE, &bytes) == EDITION_BYTES &&
-        get_be64(bytes + 8) == edition) {
-        edition = get_be64(bytes);
+
+    const bool is_announced = read_or_none(home, EDITION_FILE, &bytes) == EDITION_BYTES &&
+                              get_be64(bytes + 8) == *edition;
+    if (is_announced) {
+        *edition = get_be64(bytes);
     }
     free(bytes);
+    return is_announced;
+}
+
+uint64_t
+codemap_edition(const char *home)
+{
+    uint64_t edition;
+    (void)read_edition(home, &edition);
     return edition;
 }
 
+bool
+codemap_is_edited(const char *home)
+{
+    uint64_t edition;
+    return !read_edition(home, &edition);
+}
+
 void
-codemap_keep_edition(const char *home, struct view next)
+codemap_announce(const char *home, struct view next, bool keeps_edition)
 {
     char path[HOME_IO_PATH_CHARS], error[FILE_ERROR_CHARS];
     uint8_t bytes[EDITION_BYTES];
-    put_be64(bytes, codemap_edition(home));
+    put_be64(bytes, keeps_edition ? codemap_edition(home) : hash_of(next));
     put_be64(bytes + 8, hash_of(next));
     if (home_io_path(home, EDITION_FILE, path) == STATUS_OK) {
         side_file_check(file_write(path, (struct view){bytes, sizeof bytes}, 0644, true, error),

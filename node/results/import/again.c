@@ -55,9 +55,10 @@ map_report(struct import_run *run, struct published *was, const struct parts *pa
     was->is_changed = parts->count > 1 || report->held != was_held || report->n_items != count;
     for (size_t i = 0; i < count && i < report->n_items; i++) {
         const Hr__Item *now = report->items[i];
-        was->is_changed = was->is_changed || strcmp(codes[i], now->code) != 0;
-        was->loses_item = was->loses_item || (codes[i][0] != '\0' && now->code[0] == '\0' &&
-                                              !examination_is_part(now));
+        const bool differs = strcmp(codes[i], now->code) != 0, had_item = codes[i][0] != '\0';
+        was->is_changed |= differs;
+        was->changes_item |= differs && had_item;
+        was->losses += had_item && now->code[0] == '\0' && !examination_is_part(now);
     }
 
     for (size_t i = 0; i < parts->count; i++) {

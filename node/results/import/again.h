@@ -19,6 +19,11 @@ struct published {
      */
     json_t *newest;
     bool surveys; /* This pass only fills `newest`, and treats each result as the newest. */
+    /* The rows that the operator has changed on purpose, as {CODE: {SENDER: ITEM}}; or NULL. */
+    const json_t *consents;
+    /* Unless this is NULL, a result keeps an item that it would lose without such a consent,
+     * and its code is added to this object. */
+    json_t *spared;
 
     /* The report's modality before the new mapping; import_again fills it in. */
     char modality[IMAGING_MODALITY_CHARS];
@@ -26,7 +31,8 @@ struct published {
     /* The flags below are outputs.  They are set before the handler receives the report, or the
      * open and restricted parts into which it was split. */
     bool is_changed;
-    bool loses_item;
+    bool changes_item;            /* A result that had an item has another one now, or none. */
+    size_t losses, agreed_losses; /* results that lose their item, and those with a consent */
     bool is_uncertain; /* A result was left alone, though a code map change may apply to it. */
     bool contradicts;  /* A result kept its old item, because it contradicts the new mapping. */
 };

@@ -204,6 +204,31 @@ rename_headings(const struct profile *profile, struct sheet *sheet)
     }
 }
 
+/* Whether the header has results, by their standard headings or by the source's profile. */
+static bool
+has_results(const struct table_run *run)
+{
+    const struct columns *header = &run->header;
+    const struct profile *profile = import_profile(&run->run);
+    bool has_test = false, has_value = false;
+    for (size_t i = 0; i < header->width; i++) {
+        const struct profile_column *known =
+            profile == NULL ? NULL : profile_column(profile, header->headings[i]);
+        const size_t field = known != NULL ? known->field : header->of[i];
+        if (header->headings[i].count == 0 || (known == NULL && field >= COLUMN_COUNT)) {
+            continue;
+        }
+        if (field == COLUMN_OBSERVATION || field == COLUMN_FINDINGS || field == FIELD_TEST) {
+            return true;
+        }
+        has_test |= field == COLUMN_ITEM || field == COLUMN_LOCAL_CODE ||
+                    field == COLUMN_LOINC || field == COLUMN_ITEM_NAME ||
+                    field == COLUMN_SERVICE;
+        has_value |= field == COLUMN_VALUE || field == COLUMN_IMPRESSION;
+    }
+    return has_test && has_value;
+}
+
 /* Find the table's header.  Return NULL, or the reason why it is unusable. */
 static const char *
 find_header(struct table_run *run, const struct sheet *sheet, char error[COLUMNS_SAID_CHARS])
@@ -216,6 +241,10 @@ find_header(struct table_run *run, const struct sheet *sheet, char error[COLUMNS
     const struct columns *header = &run->header;
     if (!columns_find(sheet, &wanted, &run->header, error)) {
         return _("no header with the columns patient_id and resident_card was found");
+    }
+    if (has_results(run)) {
+        return _("this is a table of results, and none of them was published; import it as "
+                 "results, or delete its columns of tests and values");
     }
 
     for (size_t i = 0; i < header->width; i++) {

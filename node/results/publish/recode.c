@@ -27,6 +27,38 @@ uncoded_next(struct publisher *p, bool aside, uint64_t from, struct reopened *ou
     return st;
 }
 
+/* Get the row `leaf`, unless there is none.  Then *out has no links. */
+static enum status
+get_linked(struct publisher *p, uint64_t leaf, struct ledger_row *out)
+{
+    const enum status st =
+        leaf == NO_LEAF ? STATUS_NOT_FOUND : ledger_get(p->txn, p->log, leaf, out);
+    if (st == STATUS_NOT_FOUND) {
+        *out = (struct ledger_row){.replaces = NO_LEAF, .replaced_by = NO_LEAF};
+    }
+    return none_is_fine(st);
+}
+
+enum status
+recode_last_version(struct publisher *p, uint64_t floor, uint64_t leaf, uint64_t *out)
+{
+    struct ledger_row row, other;
+    TRY(ledger_get(p->txn, p->log, leaf, &row));
+    TRY(get_linked(p, row.replaces >= floor ? row.replaces : NO_LEAF, &other));
+    if (other.replaced_by == leaf) {
+        return STATUS_NOT_FOUND;
+    }
+
+    /* Only a link that both rows have counts, so no version is reached from two others. */
+    for (;; row = other) {
+        TRY(get_linked(p, row.replaced_by > row.leaf ? row.replaced_by : NO_LEAF, &other));
+        if (other.replaces != row.leaf) {
+            *out = row.leaf;
+            return STATUS_OK;
+        }
+    }
+}
+
 static enum status
 change_items(struct publisher *p, const struct publish_message *m, const struct reopened *o)
 {

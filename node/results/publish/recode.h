@@ -10,6 +10,12 @@
 MUST_USE enum status uncoded_next(struct publisher *p, bool aside, uint64_t from,
                                   struct reopened *out);
 
+/* If `leaf` is the first version of a report among the entries from `floor` on, get the leaf of
+ * its last version.  Otherwise return STATUS_NOT_FOUND.  A walk that uses this meets each
+ * report once, in the order of first publication, however often reports have been corrected. */
+MUST_USE enum status recode_last_version(struct publisher *p, uint64_t floor, uint64_t leaf,
+                                         uint64_t *out);
+
 /* Publish a message with `again`.  If its leaf is no longer current, nothing happens.  If the
  * report is another patient's, only that is repaired.  In both cases the importer meets the
  * newer entry later. */

@@ -39,6 +39,15 @@ uncoded_has(struct publisher *p, uint64_t leaf)
                         name_of(leaf, name), &person) != STATUS_NOT_FOUND;
 }
 
+bool
+uncoded_is_aside(struct publisher *p, uint64_t leaf)
+{
+    uint8_t name[LEAF_BYTES];
+    struct view person;
+    return store_kv_get(p->txn, SPACE_SET_ASIDE, text_view(p->context->network),
+                        name_of(leaf, name), &person) != STATUS_NOT_FOUND;
+}
+
 enum status
 uncoded_drop(struct publisher *p, uint64_t leaf, bool *was_noted)
 {

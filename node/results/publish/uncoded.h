@@ -1,7 +1,7 @@
 /* uncoded.h: published results that have no item.
  *
- * Look-ups do not find them.  When the code map gets a row for them, `huren import --retry`
- * publishes them again with their item.
+ * Look-ups do not find them.  When the code map gets a row for them, they are published
+ * again with their item.
  *
  * An entry is set aside if the code map says that the catalog has no item for these results.
  * It needs nobody's attention until the catalog grows. */
@@ -15,6 +15,7 @@ MUST_USE enum status uncoded_note(struct publisher *p, const struct ledger_row *
                                   const Hr__Report *report);
 /* Is the leaf noted as unexplained?  True also if the store cannot tell. */
 bool uncoded_has(struct publisher *p, uint64_t leaf);
+bool uncoded_is_aside(struct publisher *p, uint64_t leaf);
 /* This does nothing if the leaf was not noted.  *was_noted: it was unexplained. */
 MUST_USE enum status uncoded_drop(struct publisher *p, uint64_t leaf, bool *was_noted);
 

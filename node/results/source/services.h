@@ -14,9 +14,9 @@ struct cli;
  * source_try_draft tries the draft on a sample, or saves it if `confirm` is set. */
 int source_open_draft(struct cli *cli, json_t *draft);
 int source_try_draft(struct cli *cli, json_t *draft, bool confirm);
-/* Import a source's results or patient table, with the exit codes of import_upload. */
-int source_upload(struct cli *cli, const char *name, struct upload_file file, bool patients,
-                  outcome_told *told, void *user);
+/* Import a source's results, with the exit codes of import_upload. */
+int source_upload(struct cli *cli, const char *name, struct view file, outcome_told *told,
+                  void *user);
 /* Answer {revision}, a number that rises whenever the source is saved or set up anew. */
 int source_saved_revision(struct cli *cli, const char *name);
 /* Delete the profile of a source, unless `seen` is a revision that it no longer has.  For a

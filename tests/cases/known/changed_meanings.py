@@ -56,8 +56,9 @@ def specimen_and_deleted_row():
     edit(home("h1") + "/codemap.csv", "*,*,A1,-\n", "*,*,A1,-\n*,*,C2,LAB.K\n")
     publish("h1", "C2", 21, "4.10", code="C2^XM^L")
     edit(home("h1") + "/codemap.csv", "*,*,C2,LAB.K\n", "")
-    assert is_due() and items(20) == items(21) == [("4.10", "LAB.K")]
-    assert "corrects 2 published reports and withdraws 0" in text("h1", "map", "X6", "urine", "--system", "SPM-4")
+    soon(lambda: not is_due(), "the worker has not applied the deleted row")
+    assert (items(20), items(21)) == ([("4.10", "LAB.K")], [("4.10", "")])
+    assert "corrects 1 published reports and withdraws 0" in text("h1", "map", "X6", "urine", "--system", "SPM-4")
     retry()
     assert items(20) == items(21) == [("4.10", "")]
 

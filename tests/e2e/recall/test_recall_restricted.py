@@ -25,8 +25,12 @@ def test_only_the_physician_learns_the_test(net, test, code, before, after, opti
     result, = net.ask("h2", "lookup", patient, [code], encounter_id=visit)["results"]
     net.call("h2", "outcome", decision=result["decisions"][0]["decided"], what="recognized", person="D1")
     publish(after, 状态="已更正")
-    until("the poll has both values", lambda: {before, after} <= {use.get(name, "").split(" ")[0] for row in net.run("h2", "recall", "list", "--cursor", "start")
-                                                                    for use in row.get("uses", []) for name in ("value", "new_value")})
+
+    def polled():
+        uses = [use for row in net.run("h2", "recall", "list", "--cursor", "start") for use in row.get("uses", [])]
+        return {use.get(name, "").split(" ")[0] for use in uses for name in ("value", "new_value")}
+
+    until("the poll has both values", lambda: {before, after} <= polled())
     assert after in json.dumps(net.call("h2", "recall", action="list"), ensure_ascii=False)
 
     operator, auditor = (Session.of_new_token(node, role) for role in ("operator", "auditor"))

@@ -194,7 +194,7 @@ def document(browser, issuer, asker):
     picture(browser, "one")
     attach(browser, f"病历号,姓名,身份证号\nP5,王建国,{CARDS[5]}\n")
     click(browser, "[value=patients]")
-    assert "文件已全部导入" in text(browser), ("the patient table is accepted", text(browser))
+    assert "等待中报告 1 份" in text(browser), ("the patient table is accepted", text(browser))
     assert potassium(asker, 5)["report_id"] == "X5", "the posted report arrives"
 
 

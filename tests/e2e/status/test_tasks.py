@@ -256,7 +256,7 @@ def test_a_refused_patient_table_changes_nothing(net, issuer):
     net.run("h1", "source", "add", "numbered", net.file("sample.csv", publish().decode()), "--hospital-numbers", "--yes", codes=(0, 1))
     path = "/sources/of/" + b"numbered".hex()
     assert "class=alert" in Page(issuer, path).form("/sources/act", "patients").fill(do="patients", file=publish()).send().html
-    assert "Reports accepted: 1" in Page(issuer, path).form("/sources/act", "results").fill(do="results", file=publish()).send().text
+    assert "1 published" in Page(issuer, path).form("/sources/act", "results").fill(do="results", file=publish()).send().text
 
 
 def test_a_refusal_holds_although_a_report_has_arrived(net, issuer):

@@ -280,6 +280,15 @@ def applied_mappings(staff, route):
     return Story(*(form.fill(do="retry") for form in both(staff.operators, route, route, "retry")))
 
 
+@story("/todo/mappings")
+def applied_change(staff, route):
+    code = marks()[0]
+    staff.net.run("h1", "map", code, "LAB.GLU", "--retry", codes=(0, 1))
+    staff.net.publish("h1", [staff.net.patient().row("自建" + code, "5.2", 项目代码=code, 单位="mmol/L")], codes=(0, 1), settle=False)
+    staff.net.run("h1", "map", code, "LAB.UREA")
+    return Story(*(form.press("do") for form in both(staff.operators, route, route)), says="has ended or changed")
+
+
 def reviewed(user, code):
     return Page(user, "/codes").form("/codes/list", "search").fill(search=code).send().form("/codes/list", "key0")
 

@@ -88,7 +88,7 @@ id=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["id"])' <"$work/ou
 page "$url/quarantine"
 out_has "value=\"$id\""
 form quarantine "do=retry"
-out_has "0 published"
+out_has "NOTHING was published"
 form quarantine "do=drop&id="
 out_has "too short for an id"
 form quarantine "do=drop&id=$id"

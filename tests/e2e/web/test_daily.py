@@ -94,7 +94,7 @@ def test_an_upload_is_published_once(net, operator):
     operator.open("/setup")
     operator.sees("Publish results", "Patient table", "Test the PACS")
     operator.upload("results", "two.hl7", messages("0", "2", "--tag", "A"))
-    assert "HTTP:" not in operator.sees("The whole file was imported", "2 published"), "the lines of single reports are folded"
+    assert "HTTP:" not in operator.sees("The import is complete", "2 published"), "the lines of single reports are folded"
     operator.upload("results", "two.hl7", messages("0", "2", "--tag", "A"))
     assert "published" not in operator.sees("2 unchanged")
     h2_finds(net, 1, "mmol/L")

@@ -5,6 +5,7 @@
 # Method: every POST route in the sources, and every button on the pages that the users reach, needs a story, or a reason here.
 # A story (form_stories.py) fills in the same form for two users, from the served pages.
 # A reversal (form_reversals.py) names a button and the way back.  The law itself checks that this way restores what the page showed.
+# test_effects.py holds the answers of the buttons that import against what a physician is then offered.
 import html
 import pathlib
 import re
@@ -42,7 +43,7 @@ NO_WAY_BACK = {
     "it answers something that never comes again under the same name": """/todo /todo/contradictions /todo/cancelled /doubts /access/emergencies
         /corrections /sources/act:do=dismiss /recalls:done /affairs/cases/ /today/act:publish /today/act:remove /today/act:misfiled""",
     "it sends reports, whose versions the importer orders": "/setup/results /sources/act:do=results /today/upload /today/type /drive/piece /drive/read",
-    "it applies what holds now, and carries no value of its own": "/quarantine:do=retry /codes:exact /drive/write",
+    "it applies what holds now, and carries no value of its own": "/quarantine:do=retry /todo/mappings /codes:exact /drive/write",
     "it only changes a draft, which its user or the officials still confirm": "/sources/sample /sources/draft /govern/do /govern/table",
     "it records that a row was checked, under a key that has the row's content": "/codes/list",
 }
@@ -165,3 +166,9 @@ def test_no_clerk_is_shown_a_command(staff):
     pages = [page for user in staff.everybody() for page in user.pages if user in staff.clerks or shared_with_it.search(page.html)]
     assert len(pages) > 100
     assert not [found for page in pages for found in re.findall(r".{0,80}(?:huren [a-z-]| --[a-z]| /api/|\.yaml|codemap\.csv).{0,40}", page.text)]
+
+
+def test_no_operator_is_shown_a_command(staff):
+    """The lists of tasks and of the status name the command of each task that ends in a shell."""
+    pages = [page for user in staff.operators + staff.officials for page in user.pages if page.path not in ("/", "/todo", "/state")]
+    assert not sorted({(page.path, found) for page in pages for found in re.findall(r".{0,60}(?:huren [a-z-]| --[a-z]).{0,40}", page.text)}, key=str)

@@ -345,7 +345,7 @@ def test_a_source_counts_and_names_what_it_took(net, operator):
         return Page(operator, "/codes").form("/codes/list", "search").fill(search=code).send().form("/codes/list", "key0").fill(new0=item).send()
 
     answer = upload(file).text
-    assert "Reports accepted: 1." in answer and f"R{patient.serial}: has restricted results" in answer, answer
+    assert "1 published" in answer and f"R{patient.serial}: has restricted results" in answer, answer
     assert net.network("h1")["sources"][0]["results"] == 3
     question = remap("X1", "离子钙")
     assert "usually means another test" in question.text

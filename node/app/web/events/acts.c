@@ -32,6 +32,7 @@ static const struct {
             {"POST /todo", N_("Noting a task")},
             {"task noted", N_("Noting a task")},
             {"POST /todo/answers", N_("Changing the code map")},
+            {"POST /todo/mappings", N_("Applying changed mappings to published reports")},
             {"POST /todo/limits", N_("Raising a token's limit")},
             {"POST /todo/requests", N_("Confirming patients' earlier requests")},
             {"POST /todo/contradictions", N_("Ending the alarm of a document")},

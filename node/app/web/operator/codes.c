@@ -2,6 +2,7 @@
 
 #include "node/app/web/advice.h"
 #include "node/app/web/once.h"
+#include "node/app/web/operator/import_answer.h"
 #include "node/app/web/review/review.h"
 #include "node/results/import/codes/order_items.h"
 #include "proto/base.h"
@@ -174,6 +175,19 @@ read_row(const struct turn *t, size_t i, char texts[CODEMAP_CELLS][CELL_CHARS],
            (strcmp(row[ITEM], AST) == 0 && turn_is_ticked(t, "antibiotics"));
 }
 
+static bool
+save_exact_names(struct turn *turn, struct page *news)
+{
+    struct site_reply reply = TURN_SERVICE(turn, SITE_TEXT, map_exact(turn->cli, true, false));
+    const bool is_saved = reply.code == 0;
+    if (!is_saved) {
+        page_html(news, "<p class=alert>%s</p>", turn_reason(advice_drop_commands(reply.why)));
+    }
+    page_html(news, "<pre>%s</pre>", advice_drop_commands(reply.text));
+    site_reply_free(&reply);
+    return is_saved;
+}
+
 /* Write the rows, then take up again what waited for them. */
 void
 codes_post(struct turn *t)
@@ -194,21 +208,19 @@ codes_post(struct turn *t)
     }
 
     struct page p = {0};
-    struct site_reply r = {0};
     turn_begin(t, &p, _("Codes"));
+    bool is_saved = false;
     if (turn_is_ticked(t, "exact")) {
-        r = TURN_SERVICE(t, SITE_TEXT, map_exact(t->cli, false));
+        is_saved = save_exact_names(t, &p);
     } else if (count == 0) {
         page_html(&p, "<p class=note>%s</p>", _("No row was ticked, so nothing was saved."));
-    } else if (codes_save(t, cells, seen, count, &p) > 0) {
-        r = TURN_SERVICE(t, SITE_TEXT, import_apply_map(t->cli));
+    } else {
+        is_saved = codes_save(t, cells, seen, count, &p) > 0;
     }
 
-    if (r.code > 1) {
-        page_html(&p, "<p class=alert>%s</p>", turn_reason(advice_drop_commands(r.why)));
+    if (is_saved) {
+        import_answer_apply_rows(t, &p);
     }
-    page_html(&p, "<pre>%s</pre><p><a href=/codes>%s</a></p>", advice_drop_commands(r.text),
-              _("Back"));
+    page_html(&p, "<p><a href=/codes>%s</a></p>", _("Back"));
     turn_page(t, &p);
-    site_reply_free(&r);
 }

@@ -6,6 +6,8 @@
 
 #include "node/app/web/advice.h"
 #include "node/app/web/govern/first_steps.h"
+#include "node/app/web/newest_first.h"
+#include "node/app/web/operator/import_answer.h"
 #include "node/app/web/operator/readiness.h"
 #include "node/app/web/operator/task_page.h"
 #include "node/app/web/review/review.h"
@@ -46,7 +48,7 @@ file_of(const json_t *record)
 }
 
 static void
-put_record(const struct turn *t, struct page *p, const json_t *o, bool may)
+put_record(struct page *p, const json_t *o, bool may)
 {
     if (may) {
         page_html(p, "<li><label><input type=checkbox name=id value=\"%s\"> %s",
@@ -55,11 +57,12 @@ put_record(const struct turn *t, struct page *p, const json_t *o, bool may)
             page_html(p, " (%s)", json_text(o, "sender"));
         }
         page_html(p, _(", record %lld"), json_number(o, "record"));
-        /* A hosted clinic cannot run the commands that a reason advises. */
-        char *reason = xstrdup(json_text(o, "reason"));
-        page_html(p, "</label><br><span class=no>%s</span>",
-                  t->token.member[0] == '\0' ? reason : advice_drop_commands(reason));
-        free(reason);
+        page_html(p, "</label><br><span class=no>");
+        advice_put(p, json_text(o, "reason"));
+        page_html(p, "</span>");
+        if (json_has_text(o, "sender")) {
+            page_html(p, " <a href=/sources>%s</a>", _("Sources"));
+        }
     } else { /* A reason may quote a value, and a file may be named after its patient. */
         page_html(p, "<li>%s", _("The operator can see what is wrong with it."));
     }
@@ -102,8 +105,9 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
     page_html(p, "<p class=note>");
     page_html(p, _("Messages: %zu"), count);
     page_html(p, "</p><ul class=\"card lines\">");
+    json_auto_t *records = newest_first(list, "at");
     for (size_t i = 0; i < count && i < RECORDS_SHOWN; i++) {
-        put_record(t, p, json_array_get(list, i), may);
+        put_record(p, json_array_get(records, i), may);
     }
     page_html(p, "</ul>");
     if (count > 0 && may) {
@@ -137,6 +141,30 @@ were_shown(struct turn *t, const char *const *ids, size_t count)
 }
 
 static void
+retry_all(struct turn *t)
+{
+    struct page p = {0};
+    struct import_changes changes = {0};
+    struct site_reply r = TURN_SERVICE(
+        t, SITE_TEXT,
+        import_apply_changes(t->cli, (struct remap_wish){.is_asked = true}, &changes));
+
+    turn_begin(t, &p, _("Retried"));
+    page_html(&p, "<h2>%s</h2>", _("Messages in quarantine"));
+    import_answer_put(t, &p, changes.waiting, &r);
+    if (changes.has_more_waiting) {
+        page_html(&p, "<p class=tell>%s</p>",
+                  _("These counts are of the first thousand. The others are being retried."));
+    }
+    page_html(&p, "<pre>%s</pre><pre class=no>%s</pre>", advice_drop_commands(r.text),
+              advice_drop_commands(r.why));
+    import_answer_put_job(t, &p, &changes.job);
+    page_html(&p, "<p><a href=/quarantine>%s</a></p>", _("Back"));
+    turn_page(t, &p);
+    site_reply_free(&r);
+}
+
+static void
 post_quarantine(struct turn *t)
 {
     char what[8], ids[RECORDS_SHOWN][ID_CHARS + 1];
@@ -144,7 +172,7 @@ post_quarantine(struct turn *t)
     size_t count = 0;
     memcpy(t->back, "/quarantine", sizeof "/quarantine");
     if (strcmp(turn_field(t, "do", what, sizeof what), "retry") == 0) {
-        show_text(t, _("Retried"), TURN_SERVICE(t, SITE_TEXT, import_retry(t->cli)));
+        retry_all(t);
         return;
     }
     while (count < RECORDS_SHOWN &&
@@ -243,6 +271,8 @@ const struct route todo_routes[] = {
     {ROUTE_GET, "/todo/files", OPERATORS, task_files_get, NULL, NULL},
     {ROUTE_GET, "/todo/answers", OPERATORS, task_answers_get, NULL, NULL},
     {ROUTE_POST, "/todo/answers", OPERATORS, task_answers_post, NULL, NULL},
+    {ROUTE_GET, "/todo/mappings", OPERATORS, task_mappings_get, NULL, NULL},
+    {ROUTE_POST, "/todo/mappings", OPERATORS, task_mappings_post, NULL, NULL},
     {ROUTE_GET, "/todo/limits", OPERATORS, task_limits_get, NULL, NULL},
     {ROUTE_POST, "/todo/limits", OPERATORS, task_limits_post, NULL, NULL},
     {ROUTE_GET, "/todo/requests", OPERATORS, task_requests_get, NULL, NULL},

@@ -5,6 +5,7 @@
 
 #include "node/app/web/advice.h"
 #include "node/app/web/once.h"
+#include "node/app/web/operator/import_answer.h"
 #include "node/app/web/operator/readiness.h"
 #include "node/app/web/review/review.h"
 #include "node/app/web/turn.h"
@@ -86,7 +87,7 @@ setup_get(struct turn *turn)
 
 /* Write the first lines of `text`, which may be NULL, as paragraphs. */
 static void
-put_first_lines(struct page *page, const char *look, const char *text)
+put_first_lines(struct page *page, const char *text)
 {
     enum { LINES_SHOWN = 6 };
     for (size_t i = 0; i < LINES_SHOWN && text != NULL && *text != '\0'; i++) {
@@ -98,67 +99,33 @@ put_first_lines(struct page *page, const char *look, const char *text)
         text += text_begins_any(text_view(text), "warning: ");
 
         const size_t count = strcspn(text, "\n");
-        page_html(page, "<p class=\"tell %s\">", look);
+        page_html(page, "<p class=\"tell warn\">");
         page_put_html(page, (struct view){(const uint8_t *)text, count});
         page_html(page, "</p>");
         text += count + (text[count] == '\n');
     }
 
     if (text != NULL && *text != '\0') {
-        page_html(page, "<p class=\"tell %s\">… %s</p>", look, _("See details"));
+        page_html(page, "<p class=\"tell warn\">… %s</p>", _("See details"));
     }
 }
 
-/* Return an import's totals, which follow its last empty line, or NULL if it has none. */
-static const char *
-totals_of(const char *report)
-{
-    const char *totals = NULL;
-    for (const char *at = report; at != NULL && (at = strstr(at, "\n\n")) != NULL; at++) {
-        totals = at + 2;
-    }
-    return totals;
-}
-
-/* Begin the page that shows a service's report, and release the report.  With a `summary`, the
- * report is folded. */
+/* Write a service's report, and open the paragraph of the buttons. */
 static void
-begin_report(struct turn *turn, struct page *page, const char *verdict, const char *summary,
-             struct site_reply reply)
+put_report(const struct turn *turn, struct page *page, const struct site_reply *reply,
+           bool is_folded)
 {
-    turn->a->failed |= reply.code != 0;
-    turn_begin(turn, page, title_of(turn));
-    page_html(page, "<p class=%s role=status>%s</p>", reply.code == 0 ? "done" : "alert",
-              verdict);
-    if (summary != NULL) {
-        put_first_lines(page, "act", summary);
-        put_first_lines(page, "warn", reply.why);
-    }
-
     page_html(page,
               "<details class=card%s><summary>%s</summary><div class=in><pre>%s</pre><pre "
               "class=no>%s</pre></div></details><p class=do>",
-              summary == NULL ? " open" : "", _("See details"), reply.text, reply.why);
+              is_folded ? "" : " open", _("See details"), reply->text, reply->why);
     page_html(page, "<a class=btn href=%s>%s</a>", path_of(turn), _("Back"));
-    site_reply_free(&reply);
 }
 
-/* Does the importer's report advise this command? */
 static bool
-advises(const struct site_reply *reply, const char *command)
+advises_source(const char *text)
 {
-    return (reply->text != NULL && strstr(reply->text, command) != NULL) ||
-           (reply->why != NULL && strstr(reply->why, command) != NULL);
-}
-
-static const char *
-import_words(int exit_code)
-{
-    if (exit_code == 0) {
-        return _("The whole file was imported.");
-    }
-    return exit_code == 1 ? _("The file was read, but some of it needs your attention.")
-                          : _("The file was not imported, or only in part.");
+    return text != NULL && strstr(text, "huren source add") != NULL;
 }
 
 static void
@@ -177,24 +144,24 @@ upload_post(struct turn *turn)
     }
 
     const struct file_label label = live_form_file_name(turn->q->type, turn->q->body, "file");
-    const struct upload_file named = {label.text, file};
-    bool hold = turn_is_ticked(turn, "hold");
+    const struct page_upload upload = {
+        .file = {label.text, file}, .patients = patients, .hold = turn_is_ticked(turn, "hold")};
+    struct import_totals totals = {0};
     struct site_reply reply =
-        TURN_SERVICE(turn, SITE_TEXT, import_by_hand(turn->cli, named, patients, hold));
-    const bool needs_source = advises(&reply, "huren source add");
-    const bool needs_codes = reply.code == 1 || advises(&reply, "huren import --unmapped") ||
-                             advises(&reply, "huren quarantine");
+        TURN_SERVICE(turn, SITE_TEXT, import_by_hand(turn->cli, &upload, &totals));
+    const bool needs_source = advises_source(reply.text) || advises_source(reply.why);
     advice_drop_commands(reply.text);
     advice_drop_commands(reply.why);
-    begin_report(turn, &page, import_words(reply.code), totals_of(reply.text), reply);
+
+    turn_begin(turn, &page, title_of(turn));
+    import_answer_put(turn, &page, totals, &reply);
+    put_first_lines(&page, reply.why);
+    put_report(turn, &page, &reply, true);
     if (needs_source) {
         page_html(&page, "<a class=btn href=/sources>%s</a>", _("Sources"));
     }
-    if (needs_codes) {
-        page_html(&page, "<a class=btn href=/codes>%s</a><a class=btn href=/quarantine>%s</a>",
-                  _("Codes"), _("Messages in quarantine"));
-    }
-
+    import_answer_put_links(&page, &totals);
+    site_reply_free(&reply);
     page_html(&page, "</p>");
     turn_page(turn, &page);
 }
@@ -213,7 +180,12 @@ test_post(struct turn *turn)
                                    : TURN_SERVICE(turn, SITE_TEXT, alarm_test(turn->cli));
     const char *success =
         pacs ? _("The PACS answers.") : _("The receiver accepted the test alarm.");
-    begin_report(turn, &page, reply.code != 0 ? _("The test failed.") : success, NULL, reply);
+    turn->a->failed |= reply.code != 0;
+    turn_begin(turn, &page, title_of(turn));
+    page_html(&page, "<p class=%s role=status>%s</p>", reply.code == 0 ? "done" : "alert",
+              reply.code == 0 ? success : _("The test failed."));
+    put_report(turn, &page, &reply, false);
+    site_reply_free(&reply);
     page_html(&page, "</p>");
     turn_page(turn, &page);
 }

@@ -98,7 +98,9 @@ task_answers_post(struct turn *turn)
         TURN_SERVICE(turn, SITE_TEXT, map_add(turn->cli, row.cells, 1, false, seen));
     if (reply.code == 0) {
         site_reply_free(&reply);
-        reply = TURN_SERVICE(turn, SITE_TEXT, import_apply_map(turn->cli));
+        struct import_changes changes = {0};
+        reply = TURN_SERVICE(turn, SITE_TEXT,
+                             import_apply_changes(turn->cli, (struct remap_wish){0}, &changes));
         /* The exit code 1 only says that other messages still wait. */
         reply.code = reply.code < TURN_TROUBLE ? 0 : reply.code;
     }

@@ -25,7 +25,13 @@ json_t *task_page_posted(struct turn *turn);
 
 void task_decisions_get(struct turn *turn);
 void task_reports_get(struct turn *turn);
+task_put task_reports_put;
 void task_files_get(struct turn *turn);
+
+/* ---- task_mappings.c: the published reports after a change of the mappings ---- */
+
+void task_mappings_get(struct turn *turn);
+void task_mappings_post(struct turn *turn);
 
 /* ---- task_forms.c: the forms that end a task ---- */
 

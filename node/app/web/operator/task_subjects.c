@@ -76,8 +76,8 @@ task_decisions_get(struct turn *turn)
 
 /* ---- reports of this hospital ---- */
 
-static void
-put_reports(struct turn *turn, struct page *page, const json_t *task)
+void
+task_reports_put(struct turn *turn, struct page *page, const json_t *task)
 {
     json_auto_t *rows =
         load_rows(turn, page, task, "report-names",
@@ -97,7 +97,7 @@ put_reports(struct turn *turn, struct page *page, const json_t *task)
 void
 task_reports_get(struct turn *turn)
 {
-    task_page_show(turn, _("Reports that need attention"), put_reports);
+    task_page_show(turn, _("Reports that need attention"), task_reports_put);
 }
 
 /* ---- files that stay in a source's folder ---- */

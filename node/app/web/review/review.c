@@ -2,6 +2,7 @@
 
 #include "node/app/web/advice.h"
 #include "node/app/web/once.h"
+#include "node/app/web/operator/import_answer.h"
 #include "node/results/documents/resources.h"
 
 enum { ROWS_SHOWN = 50, FIELD_CHARS = 3000 };
@@ -229,26 +230,29 @@ decide(struct turn *turn, json_t *decisions, enum review_mode mode)
     struct page page = {0};
     struct site_reply reply = {0};
     char list[16];
-    bool is_pending = false;
+    enum review_effect effect = REVIEW_SETTLED;
+    turn_field(turn, "list", list, sizeof list);
     if (mode != REVIEW_CONFIRM || json_array_size(decisions) > 0) {
         reply = TURN_SERVICE(
             turn, SITE_TEXT,
-            review_decide(turn->cli, decisions, turn->session->user, mode, &is_pending));
+            review_decide(turn->cli, decisions, turn->session->user, mode, &effect));
     }
 
     turn->a->failed |= reply.code > 1;
     turn_begin(turn, &page, _("Codes"));
     page_html(&page, "<pre role=status>%s</pre><pre class=no>%s</pre>",
               advice_drop_commands(reply.text), advice_drop_commands(reply.why));
-    if (is_pending && turn->session != NULL) {
+    if (effect == REVIEW_NEEDS_REPAIR) {
+        import_answer_apply_rows(turn, &page);
+    }
+    if (effect == REVIEW_PENDING && turn->session != NULL) {
         html_styled_form(&page, turn->session, "/codes/agreed", "do", true);
         once_put(&page, turn);
         html_json_field(&page, "decisions", json_incref(decisions));
         page_html(&page,
                   "<input type=hidden name=list value=\"%s\"><button class=main>%s</button> <a "
                   "class=btn href=/codes>%s</a></form>",
-                  turn_field(turn, "list", list, sizeof list), _("Apply the changes"),
-                  _("Change nothing"));
+                  list, _("Apply the changes"), _("Change nothing"));
     } else {
         put_list(turn, &page, mode == REVIEW_CONFIRM ? json_array_size(decisions) : 0,
                  mode == REVIEW_APPLY);

@@ -26,4 +26,7 @@ size_t setup_open_questions(const json_t *draft);
 void setup_put_preview(struct page *page, const json_t *draft);
 void setup_put_balance(struct page *page, const json_t *trial);
 
+/* Import a file of results or patients for the source `name`, and say what it has done. */
+void sources_upload(struct turn *turn, const char *name, struct view file, bool patients);
+
 #endif

@@ -18,7 +18,7 @@ upgrade_identifiers(struct network *network)
     TRY(store_begin_write(network->engine->store, STORE_EXCHANGE, WRITE_BYTES, &txn));
     enum status st = store_log_get(txn, network->pub.id, &log);
     THEN(st, meanings_read(network, txn, &meanings));
-    THEN(st, log.size > 0 ? meanings_settle(network, txn, meanings.edition, true) : STATUS_OK);
+    THEN(st, log.size > 0 ? meanings_settle(network, txn, &meanings, true) : STATUS_OK);
     if (st != STATUS_OK) {
         store_abort(txn);
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;

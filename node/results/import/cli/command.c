@@ -77,14 +77,14 @@ cmd_import(struct cli *cli, int argc, char **argv)
 }
 
 int
-import_by_hand(struct cli *cli, struct upload_file file, bool patients, bool hold)
+import_by_hand(struct cli *cli, const struct page_upload *upload, struct import_totals *totals)
 {
     struct cli survey;
-    if (!patients && survey_begin(cli, &survey)) {
-        import_survey_upload(&survey, file);
+    if (!upload->patients && upload->source == NULL && survey_begin(cli, &survey)) {
+        import_survey_upload(&survey, upload->file);
         if (!survey_end(cli, &survey)) {
             return CLI_TROUBLE;
         }
     }
-    return import_from_page(cli, file, patients, hold);
+    return import_from_page(cli, upload, totals);
 }

@@ -5,6 +5,7 @@
 #include "node/core/commands/cli.h"
 #include "node/results/import/codes/codemap.h"
 #include "node/results/import/import.h"
+#include "node/results/import/services.h"
 #include "node/results/import/upload_file.h"
 #include "node/results/publish/outcome.h"
 #include "proto/base.h"
@@ -17,7 +18,8 @@ struct folder_watch;
 int import_command(struct cli *cli, int argc, char **argv, bool surveys,
                    struct folder_watch *watch, const char **preface);
 /* Import a file that the operator uploaded on a page. */
-int import_from_page(struct cli *cli, struct upload_file file, bool patients, bool hold);
+int import_from_page(struct cli *cli, const struct page_upload *upload,
+                     struct import_totals *totals);
 /* Import an uploaded file of reports (import_upload_from) or of patients (import_patients_from)
  * for the source `sender`, which may be NULL.  CLI_YES means that every record is stored or in
  * the quarantine. */
@@ -33,9 +35,12 @@ MUST_USE bool import_read_upload(struct cli *cli, const struct import_options *o
  * clinic has no source or several. */
 const char *import_clinic_source(const struct import_options *options);
 /* Publish the quarantined records that the profile of `source` now covers, including its
- * `sample` file, which may be NULL.  Without a source, apply the code map to all records and
- * published reports.  Print nothing about records that stay in the quarantine. */
+ * `sample` file, which may be NULL.  Print nothing about records that stay in the quarantine.
+ */
 MUST_USE bool import_retry_source(struct cli *cli, const char *source, const char *sample);
+/* Whoever publishes waiting records by itself holds this lock (lock_or_say), and so does a page
+ * that has to say how many a patient table has released. */
+#define QUARANTINE_LOCK "quarantine"
 /* List the unmapped codes of an uploaded file, and store nothing. */
 void import_survey_upload(struct cli *cli, struct upload_file file);
 
@@ -60,6 +65,11 @@ MUST_USE bool dictionary_stored(struct cli *cli, json_t **orders);
 /* Run `huren map --xlsx` and `--review`. */
 int map_write_book(struct cli *cli, const char *path);
 int map_read_book(struct cli *cli, const char *path, bool agrees);
+/* Do what is due of the jobs of import/remap_job.h, as the daemon's worker does. */
+int map_apply(struct cli *cli);
+/* Do as `huren import --retry`.  import_apply_map prints only the totals. */
+int import_retry(struct cli *cli);
+int import_apply_map(struct cli *cli);
 /* Run `huren map --orders`. */
 int map_dictionary(struct cli *cli, const char *path);
 

@@ -15,7 +15,6 @@
 #include "node/results/import/cli/import_state.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/large_file.h"
-#include "node/results/import/cli/pending_parts.h"
 #include "node/results/import/cli/unmapped.h"
 #include "node/results/import/import.h"
 #include "node/results/import/sheets/csv.h"
@@ -257,12 +256,9 @@ import_execute(struct import *im, const struct import_options *o, bool retry, in
         im->importer->atomic = im->atomic;
     }
     if (retry) {
-        im->rest = rest_new();
         ok = import_retry_all(im);
     }
     ok = import_paths(im, argc, argv) && ok;
-    rest_free(im->rest);
-    im->rest = NULL;
     if (im->collects != NULL) {
         ok = (im->xlsx != NULL ? unmapped_write(im->cli, im->collects, im->xlsx)
                                : unmapped_print(im->cli, im->collects)) &&

@@ -1,12 +1,16 @@
 /* import/cli/import_retry.c: reads quarantined records and published reports again. */
 #include "node/results/import/cli/import_state.h"
 
+#include <unistd.h>
+
+#include "node/core/commands/files.h"
 #include "node/results/documents/open_io.h"
 #include "node/results/import/cli/first_table.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/outcome.h"
 #include "node/results/import/cli/pending_parts.h"
+#include "node/results/import/cli/published.h"
 #include "node/results/import/cli/remap.h"
 #include "node/results/import/cli/removed_sources.h"
 #include "node/results/import/reader_io.h"
@@ -136,53 +140,79 @@ retry_waiting(struct import *im)
 static bool
 retry_published(struct import *im)
 {
-    struct remap r = {.importer = im->importer,
-                      .options = im->options,
-                      .mode = im->withdraws ? REPAIR_CONFIRMED : REPAIR_GUARDED,
-                      .collects = im->collects,
-                      .only_newest = im->only_newest};
-    const bool ok = remap_published(&r);
-    im->results += r.results;
-    im->unmapped += r.unmapped;
-    im->refused += r.is_withheld;
+    if (im->collects != NULL) {
+        return published_list_unmapped(im->importer, im->options, im->only_newest,
+                                       im->collects);
+    }
+
+    const struct remap_wish wish = {.is_asked = true, .releases_any = im->withdraws};
+    struct remap_job job;
+    const bool ok = remap_published(im->importer, im->options, wish, REMAP_FOR_COMMAND, &job);
+    im->results += job.results;
+    im->unmapped += job.unmapped;
+    im->refused += job.stage == REMAP_HELD;
+    return ok;
+}
+
+bool
+import_retry_waiting(struct import *im)
+{
+    im->rest = rest_new();
+    const bool ok = retry_waiting(im) && rest_join(im->rest, im->importer, retry_record, im);
+    rest_free(im->rest);
+    im->rest = NULL;
     return ok;
 }
 
 bool
 import_retry_all(struct import *im)
 {
-    return retry_waiting(im) && rest_join(im->rest, im->importer, retry_record, im) &&
-           (im->due || retry_published(im));
+    if (!im->due) {
+        return import_retry_waiting(im) && retry_published(im);
+    }
+
+    const int lock = lock_or_say(im->cli, QUARANTINE_LOCK);
+    if (lock < 0) {
+        return false;
+    }
+    const bool ok = import_retry_waiting(im);
+    (void)close(lock);
+    return ok;
+}
+
+/* With `prints`, end with the counts if a report has changed. */
+static bool
+retry_quietly(struct import *im, bool prints, struct importer_counts *out)
+{
+    struct ingest in;
+    bool good = ingest_begin(&in, im->cli, INGEST_REQUEST);
+    if (good) {
+        im->options = &in.options;
+        im->importer = in.importer;
+        im->retrying = im->quiet = true;
+        importer_tell(in.importer, outcome_ignore, NULL);
+        good = import_retry_waiting(im);
+
+        const struct importer_counts *counts = &in.importer->counts;
+        if (prints && counts->published + counts->corrected + counts->withdrawn > 0) {
+            good = importer_count_quarantine(in.importer) && good;
+            import_print_counts(im->cli, counts, true);
+        }
+        *out = *counts;
+    }
+    ingest_end(&in);
+    return good;
 }
 
 bool
 import_retry_source(struct cli *cli, const char *source, const char *sample)
 {
-    struct ingest in;
-    struct import im = {.cli = cli,
-                        .options = &in.options,
-                        .retrying = true,
-                        .quiet = true,
-                        .source = source,
-                        .path = sample,
-                        .rest = rest_new()};
-    bool good = ingest_begin(&in, cli, INGEST_REQUEST);
-    if (good) {
-        im.importer = in.importer;
-        if (source != NULL || !cli->json) {
-            importer_tell(in.importer, outcome_ignore, NULL);
-        }
-        good = retry_waiting(&im) && (source != NULL || retry_published(&im));
-        const struct importer_counts *c = &in.importer->counts;
-        const unsigned changed = c->published + c->corrected + c->withdrawn;
-        if (changed > 0 && source == NULL && !cli->json) {
-            cli_print(cli, "The code map also updated %u earlier reports.\n", changed);
-        } else if (changed > 0) {
-            good = importer_count_quarantine(in.importer) && good;
-            import_print_counts(cli, c, true);
-        }
-    }
-    ingest_end(&in);
-    rest_free(im.rest);
-    return good;
+    struct import im = {.cli = cli, .source = source, .path = sample};
+    return retry_quietly(&im, true, &(struct importer_counts){0});
+}
+
+bool
+import_release(struct cli *cli, const char *source, struct importer_counts *out)
+{
+    return retry_quietly(&(struct import){.cli = cli, .source = source}, false, out);
 }

@@ -7,6 +7,7 @@
 #include "node/results/import/cli/command.h"
 #include "node/results/import/cli/importer.h"
 #include "node/results/import/import.h"
+#include "node/results/import/totals.h"
 
 /* The file name that an upload has in messages and in the quarantine.  Its own name may follow
  * after a slash (import_upload_label). */
@@ -38,7 +39,7 @@ struct import {
     /* If not NULL, only the records of this source are retried. */
     const char *source;
     json_t *backlog;  /* If not NULL, reports are only noted here, not stored or printed. */
-    bool only_newest; /* see `only_newest` in struct remap */
+    bool only_newest; /* see published_list_unmapped */
     struct folder_watch *watch; /* NULL unless a watched folder is being read */
     const char *path;           /* the file argument that is being read, or NULL */
     bool folders;
@@ -90,11 +91,18 @@ enum status import_take_problem(void *user, const struct problem *problem);
 
 /* Read the quarantine again and, unless im->due is set, the published reports. */
 bool import_retry_all(struct import *im);
+/* Read only the quarantine again. */
+MUST_USE bool import_retry_waiting(struct import *im);
+/* Publish silently what waits in the quarantine and can be published now.  Unless `source` is
+ * NULL, only its records are read. */
+MUST_USE bool import_release(struct cli *cli, const char *source, struct importer_counts *out);
 
 void import_add_counts(struct import *im, const struct import_counts *counts);
 void import_print_counts(struct cli *cli, const struct importer_counts *counts,
                          bool has_totals);
 /* Print the counts, and return the exit code.  `ok`: all input was read and stored. */
 int import_conclude(const struct import *im, bool ok);
+/* Sum up an import that had an importer, and has ended with this exit code. */
+struct import_totals import_totals_of(const struct import *im, int exit_code);
 
 #endif

@@ -92,3 +92,21 @@ import_conclude(const struct import *im, bool ok)
     }
     return im->refused > 0 || im->unmapped > 0 || kept_out ? CLI_NO : CLI_YES;
 }
+
+struct import_totals
+import_totals_of(const struct import *im, int exit_code)
+{
+    const struct importer_counts *counts = &im->importer->counts;
+    return (struct import_totals){.published = counts->published,
+                                  .corrected = counts->corrected,
+                                  .withdrawn = counts->withdrawn,
+                                  .unchanged = counts->repeats,
+                                  .mended = counts->refilled + counts->merged,
+                                  .left_out =
+                                      counts->kept_out + counts->barred + counts->failed,
+                                  .postponed = counts->queued + counts->waiting,
+                                  .quarantined = counts->quarantined,
+                                  .unmapped = im->unmapped,
+                                  .patients = counts->noted,
+                                  .has_faults = exit_code != CLI_YES};
+}

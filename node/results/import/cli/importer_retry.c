@@ -102,6 +102,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
 {
     const char *only = im->network;
     bool held_parts = false;
+    size_t seen = 0;
     struct view blobs[RETRY_AT_ONCE];
     json_auto_t *after = json_string("");
     bool ok = importer_flush(im); /* First send any reports that are still buffered. */
@@ -142,7 +143,9 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
         ok = importer_flush(im) && ok && !im->lost &&
              json_array_extend(drop, im->settled) == 0 && drop_records(im, drop);
         json_array_clear(im->settled);
-    } while (ok && im->blob_count > 0);
+        seen += im->blob_count;
+        im->retry_was_cut = im->retry_max != 0 && seen >= im->retry_max;
+    } while (ok && im->blob_count > 0 && !im->retry_was_cut);
     importer_forget_blobs(im);
     im->blobs = NULL;
     im->network = only != NULL ? only : im->network;

@@ -57,6 +57,8 @@ struct importer {
     } kept_as[KEPT_AT_ONCE];
     /* If set, importer_retry reads this source's kept rows in place of the waiting records. */
     const char *remarked_by;
+    size_t retry_max;   /* Unless this is 0, importer_retry ends after about so many records, */
+    bool retry_was_cut; /* and sets this if more may follow. */
     /* during a retry, the quarantine's metadata of the current record */
     const json_t *waited;
     struct view waited_bytes; /* during a retry, the bytes of the current record */

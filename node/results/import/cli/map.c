@@ -119,12 +119,12 @@ list_exact(struct cli *cli, const struct codemap *m, const json_t *codes, bool a
 
 /* The unmapped codes of what is stored, as an array; NULL: an error was written. */
 static json_t *
-stored_codes(struct cli *cli)
+stored_codes(struct cli *cli, bool only_newest)
 {
     struct cli listing = *cli;
     listing.json = true;
     listing.answers = json_array();
-    if (import_list_unmapped(&listing, false) != CLI_YES) {
+    if (import_list_unmapped(&listing, only_newest) != CLI_YES) {
         json_decref(listing.answers);
         listing.answers = NULL;
     }
@@ -164,39 +164,29 @@ add_exact_of(struct cli *cli, const json_t *codes, bool automatic, bool dry_run)
 }
 
 int
-map_exact(struct cli *cli, bool dry_run)
+map_exact(struct cli *cli, bool only_newest, bool dry_run)
 {
-    json_auto_t *codes = stored_codes(cli);
-    const int code = add_exact_of(cli, codes, false, dry_run);
-    if (code != CLI_YES || dry_run) {
-        return code;
-    }
-    const bool is_for_page = cli->bare;
-    return is_for_page ? import_apply_map(cli) : import_retry(cli);
+    json_auto_t *codes = stored_codes(cli, only_newest);
+    return add_exact_of(cli, codes, false, dry_run);
 }
 
 bool
 map_before_import(struct cli *cli, const json_t *codes)
 {
     size_t matched = 0;
-    bool good = true;
-    for (size_t i = 0; i < json_array_size(codes); i++) {
-        matched += is_accepted(json_array_get(codes, i), true);
+    JSON_EACH (code, codes) {
+        matched += is_accepted(code, true);
     }
-    if (matched > 0) {
-        json_t *stored = stored_codes(cli); /* earlier results may wait for the same codes */
-        if (!cli->json) {
-            struct page note = {0};
-            page_put(&note, "%s",
-                     _("These tests are mapped by their names (`map: exact` in "
-                       "config.yaml). Please check them:\n"));
-            short_form_print(cli->out, &note);
-        }
-        good = add_exact_of(cli, codes, true, false) == CLI_YES;
-        if (good && json_array_size(stored) > 0) {
-            (void)!import_retry_source(cli, NULL, NULL); /* it reports its own failures */
-        }
-        json_decref(stored);
+    if (matched == 0) {
+        return true;
     }
-    return good;
+
+    if (!cli->json) {
+        struct page note = {0};
+        page_put(&note, "%s",
+                 _("These tests are mapped by their names (`map: exact` in "
+                   "config.yaml). Please check them:\n"));
+        short_form_print(cli->out, &note);
+    }
+    return add_exact_of(cli, codes, true, false) == CLI_YES;
 }

@@ -25,8 +25,7 @@ preview_retry(const struct cli *cli)
         return;
     }
     if (ingest_begin(&in, &quiet, INGEST_REQUEST)) {
-        (void)!remap_published(&(struct remap){
-            .importer = in.importer, .options = &in.options, .mode = REPAIR_PREVIEW});
+        (void)!remap_preview(in.importer, &in.options);
     }
     ingest_end(&in);
     (void)fclose(quiet.err);
@@ -52,7 +51,9 @@ print_row(struct cli *cli, const char *const cells[CODEMAP_CELLS])
                   "that wait\n",
                   shell_word(cells[2]).text, cells[3]);
     } else {
-        cli_print(cli, "%s now means %s; huren import --retry applies it to earlier reports\n",
+        cli_print(cli,
+                  "%s now means %s; a running node applies it to earlier reports within a "
+                  "minute, and huren import --retry at once\n",
                   cells[2], cells[3]);
     }
 }
@@ -86,35 +87,30 @@ int
 cmd_map(struct cli *cli, int argc, char **argv)
 {
     const char *sender, *system, *unit, *specimen, *orders, *xlsx, *review;
-    bool exact, dry_run, retry, update, agrees;
-    const struct cli_option options[] = {{"--sender", .value = &sender},
-                                         {"--system", .value = &system},
-                                         {"--unit", .value = &unit},
-                                         {"--specimen", .value = &specimen},
-                                         {"--orders", .value = &orders},
-                                         {"--xlsx", .value = &xlsx},
-                                         {"--review", .value = &review},
-                                         {"--yes", .flag = &agrees},
-                                         {"--update", .flag = &update},
-                                         {"--exact", .flag = &exact},
-                                         {"--dry-run", .flag = &dry_run},
-                                         {"--retry", .flag = &retry},
-                                         {0}};
+    bool exact, dry_run, retry, update, applies, agrees;
+    const struct cli_option options[] = {
+        {"--sender", .value = &sender}, {"--system", .value = &system},
+        {"--unit", .value = &unit},     {"--specimen", .value = &specimen},
+        {"--orders", .value = &orders}, {"--xlsx", .value = &xlsx},
+        {"--review", .value = &review}, {"--yes", .flag = &agrees},
+        {"--update", .flag = &update},  {"--apply", .flag = &applies},
+        {"--exact", .flag = &exact},    {"--dry-run", .flag = &dry_run},
+        {"--retry", .flag = &retry},    {0}};
     if (!cli_options(cli, options, &argc, argv)) {
         return CLI_TROUBLE;
     }
 
     const bool has_row = argc > 1 || retry || sender != NULL || system != NULL ||
                          unit != NULL || specimen != NULL;
-    const int tables = (orders != NULL) + (xlsx != NULL) + (review != NULL) + update;
+    const int tables = (orders != NULL) + (xlsx != NULL) + (review != NULL) + update + applies;
     const bool has_others = has_row || exact || dry_run;
     if (orders != NULL && has_others) {
         return cli_error(cli, CLI_TROUBLE, "--orders cannot be combined with other arguments");
     }
     if (tables > 1 || (tables > 0 && has_others) || (agrees && review == NULL)) {
-        return cli_error(
-            cli, CLI_TROUBLE,
-            "--xlsx, --review and --update stand alone, and --yes goes only with --review");
+        return cli_error(cli, CLI_TROUBLE,
+                         "--xlsx, --review, --update and --apply stand alone, and --yes goes "
+                         "only with --review");
     }
     if (orders != NULL) {
         return map_dictionary(cli, orders);
@@ -128,8 +124,12 @@ cmd_map(struct cli *cli, int argc, char **argv)
     if (update) {
         return review_update(cli);
     }
+    if (applies) {
+        return map_apply(cli);
+    }
     if (exact && !has_row) {
-        return map_exact(cli, dry_run);
+        const int code = map_exact(cli, false, dry_run);
+        return code == CLI_YES && !dry_run ? import_retry(cli) : code;
     }
     if (exact || dry_run) {
         return cli_error(cli, CLI_TROUBLE, "--exact can be combined only with --dry-run");

@@ -66,9 +66,7 @@ map_add_rows(struct cli *cli, const char *const *cells, size_t rows, bool is_unm
             code = cli_error(cli, CLI_TROUBLE, "%s",
                              error.reason[0] != '\0' ? error.reason : status_text(st));
         } else {
-            if (keeps_edition) {
-                codemap_keep_edition(cli->home, csv);
-            }
+            codemap_announce(cli->home, csv, keeps_edition);
             code = write_or_say(cli, path, csv, 0644, true);
         }
     } else {

@@ -40,9 +40,9 @@ struct quarantine {
      */
     char since[32];
     size_t explained;
-    json_t *arrivals;      /* If not NULL, this gets the time of each record. */
-    json_t *clinics;       /* how many of the dropped records are each hosted clinic's */
-    const char *from;      /* and only records of this file or sender; NULL: of all */
+    json_t *arrivals; /* If not NULL, this gets the time of each record. */
+    json_t *clinics;  /* how many of the dropped records are each hosted clinic's */
+    const char *from; /* and only records of this file or sender; NULL: of all */
 };
 
 struct explanation {

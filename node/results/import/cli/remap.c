@@ -1,455 +1,425 @@
 #include "node/results/import/cli/remap.h"
 
-#include <stdlib.h>
+#include <sys/param.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "node/core/commands/files.h"
 #include "node/core/home/progress_io.h"
-#include "node/results/import/again.h"
+#include "node/results/import/cli/codemap.h"
+#include "node/results/import/cli/command.h"
 #include "node/results/import/cli/importer_state.h"
-#include "node/results/source/sighting.h"
-#include "proto/memory.h"
-#include "proto/pbcheck.h"
+#include "node/results/import/cli/published.h"
+#include "node/results/import/cli/remap_block.h"
+#include "node/results/import/remap_job_io.h"
+#include "node/results/import/review/files_io.h"
+#include "proto/json/json_set.h"
 
-/* REPAIR_PREVIEW reads only so many of the newest entries, because the retry that follows it
- * reads them all. */
-enum { PREVIEWED_ENTRIES_MAX = 1000 };
+struct remap {
+    struct importer *importer;
+    struct import_options options;
+    struct remap_wish wish; /* It counts only in the first slice. */
+    enum remap_manner manner;
+    bool is_private; /* The jobs are not stored, and settle nothing. */
 
-enum purpose { TO_SURVEY, TO_COUNT, TO_REPLACE };
+    /* The code map is loaded again whenever it changes, lest a job settle what it never saw. */
+    struct codemap *map;
+    json_t *editions; /* the `mappings` of each network under which `map` is known to hold */
+    int64_t stamp;
 
-/* One walk over the reports of a network. */
-struct walk {
-    struct remap *remap;
-    enum purpose purpose;
-    json_t *newest;
-    /* For each entry below `size`, whether later walks must read it.  NULL without a survey. */
-    bool *is_notable;
-    json_int_t first; /* the entry at which it begins */
-    json_int_t size;  /* the size of the log before the first walk */
-    /* List the reports that cannot be reopened, because a change may affect them. */
-    bool lists_closed;
-    bool withholds;
-    struct repair_counts counts;
-    size_t left;       /* counts unrepaired reports that may have to be sent again */
-    size_t refusing;   /* counts reports that contradict a changed code map row */
-    size_t losing;     /* counts the reports among `counts.withdraws` that only lose an item */
-    size_t unmapped;   /* reports that have an unmapped code */
-    bool aside_gained; /* A code mapped to "-" (no item) now counts as unmapped. */
-    struct published was;
-    const json_t *facts; /* the daemon's metadata of the current report */
+    json_t *jobs, *newest; /* the contents of REMAP_JOBS and REMAP_NEWEST */
+    /* For each network that was worked on, what its job had changed before this call. */
+    json_t *before;
+    bool is_running, has_worked; /* of the present slice */
 };
 
 static bool
-is_withdrawal(const struct walk *walk)
+store(struct cli *cli, const char *name, const json_t *content)
 {
-    return walk->was.loses_item || json_flag(walk->facts, "no_patient");
+    char error[FILE_ERROR_CHARS];
+    return remap_file_write(cli->home, name, content, error) == STATUS_OK ||
+           cli_fail(cli, "%s", error);
 }
 
-static bool
-is_changed(const struct walk *walk)
+/* Return STATUS_NOT_FOUND if the network has no key, so that nothing can be published. */
+static enum status
+read_facts(struct importer *im, struct remap_facts *out)
 {
-    return walk->was.is_changed || json_flag(walk->facts, "other_patient");
+    json_auto_t *state = NULL;
+    const int64_t stamp = review_stamp(im->cli->home);
+    TRY(published_fetch_from(im, "none", 0, &state));
+    *out = (struct remap_facts){.edition = json_number(state, "edition"),
+                                .mappings = json_number(state, "mappings"),
+                                .updated_s = json_number(state, "updated"),
+                                .stamp = stamp,
+                                .size = json_number(state, "size"),
+                                .is_changed = json_flag(state, "changed"),
+                                .is_remapped = json_flag(state, "remapped"),
+                                .is_assumed = json_flag(state, "assumed"),
+                                .awaits_resending = json_flag(state, "resend"),
+                                .has_unexplained = json_flag(state, "unexplained"),
+                                .is_aside_unchecked = json_flag(state, "unchecked")};
+    return state == NULL ? STATUS_NOT_FOUND : STATUS_OK;
 }
 
 static enum status
-replace_part(void *user, const struct imported *part)
+refresh_map(struct remap *remap, const char *network, const struct remap_facts *facts)
 {
-    const struct walk *walk = user;
-    const bool is_explained_now = walk->was.is_unexplained && !part->uncoded;
-    const bool must_wait = walk->withholds && is_withdrawal(walk);
-    if (walk->purpose != TO_REPLACE || must_wait || !(is_changed(walk) || is_explained_now)) {
+    const bool is_current = remap->stamp == facts->stamp &&
+                            json_number(remap->editions, network) == facts->mappings;
+    if (remap->is_private || is_current) {
         return STATUS_OK;
     }
-    struct imported imported = *part;
-    imported.again = (uint64_t)json_number(walk->facts, "leaf") + 1;
-    imported.sent_s = json_number(walk->facts, "sent");
-    return importer_report(walk->remap->importer, &imported);
-}
 
-static void
-collect_code(void *user, const struct import_unmapped *unmapped)
-{
-    const struct walk *walk = user;
-    unmapped_add(walk->remap->collects, unmapped);
-}
-
-static void
-list_for_resending(struct walk *walk, const char *day, const char *number, const char *why)
-{
-    char shown[200];
-    walk->left++;
-    if (walk->purpose == TO_REPLACE) {
-        text_show(text_view(number), shown, sizeof shown);
-        (void)cli_error(walk->remap->importer->cli, CLI_NO,
-                        "%.10s report %s is unchanged, because %s", day, shown, why);
-    }
-}
-
-static void
-mark_notable(struct walk *walk, const json_t *facts)
-{
-    const json_int_t leaf = json_number(facts, "leaf");
-    if (walk->purpose == TO_SURVEY && leaf < walk->size) {
-        walk->is_notable[leaf] = true;
-    }
-}
-
-/* Whether the current report is right as it is, and has nothing that the command mentions. */
-static bool
-is_settled(const struct walk *walk, const struct import_counts *counts)
-{
-    const struct published *was = &walk->was;
-    const bool lacks_item = counts->unmapped > 0 || was->is_unexplained;
-    const bool is_in_doubt = was->contradicts || was->is_uncertain;
-    return !is_changed(walk) && !is_withdrawal(walk) && !lacks_item && !is_in_doubt;
-}
-
-static enum status
-visit_report(struct walk *walk, const json_t *facts, struct view packed)
-{
-    struct remap *remap = walk->remap;
-    const struct import_handler handler = {walk, replace_part, NULL,
-                                           remap->collects == NULL ? NULL : collect_code};
-    struct import_counts counts = {0};
-    struct pb_box box;
-    enum status st = pb_open(&box, &hr__report__descriptor, packed, REPORT_BYTES_MAX);
-    walk->facts = facts;
-    walk->was = (struct published){.report = box.message,
-                                   .reading = json_object_get(facts, "reading"),
-                                   .is_unexplained = json_flag(facts, "uncoded"),
-                                   .newest = walk->newest,
-                                   .surveys = walk->purpose == TO_SURVEY};
-    THEN(st, import_again(remap->options, &walk->was, &handler, &counts));
-    if (st == STATUS_OK && json_number(facts, "leaf") < walk->size) {
-        if (!is_settled(walk, &counts)) {
-            mark_notable(walk, facts);
-        }
-        walk->counts.published += walk->purpose == TO_SURVEY;
-        walk->unmapped += counts.unmapped > 0;
-        walk->refusing += walk->was.contradicts;
-        walk->counts.withdraws += is_withdrawal(walk);
-        walk->losing += walk->was.loses_item && !json_flag(walk->facts, "no_patient");
-        walk->counts.corrects += is_changed(walk) && !is_withdrawal(walk);
-        walk->aside_gained |=
-            counts.unmapped > 0 && !walk->was.is_unexplained && !walk->was.is_changed;
-        if (walk->purpose == TO_REPLACE && (counts.unmapped > 0 || walk->was.is_unexplained)) {
-            remap->results += counts.results;
-            remap->unmapped += counts.unmapped;
-        }
-        if (walk->was.is_uncertain) {
-            list_for_resending(walk, walk->was.report->examined_at, walk->was.report->report_id,
-                               _("the changed row may mean another test or sender"));
-        }
-    }
-
-    pb_close(&box);
-    return st;
-}
-
-static enum status
-ask_for_page(struct importer *im, json_t *args, json_t **page)
-{
-    importer_forget_blobs(im);
-    if (importer_call(im, "uncoded", args, NULL, 0) != CLI_YES) {
+    /* The charter's sensitive items are those of all networks. */
+    struct importer *im = remap->importer;
+    json_auto_t *sensitive = NULL;
+    codemap_free(remap->map);
+    remap->options.map = remap->map = codemap_load(im->cli, NULL, 0);
+    im->network = NULL;
+    const bool is_loaded =
+        remap->map != NULL && importer_update_sensitive(im, remap->map, &sensitive);
+    im->network = network;
+    if (!is_loaded) {
+        json_object_clear(remap->editions);
         return STATUS_UNAVAILABLE;
     }
-    *page = json_incref(json_array_get(im->answers, 0));
-    return json_array_size(json_object_get(*page, "reports")) == im->blob_count
-               ? STATUS_OK
-               : STATUS_NO_MEMORY;
-}
 
-enum status
-remap_read_page(struct importer *im, const char *which, json_int_t from, json_t **page)
-{
-    json_auto_t *args = json_pack("{s:s,s:I}", "which", which, "from", from);
-    return ask_for_page(im, args, page);
-}
-
-/* Fetch the next notable reports, and after the last of them the entries that were appended. */
-static enum status
-read_notable(const struct walk *walk, json_int_t from, json_t **page)
-{
-    enum { AT_ONCE = 64 };
-    struct importer *im = walk->remap->importer;
-    json_auto_t *only = json_array();
-    json_int_t leaf = from;
-    for (; leaf < walk->size && json_array_size(only) < AT_ONCE; leaf++) {
-        if (walk->is_notable[leaf]) {
-            (void)json_array_append_new(only, json_integer(leaf));
-        }
-    }
-    if (json_array_size(only) == 0) {
-        return remap_read_page(im, "all", leaf, page);
-    }
-
-    json_auto_t *args = json_pack("{s:s,s:I,s:O}", "which", "all", "from", from, "only", only);
-    return ask_for_page(im, args, page);
-}
-
-/* Visit the published reports that `which` selects.  Entries that the walk itself appends are
- * visited too, since a report may need two steps. */
-static enum status
-walk_reports(struct walk *walk, const char *which, enum purpose purpose)
-{
-    struct importer *im = walk->remap->importer;
-    const bool follows_survey = walk->is_notable != NULL && purpose != TO_SURVEY;
-    walk->purpose = purpose;
-    walk->counts.corrects = walk->counts.withdraws = 0;
-    walk->left = walk->refusing = walk->losing = 0;
-    progress_step(purpose == TO_REPLACE ? _("correcting published reports")
-                                        : _("comparing published reports"),
-                  (uint64_t)(walk->size - walk->first));
-    for (json_int_t from = walk->first;;) {
-        json_auto_t *page = NULL;
-        TRY(follows_survey ? read_notable(walk, from, &page)
-                           : remap_read_page(im, which, from, &page));
-        const json_int_t next = json_number(page, "next");
-        if (next <= from) {
-            return STATUS_OK;
-        }
-        JSON_EACH (facts, json_object_get(page, "reports")) {
-            TRY(visit_report(walk, facts, im->blobs[facts_at]));
-        }
-        JSON_EACH (closed, walk->lists_closed ? json_object_get(page, "closed") : NULL) {
-            mark_notable(walk, closed);
-            list_for_resending(
-                walk, json_text(closed, "day"),
-                json_has_text(closed, "day") ? json_text(closed, "report_id") : "?",
-                _("an earlier release stored it without the means to reopen it"));
-        }
-        const bool has_sent = im->count > 0;
-        TRY(importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE);
-        progress_done(next <= walk->size ? (uint64_t)(next - from) : 0);
-        if (!has_sent && next >= json_number(page, "size")) {
-            return STATUS_OK;
-        }
-        from = next;
-    }
-}
-
-/* List the unmapped codes of the newest reports.  Pages can only be read forwards, so step back
- * through the log in ranges of doubling size. */
-static enum status
-list_newest(struct walk *walk, const char *which)
-{
-    enum { REPORTS = 1000 };
-    struct importer *im = walk->remap->importer;
-    walk->purpose = TO_COUNT;
-    walk->unmapped = 0;
-    for (json_int_t end = walk->size, span = REPORTS; end > 0; end -= span, span *= 2) {
-        for (json_int_t from = end > span ? end - span : 0;
-             from < end && walk->unmapped < REPORTS;) {
-            json_auto_t *page = NULL;
-            TRY(remap_read_page(im, which, from, &page));
-            JSON_EACH (facts, json_object_get(page, "reports")) {
-                if (json_number(facts, "leaf") < end) {
-                    TRY(visit_report(walk, facts, im->blobs[facts_at]));
-                }
-            }
-            from = json_number(page, "next") > from ? json_number(page, "next") : end;
-        }
-    }
+    remap->stamp = facts->stamp;
+    json_set_number(remap->editions, network, facts->mappings);
     return STATUS_OK;
 }
 
-/* Count and print how many reports the change corrects and withdraws.  Set *is_needed if there
- * are any, or if some may have to be sent again. */
+/* Tell the daemon what a job that has just ended has settled. */
 static enum status
-preview(struct walk *walk, bool *is_needed)
+settle(struct importer *im, const struct remap_job *job, const struct remap_facts *facts)
 {
-    struct cli *cli = walk->remap->importer->cli;
-    const struct repair_counts *counts = &walk->counts;
-    progress_begin();
-    enum status st = walk_reports(walk, "all", TO_SURVEY);
-    if (counts->corrects + counts->withdraws + walk->refusing > 0) {
-        THEN(st, walk_reports(walk, "all", TO_COUNT));
+    json_auto_t *done = json_object();
+    if (job->reads_aside) {
+        json_set_flag(done, "settled", !job->aside_gained);
+    }
+    if (job->compares_all && job->stage == REMAP_DONE) {
+        json_set_number(done, "edition", job->edition);
+        json_set_number(done, "mappings", job->mappings);
+        const bool only_repeats_list =
+            job->left > 0 && facts->awaits_resending && !facts->is_changed;
+        if (!only_repeats_list) {
+            json_set_flag(done, "resend", job->left > 0);
+        }
     }
 
-    progress_end();
-    TRY(st);
-    if (counts->corrects + counts->withdraws > 0 && !cli->json) {
-        cli_print(cli, "This corrects %zu published reports and withdraws %zu.\n",
-                  counts->corrects + walk->losing, counts->withdraws - walk->losing);
+    const bool is_noted = json_object_size(done) == 0 ||
+                          importer_call(im, "uncoded-checked", done, NULL, 0) == CLI_YES;
+    return is_noted ? STATUS_OK : STATUS_UNAVAILABLE;
+}
+
+/* Advance a running job as far as one block's budget goes. */
+static enum status
+advance(struct remap *remap, const char *network, struct remap_job *job,
+        const struct remap_facts *facts)
+{
+    struct remap_block block = {.importer = remap->importer,
+                                .options = &remap->options,
+                                .job = job,
+                                .facts = facts,
+                                .consents = json_object_get(remap->jobs, "consents"),
+                                .newest = json_object_in(remap->newest, network),
+                                .lists_left = remap->manner == REMAP_FOR_COMMAND,
+                                .budget = REMAP_BLOCK_REPORTS};
+    while (remap_job_is_running(job) && block.budget > 0) {
+        TRY(remap_block_run(&block));
+        if (job->position <= job->floor) {
+            struct remap_facts now;
+            TRY(read_facts(remap->importer, &now));
+            remap_job_end_stage(job, facts, now.size);
+        }
     }
-    if (walk->refusing > 0 && !cli->json) {
+
+    progress_step(_("correcting published reports"), (uint64_t)job->top);
+    progress_done(
+        (uint64_t)(job->stage == REMAP_COMPARING ? job->top - job->position : job->top));
+    if (remap_job_is_running(job)) {
+        return STATUS_OK;
+    }
+    json_object_del(remap->newest, network);
+    return remap->is_private ? STATUS_OK : settle(remap->importer, job, facts);
+}
+
+static bool
+renew(struct remap *remap, struct remap_job *job, const struct remap_facts *facts)
+{
+    if (remap->is_private && job->stage != REMAP_NONE) {
+        return false;
+    }
+
+    const bool has_consents = json_object_size(json_object_get(remap->jobs, "consents")) > 0;
+    const bool follows_update = job->updated_s != facts->updated_s;
+    if (!remap_job_renew(job, facts, remap->wish, has_consents)) {
+        return false;
+    }
+    if (follows_update && remap->manner != REMAP_FOR_COMMAND) {
+        json_set_flag(remap->jobs, "retries", true);
+    }
+    job->compares_all |= remap->options.home_map != NULL;
+    job->reads_aside |= remap->is_private || remap->options.sender != NULL;
+    return true;
+}
+
+static enum status
+work_in_network(void *user, const char *network)
+{
+    struct remap *remap = user;
+    struct remap_facts facts;
+    const enum status st = read_facts(remap->importer, &facts);
+    if (st != STATUS_OK) {
+        return none_is_fine(st);
+    }
+
+    struct remap_job job = remap_job_of(remap->jobs, network);
+    const bool is_new = renew(remap, &job, &facts);
+    if (!remap_job_is_running(&job)) {
+        return STATUS_OK;
+    }
+    if (is_new) {
+        json_object_del(remap->newest, network);
+    }
+    if (is_new || json_object_get(remap->before, network) == NULL) {
+        json_object_set_new(remap->before, network, remap_job_encode(&job));
+    }
+
+    /* A job that fails stays as it was before this slice, so the worker tries it again. */
+    json_t *jobs = json_object_in(remap->jobs, "jobs");
+    json_object_set_new(jobs, network, remap_job_encode(&job));
+    remap->has_worked = true;
+    TRY(refresh_map(remap, network, &facts));
+    TRY(advance(remap, network, &job, &facts));
+    json_object_set_new(jobs, network, remap_job_encode(&job));
+    remap->is_running |= remap_job_is_running(&job);
+    return STATUS_OK;
+}
+
+static bool
+run_stored_slice(struct remap *remap)
+{
+    struct cli *cli = remap->importer->cli;
+    const int lock = lock_or_say(cli, MAP_LOCK);
+    if (lock < 0) {
+        return false;
+    }
+
+    json_decref(remap->jobs);
+    json_decref(remap->newest);
+    remap->jobs = remap_file_read(cli->home, REMAP_JOBS);
+    remap->newest = remap_file_read(cli->home, REMAP_NEWEST);
+    const bool had_newest = json_object_size(remap->newest) > 0;
+    bool ok = published_each_network(remap->importer, work_in_network, remap);
+
+    /* A consent is used up with its job, so it cannot release a later edit of the same row. */
+    const bool spends_consents =
+        ok && !remap->is_running && json_object_del(remap->jobs, "consents") == 0;
+    if (remap->has_worked && (had_newest || json_object_size(remap->newest) > 0)) {
+        ok = store(cli, REMAP_NEWEST, remap->newest) && ok;
+    }
+    if (remap->has_worked || spends_consents) {
+        ok = store(cli, REMAP_JOBS, remap->jobs) && ok;
+    }
+    (void)close(lock);
+    return ok;
+}
+
+static bool
+run_slices(struct remap *remap)
+{
+    /* The pause lets whoever waits for the lock have it. */
+    static const struct timespec pause = {.tv_nsec = 10 * 1000 * 1000};
+    for (;; (void)nanosleep(&pause, NULL)) {
+        remap->is_running = remap->has_worked = false;
+        const bool ok = remap->is_private
+                            ? published_each_network(remap->importer, work_in_network, remap)
+                            : run_stored_slice(remap);
+        remap->wish = (struct remap_wish){0};
+        if (!ok || !remap->is_running || remap->manner == REMAP_ONE_SLICE) {
+            return ok;
+        }
+    }
+}
+
+/* ---- what is said ---- */
+
+static void
+print_changes(struct cli *cli, const struct remap_job *job)
+{
+    if (cli->json || !job->compares_all) {
+        return;
+    }
+    if (job->corrected + job->withdrawn > 0) {
+        cli_print(cli, "This corrects %zu published reports and withdraws %zu.\n",
+                  (size_t)job->corrected, (size_t)job->withdrawn);
+    }
+    if (job->refusing > 0) {
         cli_print(cli,
                   "Published reports that contradict the new item keep their old one (%zu in "
                   "all), and new reports like them get none. Undo the change, or map the code "
                   "to - if the old item is wrong.\n",
-                  walk->refusing);
+                  (size_t)job->refusing);
     }
-    if (walk->left > 0 && !cli->json) {
+    if (job->left > 0) {
         cli_print(cli,
                   "huren import --retry lists %zu reports that it cannot repair. Send them "
                   "again if the change concerns them.\n",
-                  walk->left);
+                  (size_t)job->left);
     }
+}
 
-    walk->withholds = walk->remap->mode != REPAIR_CONFIRMED &&
-                      sighting_are_many(counts->withdraws, counts->published);
-    if (walk->withholds) {
-        walk->remap->is_withheld = true;
+/* Print what a job has done while the command waited for it. */
+static void
+tell_command(struct cli *cli, struct remap_job job, const struct remap_job *before)
+{
+    job.corrected -= MIN(before->corrected, job.corrected);
+    job.withdrawn -= MIN(before->withdrawn, job.withdrawn);
+    print_changes(cli, &job);
+    if (job.stage == REMAP_HELD) {
         (void)cli_error(cli, CLI_NO,
                         "%zu reports would lose an item or be withdrawn, which needs a "
                         "confirmation; undo the change, or run "
                         "huren import --retry --withdraw",
-                        counts->withdraws);
+                        (size_t)job.held);
     }
-
-    *is_needed = counts->corrects + counts->withdraws + walk->left > 0;
-    return STATUS_OK;
 }
 
-/* The older reports are not compared, so the task to retry stays open. */
-static enum status
-preview_newest(struct walk *walk)
+/* The networks get the same reports, so the sum has the largest of their counts, and the stage
+ * of the job that is least advanced. */
+static void
+add_up(struct remap_job *sum, const struct remap_job *job)
 {
-    struct cli *cli = walk->remap->importer->cli;
-    bool is_needed;
-    if (!cli->json) {
-        cli_print(cli,
-                  "This preview covers only the newest %d reports; the retry may change "
-                  "more.\n",
-                  PREVIEWED_ENTRIES_MAX);
+    const struct remap_job other = *sum;
+    if (sum->stage == REMAP_NONE || job->stage < sum->stage) {
+        *sum = *job;
     }
-    walk->first = walk->size - PREVIEWED_ENTRIES_MAX;
-    return preview(walk, &is_needed);
-}
-
-static enum status
-replace_reports(struct walk *walk)
-{
-    /* Visit the "aside" reports first, because "unexplained" ones may move into that set. */
-    if (walk->is_notable == NULL) {
-        TRY(walk_reports(walk, "aside", TO_REPLACE));
-        return walk_reports(walk, "unexplained", TO_REPLACE);
-    }
-    /* Show progress, unless the terminal already gets a line for each report. */
-    if (walk->remap->importer->is_short || isatty(STDOUT_FILENO) != 1) {
-        progress_begin();
-    }
-    const enum status st = walk_reports(walk, "all", TO_REPLACE);
-    progress_end();
-    return st;
-}
-
-/* Preview the change and make it, and tell the daemon what is settled now.  `state` is that of
- * publish/daemon/meanings.h. */
-static enum status
-apply_change(struct walk *walk, const json_t *state)
-{
-    struct remap *remap = walk->remap;
-    json_auto_t *done = json_object();
-    const bool is_due = walk->lists_closed || json_flag(state, "assumed"),
-               has_other_map = remap->options->home_map != NULL;
-    bool is_needed = false;
-    if (is_due || has_other_map) {
-        walk->newest = json_object();
-        walk->is_notable = xcalloc((size_t)walk->size + 1, sizeof *walk->is_notable);
-        if (remap->mode == REPAIR_PREVIEW && walk->size > PREVIEWED_ENTRIES_MAX) {
-            return preview_newest(walk);
-        }
-        TRY(preview(walk, &is_needed));
-    }
-    if (remap->mode != REPAIR_PREVIEW) {
-        TRY(replace_reports(walk));
-        json_set_flag(done, "settled", !walk->aside_gained);
-        is_needed = walk->withholds;
-    }
-    if (is_due && !is_needed && !has_other_map) {
-        json_set_number(done, "edition", json_number(state, "edition"));
-        const bool only_repeats_list =
-            walk->left > 0 && json_flag(state, "resend") && !json_flag(state, "changed");
-        if (!only_repeats_list) {
-            json_set_flag(done, "resend", walk->left > 0);
-        }
-    }
-
-    const bool is_noted =
-        json_object_size(done) == 0 ||
-        importer_call(remap->importer, "uncoded-checked", done, NULL, 0) == CLI_YES;
-    return is_noted ? STATUS_OK : STATUS_UNAVAILABLE;
-}
-
-static enum status
-remap_network(struct remap *remap)
-{
-    json_auto_t *state = NULL;
-    TRY(remap_read_page(remap->importer, "none", 0, &state));
-    struct walk walk = {.remap = remap,
-                        .size = json_number(state, "size"),
-                        .lists_closed =
-                            json_flag(state, "changed") || json_flag(state, "resend")};
-    if (remap->only_newest) {
-        TRY(list_newest(&walk, "unchecked"));
-        return list_newest(&walk, "unexplained");
-    }
-    if (remap->collects != NULL) {
-        TRY(walk_reports(&walk, "unchecked", TO_COUNT));
-        return walk_reports(&walk, "unexplained", TO_COUNT);
-    }
-
-    const enum status st = apply_change(&walk, state);
-    json_decref(walk.newest);
-    free(walk.is_notable);
-    return st;
-}
-
-/* A clinic may belong to only some of its host's networks. */
-static bool
-is_in_network(const json_t *members, const char *clinic, const char *network)
-{
-    JSON_EACH (row, members) {
-        const char *its =
-            json_string_value(json_array_get(json_object_get(row, "networks"), 0));
-        if (json_says(row, "institution", clinic) && its != NULL && strcmp(its, network) == 0) {
-            return true;
-        }
-    }
-    return false;
+    sum->corrected = MAX(other.corrected, job->corrected);
+    sum->withdrawn = MAX(other.withdrawn, job->withdrawn);
+    sum->left = MAX(other.left, job->left);
+    sum->results = other.results + job->results;
+    sum->unmapped = other.unmapped + job->unmapped;
 }
 
 bool
-remap_published(struct remap *remap)
+remap_published(struct importer *importer, const struct import_options *options,
+                struct remap_wish wish, enum remap_manner manner, struct remap_job *out)
 {
-    struct importer *im = remap->importer;
-    char error[CONFIG_ERROR_CHARS] = "";
-    struct config *config = NULL;
-    struct view blobs[RETRY_AT_ONCE];
-    enum status st = importer_flush(im) ? STATUS_OK : STATUS_UNAVAILABLE;
-    im->blobs = blobs;
-    const char *named = im->all_networks ? NULL : im->network;
-    const bool corrects = remap->collects == NULL && !remap->only_newest;
-    json_auto_t *members = NULL, *args = json_object();
-    if (im->cli->member[0] != '\0' &&
-        importer_call(im, "own-members", args, NULL, 0) == CLI_YES) {
-        members = json_incref(json_object_get(json_array_get(im->answers, 0), "members"));
-    }
+    struct remap remap = {.importer = importer,
+                          .options = *options,
+                          .wish = wish,
+                          .manner = manner,
+                          .is_private =
+                              options->home_map != NULL || importer->cli->member[0] != '\0',
+                          .editions = json_object(),
+                          .jobs = json_object(),
+                          .newest = json_object(),
+                          .before = json_object()};
 
-    const bool is_clinic = members != NULL && !json_says(json_array_get(members, 0),
-                                                         "institution", im->cli->member);
-    im->alone = true;
-    THEN(st, named == NULL || corrects
-                 ? config_load(im->cli->home, &config, error, sizeof error)
-                 : remap_network(remap));
-    for (size_t i = 0; config != NULL && i < config->network_count; i++) {
-        if (is_clinic && !is_in_network(members, im->cli->member, config->networks[i].name)) {
-            continue;
+    /* Show progress, unless the terminal already gets a line for each report. */
+    if (manner == REMAP_FOR_COMMAND && (importer->is_short || isatty(STDOUT_FILENO) != 1)) {
+        progress_begin();
+    }
+    const bool ok = run_slices(&remap);
+    progress_end();
+
+    const char *network;
+    json_t *stored;
+    *out = (struct remap_job){0};
+    json_object_foreach(remap.before, network, stored)
+    {
+        const struct remap_job job = remap_job_of(remap.jobs, network),
+                               before = remap_job_decode(stored);
+        if (manner == REMAP_FOR_COMMAND) {
+            tell_command(importer->cli, job, &before);
         }
-        im->network = config->networks[i].name;
-
-        /* A failure in one network does not stop the others. */
-        const enum status of_network = remap_network(remap);
-        THEN(st, of_network);
-        im->network = named;
+        add_up(out, &job);
     }
 
-    im->alone = false;
-    config_free(config);
-    importer_forget_blobs(im);
-    im->blobs = NULL;
-    if (st != STATUS_OK && (st != STATUS_UNAVAILABLE || !im->cli->said)) {
-        (void)cli_error(im->cli, CLI_TROUBLE, "%s", error[0] != '\0' ? error : status_text(st));
+    codemap_free(remap.map);
+    json_decref(remap.editions);
+    json_decref(remap.jobs);
+    json_decref(remap.newest);
+    json_decref(remap.before);
+    return ok;
+}
+
+/* ---- the preview ---- */
+
+static enum status
+preview_network(void *user, const char *network)
+{
+    struct remap *remap = user;
+    struct cli *cli = remap->importer->cli;
+    struct remap_facts facts;
+    struct remap_job job = {0};
+    const enum status st = read_facts(remap->importer, &facts);
+    (void)network;
+    if (st != STATUS_OK ||
+        !remap_job_renew(&job, &facts, (struct remap_wish){.releases_any = true}, false) ||
+        !job.compares_all) {
+        return none_is_fine(st);
     }
-    return st == STATUS_OK;
+
+    json_auto_t *newest = json_object();
+    TRY(remap_block_run(&(struct remap_block){.importer = remap->importer,
+                                              .options = &remap->options,
+                                              .job = &job,
+                                              .facts = &facts,
+                                              .newest = newest,
+                                              .is_preview = true,
+                                              .budget = REMAP_BLOCK_REPORTS}));
+    if (job.position > 0 && !cli->json) {
+        cli_print(cli,
+                  "This preview covers only the newest %d reports; the retry may change "
+                  "more.\n",
+                  REMAP_BLOCK_REPORTS);
+    }
+    print_changes(cli, &job);
+
+    /* If all reports are right as they are, no job is needed. */
+    const bool is_idle = job.position == 0 && job.corrected + job.withdrawn + job.left == 0;
+    job.stage = REMAP_DONE;
+    job.reads_aside = false;
+    return is_idle ? settle(remap->importer, &job, &facts) : STATUS_OK;
+}
+
+bool
+remap_preview(struct importer *importer, const struct import_options *options)
+{
+    struct remap remap = {.importer = importer, .options = *options};
+    return published_each_network(importer, preview_network, &remap);
+}
+
+/* ---- notes for the jobs ---- */
+
+bool
+remap_consent(struct cli *cli, const char *const *cells, size_t rows)
+{
+    enum { SENDER, SYSTEM, CODE, ITEM };
+    json_auto_t *jobs = remap_file_read(cli->home, REMAP_JOBS);
+    for (const char *const *row = cells; row < cells + rows * CODEMAP_CELLS;
+         row += CODEMAP_CELLS) {
+        const char *sender = cli->member[0] != '\0' ? cli->member : row[SENDER];
+        json_t *senders = json_object_in(json_object_in(jobs, "consents"), row[CODE]);
+        json_object_set_new(senders, sender, json_stringn(row[ITEM], strcspn(row[ITEM], " ")));
+    }
+    return store(cli, REMAP_JOBS, jobs);
+}
+
+bool
+remap_set_retries(struct cli *cli, bool retries)
+{
+    const int lock = lock_or_say(cli, MAP_LOCK);
+    if (lock < 0) {
+        return false;
+    }
+
+    json_auto_t *jobs = remap_file_read(cli->home, REMAP_JOBS);
+    json_set_flag(jobs, "retries", retries);
+    const bool ok = store(cli, REMAP_JOBS, jobs);
+    (void)close(lock);
+    return ok;
 }

@@ -1,37 +1,35 @@
-/* remap.h: applies today's code map and patient tables to the published reports.
+/* import/cli/remap.h: advances the jobs that apply today's code map and patient tables to the
+ * published reports (import/remap_job.h).
  *
- * After a change, a survey reads all reports, and finds each code's newest result.  The reports
- * that may need something are then read again, to count and to replace them.  Without a change,
- * only those without an item are read.  Each page is committed by itself, so the next run
- * completes one that was interrupted. */
+ * The work is done in slices.  Each holds the lock of the code map, and reads and stores the
+ * jobs, so a command, a page and the worker can take turns.  A hosted clinic's command, and one
+ * with further code maps, have jobs of their own, which are not stored.  Each function returns
+ * false after printing an error. */
 #ifndef NODE_IMPORT_CLI_REMAP_H
 #define NODE_IMPORT_CLI_REMAP_H
 
-#include "node/results/import/cli/repair.h"
-#include "node/results/import/cli/unmapped.h"
+#include "node/results/import/cli/importer.h"
+#include "node/results/import/remap_job.h"
 
-struct remap {
-    struct importer *importer;
-    const struct import_options *options;
-    enum repair_mode mode;
-    /* If not NULL, unmapped codes are only collected in this list, and no report is changed. */
-    struct unmapped_list *collects;
-    bool only_newest; /* List the unmapped codes of the newest reports only. */
-
-    /* Counts of all results, and of the unmapped ones, in the reports that still lack an
-     * item. */
-    uint32_t results, unmapped;
-    /* Set if the change withdraws so many reports that it needs a confirmation. */
-    bool is_withheld;
+enum remap_manner {
+    REMAP_FOR_COMMAND, /* Finish the jobs, with progress, and print what they have done. */
+    REMAP_FOR_WORKER,  /* Finish the jobs silently. */
+    REMAP_ONE_SLICE    /* Leave the rest to the worker. */
 };
 
-/* Print how the published reports would change, and change them as far as `remap->mode` allows.
- * REPAIR_PREVIEW covers only the newest ones.  Return false after printing an error. */
-MUST_USE bool remap_published(struct remap *remap);
+/* *out sums up the jobs that this call has worked on, and has REMAP_NONE if there was none. */
+MUST_USE bool remap_published(struct importer *importer, const struct import_options *options,
+                              struct remap_wish wish, enum remap_manner manner,
+                              struct remap_job *out);
 
-/* Fetch a page of published reports with the RPC "uncoded" (publish/daemon/uncoded.c).  The
- * caller owns *page.  The reports are left in `im->blobs`. */
-MUST_USE enum status remap_read_page(struct importer *im, const char *which, json_int_t from,
-                                     json_t **page);
+/* Print how the newest published reports would change. */
+MUST_USE bool remap_preview(struct importer *importer, const struct import_options *options);
+
+/* Record that the operator has consented to the losses that these rows of CODEMAP_CELLS cells
+ * cause.  The caller holds the lock of the code map, and then adds the rows. */
+MUST_USE bool remap_consent(struct cli *cli, const char *const *cells, size_t rows);
+
+/* Tell the worker whether it is to read the whole quarantine again. */
+MUST_USE bool remap_set_retries(struct cli *cli, bool retries);
 
 #endif

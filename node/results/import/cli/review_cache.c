@@ -10,7 +10,7 @@
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/orders.h"
-#include "node/results/import/cli/remap.h"
+#include "node/results/import/cli/published.h"
 #include "node/results/import/review/files_io.h"
 #include "node/results/import/review/rows.h"
 #include "node/results/rules/cli/packs.h"
@@ -100,7 +100,7 @@ read_network(struct review_cache *cache, struct reading *reading, bool is_first)
     for (bool has_more = true; has_more;) {
         const json_int_t from = json_number(places, im->network);
         json_auto_t *page = NULL;
-        TRY(remap_read_page(im, "all", from, &page));
+        TRY(published_fetch_from(im, "all", from, &page));
 
         /* The log is shorter than the cache expects, so an older store was restored. */
         if (page != NULL && from > json_number(page, "size")) {

@@ -1,5 +1,9 @@
 /* import/cli/services.c: the imports that pages and HTTP calls start. */
 #include "node/results/import/services.h"
+
+#include <unistd.h>
+
+#include "node/core/commands/files.h"
 #include "node/core/home/file_label.h"
 #include "node/core/vocabulary/vocabulary.h"
 
@@ -7,7 +11,6 @@
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/outcome.h"
-#include "node/results/import/cli/short_import.h"
 #include "node/results/import/cli/unmapped.h"
 #include "node/results/import/profile.h"
 #include "node/results/import/specimen.h"
@@ -81,31 +84,66 @@ import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told
     return import_upload_from(cli, NULL, (struct upload_file){"", file}, atomic, told, user);
 }
 
-int
-import_from_page(struct cli *cli, struct upload_file file, bool patients, bool hold)
+static int
+import_page_file(struct cli *cli, const struct page_upload *upload,
+                 struct import_totals *totals)
 {
     struct ingest in;
     int code = CLI_TROUBLE;
-    if (ingest_begin(&in, cli, INGEST_REQUEST)) {
-        struct import im = {
-            .cli = cli, .importer = in.importer, .patients = patients, .hold = hold};
-        in.importer->hold = hold;
-        in.options.sender = import_clinic_source(&in.options);
-        in.importer->sender = in.options.sender;
-        const bool is_read =
-            import_from_memory(&im, &in.options, import_upload_label(file.name).text,
-                               file.content) == CLI_YES;
+    if (!ingest_begin(&in, cli, INGEST_REQUEST)) {
+        ingest_end(&in);
+        return code;
+    }
 
-        /* The page shows what follows the last empty line as the summary. */
-        struct page counts = {0};
-        short_import_put_counts(&counts, &in.importer->counts);
-        fprintf(cli->out, "\n\n%s", page_take(&counts));
-        free(counts.bytes);
-        in.importer->is_short = true;
+    struct import im = {.cli = cli,
+                        .importer = in.importer,
+                        .patients = upload->patients,
+                        .hold = upload->hold,
+                        .told = upload->told,
+                        .user = upload->user};
+    in.options.sender =
+        upload->source != NULL ? upload->source : import_clinic_source(&in.options);
+    in.importer->sender = in.options.sender;
+    in.importer->hold = upload->hold;
+    importer_tell(in.importer, upload->told, upload->user);
+    if (upload->source != NULL && import_profile_of(&in.options) == NULL) {
+        (void)cli_error(cli, CLI_TROUBLE, "no source is named %s", upload->source);
+    } else {
+        const struct file_label label = import_upload_label(upload->file.name);
+        const bool is_read =
+            import_from_memory(&im, &in.options, label.text, upload->file.content) == CLI_YES;
+        in.importer->is_short = true; /* The page words the main counts. */
         code = import_conclude(&im, is_read);
+        *totals = import_totals_of(&im, code);
     }
 
     ingest_end(&in);
+    return code;
+}
+
+int
+import_from_page(struct cli *cli, const struct page_upload *upload,
+                 struct import_totals *totals)
+{
+    if (!upload->patients) {
+        return import_page_file(cli, upload, totals);
+    }
+
+    const int lock = lock_or_say(cli, QUARANTINE_LOCK);
+    if (lock < 0) {
+        return CLI_TROUBLE;
+    }
+
+    int code = import_page_file(cli, upload, totals);
+    struct importer_counts released = {0};
+    if (totals->patients + totals->unchanged > 0) {
+        code = import_release(cli, upload->source, &released) ? code : CLI_TROUBLE;
+        totals->published += released.published;
+        totals->corrected += released.corrected;
+        totals->withdrawn += released.withdrawn;
+        totals->is_release = true;
+    }
+    (void)close(lock);
     return code;
 }
 
@@ -139,6 +177,7 @@ run_quarantined(struct cli *cli, struct unmapped_list *unmapped, bool only_newes
                             .collects = unmapped,
                             .only_newest = only_newest,
                             .quiet = only_totals};
+        in.importer->retry_max = only_newest ? IMPORT_PAGE_RECORDS : 0;
         if (only_totals) {
             importer_tell(in.importer, outcome_ignore, NULL);
         }

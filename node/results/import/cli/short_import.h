@@ -12,7 +12,4 @@
 int short_import_execute(struct import *im, const struct import_options *options, bool retry,
                          int argc, char **argv);
 
-/* Write a line for each of an import's main counts that is not zero. */
-void short_import_put_counts(struct page *page, const struct importer_counts *counts);
-
 #endif

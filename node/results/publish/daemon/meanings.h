@@ -1,5 +1,5 @@
 /* meanings.h: tracks whether the published reports have been checked against the current code
- * map and patient tables, and raises a task until they have. */
+ * map and patient tables.  import/remap_job.h describes the work that checks them. */
 #ifndef NODE_PUBLISH_DAEMON_MEANINGS_H
 #define NODE_PUBLISH_DAEMON_MEANINGS_H
 
@@ -9,8 +9,11 @@ struct meanings {
     /* A version stamp of the code map, the patient tables and the charter's sensitive items.
      * It fits a JSON number. */
     uint64_t edition;
-    bool is_unused;  /* Nothing was published yet. */
-    bool is_changed; /* Reports were published under another edition. */
+    uint64_t mappings;  /* the same without the patient tables */
+    uint64_t updated_s; /* when the data directory was last updated; 0: never */
+    bool is_unused;     /* Nothing was published yet. */
+    bool is_changed;    /* Reports were published under another edition. */
+    bool is_remapped;   /* And more than a patient table has changed. */
     /* An earlier release published the reports, and they were never checked against the code
      * map. */
     bool is_assumed;
@@ -21,9 +24,9 @@ struct meanings {
 MUST_USE enum status meanings_read(const struct network *network, struct store_txn *txn,
                                    struct meanings *out);
 
-/* Record that the published reports agree with this edition. */
+/* Record that the published reports agree with the `edition` and the `mappings` of `agreed`. */
 MUST_USE enum status meanings_settle(const struct network *network, struct store_txn *txn,
-                                     uint64_t edition, bool is_assumed);
+                                     const struct meanings *agreed, bool is_assumed);
 
 MUST_USE enum status meanings_await_resending(const struct network *network,
                                               struct store_txn *txn, bool awaits);

@@ -1,16 +1,21 @@
 /* publish/daemon/uncoded.c: hands out published reports, so that a command can map them again.
  *
- * Call "uncoded", args {network?, from, which, only?}: a page of reports from leaf `from` on,
- * as blobs (hr.Report).  `which` is "all", "unexplained", "aside", "unchecked" (those set
- * aside, unless they were compared with this catalog) or "none".  With "all", `only` may list
- * the wanted leaves in ascending order.  The answer has `reports`, with an object for each
+ * Call "uncoded", args {network?, from, which}: a page of reports from leaf `from` on, as blobs
+ * (hr.Report).  `which` is "all", "unexplained", "unchecked" (those set aside, unless they were
+ * compared with this catalog) or "none".  The answer has `reports`, with an object for each
  * blob, `closed` for the entries that do not open, the `next` leaf, the log's `size`, and the
  * state of meanings.h.
  *
- * Call "uncoded-checked", args {network?, settled?, edition?, resend?}: the command has
- * compared them. If `settled` is false, some that are set aside now need a row in the code map.
+ * With the further args {before, most}, the page goes backwards.  It has at most `most` reports
+ * that were first published below leaf `before`, and `next` is the `before` of the next page.
+ * `which` is then "all", "unexplained" or "lacking" (unexplained or set aside).
+ *
+ * Call "uncoded-checked", args {network?, settled?, edition?, mappings?, resend?}: the command
+ * has compared them.  If `settled` is false, some that are set aside now need a row in the code
+ * map.
  */
 #include <sodium.h>
+#include <sys/param.h>
 
 #include "node/core/engine/rpc.h"
 #include "node/results/publish/daemon/meanings.h"
@@ -69,6 +74,7 @@ send_report(struct publisher *p, const struct reopened *o, json_t *reports,
                   "reading", reading);
     json_set_number(facts, "replaces",
                     o->row.replaces == NO_LEAF ? -1 : (json_int_t)o->row.replaces);
+    json_set_number(facts, "day", o->row.day);
     json_set_flag(facts, "is_copy", o->row.group < o->row.leaf && o->row.replaces == NO_LEAF);
     sink->blob(sink->ctx, "report", (struct view){bytes, hr__report__pack(o->report, bytes)});
     sodium_memzero(bytes, count);
@@ -76,41 +82,93 @@ send_report(struct publisher *p, const struct reopened *o, json_t *reports,
     return STATUS_OK;
 }
 
+/* A page that is being filled. */
+struct filling {
+    const struct network *network;
+    struct publisher *publisher;
+    const json_t *args;
+    json_t *page;
+    struct call_sink *sink;
+};
+
+/* Add the entry `leaf`, for which `opened` is the status of reopening it as `o`. */
 static enum status
-fill_page(const struct network *n, struct publisher *p, const json_t *args, json_t *page,
-          struct call_sink *sink)
+add_entry(const struct filling *filling, uint64_t leaf, enum status opened,
+          const struct reopened *o)
 {
-    json_t *reports = json_object_get(page, "reports");
-    const bool is_empty =
-        json_says(args, "which", "none") ||
-        (json_says(args, "which", "unchecked") && !engine_aside_is_unchecked(n, p->txn));
+    struct publisher *p = filling->publisher;
+    TRY(opened == STATUS_UNAVAILABLE ? STATUS_OK : none_is_fine(opened));
+    if (json_has_text(filling->args, "member") &&
+        !json_says(filling->args, "member", p->context->member)) {
+        return STATUS_OK;
+    }
+
+    if (opened == STATUS_OK && !stand_in_is(o->report->report_id)) {
+        return send_report(p, o, json_object_get(filling->page, "reports"), filling->sink);
+    }
+    if (opened == STATUS_UNAVAILABLE) {
+        json_t *closed = json_pack("{s:I}", "leaf", (json_int_t)leaf);
+        report_name_add(filling->network, p->txn, p->context->member, closed);
+        (void)json_array_append_new(json_object_get(filling->page, "closed"), closed);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+fill_forwards(const struct filling *filling)
+{
+    struct publisher *p = filling->publisher;
+    const json_t *args = filling->args, *reports = json_object_get(filling->page, "reports");
+    const bool is_empty = json_says(args, "which", "none") ||
+                          (json_says(args, "which", "unchecked") &&
+                           !engine_aside_is_unchecked(filling->network, p->txn));
     uint64_t leaf = is_empty ? p->next : (uint64_t)json_number(args, "from");
-    const json_t *only = json_object_get(args, "only");
-    const size_t leaves = only == NULL ? PAGE_LEAVES : json_array_size(only);
-    for (size_t i = 0; i < leaves && leaf < p->next && json_array_size(reports) < PAGE_REPORTS;
+    for (size_t i = 0;
+         i < PAGE_LEAVES && leaf < p->next && json_array_size(reports) < PAGE_REPORTS;
          i++, leaf++) {
         struct reopened o;
         enum status st;
         publisher_forget(p);
         if (json_says(args, "which", "all")) {
-            leaf = only == NULL ? leaf : (uint64_t)json_integer_value(json_array_get(only, i));
             st = persons_reopen(p, leaf, &o);
         } else {
             st = uncoded_next(p, !json_says(args, "which", "unexplained"), leaf, &o);
             leaf = st == STATUS_OK ? o.row.leaf : p->next - 1;
         }
-        TRY(st == STATUS_NOT_FOUND || st == STATUS_UNAVAILABLE ? STATUS_OK : st);
-        const bool is_visible =
-            !json_has_text(args, "member") || json_says(args, "member", p->context->member);
-        if (is_visible && st == STATUS_OK && !stand_in_is(o.report->report_id)) {
-            TRY(send_report(p, &o, reports, sink));
-        } else if (is_visible && st == STATUS_UNAVAILABLE) {
-            json_t *closed = json_pack("{s:I}", "leaf", (json_int_t)leaf);
-            report_name_add(n, p->txn, p->context->member, closed);
-            (void)json_array_append_new(json_object_get(page, "closed"), closed);
+        TRY(add_entry(filling, leaf, st, &o));
+    }
+    json_set_number(filling->page, "next", (json_int_t)leaf);
+    return STATUS_OK;
+}
+
+static enum status
+fill_backwards(const struct filling *filling)
+{
+    struct publisher *p = filling->publisher;
+    const json_t *args = filling->args, *reports = json_object_get(filling->page, "reports");
+    const char *network = filling->network->name;
+    const bool takes_all = json_says(args, "which", "all");
+    const bool takes_aside = json_says(args, "which", "lacking") &&
+                             store_kv_any(p->txn, SPACE_SET_ASIDE, network) != STATUS_NOT_FOUND;
+    const bool is_empty =
+        !takes_all && !takes_aside && !json_flag(filling->page, "unexplained");
+    const uint64_t floor = (uint64_t)json_number(args, "from");
+    const size_t most = MIN((size_t)json_number(args, "most"), (size_t)PAGE_REPORTS);
+
+    uint64_t next = is_empty ? floor : MIN((uint64_t)json_number(args, "before"), p->next);
+    for (size_t i = 0; i < PAGE_LEAVES && next > floor && json_array_size(reports) < most;
+         i++) {
+        uint64_t leaf;
+        const enum status st = recode_last_version(p, floor, --next, &leaf);
+        TRY(none_is_fine(st));
+        if (st == STATUS_OK &&
+            (takes_all || uncoded_has(p, leaf) || (takes_aside && uncoded_is_aside(p, leaf)))) {
+            struct reopened o;
+            publisher_forget(p);
+            TRY(add_entry(filling, leaf, persons_reopen(p, leaf, &o), &o));
         }
     }
-    json_set_number(page, "next", (json_int_t)leaf);
+    json_set_number(filling->page, "next", (json_int_t)next);
     return STATUS_OK;
 }
 
@@ -129,7 +187,15 @@ send_page(struct rpc *r, struct store_txn *txn)
                              (json_int_t)p.next, "edition", (json_int_t)m.edition, "changed",
                              m.is_changed, "assumed", m.is_assumed);
     json_set_flag(page, "resend", m.awaits_resending);
-    const enum status st = fill_page(n, &p, r->args, page, r->sink);
+    json_set_flag(page, "remapped", m.is_remapped);
+    json_set_flag(page, "unexplained", store_kv_any(txn, SPACE_UNCODED, n->name) == STATUS_OK);
+    json_set_flag(page, "unchecked", engine_aside_is_unchecked(n, txn));
+    json_set_number(page, "mappings", (json_int_t)m.mappings);
+    json_set_number(page, "updated", (json_int_t)m.updated_s);
+
+    const struct filling filling = {n, &p, r->args, page, r->sink};
+    const enum status st = json_object_get(r->args, "before") != NULL ? fill_backwards(&filling)
+                                                                      : fill_forwards(&filling);
     publisher_end(&p);
     engine_answer(r->sink, page);
     return st;
@@ -142,9 +208,10 @@ write_checked(struct rpc *r, struct store_txn *txn)
     if (n == NULL || n->current_key == NULL || r->member[0] != '\0') {
         return rpc_end(r, 0); /* A clinic has compared only its own entries. */
     }
-    const uint64_t edition = (uint64_t)json_number(r->args, "edition");
+    const struct meanings agreed = {.edition = (uint64_t)json_number(r->args, "edition"),
+                                    .mappings = (uint64_t)json_number(r->args, "mappings")};
     const json_t *settled = json_object_get(r->args, "settled");
-    TRY(edition == 0 ? STATUS_OK : meanings_settle(n, txn, edition, false));
+    TRY(agreed.edition == 0 ? STATUS_OK : meanings_settle(n, txn, &agreed, false));
     const json_t *resend = json_object_get(r->args, "resend");
     TRY(resend == NULL ? STATUS_OK : meanings_await_resending(n, txn, json_is_true(resend)));
     if (settled == NULL) {

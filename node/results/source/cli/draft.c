@@ -218,14 +218,10 @@ source_open_draft(struct cli *cli, json_t *draft)
 }
 
 int
-source_upload(struct cli *cli, const char *name, struct upload_file file, bool patients,
-              outcome_told *told, void *user)
+source_upload(struct cli *cli, const char *name, struct view file, outcome_told *told,
+              void *user)
 {
-    if (!patients) {
-        return import_upload_from(cli, name, file, false, told, user);
-    }
-    const int code = import_patients_from(cli, name, file.content, false, told, user);
-    return import_retry_source(cli, name, NULL) ? code : CLI_TROUBLE;
+    return import_upload_from(cli, name, (struct upload_file){"", file}, false, told, user);
 }
 
 /* Withdraw a removed database's stand-ins in every network, and say whether it had any. */
