@@ -1,6 +1,6 @@
 #include "node/results/import/remap_job.h"
 
-#include "node/results/source/sighting.h"
+#include "node/results/import/losses.h"
 #include "proto/civil.h"
 #include "proto/json/json_set.h"
 
@@ -86,7 +86,7 @@ void
 remap_job_end_stage(struct remap_job *job, const struct remap_facts *facts, int64_t size)
 {
     const bool holds_few = job->stage == REMAP_COMPARING && job->held > 0 && !job->only_adds &&
-                           !sighting_are_many(job->held, job->compared);
+                           !losses_are_many(job->held, job->compared);
     if (holds_few) {
         job->stage = REMAP_RELEASING;
         job->floor = job->held_floor;
