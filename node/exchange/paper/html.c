@@ -259,6 +259,14 @@ put_field(struct page *p, const char *label, const char *value)
     page_html(p, "%s</div>\n", value);
 }
 
+static void
+put_requester(struct page *p, const struct report_form *f)
+{
+    if (f->requester != NULL && f->requester[0] != '\0') {
+        put_field(p, _("made for"), f->requester);
+    }
+}
+
 /* Write "2027-01-11T08:00:00+08:00" as "2027-01-11 08:00:00".  The zone stays if it is
  * another one. */
 static void
@@ -501,6 +509,7 @@ put_laboratory_head(struct page *p, const struct report_form *f)
     put_field(p, _("bed"), f->fields[REPORT_BED_NO]);
     put_field(p, _("patient class"), f->fields[REPORT_PATIENT_CLASS]);
     put_field(p, _("clinical diagnosis"), f->fields[REPORT_CLINICAL_DIAGNOSIS]);
+    put_requester(p, f);
     page_html(p, "</div>\n");
 }
 
@@ -581,6 +590,7 @@ put_examination_head(struct page *p, const struct report_form *f, bool imaging)
     put_field(p, _("bed"), f->fields[REPORT_BED_NO]);
     put_field(p, _("patient class"), f->fields[REPORT_PATIENT_CLASS]);
     put_field(p, _("ordered by"), r->orderer);
+    put_requester(p, f);
     put_field(p, imaging ? _("imaging number") : _("pathology number"), r->accession);
     put_label(p, imaging ? _("body part") : _("taken from"));
     page_html(p, "%s%s%s</div>\n", site_in_words(r->body_site, ""),

@@ -47,6 +47,7 @@ enum report_marks {
 struct report_form {
     const Hr__Report *report;
     const char *institution;          /* its name; "" if unknown */
+    const char *requester;            /* the name of another member; NULL or "": none */
     const char *printed_at;           /* the time of printing, as text */
     const struct hr_catalog *catalog; /* for abbreviations */
     const struct hr_marking *signs;   /* the packs' marks (hr_pack_mark) with places and */

@@ -216,6 +216,7 @@ overview_lookups(const struct overview_hospital *hospital, int32_t month)
         sum.is_known = true;
         sum.looked_up += (uint64_t)json_number(totals, "looked_up");
         sum.not_looked_up += (uint64_t)json_number(totals, "not_looked_up");
+        sum.for_others += (uint64_t)json_number(totals, "for_others");
     }
     return sum;
 }

@@ -55,6 +55,7 @@ struct overview_hospital {
 struct overview_lookups {
     bool is_known;
     uint64_t looked_up, not_looked_up;
+    uint64_t for_others; /* reports that were left out, because other members requested them */
 };
 struct overview_lookups overview_lookups(const struct overview_hospital *hospital,
                                          int32_t month);

@@ -74,6 +74,22 @@ issuer_is_member(const struct import_run *run, struct view text)
     return meant_member(run, text) != NULL;
 }
 
+void
+issuer_add_requester(struct import_run *run, Hr__Report *report, struct view text)
+{
+    enum { BYTES_MAX = 400 };
+    text = text_trim(text);
+    if (text.count == 0 || strlen(report->requester) + text.count > BYTES_MAX) {
+        return;
+    }
+
+    const char *code = codemap_field(run->o->map, &run->sender, "member", text);
+    char *line = report_text(run->arena, code == NULL ? text : text_view(code));
+    if (strstr(report->requester, line) == NULL) {
+        report->requester = report_join(run->arena, report->requester, "\n", line);
+    }
+}
+
 bool
 issuer_is_alias(const struct import_options *options, struct view text)
 {

@@ -30,6 +30,10 @@ bool issuer_is_member(const struct import_run *run, struct view text);
  * if the caller names no member and the text is no member's code or name. */
 bool issuer_is_alias(const struct import_options *options, struct view text);
 
+/* Note a name or code that the sender gives for the institution that requested a report.  Only
+ * the daemon knows all members (rules/partners.h). */
+void issuer_add_requester(struct import_run *run, Hr__Report *report, struct view text);
+
 /* Set run->issuer, and the clinic of run->sender.  `source` may be NULL. */
 void issuer_find(struct import_run *run, const struct profile *source,
                  enum issuer_naming naming, struct view text);

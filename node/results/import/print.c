@@ -124,6 +124,7 @@ imported_json(const struct imported *n)
                 {"specimen", r->specimen},
                 {"department", r->department},
                 {"orderer", r->orderer},
+                {"requester", r->requester},
                 {"author", r->author},
                 {"reviewer", r->reviewer},
                 {"findings", r->findings},

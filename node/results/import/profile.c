@@ -69,6 +69,7 @@ static const char *const fields[FIELD_OPEN][3] = {
     [FIELD_SPECIMEN_STATE] = {"specimen_state", "标本性状", "Condition of the specimen"},
     [FIELD_COLLECTION_SITE] = {"collection_site", "采样部位", "Site of collection"},
     [FIELD_PERFORMER] = {"performer", "检测机构", "Testing laboratory"},
+    [FIELD_REQUESTER] = {"requester", "送检单位", "Requesting institution"},
     [FIELD_ORGANISM] = {"organism", "细菌名称", "Organism"},
     [FIELD_MOMENT] = {"moment", "时间点", "Time point"},
     [FIELD_INSTITUTION] = {"issuer", "出具机构", "Issuing institution"},
@@ -467,14 +468,17 @@ profile_encode(const struct profile *profile)
         /* Release 0.7.0 refuses the age fields under "field", so they are stored under
          * "reads". */
         const bool is_age = described->field == FIELD_AGE || described->field == FIELD_AGE_UNIT;
-        json_t *column =
-            json_pack("{s:s,s:s?,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*}", "heading", described->heading,
-                      "field", field_name(is_age ? FIELD_UNREAD : described->field), "reads",
-                      is_age ? field_name(described->field) : NULL, "event",
-                      events[described->event], "suggestion",
-                      described->field == FIELD_OPEN ? field_name(described->suggestion) : NULL,
-                      "doubt", doubts[described->doubt], "usual", described->usual, "declined",
-                      described->declined ? json_true() : NULL);
+        /* After a rollback, 0.17.0 must find the requester's column unread. */
+        const bool is_requester = described->field == FIELD_REQUESTER;
+        json_t *column = json_pack(
+            "{s:s,s:s?,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*,s:o*}", "heading", described->heading,
+            "field", field_name(is_age || is_requester ? FIELD_UNREAD : described->field),
+            "reads", is_age ? field_name(described->field) : NULL, "event",
+            events[described->event], "suggestion",
+            described->field == FIELD_OPEN ? field_name(described->suggestion) : NULL, "doubt",
+            doubts[described->doubt], "usual", described->usual, "declined",
+            described->declined ? json_true() : NULL, "requester",
+            is_requester ? json_true() : NULL);
         json_array_append_new(columns, column);
     }
 
@@ -510,7 +514,9 @@ decode_column(struct profile *profile, const json_t *stored)
     column->suggestion = field_find(text_view(json_text(stored, "suggestion")));
     column->settled = field != FIELD_OPEN;
     column->declined = json_flag(stored, "declined");
-    if (json_has_text(stored, "reads")) {
+    if (json_flag(stored, "requester")) {
+        column->field = FIELD_REQUESTER;
+    } else if (json_has_text(stored, "reads")) {
         column->field = field_find(text_view(json_text(stored, "reads")));
     } else if (field >= FIELD_UNREAD && !column->declined &&
                field_of_age(heading) != FIELD_OPEN) {

@@ -16,6 +16,7 @@ enum {
     FIELD_SPECIMEN_STATE,
     FIELD_COLLECTION_SITE,
     FIELD_PERFORMER,
+    FIELD_REQUESTER,
     FIELD_ORGANISM,
     FIELD_MOMENT,
     /* The issuer, at a node that hosts clinics.  As a constant, it is the institution code. */

@@ -4,6 +4,7 @@
 
 #include "node/results/rules/jurisdiction.h"
 #include "node/results/rules/local_rounds.h"
+#include "node/results/rules/partners.h"
 #include "policy/text.h"
 #include "proto/civil.h"
 #include "proto/list.h"
@@ -51,50 +52,81 @@ add(struct report_arena *arena, char ***list, size_t *count, struct hr_text mark
     return true;
 }
 
+/* One pack's marks on one report. */
+struct marking {
+    const struct charter *charter;
+    const struct policy_set *policy;
+    const Hr__PolicyRow *row;
+    size_t pack;
+    int64_t at_s;
+    struct report_arena *arena;
+    Hr__Report *report;
+};
+
+/* Find the mark that a row would earn as the work of `institution`. */
 static enum status
-mark_item(const struct charter *c, const struct policy_set *policy, size_t pack, int64_t at_s,
-          const char *institution, const char *pack_id, struct report_arena *arena,
-          Hr__Report *report, Hr__Item *item, bool flipped, struct earned *earned)
+find_mark(const struct marking *m, const char *institution, const Hr__Item *item,
+          struct hr_marking *mark, enum local_standing *local, const struct hr_item **known)
 {
-    struct decision_case k = {.issuer = institution, .at_s = at_s, .policy = policy};
+    const struct decision_case k = {
+        .issuer = institution, .at_s = m->at_s, .policy = m->policy};
+    const struct hr_pack *pack = policy_set_pack(m->policy, m->pack);
     struct pb_box box;
     struct hr_policy_input input;
-    struct hr_marking mark;
-    enum local_standing local;
     pb_box_init(&box);
-    const Hr__Decision__Input *m = decision_input(c, &k, pack_id, report, item, &box.arena);
-    enum status st = m == NULL ? box.arena.trouble
-                               : local_rounds_read_input(c, policy_set_pack(policy, pack), m,
-                                                         at_s, &box.arena, &input, &local);
+    const Hr__Decision__Input *facts =
+        decision_input(m->charter, &k, m->row->pack, m->report, item, &box.arena);
+    const enum status st = facts == NULL
+                               ? box.arena.trouble
+                               : local_rounds_read_input(m->charter, pack, facts, m->at_s,
+                                                         &box.arena, &input, local);
     if (st == STATUS_OK) {
-        hr_mark(policy_set_pack(policy, pack), policy_set_catalog(policy), &input, &mark);
-        const struct hr_item *known =
-            flipped ? hr_catalog_by_code(policy_set_catalog(policy), input.item) : NULL;
-        if (known != NULL) {
-            const bool applied = mark.mark == HR_TRUE;
-            hr_pack_mark(policy_set_pack(policy, pack), known->kind, &mark);
-            mark.mark = applied || mark.text.bytes == NULL ? HR_FALSE : HR_TRUE;
-        }
-        const bool is_on_page = hr_text_is(mark.place, "top_right");
-        bool ok = true;
-        if (mark.mark == HR_TRUE && mark.row_sign.bytes != NULL) {
-            ok = add(arena, &item->marks, &item->n_marks, mark.row_sign);
-        }
-        if (mark.mark == HR_TRUE && (mark.row_sign.bytes == NULL || is_on_page)) {
-            ok = ok && (is_on_page ? add(arena, &report->marks, &report->n_marks, mark.text)
-                                   : add(arena, &item->marks, &item->n_marks, mark.text));
-        }
-        if (mark.mark == HR_TRUE && is_on_page) {
-            earned->page_mark = mark.text;
-        }
-        earned->by_local_round |= mark.mark == HR_TRUE && local == LOCAL_PASSED;
-        if (mark.mark == HR_TRUE && mark.footnote.bytes != NULL) {
-            report->mark_note = 1;
-        }
-        st = ok ? STATUS_OK : STATUS_NO_MEMORY;
+        hr_mark(pack, policy_set_catalog(m->policy), &input, mark);
+        *known = hr_catalog_by_code(policy_set_catalog(m->policy), input.item);
     }
     pb_close(&box);
     return st;
+}
+
+/* `performer` is the other member that did the work, or NULL.  It must earn the mark too. */
+static enum status
+mark_item(const struct marking *m, const char *institution, const Hr__MemberRow *performer,
+          Hr__Item *item, bool flipped, struct earned *earned)
+{
+    struct hr_marking mark;
+    enum local_standing local;
+    const struct hr_item *known;
+    TRY(find_mark(m, institution, item, &mark, &local, &known));
+    if (performer != NULL && mark.mark == HR_TRUE) {
+        struct hr_marking performers;
+        enum local_standing its_local;
+        TRY(find_mark(m, performer->institution, item, &performers, &its_local, &known));
+        mark.mark = performers.mark;
+    }
+    if (flipped && known != NULL) {
+        const bool applied = mark.mark == HR_TRUE;
+        hr_pack_mark(policy_set_pack(m->policy, m->pack), known->kind, &mark);
+        mark.mark = applied || mark.text.bytes == NULL ? HR_FALSE : HR_TRUE;
+    }
+    if (mark.mark != HR_TRUE) {
+        return STATUS_OK;
+    }
+
+    /* Readers give the page's mark to no row that names a performer. */
+    const bool is_on_page = hr_text_is(mark.place, "top_right");
+    const bool is_at_row = is_on_page ? performer != NULL : mark.row_sign.bytes == NULL;
+    bool ok = mark.row_sign.bytes == NULL ||
+              add(m->arena, &item->marks, &item->n_marks, mark.row_sign);
+    ok = ok && (!is_at_row || add(m->arena, &item->marks, &item->n_marks, mark.text));
+    if (is_on_page) {
+        ok = ok && add(m->arena, &m->report->marks, &m->report->n_marks, mark.text);
+        earned->page_mark = mark.text;
+    }
+    earned->by_local_round |= local == LOCAL_PASSED;
+    if (mark.footnote.bytes != NULL) {
+        m->report->mark_note = 1;
+    }
+    return ok ? STATUS_OK : STATUS_NO_MEMORY;
 }
 
 /* Beside a row with a local mark, a row without any would lose the page's mark (AMB-HB03).
@@ -151,12 +183,20 @@ marks_derive_flipped(const struct charter *c, const struct policy_set *policy,
             jurisdiction_skips(c, policy, row, institution, date)) {
             continue;
         }
+        const struct marking marking = {c, policy, row, pack, at_s, arena, report};
         for (size_t k = 0; k < report->n_items; k++) {
-            if (report->items[k]->code[0] == '\0' || report->items[k]->performer[0] != '\0') {
-                continue; /* nobody vouches for the work of another laboratory */
+            Hr__Item *item = report->items[k];
+            const Hr__MemberRow *performer = partner_find(c, text_view(item->performer));
+
+            /* Nobody vouches for the work of a laboratory outside the pack's reach. */
+            const bool is_vouched_for =
+                item->performer[0] == '\0' ||
+                (performer != NULL && charter_is_member(performer, at_s) &&
+                 !jurisdiction_skips(c, policy, row, performer->institution, date));
+            if (item->code[0] != '\0' && is_vouched_for) {
+                THEN(st, mark_item(&marking, institution, performer, item,
+                                   flipped != NULL && flipped[k], &earned[k]));
             }
-            THEN(st, mark_item(c, policy, pack, at_s, institution, row->pack, arena, report,
-                               report->items[k], flipped != NULL && flipped[k], &earned[k]));
         }
     }
     THEN(st, repeat_page_marks(arena, report, earned));
@@ -167,11 +207,11 @@ marks_derive_flipped(const struct charter *c, const struct policy_set *policy,
 bool
 marks_bear_out(const Hr__Report *report, const Hr__Item *item, const char *claim)
 {
-    if (item != NULL && item->performer[0] != '\0') {
-        return false;
-    }
     if (item != NULL && list_has_text(item->marks, item->n_marks, claim)) {
         return true;
+    }
+    if (item != NULL && item->performer[0] != '\0') {
+        return false;
     }
     bool others = false;
     for (size_t i = 0; i < report->n_items; i++) {

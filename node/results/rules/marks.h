@@ -14,7 +14,8 @@
  * patient was examined; otherwise now. */
 int64_t marks_moment(const Hr__Report *report, int64_t now_s);
 
-/* Derive the marks from all packs that the charter has in force, for the hospital's own work.
+/* Derive the marks from all packs that the charter has in force, for the hospital's own work,
+ * and for that of another member that earns the mark too.
  * Replaces `marks` and `mark_note` of the report and `marks` of its items; the memory is from
  * the report's arena.  STATUS_OK or STATUS_NO_MEMORY. */
 MUST_USE enum status marks_derive(const struct charter *c, const struct policy_set *policy,

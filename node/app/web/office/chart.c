@@ -172,8 +172,14 @@ put_improper(struct office *office, const struct office_row *row)
 struct markup
 lookup_rate(struct office *office, const struct office_row *row)
 {
-    return TEXT(row->has_lookups ? office_percent(office_share(row->looked_up)).text
-                                 : _("unknown"));
+    if (!row->has_lookups) {
+        return TEXT(_("unknown"));
+    }
+    const struct office_text rate = office_percent(office_share(row->looked_up));
+    return row->for_others == 0
+               ? office_html(office, "%s", rate.text)
+               : office_html(office, _("%s (without %s reports for other members)"), rate.text,
+                             office_number(row->for_others).text);
 }
 
 static void
@@ -184,13 +190,17 @@ put_lookups(struct office *office, const struct office_row *row)
                    TEXT(_("No count was logged for this month.")));
         return;
     }
-    put_share(office, _("Look-up rate"), row->looked_up, 0,
-              office_html(office,
-                          office->query.commission
-                              ? _("%s of %s patients, by the hospitals' own counts")
-                              : _("%s of %s patients with results elsewhere"),
-                          office_number(row->looked_up.part).text,
-                          office_number(row->looked_up.whole).text));
+    struct markup note = office_html(
+        office,
+        office->query.commission ? _("%s of %s patients, by the hospitals' own counts")
+                                 : _("%s of %s patients with results elsewhere"),
+        office_number(row->looked_up.part).text, office_number(row->looked_up.whole).text);
+    if (row->for_others > 0) {
+        note = join(office, note,
+                    office_html(office, _("left out, as made for other members: %s reports"),
+                                office_number(row->for_others).text));
+    }
+    put_share(office, _("Look-up rate"), row->looked_up, 0, note);
 }
 
 static void

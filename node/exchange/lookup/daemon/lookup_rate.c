@@ -183,6 +183,16 @@ name_persons(const uint8_t key[KEY_BYTES], const struct publish_step *step,
     }
 }
 
+/* A report has an entry under each identifier, and a further one when it is issued again. */
+static bool
+is_first_entry(const struct publish_step *step)
+{
+    const Hr__Identifier *ids[PUBLISH_IDENTIFIERS_MAX];
+    const size_t count = publish_identifiers(step->plan.report, ids);
+    return step->plan.follows == NO_LEAF &&
+           (count == 0 || strcmp(ids[0]->value, step->identifier->value) == 0);
+}
+
 enum status
 lookup_rate_note_publication(struct network *network, struct store_txn *txn,
                              const struct publish_step *step, uint64_t leaf)
@@ -202,8 +212,13 @@ lookup_rate_note_publication(struct network *network, struct store_txn *txn,
 
     const struct publish_context *context = publishing_in(network)->publisher.context;
     snprintf(examination.member, sizeof examination.member, "%s", context->member);
+    const struct headcount headcount = {txn, network->name};
+    if (step->plan.report->requester[0] != '\0') {
+        return is_first_entry(step) ? headcount_leave_out(&headcount, &examination) : STATUS_OK;
+    }
+
     name_persons(publish_identity_key(context), step, &examination);
-    return headcount_queue(&(struct headcount){txn, network->name}, leaf, &examination);
+    return headcount_queue(&headcount, leaf, &examination);
 }
 
 /* ---- other hospitals' entries ---- */

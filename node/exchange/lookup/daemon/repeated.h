@@ -4,7 +4,8 @@
  * outcome of the decision is entered, the outcome finds it; else the outcome leaves a row for
  * it.  The row expires after REPEATED_KEPT_DAYS, which leaves time for a late import.  A second
  * reading of the other hospital's images or slides is no repeat.  A result that follows a later
- * justified repeat is logged only against the repeats. */
+ * justified repeat is logged only against the repeats.  A report that another member
+ * requested follows no decision here. */
 #ifndef NODE_ENGINE_REPEATED_H
 #define NODE_ENGINE_REPEATED_H
 

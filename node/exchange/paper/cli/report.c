@@ -23,6 +23,7 @@
 #include "node/results/rules/cli/packs.h"
 #include "node/results/rules/facts.h"
 #include "node/results/rules/marks.h"
+#include "node/results/rules/partners.h"
 #include "node/results/worklist/review.h"
 #include "proto/civil.h"
 #include "proto/report.h"
@@ -100,6 +101,7 @@ print_form(struct print_run *run, const Hr__Report *r, enum report_marks marks,
     struct report_form form = {.report = r,
                                .clinical = {charter_clinical_rows(run->home.charter)},
                                .institution = run->institution,
+                               .requester = partner_requester_name(run->home.charter, r),
                                .printed_at = run->printed_at,
                                .catalog = policy_set_catalog(run->policy),
                                .signs = signs,
@@ -180,6 +182,7 @@ print_normalised(void *user, const struct imported *n)
     struct report_arena *arena = report_arena_new(IMPORT_RECORD_BYTES_MAX);
     enum status st = STATUS_OK;
     const char *hold = n->action == IMPORT_HOLD ? n->action_reason : NULL;
+    partners_resolve(c, issuer_of(run), arena, n->report);
     if (c != NULL && hold == NULL) {
         st = marks_derive(c, run->policy, issuer_of(run), run->now_s, arena, n->report);
     }

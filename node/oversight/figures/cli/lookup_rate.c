@@ -38,6 +38,7 @@ lookup_rate_of(const struct figures_query *query, const struct figures_row *row,
             sum.is_known |= one.is_known;
             sum.looked_up += one.looked_up;
             sum.not_looked_up += one.not_looked_up;
+            sum.for_others += one.for_others;
         }
     }
     return sum;
@@ -55,7 +56,7 @@ lookup_rate_add_rows(const struct figures_query *query, struct figures_table *ta
         const bool has_row = at < table->count && strcmp(table->rows[at].key[FIGURES_HOSPITAL],
                                                          hospital->institution) == 0;
         if (has_row || !is_asked_for(query, hospital) ||
-            totals.looked_up + totals.not_looked_up == 0) {
+            totals.looked_up + totals.not_looked_up + totals.for_others == 0) {
             continue;
         }
 

@@ -175,6 +175,10 @@ short_figures_print(struct cli *cli, const struct figures_query *query, unsigned
             _("The look-up rate is %s of %s patients, as counted by each hospital's node.\n"),
             rate_of_lookups(&lookups).text, office_number(patients).text);
     }
+    if (lookups.for_others > 0) {
+        page_put(&page, _("Reports left out, because other members requested them: %s.\n"),
+                 office_number(lookups.for_others).text);
+    }
 
     if (total->reordered > 0) {
         page_put(&page, _("Items that were accepted, then done again within three days: %s.\n"),

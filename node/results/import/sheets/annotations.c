@@ -99,6 +99,12 @@ cell_deletes(struct view heading, struct view cell)
 }
 
 bool
+heading_names_code(struct view heading)
+{
+    return text_has_any(heading, "代码|编码|编号|code|_id");
+}
+
+bool
 heading_names_ward(struct view heading)
 {
     return (heading_ideas(heading) & IDEA(DEPARTMENT)) != 0 ||
@@ -141,9 +147,18 @@ beside_of_heading(struct view heading)
         return BESIDE_SPECIMEN;
     }
 
+    const bool names_institution =
+        has_words_of(heading, BESIDE_REQUESTER) ||
+        (has_words_of(heading, BESIDE_PERFORMER) && text_has(heading, "机构"));
+    if (names_institution &&
+        text_has_any(heading, "电话|地址|联系|等级|级别|科室|医生|医师|phone|address")) {
+        return BESIDE_NOTHING;
+    }
+
     /* One word suffices for these kinds, and the first that matches decides. */
-    static const enum beside by_word[] = {BESIDE_PERFORMER, BESIDE_ORGANISM, BESIDE_MOMENT,
-                                          BESIDE_NOTHING,   BESIDE_NOTE,     BESIDE_VOID};
+    static const enum beside by_word[] = {BESIDE_REQUESTER, BESIDE_PERFORMER, BESIDE_ORGANISM,
+                                          BESIDE_MOMENT,    BESIDE_NOTHING,   BESIDE_NOTE,
+                                          BESIDE_VOID};
     for (size_t i = 0; i < sizeof by_word / sizeof *by_word; i++) {
         if (has_words_of(heading, by_word[i])) {
             return by_word[i];

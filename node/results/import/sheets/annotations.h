@@ -15,6 +15,7 @@ enum beside {
     BESIDE_CONDITION, /* the specimen's condition, such as haemolysed */
     BESIDE_SITE,      /* the site where the specimen was taken */
     BESIDE_PERFORMER, /* the laboratory that did the work */
+    BESIDE_REQUESTER, /* the institution for which it was done */
     BESIDE_ORGANISM,  /* the organism that a susceptibility refers to */
     BESIDE_MOMENT,    /* a time point, such as 餐后2小时 (2 h after a meal) */
     BESIDE_NOTE,      /* a remark on the result */
@@ -52,6 +53,9 @@ bool heading_names_operation(struct view heading);
 /* Does the cell mark its row as deleted?  A single letter counts only if
  * heading_names_operation(heading). */
 bool cell_deletes(struct view heading, struct view cell);
+
+/* Does the column hold the code of an institution, and not its name? */
+bool heading_names_code(struct view heading);
 
 /* Does the column name a department or a ward? */
 bool heading_names_ward(struct view heading);

@@ -220,6 +220,7 @@ mark_annotating_fields(struct table_part *part)
     part->beside[FIELD_SPECIMEN_STATE] = BESIDE_CONDITION;
     part->beside[FIELD_COLLECTION_SITE] = BESIDE_SITE;
     part->beside[FIELD_PERFORMER] = BESIDE_PERFORMER;
+    part->beside[FIELD_REQUESTER] = BESIDE_REQUESTER;
     part->beside[FIELD_ORGANISM] = BESIDE_ORGANISM;
     part->beside[FIELD_MOMENT] = BESIDE_MOMENT;
 }

@@ -5,6 +5,7 @@
 #include "node/core/home/file_io.h"
 #include "node/core/table/sheet.h"
 #include "node/results/rules/mark_cause.h"
+#include "node/results/rules/partners.h"
 #include "proto/bigend.h"
 #include "store/cursor.h"
 #include "store/kv.h"
@@ -26,7 +27,8 @@ outside_task_note(const struct network *network, struct store_txn *txn,
 {
     /* A remark that the test was sent out leaves no question, and may speak of the patient. */
     if (item->performer[0] == '\0' || item->code[0] == '\0' || network->charter == NULL ||
-        text_has_any(text_view(item->performer), "委托|外送|外包|转送|\n")) {
+        text_has_any(text_view(item->performer), "委托|外送|外包|转送|\n") ||
+        partner_find(network->charter, text_view(item->performer)) != NULL) {
         return STATUS_OK;
     }
 
