@@ -113,6 +113,7 @@ line_previous(const struct line *line, const struct order_row *row)
         const struct order_row *other = entry->row;
         const bool is_value = other->opened && !other->in_words && !other->void_value &&
                               !other->in_doubt && !other->measured->doubtful &&
+                              other->details->changed_elsewhere == NULL &&
                               other->details->fit != HR__ANSWER__ROW__FIT__other_test;
         const bool precedes = other->at_ms < row->at_ms &&
                               strcmp(other->item, row->item) == 0 &&

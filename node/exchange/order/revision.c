@@ -73,11 +73,24 @@ order_same_value(const struct order_values *values, const struct order_row *row)
 
     /* A twin that arrives later may take the value's place (lookup/twins.h). */
     ROWS_EACH (other, values->results) {
-        if (stands_for_copy(other, row) || stands_for_copy(row, other)) {
+        if (stands_for_copy(other, row)) {
             return other;
         }
     }
     return NULL;
+}
+
+/* Return the result as which the physician has seen `row`, which may be its copy, or NULL. */
+static const struct order_row *
+find_seen(const struct order_values *seen, const struct order_row *row)
+{
+    const struct order_row *same = order_same_value(seen, row);
+    ROWS_EACH (other, seen->results) {
+        if (same == NULL && stands_for_copy(row, other)) {
+            same = other;
+        }
+    }
+    return same;
 }
 
 bool
@@ -93,7 +106,7 @@ static bool
 has_arrived_since(const struct order_values *seen, const struct order_row *row)
 {
     if (row->opened) {
-        return order_same_value(seen, row) == NULL;
+        return find_seen(seen, row) == NULL;
     }
     ROWS_EACH (known, seen->results) {
         if (is_same_entry(known, row)) {
@@ -371,7 +384,7 @@ order_keep_decided(const struct order_model *seen, const struct order_model *now
     to->kept = count;
 
     ROWS_EACH (row, now->answer.results) {
-        const struct order_row *old = order_same_value(&seen->answer, row);
+        const struct order_row *old = find_seen(&seen->answer, row);
         if (old != NULL && is_relied_on(seen, old)) {
             continue;
         }
