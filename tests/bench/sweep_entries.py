@@ -59,7 +59,7 @@ def pages(stage: Stage, routes: set[str]) -> Iterator[Entry]:
     yield from crawl(stage.doctor, [order], routes, kinds)
     for path in "/todo", "/state", "/network", "/oversight":
         yield f"GET {path} (regulator)", functools.partial(get, stage.commission, path)
-    for path in "/today", "/tokens", "/sources", "/recalls":
+    for path in "/today", "/today/after/added/1", "/tokens", "/sources", "/recalls":
         yield f"GET {path} (clinic)", functools.partial(get, stage.clinic, path)
 
 

@@ -23,6 +23,7 @@ find_equal(const json_t *results, const json_t *result)
     return NULL;
 }
 
+/* An opt-out hides nothing from the clinic itself. */
 static bool
 is_open_in_log(const json_t *entry, const json_t *result)
 {
@@ -31,7 +32,7 @@ is_open_in_log(const json_t *entry, const json_t *result)
             return true;
         }
     }
-    return false;
+    return json_flag(json_object_get(entry, "unshared"), json_text(result, "name"));
 }
 
 bool

@@ -114,7 +114,8 @@ def test_she_decides_about_draws_that_are_hours_apart(net, clerk):
     press(clerk, page, one, "merge")
     press(clerk, page, two, "save")
     assert published(net, clerk, one) == [("CA", "2.3"), *BASE.items()]
-    assert len(found(net, two)) == 5
+    page = clerk.page()
+    assert (states(page, one), states(page, two)) == (["published"], ["published", "published"])
     assert "Nothing was new" in analyse(clerk, one, "10:00", **BASE, CA="2.3").text
     assert states(analyse(clerk, one, number="B", **BASE), one) == ["ready", "published"], "two uploads never merge"
 
@@ -148,11 +149,12 @@ def test_a_deleted_draft_returns_only_as_a_question(net, clerk):
     assert published(net, clerk, who) == [("CL", "100"), *BASE.items()]
 
 
-def test_an_added_hiv_test_hides_only_itself(net, clerk):
-    def is_still_held():
-        answer = net.run("h2", "lookup", "--patient", "RI:" + who.card, "--item", "LAB.HIVAB", "--person", "D1", codes=(0, 1, 2))[0]
-        return [result["status"] for result in answer["results"]] == ["held by the issuer"]
+def is_hiv_held(net, who):
+    answer = net.run("h2", "lookup", "--patient", "RI:" + who.card, "--item", "LAB.HIVAB", "--person", "D1", codes=(0, 1, 2))[0]
+    return [result["status"] for result in answer["results"]] == ["held by the issuer"]
 
+
+def test_an_added_hiv_test_hides_only_itself(net, clerk):
     who = visitor(net)
     hiv = f"R{who.serial},{who.card},{who.name},{TAKEN},HIV抗体,,阴性,"
     clerk.publish(upload(clerk, *lines(who, **BASE)))
@@ -163,9 +165,22 @@ def test_an_added_hiv_test_hides_only_itself(net, clerk):
 
     clerk.press(clerk.report(who), "save", K="4.9", NA="")
     assert "HIV" not in clerk.page().html
-    assert published(net, clerk, who) == [("K", "4.9")] and is_still_held()
-    clerk.press(clerk.report(who), "save", K="")
-    assert published(net, clerk, who) == [] and is_still_held()
+    assert published(net, clerk, who) == [("K", "4.9")] and is_hiv_held(net, who)
+
+
+def test_emptying_the_only_box_leaves_the_hidden_test(net, clerk):
+    who = visitor(net)
+    rows = *lines(who, GLU="5.1"), f"R{who.serial},{who.card},{who.name},{TAKEN},HIV抗体,,阴性,"
+    page = clerk.publish(upload(clerk, *(row + ",葡萄糖" for row in rows), headings=HEADINGS + ",组合名称"))
+    clerk.press(clerk.report(who, page), "save", GLU="")
+    assert published(net, clerk, who) == [] and is_hiv_held(net, who)
+
+
+def test_an_opt_out_hides_no_more_than_the_hiv_test(net, clerk):
+    who = visitor(net)
+    net.run("h1", "optout", "out", "--member", "h3", "--patient", "RI:" + who.card)
+    page = clerk.publish(upload(clerk, *lines(who, **BASE), f"R{who.serial},{who.card},{who.name},{TAKEN},HIV抗体,,阴性,"))
+    assert clerk.values(who, page) == sorted(BASE.items())
 
 
 def test_an_upload_says_what_it_has_changed(net, clerk):
@@ -180,7 +195,6 @@ def test_an_upload_says_what_it_has_changed(net, clerk):
     assert f"R{new.serial}" in search.text and rerun.name not in search.text and "name=publish" not in search.html
 
     clerk.press(clerk.report(grown, clerk.publish()), "save", K="4.1")
-    net.settle()
     row, = rows_of(clerk.page(), grown)
     assert "6.9 mmol/L → 4.1 mmol/L" in row.html
 
