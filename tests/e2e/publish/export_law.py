@@ -61,7 +61,7 @@ class Hospitals(Network):
         assert reply.status == 303, reply.text
         for row in self.clerk.page().html.split("<tr"):  # A withdrawn value returns only if she confirms it.
             if "To correct" in row:
-                self.clerk.press(self.clerk.page(re.search(r"/today/report/\w+", row)[0]).form("/today/act"), "save")
+                self.clerk.page(re.search(r"/today/report/\w+", row)[0]).form("/today/act").press("save").send()
         if "name=publish" in (page := self.clerk.page()).html:
             self.clerk.publish(page)
 
