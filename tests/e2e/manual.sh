@@ -164,6 +164,7 @@ after() { # CODE PROMISED PLACE COMMAND
         'huren import own.csv'*)
             has_own() { [[ $("$HUREN" --home trial/h3 lookup --patient $newcomer --all) == *"$1 mmol/L"* ]]; }
             for value in 141 102 2.31; do wait_until "the trial finds its own file's $value" has_own "$value"; done ;;
+        'huren source add'*) grep -q 'The profile is saved' "$said" || fail "$3: the reader has saved no source" ;;
         'huren lookup'*) learn "$said" ;;
     esac
     [ "$1" = "$2" ] && return 0

@@ -91,9 +91,10 @@ def type_at_terminal(*command: str) -> int:
         line = (line + said).rsplit(b"\n", 1)[-1]
         asked = line.decode(errors="replace")
         secret = re.search(r"(?i)(passphrase (for|of) .*|again): $|(密码|一次)：$", asked)
-        if secret or re.search(r"[?？)）] \[[^ ]+\] $", asked):
+        if secret or re.search(r"[?？)）] ?\[[^ ]+\] $", asked):
             setting = "BACKUP" if re.search("backups|备份", asked) else "ALARM"
-            answer = os.environ.get(setting, "") if asked.endswith("[-] ") else "y" * asked.endswith("[y/n] ")
+            needs_yes = asked.endswith("[y/n] ") or bool(re.search("Save this profile|保存这份配置", asked))
+            answer = os.environ.get(setting, "") if asked.endswith("[-] ") else "y" * needs_yes
             os.write(terminal, (PASSPHRASE if secret else answer).encode() + b"\n")
             line = b""
             with open(os.environ.get("TYPED", os.devnull), "a", encoding="utf-8") as typed:
