@@ -80,7 +80,7 @@ expect 0 --home "$A/h1" report --html --patient "RI:$(card 0)" R2026-001 --slip 
 mv "$files/page-1.png" "$files/page.png"
 
 # -- what others do while somebody reads a page -------------------------------------------------
-list_hospital() { # [FOLDER]: the authority lists the hospital that just made its home; FOLDER gets the unsigned draft
+list_hospital() { # [FOLDER]: the authority lists the hospital that just made its home, and its rounds; FOLDER gets the unsigned draft
     cp home/join "$a/joins/420581001.join"
     (
         cd "$a"
@@ -90,6 +90,11 @@ list_hospital() { # [FOLDER]: the authority lists the hospital that just made it
         [ -z "${1:-}" ] || cp members-2.charter "$1"
         "$HUREN" --home . charter sign members-2.charter --key li.key
         "$HUREN" --home . charter adopt members-2.charter
+        sed -i 's/^version: 1/version: 2\nprevious: quality-1.charter/' quality.yaml
+        sed -n 's/^h1,/420581001,/p' quality.csv >row && cat row >>quality.csv
+        "$HUREN" --home . charter build quality quality.yaml -o quality-2.charter
+        "$HUREN" --home . charter sign quality-2.charter --key li.key
+        "$HUREN" --home . charter adopt quality-2.charter
     ) >"$work/list.log" 2>&1 || fail "the authority cannot list the hospital: $(cat "$work/list.log")"
     cp "$a/members-2.charter" .
 }
@@ -117,7 +122,7 @@ before() { # COMMAND
         "hospital: huren source add"*) # an authority that keeps its sources by hand can invite, too
             start_node
             list_hospital "$files"
-            wait_status home 60 "n['member']"
+            wait_status home 60 "n['member'] and n['charter']['quality']['version'] == 2"
             python3 "$top/$lib/guide.py" workbooks en . ;;
         "hospital: "*--dry-run*) wait_status home 60 "all(g['state'] == 'open' for g in n['signing'].values())" ;;
         "hospital: huren lookup"*) wait_index home h1 2 2 ;;
