@@ -440,7 +440,13 @@ put_listed(struct page *p, const struct lookup_told *t, size_t at, const Hr__Ans
     page_put(p, "  [");
     page_put_foreign(p, alerts_words(alerts_status(r), words));
     page_put(p, "]\n    ");
-    put_items(p, t, r->items, r->n_items, r->more);
+    const bool has_come_back =
+        strcmp(r->status, "withdrawn") == 0 && r->examined != 0 && r->n_items == 0 && !r->more;
+    if (has_come_back) {
+        page_put(p, "%s\n", _("its tests were published again"));
+    } else {
+        put_items(p, t, r->items, r->n_items, r->more);
+    }
     put_caveats(p, "    ", &t->results[at].caveats);
 }
 

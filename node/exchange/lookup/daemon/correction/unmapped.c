@@ -5,6 +5,7 @@
 #include "node/exchange/lookup/arena_text.h"
 #include "node/exchange/lookup/rows.h"
 #include "node/exchange/lookup/visibility.h"
+#include "node/results/clinical/presence.h"
 #include "node/results/publish/fingerprint.h"
 #include "node/results/publish/part.h"
 #include "proto/bigend.h"
@@ -58,9 +59,10 @@ describe(const struct lookup *lookup, const struct lookup_leaf *leaf, const Hr__
 /* ---- at the look-up ---- */
 
 static bool
-is_unmapped(const struct lookup_result *result, size_t leaf)
+is_unmapped(const struct lookup *lookup, const struct lookup_result *result, size_t leaf)
 {
-    return result->leaf == leaf && result->item != NULL && result->code[0] == '\0';
+    return result->leaf == leaf && result->item != NULL && result->code[0] == '\0' &&
+           presence_has_result(lookup->leaves[leaf].report, result->item);
 }
 
 /* Return the texts of one report's unmapped results, or NULL if it shows none. */
@@ -73,7 +75,7 @@ texts_of(const struct lookup *lookup, size_t leaf, struct pb_arena *memory)
     size_t count = 0;
     for (size_t i = 0; i < lookup->result_count; i++) {
         const struct lookup_result *result = &lookup->results[i];
-        if (is_unmapped(result, leaf) && ++count <= UNMAPPED_ROWS_MAX) {
+        if (is_unmapped(lookup, result, leaf) && ++count <= UNMAPPED_ROWS_MAX) {
             memcpy(prints + count * PRINT_BYTES, print_of(report, result->item).bytes,
                    PRINT_BYTES);
             describe(lookup, &lookup->leaves[leaf], result->item, values);
@@ -171,7 +173,8 @@ unmapped_compare(struct unmapped_search *search, const struct lookup *lookup,
     search->leaf = leaf;
     for (size_t i = 0; i < report->n_items; i++) {
         const Hr__Item *item = report->items[i];
-        if (find(kept, report, item, search->found) || item->code[0] != '\0') {
+        if (find(kept, report, item, search->found) || item->code[0] != '\0' ||
+            !presence_has_result(report, item)) {
             continue;
         }
         search->print += get_be64(print_of(report, item).bytes);

@@ -47,6 +47,12 @@ unsigned correction_outcome(const struct network *network, struct store_txn *txn
 
 enum { CORRECTION_VALUE_CHARS = 64, CORRECTION_NAME_BYTES = 256 };
 
+/* The value that is kept of a test which was only awaited. */
+#define CORRECTION_NO_RESULT " "
+
+/* Whether the used row had no result.  Its state is CORRECTION_NONE, whatever follows it. */
+bool correction_lacked_result(const struct recall_row *use, const Hr__Kept *kept);
+
 /* Return the correction state of the value that a RECALL_USE row refers to.  The result's
  * strings are allocated in `memory`. */
 struct correction correction_of(const struct network *network, struct store_txn *txn,
