@@ -1,5 +1,7 @@
 # Tier: change
 # Goal: a table with several columns of numbers is published once, whether a plain import or a source reads it.
+import shutil
+
 import pytest
 
 from hospital import Hospital
@@ -48,3 +50,16 @@ def test_a_plain_import_that_would_double_a_source_is_refused(net):
     other = net.patient()
     net.run("h1", "import", export(net, [other], ("报告单号",)))
     assert net.values(other) == ["4.1"], "another layout is not refused"
+
+
+def test_the_copies_of_a_plain_import_can_be_withdrawn(net):
+    patients = [net.patient() for _ in range(3)]
+    file = export(net, patients, ("条码号", "标本号"))
+    net.run("h1", "import", file)
+    net.run("h1", "source", "add", "twice", file, "--column", "条码号=specimen_id", "--column", "标本号=-", "--yes")
+    net.run("h1", "import", "--sender", "twice", file)
+    assert net.values(patients[0]) == ["4.1", "4.1"]
+
+    net.run("h1", "import", "--sender", "plain", shutil.copy(file, net.work + "/作废.csv"), codes=(0, 1))
+    net.run("h1", "import", "--sender", "twice", file)
+    assert [(result["value"], bool(result.get("doubtful"))) for result in net.results(patients[0]) if result.get("value")] == [("4.1", False)]
