@@ -64,7 +64,7 @@ a_file_in_its_own_message_stands_beside_the_text(void **state)
          "correct 1: 见附件 file:a"},
         {"a database has the file instead of the text", AS_TEXT " |" AS_FILE " polled",
          "correct 1: 见附件 file:a"},
-        {"the file fills an empty result", "骨髓象= |" AS_FILE, "correct 1: 见附件 file:a"},
+        {"the file fills an empty result", "骨髓象= |" AS_FILE, "confirm 1: 见附件 file:a"},
         {"the text follows the file", AS_FILE " |" AS_TEXT, "new: 增生活跃"},
         {"the text comes with a file of its own", AS_FILE " |" AS_TEXT " file:b",
          "correct 1: 增生活跃 file:b"},

@@ -200,6 +200,7 @@ story_withdrawal(char *phrase)
     struct withdrawal w = {.reason = REASON_CANCELLED};
     const bool is_whole = phrase_take(phrase, "whole-order");
     w.unsaid = phrase_take(phrase, "in-process");
+    w.took_nothing = phrase_take(phrase, "took-nothing");
     w.turn = phrase_take_number(phrase, "turn", 0);
     if (phrase_take(phrase, "wrong-patient")) {
         w.reason = REASON_WRONG_PATIENT;

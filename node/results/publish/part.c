@@ -21,6 +21,23 @@ part_of(struct report_arena *arena, const Hr__Report *report, const bool *take)
     return part;
 }
 
+Hr__Report *
+part_with_rows(struct report_arena *arena, const Hr__Report *report, const Hr__Report *more)
+{
+    Hr__Report *both = report_alloc(arena, sizeof *both);
+    Hr__Item **items = report_alloc(arena, (report->n_items + more->n_items) * sizeof *items);
+    if (both == NULL || items == NULL) {
+        return NULL;
+    }
+
+    *both = *report;
+    both->items = items;
+    memcpy(items, report->items, report->n_items * sizeof *items);
+    memcpy(items + report->n_items, more->items, more->n_items * sizeof *items);
+    both->n_items += more->n_items;
+    return both;
+}
+
 const Hr__Report *
 part_with_doubts(struct report_arena *arena, const Hr__Report *report, const bool *doubted)
 {

@@ -8,6 +8,10 @@
 /* Only the results marked in `take`.  NULL: the arena is full. */
 Hr__Report *part_of(struct report_arena *arena, const Hr__Report *report, const bool *take);
 
+/* The results of `report`, followed by those of `more`.  NULL: the arena is full. */
+Hr__Report *part_with_rows(struct report_arena *arena, const Hr__Report *report,
+                           const Hr__Report *more);
+
 /* All results, those marked in `doubted` as doubtful.  The report itself if the arena is full.
  */
 const Hr__Report *part_with_doubts(struct report_arena *arena, const Hr__Report *report,

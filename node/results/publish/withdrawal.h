@@ -13,6 +13,8 @@ struct withdrawal {
     bool unsaid; /* the results were only in process again: it reaches older versions alone */
     bool
         from_table; /* It has the title and time of its own rows, and not of a table's first. */
+    /* Its tests had no result, so it reaches only versions that are known to be earlier. */
+    bool took_nothing;
     uint64_t service; /* identity_service_of; 0: of any */
     int64_t collected_first_s, collected_last_s;
     uint64_t specimen, container; /* withdrawal_text of each; 0: of any */

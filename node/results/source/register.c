@@ -692,7 +692,8 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
         return put_sighting(sources, key, &old);
     }
 
-    const bool lost_rows = next.shape.count > 0 && sighting_size(&next) < sighting_size(&old);
+    const bool lost_rows = next.shape.count > 0 && sighting_size(&next) < sighting_size(&old) &&
+                           sighting_drops_results(&old, &next);
     if (lost_rows && next.last < sources->hold_below) {
         out->held = 1;
         /* If the old version reappears, it must be sent again to clear the mark "being

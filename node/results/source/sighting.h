@@ -15,7 +15,7 @@ enum {
     /* the size of a stored sighting, not counting its `shape` */
     SIGHTING_BYTES = 61,
     /* the most that one result adds to a shape */
-    SIGHTING_RESULT_BYTES = 20,
+    SIGHTING_RESULT_BYTES = 28,
 };
 
 struct sighting {

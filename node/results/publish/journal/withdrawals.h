@@ -18,6 +18,13 @@ MUST_USE enum status taken_back_note(struct publisher *publisher,
                                      const struct publish_message *message,
                                      const uint8_t *person, const Hr__Report *stood);
 
+/* The same for a person whose current entries are `found`.  The cancellation of a test that had
+ * no result is stored apart, because it says nothing against a later value. */
+struct found;
+MUST_USE enum status taken_back_note_found(struct publisher *publisher,
+                                           const struct publish_message *message,
+                                           const uint8_t *person, const struct found *found);
+
 /* Store a withdrawal that was deduced from a Withdraw entry, which is in the log already. */
 MUST_USE enum status taken_back_deduce(struct publisher *publisher,
                                        const struct publish_message *message,

@@ -8,7 +8,8 @@ plan_reason(const struct publish_message *message, const Hr__Item *item)
     if (message->withdraw != 0) {
         return message->withdraw;
     }
-    const bool emptied = says_nothing(&result) && identity_rank(&result) == RANK_CORRECTED;
+    const bool emptied =
+        identity_rank(&result) == RANK_CORRECTED && presence_is_blank(message->report, item);
     if (message->unsays || emptied) {
         return REASON_IN_ERROR;
     }

@@ -205,8 +205,8 @@ is_separated(const struct planner *planner, const struct result *said,
              const struct result *stands)
 {
     const Hr__Report *now = said->report, *then = stands->report;
-    if (says_nothing(said) || identity_rank(said) > identity_rank(stands) ||
-        !has_texts_of(then, now)) {
+    if (presence_is_blank(said->report, said->item) ||
+        identity_rank(said) > identity_rank(stands) || !has_texts_of(then, now)) {
         return false;
     }
 

@@ -4,6 +4,7 @@
 
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/part.h"
+#include "node/results/clinical/presence.h"
 #include "node/results/publish/culture_version.h"
 #include "node/results/publish/plan.h"
 #include "proto/base.h"
@@ -15,7 +16,8 @@ enum fate {
     NEWS,      /* an update that itself needs no recall, such as a later status */
     CHANGED,   /* the message's version replaces the result */
     OVERTAKEN, /* the result is dropped, because other results supersede it */
-    GONE       /* the result is withdrawn */
+    GONE,      /* the result is withdrawn */
+    VACATED    /* the row never had a result, and leaves its entry without a notice */
 };
 
 static const uint32_t NOWHERE = UINT32_MAX;
@@ -29,6 +31,7 @@ struct row {
     struct result r;
     enum fate fate;
     uint32_t said_by;
+    bool is_vacant;    /* whether neither the row nor another version of it has a result */
     bool doubted;      /* whether the result is to be marked as doubtful */
     bool is_contested; /* whether it also gets the note that another value stands beside it */
 };
@@ -66,39 +69,6 @@ struct planner {
     uint32_t reason;
     struct plan *out;
 };
-
-/* Is this the row of an examination whose report has a file or a measurement? */
-static inline bool
-is_examination_with_content(const struct result *result)
-{
-    const Hr__Report *report = result->report;
-    const Hr__Item *item = result->item;
-    /* The item may be the planner's copy of a row. */
-    const bool is_first =
-        report->n_items == 1 ||
-        (report->n_items > 1 && strcmp(item->name, report->items[0]->name) == 0);
-    const bool names_examination =
-        is_first || item->code[0] != '\0' || examination_is_part(item);
-    if (strcmp(report->kind, "laboratory") == 0 || !names_examination) {
-        return false;
-    }
-
-    bool has_content = report->n_attachments > 0;
-    for (size_t i = 0; !has_content && i < report->n_items; i++) {
-        has_content = culture_has_value(report->items[i]);
-    }
-    return has_content && !text_begins(text_view(item->code), "LAB.");
-}
-
-/* Does the message leave this result empty, without a status that withdraws it?  The report's
- * texts count as a value, and so do the file and the measurements of an examination. */
-static inline bool
-says_nothing(const struct result *result)
-{
-    return !culture_has_value(result->item) && !is_examination_with_content(result) &&
-           result->report->findings[0] == '\0' && result->report->impression[0] == '\0' &&
-           !identity_is_withdrawn(result->item);
-}
 
 static inline struct result
 said_by(const struct planner *planner, size_t index)
@@ -235,6 +205,12 @@ bool pooled_hides_time(const struct planner *planner, const struct result *said,
  * examination from the others.  Otherwise return LEFT. */
 enum fate pooled_judge(const struct planner *planner, const struct result *said,
                        struct row *row);
+
+/* ---- vacancies.c ---- */
+
+/* Set `is_vacant` of the published rows.  Vacate those that the message cancels or gives their
+ * first result, which is then new like an added test. */
+void planner_vacate(struct planner *planner);
 
 /* ---- cultures.c ---- */
 
