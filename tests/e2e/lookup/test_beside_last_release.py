@@ -13,7 +13,12 @@ from second_network import in_two_networks
 from twins import seeded
 
 # Each change has the orders that it may concern, and the kinds of difference that it may make there.
-INTENDED = {}
+INTENDED = {
+    "A test that is being repeated is a result": (
+        lambda story, number: any(report["value"] == "待复查" for report in story["reports"]), r".*"),
+    "The first value of a test without a result corrects nothing": (
+        lambda story, number: any(report["value"] in ("标本溶血", "---") and "versions" in report for report in story["reports"]), r".*"),
+}
 IN_TWO_NETWORKS = {}
 
 
