@@ -38,7 +38,7 @@ def as_rows(version):
         row = dict(报告单号=version.number, 身份证号=who.card, 姓名=who.name, 采样时间=at(version.drawn), 项目名称=name, 结果=text_of(cell), 单位=unit, 参考区间=interval)
         if version.report.source == "table":
             row |= dict(报告时间=at(version.reported), 状态=status_of(version, code, "I", "X", "D", "已更正", "已审核"))
-        yield row
+        yield row | (dict(互认项目代码="LAB." + code) if version.report.source == "page" else {})
 
 
 def as_hl7(version):
@@ -94,10 +94,13 @@ class Laboratories(Network):
         reply = self.clerk.session.upload("/today/upload", as_table(versions))
         assert reply.status in (200, 303), reply.text
         page = self.clerk.page()
-        for version in versions:  # A word in place of a value is yellow until she saves it.
-            if any(row.state == "yellow" for row in rows_of(page, version.report.who)):
-                self.clerk.press(self.clerk.report(version.report.who, page), "save")
+        for row in (row for version in versions for row in rows_of(page, version.report.who)):
+            if row.state == "yellow":  # A word in place of a value is yellow until she saves it.
+                self.clerk.post("/today/act", save=row.link.rsplit("/", 1)[1])
         self.clerk.publish()
+        page = self.clerk.page()
+        waiting = [row.html for version in versions for row in rows_of(page, version.report.who) if row.state in ("yellow", "ready")]
+        assert not waiting, waiting
 
     def by_table(self, versions):
         self.run("h1", "import", self.file("lis.csv", as_table(versions)), codes=(0, 1))
