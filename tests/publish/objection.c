@@ -18,7 +18,9 @@ static struct publish_message
 message_of(char *phrase, int minute)
 {
     char *specimen_state = phrase_take_text(phrase, "state:");
+    const bool is_table = phrase_take(phrase, "table");
     const struct publish_message message = story_message(phrase, minute);
+    ((Hr__Report *)(uintptr_t)message.report)->from_table = is_table;
     if (specimen_state[0] != '\0') {
         message.report->items[0]->specimen_state = specimen_state;
     }
@@ -69,6 +71,12 @@ another_value_or_a_withdrawal_is_the_gravest_objection(void **)
         {"other findings", "CT.CHEST imaging findings:a; CT.CHEST imaging findings:b",
          "value for "},
         {"another impression", "CT.CHEST imaging impression:a; CT.CHEST imaging impression:b",
+         "value for "},
+        {"a table joins it with another examination",
+         "CT.CHEST imaging impression:a; CT.CHEST CT.HEAD table imaging impression:a,b",
+         "none"},
+        {"and changes it",
+         "CT.CHEST imaging impression:a; CT.CHEST CT.HEAD table imaging impression:c,b",
          "value for "},
     };
     assert_phrases(rows, objections);
