@@ -14,7 +14,7 @@ from form_filling import Page
 from founded import Founded
 from http_node import Node
 from network import ago
-from nodes import until
+from nodes import run_at, until
 from session import Session
 
 TESTS = {"Potassium": ("钾", "LAB.K", "4.2", "mmol/L", "3.5-5.3"), "Sodium": ("钠", "LAB.NA", "140", "mmol/L", "137-147"),
@@ -174,3 +174,18 @@ def test_a_price_list_may_have_several_sheets(official):
     refused = upload(甲类=[("钾", 5), ("钠", 5)], 乙类=[("钾", 4)])
     assert refused.status == 422 and "甲类 钾 5" in refused.text and "乙类 钾 4" in refused.text, refused.text
     assert "185.00" in Page(official, "/commission/tables").text
+
+
+def test_in_hunan_the_draft_says_that_marked_results_outlast_an_exclusion(folder):
+    home = f"{folder}/authority"
+    run_at(home, "network", "create", "--name", "某医院", "--institution", "h1", "--region", "430102", "--network", "hn",
+           "--no-passphrase", "--no-recovery", "--no-service", "--out", str(folder), "--offline")
+
+    def draft(rows, *options):
+        table = pathlib.Path(folder, "list.csv")
+        table.write_text("项目名称,是否互认\n" + rows, encoding="utf-8")
+        return run_at(home, "network", "items", str(table), "--citation", "第1号", "--announced", *options).stdout
+
+    draft("钾,是\n钠,是\n", "--key", f"{folder}/official.key")
+    said = draft("钾,是\n钠,否\n氯,否\n", "--draft")
+    assert "that already carry the mark: Sodium\n" in said and "must still" not in said, said
