@@ -31,7 +31,7 @@ carry_on(const char *given)
     }
 
     struct test_page *now = &pages[page_count - 1];
-    struct carry c = carry_begin(&now->model, now->state.done);
+    struct carry c = carry_begin(&now->model, &now->choices);
     for (size_t i = page_count - 1; i-- > 0;) {
         carry_from(&c, &pages[i].model, same_network[i]);
     }

@@ -59,7 +59,9 @@ make_line(const char *written, const char *subject, struct order_model *out)
         json_array_append_new(parts,
                               json_pack("{s:O,s:b}", "items", supplement, "supplement", true));
     }
-    json_auto_t *done = parse("{'d/1':{'what':'recognized','alone':true}}");
+    struct order_choices choices = {0};
+    choices_apply(&choices, "d/1", CHOICE_ON_ACCEPTANCE,
+                  &(struct choice_record){.alone = true});
     json_auto_t *found =
         json_pack("{s:O,s:O,s:O*}", "results", results, "items", items, "unresolved",
                   json_object_get(json_array_get(results, 0), "unresolved"));
@@ -80,10 +82,11 @@ make_line(const char *written, const char *subject, struct order_model *out)
         answer->told.results[0].caveats.first->newer = answer->told.answer->results[1];
     }
     const struct order_state order = {.lines = lines,
-                                      .done = done,
+                                      .choices = &choices,
                                       .whole_lines =
                                           json_flag(json_array_get(results, 0), "whole")};
     assert_int_equal(order_model_make(answer, &order, out), STATUS_OK);
+    choices_free(&choices);
     order_answer_release(answer);
 }
 

@@ -25,6 +25,7 @@ struct test_page {
     struct lookup_again verdicts[PAGE_ROWS_MAX];
     struct caveat_list item_caveats[PAGE_ROWS_MAX];
     char *silent[1];
+    struct order_choices choices;
     struct order_state state;
     struct order_model model;
 };
@@ -106,14 +107,13 @@ page_take_verdict(char *phrase, char *id, Hr__Answer__Result *o, struct lookup_a
 
 /* A logged repeat has the reason "logged", and a form's has the reason "typed". */
 static inline void
-page_take_outcome(char *phrase, const char *id, json_t *done)
+page_take_outcome(char *phrase, const char *id, struct order_choices *choices)
 {
     const bool is_accepted = phrase_take(phrase, "accepted");
     if (is_accepted || phrase_take(phrase, "repeated")) {
-        json_object_set_new(
-            done, id,
-            json_pack("{s:s,s:s,s:b}", "what", is_accepted ? "recognized" : "repeated", "code",
-                      is_accepted ? "" : "logged", "alone", phrase_take(phrase, "alone")));
+        choices_apply(choices, id, is_accepted ? CHOICE_ON_ACCEPTANCE : CHOICE_ON_REPEAT,
+                      &(struct choice_record){.reason.code = is_accepted ? "" : "logged",
+                                              .alone = phrase_take(phrase, "alone")});
     }
 }
 
@@ -167,7 +167,7 @@ page_add_result(struct test_page *p, char *phrase)
         page_take_verdict(phrase, id, o, &p->verdicts[at]);
     }
     page_take_caveats(phrase, &p->verdicts[at].caveats);
-    page_take_outcome(phrase, id, p->state.done);
+    page_take_outcome(phrase, id, &p->choices);
     page_take_entry(phrase, o);
 
     Hr__Answer__Row *row = page_take_row(phrase);
@@ -192,13 +192,15 @@ page_add_result(struct test_page *p, char *phrase)
 static inline void
 page_add_line(struct test_page *p, char *phrase)
 {
-    const char *choice = phrase_take(phrase, "ticks-accept") ? "accept" : "";
-    if (phrase_take(phrase, "ticks-repeat")) {
-        choice = "repeat";
+    const size_t index = json_array_size(p->state.lines);
+    if (phrase_take(phrase, "ticks-accept")) {
+        choices_tick(&p->choices, index, LINE_ACCEPT);
+    } else if (phrase_take(phrase, "ticks-repeat")) {
+        choices_tick(&p->choices, index, LINE_REPEAT);
     }
     if (p->state.form != NULL) {
         json_array_append_new(json_object_get(p->state.form, "lines"),
-                              json_pack("{s:s,s:s}", "choice", choice, "code", "typed"));
+                              json_pack("{s:s}", "code", "typed"));
     }
 
     json_t *parts = json_array();
@@ -251,7 +253,7 @@ page_open(struct test_page *p, char name, const char *given)
     *rows++ = '\0';
     p->lookup.n_silent = phrase_take(head, "h1-silent");
     p->state = (struct order_state){.lines = json_array(),
-                                    .done = json_object(),
+                                    .choices = &p->choices,
                                     .whole_lines = phrase_take(head, "whole-lines"),
                                     .settled = phrase_take(head, "confirmed")};
     if (p->state.settled || strstr(head, "ticks-") != NULL) {
@@ -273,7 +275,7 @@ page_close(struct test_page *p)
     order_model_free(&p->model);
     order_answer_release(p->answer);
     json_decref(p->state.lines);
-    json_decref(p->state.done);
+    choices_free(&p->choices);
     json_decref(p->state.form);
 }
 

@@ -10,16 +10,16 @@
 
 struct carry {
     const struct order_model *now; /* the changed order, without any outcomes */
-    /* The order's order_state.done, which receives the outcomes.  A line that offers a test
+    /* The order's choices, which receive the outcomes.  A line that offers a test
      * which she wanted to repeat also gets `turn` as its member "repeated" in now->sent. */
-    json_t *done;
+    struct order_choices *choices;
     json_t *open; /* the set of tests on which no page has spoken yet */
     unsigned
         turn; /* The caller may set it to when she last decided on the page that it passes. */
 };
 
 /* Begin to carry choices into `now`.  The caller releases the member `open`. */
-struct carry carry_begin(const struct order_model *now, json_t *done);
+struct carry carry_begin(const struct order_model *now, struct order_choices *choices);
 /* Take what one page says about the open tests.  Pass the page of her latest choice first.  If
  * the page is of another network, its outcomes do not apply, and a repeat only removes the
  * preselection.  But a different decision there overrules the earlier pages. */

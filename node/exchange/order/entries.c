@@ -195,9 +195,9 @@ goes_with_lead(const struct line_part *part, const struct order_row *lead,
     const bool is_certain =
         strcmp(row->result->answers, hr_answer_name(HR_ANSWERS_PERHAPS)) != 0;
     const bool is_chosen = lead->decided_alone && lead->outcome == ROW_ACCEPTED;
-    const bool is_further_diagnosis = part->tissue && is_certain && !is_chosen &&
-                                      !row->superseded && !row->result->older &&
-                                      !row->in_doubt && row->too_old == lead->too_old;
+    const bool is_further_diagnosis =
+        part->tissue && is_certain && !is_chosen && row->succession != ROW_SUPERSEDED &&
+        !row->result->older && !row->in_doubt && row->too_old == lead->too_old;
     return row_is_acceptable(row) && (rows_same_report(row, lead) || is_further_diagnosis);
 }
 
@@ -228,8 +228,7 @@ mark_contested(const struct order_values *values, const struct order_row *lead,
         if (later->opened && !later->result->paper &&
             caveat_may_follow(later->result, lead->result)) {
             struct order_row *offered = &values->results.at[lead->index];
-            offered->contested = later->contested = true;
-            offered->superseded = later->superseded = false;
+            offered->succession = later->succession = ROW_CONTESTED;
         }
     }
 }
@@ -239,7 +238,7 @@ static bool
 stays_visible(const struct order_values *values, const struct order_row *row)
 {
     const bool is_finding = row->abnormal || row->details->changed_from != NULL;
-    return row->contested || row->caveats->lasts ||
+    return row->succession == ROW_CONTESTED || row->caveats->lasts ||
            (is_finding && danger_of_row(values, row) != DANGER_NONE);
 }
 

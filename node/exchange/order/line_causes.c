@@ -48,7 +48,7 @@ causes_of_entry(const struct line *line, const struct line_entry *entry)
 {
     const struct order_row *row = entry->row;
     unsigned causes = row->causes;
-    if (row->superseded && !row->alarm) {
+    if (row->succession == ROW_SUPERSEDED && !row->alarm) {
         causes &= ~(unsigned)(CAUSE_CRITICAL | CAUSE_CHANGED);
     }
 

@@ -4,19 +4,15 @@
 /* Read the choice for a line whose acceptance would waive tests; only the form can make it.
  * Once the acceptance is logged, taking it back is a repeat, which needs a reason. */
 static void
-read_waiver(struct line *line, const json_t *fields, bool is_logged)
+read_waiver(struct line *line, enum line_choice tick, bool is_logged)
 {
-    if (json_says(fields, "choice", "accept")) {
-        line->choice = LINE_ACCEPT;
-    } else if (json_says(fields, "choice", "repeat")) {
-        line->choice = LINE_REPEAT;
-    }
+    line->choice = tick;
     line->grey = line->choice == LINE_ACCEPT || (line->choice == LINE_UNDECIDED && !is_logged);
     line->grey &= line->danger != DANGER_GRAVE;
 }
 
 void
-read_choice(struct line *line, const json_t *fields)
+read_choice(struct line *line, enum line_choice tick, const json_t *fields)
 {
     bool accepted = true, repeated = true;
     line->reason = repeat_reason_read(fields);
@@ -24,7 +20,7 @@ read_choice(struct line *line, const json_t *fields)
                                     : json_has_text(fields, "assisted");
     line->same_specimen = json_has_text(fields, "same_specimen");
     if (line->offer == OFFER_NOTHING) {
-        line->noted = json_says(fields, "choice", "repeat");
+        line->noted = tick == LINE_REPEAT;
         return;
     }
 
@@ -33,7 +29,7 @@ read_choice(struct line *line, const json_t *fields)
         repeated &= entry->role != ROLE_OFFERED || entry->row->outcome == ROW_REPEATED;
     }
     if (line->waives) {
-        read_waiver(line, fields, accepted);
+        read_waiver(line, tick, accepted);
         return;
     }
 
@@ -43,8 +39,8 @@ read_choice(struct line *line, const json_t *fields)
     const bool untouched = fields == NULL && !accepted && !repeated;
     const bool advised = untouched && line->offer == OFFER_REPEAT && line_needs_answer(line) &&
                          !line_repeats_as_emergency(line);
-    if (text_is_any(text_view(json_text(fields, "choice")), "accept|repeat")) {
-        line->choice = json_says(fields, "choice", "accept") ? LINE_ACCEPT : LINE_REPEAT;
+    if (tick != LINE_UNDECIDED) {
+        line->choice = tick;
     } else if (unticked || advised) {
         line->choice = LINE_REPEAT;
         line->reason.code = line_repeats_as_emergency(line) ? "" : advice_code(CAUSE_TOO_OLD);

@@ -122,13 +122,13 @@ settle_roles(struct line *line, bool whole_lines)
 }
 
 void
-accept_panel_remainders(struct line *line, const json_t *fields, bool settled)
+accept_panel_remainders(struct line *line, enum line_choice tick, bool settled)
 {
     LINE_PARTS (rest, line) {
         if (!rest->goes_along) {
             continue;
         }
-        rest->accepted = json_says(fields, "choice", "accept");
+        rest->accepted = tick == LINE_ACCEPT;
         LINE_PARTS (part, line) {
             rest->accepted &= settled || part->accepted || !is_test_of_same_panel(part, rest);
         }

@@ -22,10 +22,10 @@ void make_offer(const struct order_values *values, struct line *line);
 
 /* Set the line's choice from the form, or else from the recorded outcomes, or else from its
  * offer. */
-void read_choice(struct line *line, const json_t *fields);
+void read_choice(struct line *line, enum line_choice tick, const json_t *fields);
 
 /* Mark a panel's unspecified remainder as accepted only if the form accepts this very line.
  * Accepting the panel's tests in other lines is not enough. */
-void accept_panel_remainders(struct line *line, const json_t *fields, bool settled);
+void accept_panel_remainders(struct line *line, enum line_choice tick, bool settled);
 
 #endif

@@ -404,7 +404,7 @@ order_keep_decided(const struct order_model *seen, const struct order_model *now
     joined->n_results = count;
     to->told.answer = joined;
     to->told.results = told;
-    if (to->kept > 0 || json_object_size(seen->answer.done) > 0) {
+    if (to->kept > 0 || seen->answer.choices.count > 0) {
         to->earlier = order_answer_hold(seen->answer.source);
     }
     return STATUS_OK;

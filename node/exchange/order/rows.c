@@ -340,29 +340,30 @@ find_causes(struct order_row *row)
         row->causes |= row_cause_of(caveat);
     }
 
-    row->superseded = row->caveats->superseded;
+    row->succession = row->caveats->superseded ? ROW_SUPERSEDED : ROW_LATEST;
     row->too_old = (row->causes & CAUSE_TOO_OLD) != 0;
 }
 
 static void
-read_outcome(const json_t *done, struct order_row *row)
+read_outcome(const struct order_choice *choice, struct order_row *row)
 {
-    row->reason = repeat_reason_read(done);
-    row->assisted = json_flag(done, "assisted");
-    row->decided_alone = json_flag(done, "alone");
-    row->carried = json_flag(done, "carried");
-    row->recorded_as =
-        json_has_text(done, "decision") ? json_text(done, "decision") : row->decision;
-    if (json_flag(done, "waits")) {
+    row->reason = (struct repeat_reason){"", "", "", "", ""};
+    row->recorded_as = row->decision;
+    if (choice_is_sent(choice)) {
         row->outcome = ROW_WAITING;
-    } else if (done != NULL) {
-        row->outcome = json_says(done, "what", "recognized") ? ROW_ACCEPTED : ROW_REPEATED;
+    } else if (choice->state != CHOICE_OPEN) {
+        row->outcome = choice->state == CHOICE_ACCEPTED ? ROW_ACCEPTED : ROW_REPEATED;
+        row->recorded_as = choice_logged_as(choice);
+        row->reason = choice->record.reason;
+        row->assisted = choice->record.assisted;
+        row->decided_alone = choice->record.alone;
+        row->carried = choice->record.carried;
     }
 }
 
 static void
 read_row(const Hr__Answer__Result *other, const struct lookup_again *verdicts,
-         const json_t *done, struct order_row *row)
+         const struct order_choices *choices, struct order_row *row)
 {
     row->verdicts = verdicts;
     row->caveats = &verdicts->caveats;
@@ -371,7 +372,7 @@ read_row(const Hr__Answer__Result *other, const struct lookup_again *verdicts,
     read_decision(row);
     row->standing = standing_of(row);
     find_causes(row);
-    read_outcome(json_object_get(done, row->decision), row);
+    read_outcome(choices_find(choices, row->decision), row);
 }
 
 static void
@@ -383,7 +384,7 @@ read_values_outside_order(const Hr__Answer__Lookup *answer, Hr__Answer__Critical
     for (size_t i = 0; i < rows.count; i++) {
         const Hr__Answer__Critical *value = list[i];
         struct order_row *row = &rows.at[i];
-        read_row(&no_result, &no_verdicts, NULL, row);
+        read_row(&no_result, &no_verdicts, &(struct order_choices){0}, row);
         read_time_and_side(value->examined_at, value->interval, row);
         row->item = row->asked = value->item;
         row->name = value->name;
@@ -409,7 +410,8 @@ read_values_outside_order(const Hr__Answer__Lookup *answer, Hr__Answer__Critical
 }
 
 enum status
-order_values_read(struct order_answer *answer, json_t *done, struct order_values *out)
+order_values_read(struct order_answer *answer, const struct order_choices *choices,
+                  struct order_values *out)
 {
     const Hr__Answer__Lookup *lookup = answer->told.answer;
     struct order_row *rows =
@@ -417,7 +419,7 @@ order_values_read(struct order_answer *answer, json_t *done, struct order_values
                     lookup->n_unresolved + lookup->n_examinations + 1,
                 sizeof *rows);
     *out = (struct order_values){.source = order_answer_hold(answer),
-                                 .done = json_copy(done),
+                                 .choices = choices_copy(choices),
                                  .lookup = lookup,
                                  .caveats = &answer->told.caveats,
                                  .reported_name = "",
@@ -432,7 +434,7 @@ order_values_read(struct order_answer *answer, json_t *done, struct order_values
         rows[i].index = i;
         rows[i].of_own_ward = lookup->inpatient && lookup->results[i]->own;
         rows[i].held = policy_set_item(answer->told.policy, lookup->results[i]->item);
-        read_row(lookup->results[i], &answer->told.results[i], out->done, &rows[i]);
+        read_row(lookup->results[i], &answer->told.results[i], &out->choices, &rows[i]);
         if (out->reported_name[0] == '\0' && !rows[i].in_doubt) {
             out->reported_name = lookup->results[i]->reported_name;
         }
@@ -465,7 +467,7 @@ void
 order_values_free(struct order_values *values)
 {
     order_answer_release(values->source);
-    json_decref(values->done);
+    choices_free(&values->choices);
     free(values->results.at);
     free(values->alarms);
 }

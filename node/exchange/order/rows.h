@@ -4,16 +4,19 @@
 #define NODE_ORDER_ROWS_H
 
 #include "node/exchange/order/answer.h"
+#include "node/exchange/order/choice.h"
 #include "node/exchange/order/offer.h"
 #include "node/results/rules/assistance.h"
 
 /* Whether a result is available for acceptance.  Only a ROW_OPEN result is. */
 enum row_standing { ROW_UNREAD, ROW_OLDER, ROW_OWN, ROW_BARRED, ROW_OPEN };
 enum row_outcome { ROW_UNDECIDED, ROW_WAITING, ROW_ACCEPTED, ROW_REPEATED };
-
-/* Why a test is repeated, in the terms of the call `outcome`. */
-struct repeat_reason {
-    const char *code, *note, *title, *informed, *signer;
+/* Whether a later value of the same test has taken a result's place. */
+enum row_succession {
+    ROW_LATEST,
+    ROW_SUPERSEDED, /* The later value counts as a recheck. */
+    /* It is an offered value that a later, unreliable value follows, or is that later value. */
+    ROW_CONTESTED
 };
 
 /* One result, with the facts that bear on its acceptance.  None of its strings is NULL. */
@@ -44,6 +47,7 @@ struct order_row {
     long long leaf;
     int64_t at_ms; /* 0 if the time of the examination is unknown */
     enum row_standing standing;
+    enum row_succession succession;
     enum value_side side;
     enum hr_verdict verdict;
     const struct hr_item *held; /* the result's item in the catalog, or NULL */
@@ -71,11 +75,6 @@ struct order_row {
     bool past_regulation; /* The result is older than the regulation's own time limit. */
     /* The issuer did not deliver the report, and it has no critical caveat. */
     bool silent;
-    /* A later value of the same test counts as a recheck, and the row is not `contested`. */
-    bool superseded;
-    /* The row is an offered value that a later, unreliable value follows, or is that later
-     * value. */
-    bool contested;
     bool unlisted; /* The item is not on the list of the rules. */
     bool partial;  /* The result is only a part of the ordered examination. */
     bool assisted; /* The result was accepted with the help of a department. */
@@ -108,9 +107,9 @@ struct order_rows {
          row != NULL && row < (rows).at + (rows).count; row++)
 
 struct order_values {
-    /* `source` and `done` are references that keep the rows' strings alive. */
+    /* `source` and this copy of the choices keep the rows' strings alive. */
     struct order_answer *source;
-    json_t *done;
+    struct order_choices choices;
     const Hr__Answer__Lookup *lookup;
     const struct caveat_list *caveats;
     char at[CHARTER_TIME_CHARS];
@@ -127,9 +126,10 @@ struct order_values {
     size_t alarm_count;
 };
 
-/* Build the rows of an answer.  `done` maps decision IDs to outcomes.  `out` needs
+/* Build the rows of an answer.  `choices` may be NULL.  `out` needs
  * order_values_free even after a failure. */
-MUST_USE enum status order_values_read(struct order_answer *answer, json_t *done,
+MUST_USE enum status order_values_read(struct order_answer *answer,
+                                       const struct order_choices *choices,
                                        struct order_values *out);
 void order_values_free(struct order_values *values);
 

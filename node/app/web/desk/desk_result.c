@@ -295,8 +295,7 @@ put_outcome(const struct desk *desk, const struct order_row *row)
               text);
     free(text);
     int64_t undo_s = live_view_undo_s(desk->v, desk->s->used_s);
-    if (undo_s != 0 &&
-        json_number(json_object_get(desk->v->done, row->decision), "at") == undo_s) {
+    if (undo_s != 0 && choices_find(&desk->v->choices, row->decision)->record.at_s == undo_s) {
         desk_button(desk, "/undo", 0, _("Undo"));
     }
 }

@@ -19,7 +19,7 @@ copy_field(const struct turn *turn, const char *name, const char *suffix, json_t
 json_t *
 doctor_typed_fields(const struct turn *turn, const struct live_view *view, const char *suffix)
 {
-    static const char *const names[] = {"choice", "code", "note", "assisted", "same_specimen"};
+    static const char *const names[] = {"code", "note", "assisted", "same_specimen"};
     json_t *fields = json_object();
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         copy_field(turn, names[i], suffix, fields);
@@ -46,14 +46,14 @@ choose_in_bulk(struct live_view *view, bool accepts, bool confirms, const char *
         const bool is_open =
             line_has_choice(line) && (line->choice == LINE_UNDECIDED || lacks_reason);
         if (accepts && line_lacks_warning(&all.answer, line)) {
-            json_set_text(fields, "choice", "accept");
+            choices_tick(&view->choices, line->index, LINE_ACCEPT);
         } else if (is_open && reason[0] != '\0') {
-            json_set_text(fields, "choice", "repeat");
+            choices_tick(&view->choices, line->index, LINE_REPEAT);
             json_set_text(fields, "code",
                           reason_is_listed(line->lead->pack, reason) ? reason : "");
         } else if (confirms && line->choice == LINE_UNDECIDED &&
                    line_repeats_as_emergency(line)) {
-            json_set_text(fields, "choice", "repeat");
+            choices_tick(&view->choices, line->index, LINE_REPEAT);
             json_set_text(fields, "code", REASON_EMERGENCY);
         }
     }
@@ -67,15 +67,17 @@ keep_whole_order(struct live_view *view)
     desk_model_or_empty(view, &all);
     LINES_EACH (line, &all) {
         order_buttons_keep_line(
-            line, json_array_get(json_object_get(view->form, "lines"), line->index));
+            line, &view->choices,
+            json_array_get(json_object_get(view->form, "lines"), line->index));
     }
     order_model_free(&all);
 }
 
-/* Remove each Accept from the posted `lines` if she has chosen to repeat its test since the
+/* Remove each Accept from the `posted` ticks if she has chosen to repeat its test since the
  * form's page was shown, such as in another tab.  That line then asks again. */
 static void
-yield_to_later_repeats(const struct turn *turn, const struct live_view *view, json_t *lines)
+yield_to_later_repeats(const struct turn *turn, struct live_view *view,
+                       struct order_choices *posted)
 {
     char field[16];
     uint32_t shown;
@@ -85,31 +87,42 @@ yield_to_later_repeats(const struct turn *turn, const struct live_view *view, js
 
     /* Ask what a relaunch of the order would take from the visit's pages, including this one.
      */
-    json_auto_t *marked = json_deep_copy(view->lines), *done = json_object();
-    doctor_carry_on(&turn->site->sessions, turn->session, turn->session->token,
-                    &(struct live_view){.question = view->question,
-                                        .answer = view->answer,
-                                        .noted = view->noted,
-                                        .lines = marked,
-                                        .done = done});
+    json_auto_t *marked = json_deep_copy(view->lines);
+    struct live_view relaunched = {.question = view->question,
+                                   .answer = view->answer,
+                                   .noted = view->noted,
+                                   .lines = marked};
+    doctor_carry_on(&turn->site->sessions, turn->session, turn->session->token, &relaunched);
+    choices_free(&relaunched.choices);
 
     struct order_model all;
     desk_model_or_empty(view, &all);
     LINES_EACH (line, &all) {
-        json_t *fields = json_array_get(lines, line->index);
         const json_int_t repeated =
             json_number(json_array_get(marked, line->index), "repeated");
-        if (repeated > shown && json_says(fields, "choice", "accept")) {
-            json_object_del(fields, "choice");
+        if (repeated > shown && choices_ticked(posted, line->index) == LINE_ACCEPT) {
+            choices_tick(posted, line->index, LINE_UNDECIDED);
             json_set_number(json_array_get(view->lines, line->index), "repeated", repeated);
             LINE_ENTRIES (entry, line) {
                 if (entry->row->outcome == ROW_ACCEPTED) { /* The repeat is another page's. */
-                    json_object_del(view->done, entry->row->decision);
+                    choices_apply(&view->choices, entry->row->decision, CHOICE_ON_REOPENING,
+                                  NULL);
                 }
             }
         }
     }
     order_model_free(&all);
+}
+
+static enum line_choice
+posted_tick(const struct turn *turn, size_t line)
+{
+    char word[16];
+    turn_row_field(turn, "choice", line, word, sizeof word);
+    if (strcmp(word, "accept") == 0) {
+        return LINE_ACCEPT;
+    }
+    return strcmp(word, "repeat") == 0 ? LINE_REPEAT : LINE_UNDECIDED;
 }
 
 void
@@ -125,13 +138,20 @@ doctor_keep_form(const struct turn *turn, struct live_view *view)
     for (size_t i = 0; i < json_array_size(view->lines); i++) {
         snprintf(number, sizeof number, "%zu", i);
         json_array_append_new(lines, doctor_typed_fields(turn, view, number));
-        chosen |= json_has_text(json_array_get(lines, i), "choice");
+        chosen |= posted_tick(turn, i) != LINE_UNDECIDED;
     }
     if (doctor_is_recording(newest) || !(confirms || (chosen && !newest->settled))) {
         return;
     }
 
-    yield_to_later_repeats(turn, newest, lines);
+    struct order_choices posted = {0};
+    for (size_t i = 0; i < json_array_size(view->lines); i++) {
+        choices_tick(&posted, i, posted_tick(turn, i));
+    }
+    yield_to_later_repeats(turn, newest, &posted);
+    choices_take_ticks(&view->choices, &posted);
+    choices_free(&posted);
+
     json_decref(view->form);
     view->form = json_pack("{s:O}", "lines", lines);
     view->settled = false;
@@ -155,9 +175,7 @@ doctor_forget_choice(struct live_view *view, size_t result)
     LINES_EACH (line, &all) {
         LINE_ENTRIES (entry, line) {
             if (entry->row->index == result && entry->role == ROLE_OFFERED) {
-                json_object_del(
-                    json_array_get(json_object_get(view->form, "lines"), line->index),
-                    "choice");
+                choices_tick(&view->choices, line->index, LINE_UNDECIDED);
             }
         }
     }

@@ -173,14 +173,14 @@ order_buttons_put(const struct desk *desk)
 
 /* A repeat that already has its reason keeps it. */
 void
-order_buttons_keep_line(const struct line *line, json_t *fields)
+order_buttons_keep_line(const struct line *line, struct order_choices *choices, json_t *fields)
 {
     if (line->choice != LINE_REPEAT && !needs_repeat(line)) {
         return;
     }
 
     const bool has_reason = line->choice == LINE_REPEAT && line->reason.code[0] != '\0';
-    json_set_text(fields, "choice", "repeat");
+    choices_tick(choices, line->index, LINE_REPEAT);
     if (has_reason || !line->lead->needs_reason) {
         return;
     }

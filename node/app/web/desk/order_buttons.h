@@ -18,8 +18,9 @@ const char *order_buttons_mark(const struct desk *desk, const struct line *line)
  */
 const char *order_buttons_need(const struct line *line);
 
-/* Change the `fields` of a line's form as the second button does. */
-void order_buttons_keep_line(const struct line *line, json_t *fields);
+/* Change a line's tick and the `fields` of its form as the second button does. */
+void order_buttons_keep_line(const struct line *line, struct order_choices *choices,
+                             json_t *fields);
 
 /* Return the request for what the region's duties demand of the repeats and the form lacks, or
  * NULL.  Whoever presses the second button has not met those fields. */

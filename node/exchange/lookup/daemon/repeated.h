@@ -33,7 +33,8 @@ MUST_USE enum status engine_repeated_expect(struct network *n, struct store_txn 
 MUST_USE enum status engine_repeated_forget(struct network *n, struct store_txn *txn,
                                             const struct repeated_row *row);
 
-/* A new entry of our own log, `leaf`, has these results: log the decisions that they follow. */
+/* A new entry of our own log, `leaf`, has these results: log the decisions that they follow.
+ * An acceptance whose value is in question is ended instead (acceptance.h). */
 MUST_USE enum status engine_repeated_look(struct network *n, struct store_txn *txn,
                                           const struct publish_step *step, uint64_t leaf);
 
