@@ -125,6 +125,7 @@
     X(engine_events_part) \
     X(engine_outcome_part) \
     X(engine_repeated_part) \
+    X(engine_ordered_part) \
     X(engine_lookup_rate_part) \
     X(engine_waiting_part) \
     X(engine_access_policy_part) \

@@ -20,7 +20,7 @@ static const char
 static char logged[1000];   /* each call as "DECISIONS WHAT REASON;" */
 static const char *refused; /* the decision whose outcome is refused */
 static const char *revoked; /* the decision whose acceptance another caller has undone */
-static bool store_is_down, disk_is_full;
+static bool store_is_down;
 static const char *recheck_says = ""; /* Without a reason, the entries are unchanged. */
 static char view[200], orders[80];
 
@@ -48,12 +48,6 @@ answer_it(void *ctx, const struct live_token *token, const struct ask *a, const 
             reply->why = strdup(words_english() ? "corrected: 4.1 → 6.9" : "已更正为 6.9");
             return 1;
         }
-    }
-    if (json_flag(q, "is_void") && revoked != NULL && json_says(q, "decision", revoked)) {
-        return 1; /* Its last outcome is no acceptance. */
-    }
-    if (disk_is_full && !json_flag(q, "check")) {
-        return 2;
     }
     if (json_flag(q, "check")) {
         reply->answers =
@@ -942,20 +936,6 @@ lose_first_acceptance(void)
 }
 
 static void
-test_a_lost_acceptance_is_undone_once_even_after_a_failure(void **)
-{
-    lose_first_acceptance();
-    disk_is_full = true;
-    orders_have("\"keep\"");
-    disk_is_full = false;
-    assert_string_equal(logged, "");
-
-    orders_have("\"keep\"");
-    orders_have("\"keep\"");
-    assert_string_equal(logged, "d/0 undone ;");
-}
-
-static void
 test_a_new_acceptance_is_not_undone(void **)
 {
     lose_first_acceptance();
@@ -1220,7 +1200,6 @@ main(void)
         TEST(test_only_a_line_that_disagrees_with_her_last_word_asks_again),
         TEST(test_only_a_lost_repeat_is_explained_by_her_acceptance_elsewhere),
         TEST(test_an_acceptance_that_was_undone_elsewhere_reopens_only_its_line),
-        TEST(test_a_lost_acceptance_is_undone_once_even_after_a_failure),
         TEST(test_a_new_acceptance_is_not_undone),
         TEST(test_a_repeat_needs_no_undo),
         TEST(test_a_repeat_of_one_test_agrees_with_its_accepted_line),

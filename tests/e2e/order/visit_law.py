@@ -38,7 +38,6 @@ def run_together(net, visits):
 class Visit:
     """`said` maps a test to her last word: "accept" or "repeat", or else "disputed", "corrected" or "removed" for an acceptance that this followed.
     `source` maps a test to its report's number and its value, and `disputed` maps a report to the gravest reason so far.
-    `beyond_orders` has the tests with an acceptance that no open order holds, so that no signature can undo it.
     With a `token` she has no HIS, and types her orders."""
 
     def __init__(self, net, patient, chance, token=None):
@@ -46,7 +45,7 @@ class Visit:
         self.desk, self.kind = own_browser(net), chance.choice(["outpatient", "outpatient", "inpatient"])
         self.number = "" if token and chance.random() < 0.5 else "V1"
         self.said, self.disputed, self.outdated, self.corrections = {}, {}, set(), []
-        self.is_up, self.is_reworded, self.beyond_orders = True, False, set()
+        self.is_up, self.is_reworded = True, False
         self.unheard = None  # the report that was disputed after its issuer had stopped
         self.source = {test: (patient.report(days)["报告单号"], f"{value} {unit}") for test, (_, value, unit, _, days) in ONLINE.items()}
 
@@ -100,7 +99,8 @@ class Visit:
             self.said[test] = typed[field] = "accept" if test == accepts else own
             typed["code" + line] = REASON["code"]
         assert "name=hospital" not in page.confirm(**typed, informed="patient").html, self.tell(page.text)
-        self.beyond_orders -= self.tests_with("repeat")
+        if self.token:
+            self.end_acceptances(set(self.lines) - self.sign()["dropped"])
         return dict(self.said)
 
     def decide_elsewhere(self):
@@ -118,7 +118,6 @@ class Visit:
         else:
             return None
         self.said[test] = "accept" if what == "recognized" else "repeat"
-        self.beyond_orders = (self.beyond_orders | {test}) - self.tests_with("repeat")
         return test, what
 
     def confirm_in_old_tab(self):
@@ -201,7 +200,6 @@ class Visit:
 
     def restart(self):
         yield RESTART
-        self.beyond_orders |= self.tests_with("accept")
         yield self.issuer_state()
         return self.reopen()
 
@@ -223,6 +221,11 @@ class Visit:
 
     # ---- the law ----
 
+    def end_acceptances(self, ordered):
+        for test in ordered & self.tests_with("accept"):
+            self.steps.append(["the order ends the acceptance of", test])
+            del self.said[test]
+
     def sign(self):
         """Return the tests that leave the order, and whether she is sent to the page.  Without a HIS, the confirmed page is the order."""
         if self.token:
@@ -231,10 +234,7 @@ class Visit:
             dropped = {test for test in self.lines if re.search(f"【{test}】|[：，；\\s]{test} ?\\d", record)}
             return dict(asks="name=hospital" in page.html, dropped=dropped, record=record, whys=[])
         answer = self.page.sign()
-        kept = {test for test, line in zip(self.lines, answer["lines"]) if line["action"] == "keep"}
-        for test in kept & self.tests_with("accept") - self.beyond_orders:
-            self.steps.append(["the signature undoes", test])
-            del self.said[test]
+        self.end_acceptances({test for test, line in zip(self.lines, answer["lines"]) if line["action"] == "keep"})
         return dict(asks=not answer["settled"] or answer.get("interrupt"), record=answer["record"] * answer["settled"],
                     dropped={test for test, line in zip(self.lines, answer["lines"]) if answer["settled"] and line["action"] == "drop"},
                     whys=[line.get("why", "") for line in answer["lines"]])

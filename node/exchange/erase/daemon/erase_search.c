@@ -407,11 +407,12 @@ has_unread_correction(const struct reading_text *text)
         recall_row_of(RECALL_HEARD, "", decided->leaf->origin, decided->leaf->index);
     struct recall_row outcome = {
         .kind = RECALL_OUTCOME, .exch_log = text->log, .exch = text->entry};
+    const struct recall_row use = {.exch_log = text->log, .exch = text->entry, .count = 1};
     return recall_row_get(text->txn, network->name, &heard) == STATUS_OK &&
            (text->search->who->older_s == 0 ||
             heard.at_ms + RECALL_UNREAD_MS >= (uint64_t)engine_now_ms()) &&
            recall_row_get(text->txn, network->name, &outcome) == STATUS_OK &&
-           outcome.what == OUTCOME_RECOGNIZED &&
+           correction_outcome(network, text->txn, &use) == OUTCOME_RECOGNIZED &&
            correction_is_unread(network, text->txn, heard.origin, heard.leaf, &outcome);
 }
 

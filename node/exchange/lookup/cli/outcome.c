@@ -20,7 +20,7 @@ int
 answer_outcome(struct cli *cli, const struct ask *a, const json_t *question)
 {
     /* Only the order page can add these members, because questions/ask.c refuses them. */
-    static const char *const internal[] = {"check", "advised", "is_void"};
+    static const char *const internal[] = {"check", "advised"};
     json_t *args = question_arguments(cli, a, question);
     for (size_t i = 0; i < sizeof internal / sizeof *internal; i++) {
         json_object_set(args, internal[i], json_object_get(question, internal[i]));

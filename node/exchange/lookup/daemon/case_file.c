@@ -266,7 +266,9 @@ is_listed(const struct visit_outcomes *outcomes, const struct visit_outcome *out
     OUTCOMES_EACH (other, outcomes) {
         const bool is_earlier = other->at_ms < outcome->at_ms ||
                                 (other->at_ms == outcome->at_ms && other < outcome);
-        if (is_earlier && is_same_value(other, outcome) && stay_stands(outcomes, other)) {
+        const bool is_same =
+            is_same_value(other, outcome) && (other->ended_ms == 0) == (outcome->ended_ms == 0);
+        if (is_earlier && is_same && stay_stands(outcomes, other)) {
             return false;
         }
     }
@@ -301,6 +303,7 @@ case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer)
             describe(run, txn, outcome, entry);
         }
         entry->at_ms = outcome->at_ms;
+        entry->ended_ms = outcome->ended_ms;
         entry->asked = (char *)(uintptr_t)outcome->asked;
         entry->is_repeat = !outcome->is_accepted;
     }

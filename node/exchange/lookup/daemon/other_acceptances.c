@@ -57,7 +57,7 @@ last_acceptance(const struct repeat *repeat)
         }
     }
     const bool is_in_log = last != NULL && last->log == repeat->there->network->exch.id;
-    return is_in_log && last->is_accepted ? last : NULL;
+    return is_in_log && last->is_accepted && last->ended_ms == 0 ? last : NULL;
 }
 
 static bool

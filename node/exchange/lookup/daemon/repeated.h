@@ -23,6 +23,8 @@ struct repeated_row {
     const char *member; /* the hosted member that decided, or "" */
     uint64_t at_ms;     /* of the decision */
     uint8_t side;       /* enum value_side of the result decided on */
+    /* Such a row gets no entry `Repeated`.  It only lets the acceptance be ended. */
+    bool on_paper;
 };
 
 /* Log the own result, or wait for it from the transaction that writes the outcome on. */
@@ -32,6 +34,14 @@ MUST_USE enum status engine_repeated_expect(struct network *n, struct store_txn 
 /* The outcome was undone: wait for no result any more. */
 MUST_USE enum status engine_repeated_forget(struct network *n, struct store_txn *txn,
                                             const struct repeated_row *row);
+
+/* Visit each row that has the member, patient, item and `on_paper` of `like`.  The visitor gets
+ * `like` with that row's log and entry, and may forget it. */
+typedef enum status repeated_visitor(void *ctx, struct store_txn *txn,
+                                     const struct repeated_row *row);
+MUST_USE enum status engine_repeated_each(struct network *n, struct store_txn *txn,
+                                          const struct repeated_row *like,
+                                          repeated_visitor *visit, void *ctx);
 
 /* A new entry of our own log, `leaf`, has these results: log the decisions that they follow.
  * An acceptance whose value is in question is ended instead (acceptance.h). */

@@ -1,11 +1,13 @@
 # Tier: change
-# Goal: an acceptance that Huren took back before the signature counts in no figure, and its correction still reaches the physician.
-# Method: it confirms launched pages, changes their reports, calls `orders`, and reads the monthly form and the recalls.
+# Goal: an acceptance whose test is ordered or done after all counts in no figure, whatever has become of its page, and its correction still reaches the physician.
+# Method: it confirms pages, changes their reports, orders or measures the tests, and reads the monthly form, the case file and the recalls.
 """Acceptances whose test was ordered after all."""
+import subprocess
 import urllib.parse
 
 import pytest
 
+from last_word import case_file, enter_paper, own_browser, restart, search
 from nodes import until
 
 WITHDRAWN, CORRECTED = {"结果状态": "作废"}, {"结果": "4.6", "结果状态": "更正"}
@@ -26,10 +28,10 @@ def rows(patient):
     return [patient.row("钾", "4.2", 互认项目代码="LAB.K", 单位="mmol/L"), patient.row("钠", "140", 互认项目代码="LAB.NA", 单位="mmol/L")]
 
 
-def accept(net, lines=("钾",), person="D1"):
+def accept(net, lines=("钾",), person="D1", **more):
     patient = net.patient()
     net.publish("h1", rows(patient))
-    page = net.order("h2", patient, lines, encounter_id="V1", person=person).accept()
+    page = net.order("h2", patient, lines, encounter_id="V1", person=person, **more).accept()
     assert action(page) == "drop"
     return patient, page
 
@@ -92,7 +94,7 @@ def test_a_changed_order_undoes_it_if_it_still_has_the_test(net, gained, is_relo
 
 
 @pytest.mark.parametrize("peek", [True, False])
-def test_a_link_that_she_never_opens_undoes_it_once_it_has_looked(net, gained, peek):
+def test_a_link_that_she_never_opens_undoes_it_once_the_value_is_in_question(net, gained, peek):
     def sign_unopened(lines):
         link = net.ask("h2", "launch", patient, lines, peek=peek, encounter_id="V1")
         return net.call("h2", "orders", page=link["page"])["lines"][0]["action"]
@@ -101,7 +103,7 @@ def test_a_link_that_she_never_opens_undoes_it_once_it_has_looked(net, gained, p
     assert sign_unopened(["钾"]) == "keep" and gained() == 1, "she may still open it"
     change_potassium(net, patient, WITHDRAWN)
     assert sign_unopened(["肌酐"]) == "keep" and gained() == 1
-    assert sign_unopened(["钾", "肌酐"]) == "keep" and gained() == (0 if peek else 1)
+    assert sign_unopened(["钾", "肌酐"]) == "keep" and gained() == 0
 
 
 def test_a_changed_order_undoes_it_while_the_issuer_is_silent(net, gained):
@@ -116,9 +118,67 @@ def test_a_changed_order_undoes_it_while_the_issuer_is_silent(net, gained):
     assert action(again.accept()) == "drop" and gained() == 1
 
 
-def test_an_urgent_order_of_the_same_value_undoes_nothing(net, gained):
+def test_only_her_own_order_in_that_visit_undoes_it(net, gained):
+    def order_urgently(**more):
+        assert action(net.order("h2", patient, ["钾"], **dict(encounter_id="V1", encounter="emergency") | more)) == "keep"
+
     patient, _ = accept(net)
-    assert action(net.order("h2", patient, ["钾"], encounter_id="V1", encounter="emergency")) == "keep" and gained() == 1
+    for other in dict(person="D2"), dict(encounter_id="V2"), dict(encounter_id=None), dict(name=patient.name + "之女"):
+        order_urgently(**other)
+    assert gained() == 1
+    order_urgently(encounter_id="v1")
+    assert gained() == 0
+
+
+def test_neither_a_restart_nor_a_typed_order_hides_the_end(net, gained):
+    (launched, _), (typed, _), (on_paper, _) = (accept(net) for _ in range(3))
+    enter_paper(net.order("h2", on_paper, ["尿酸"], encounter_id="V1"), 0, "P1", "301").accept()
+    net.publish("h1", [rows(patient)[0] | WITHDRAWN for patient in (launched, typed)])
+    restart(net)
+    assert gained() == 3
+    assert action(net.order("h2", launched, ["钾"], encounter_id="V1")) == "keep" and gained() == 2
+
+    token = net.run("h2", "token", "new", "--role", "doctor", "--name", "D1")[0]["token"]
+    page = search(own_browser(net), token, typed, ["钾"], visit="V1")
+    assert gained() == 2, "she has only looked"
+    page.confirm(choice0="repeat")
+    assert gained() == 1
+
+    page = net.order("h2", on_paper, ["尿酸"], encounter_id="V1")
+    assert set(case_file(page)) == {"钾", "尿酸"}
+    assert action(page) == "keep" and set(case_file(page)) == {"钾"}
+
+
+def measure_here(net, clock, *patients):
+    clock.advance(minutes=2)
+    net.publish("h2", [rows(patient)[0] | {"报告单号": f"OWN{patient.serial}", "采样时间": f"{clock.now():%Y-%m-%d %H:%M:%S}"} for patient in patients])
+
+
+def test_a_retest_is_done_again_unless_the_value_is_in_question(net, clock, gained):
+    (withdrawn, _), (disputed, page), (sham, _) = (accept(net) for _ in range(3))
+    change_potassium(net, withdrawn, WITHDRAWN)
+    net.run("h2", "doubt", page.sign()["recognized"][0]["decision"], "value")
+    assert gained() == 3
+
+    measure_here(net, clock, withdrawn, disputed, sham)
+    [hers] = [row for row in net.run("h2", "figures", "--month", f"{clock.now():%Y-%m}", "--by", "person", codes=(0, 1)) if row.get("person") == "D1"]
+    assert (gained(), hers["reordered"]) == (1, 1)
+
+
+def test_the_case_file_keeps_what_the_ward_has_relied_on(net, clock, gained):
+    patient, _ = accept(net, encounter="inpatient")
+    clock.advance(minutes=61)
+    change_potassium(net, patient, WITHDRAWN)
+    page = net.order("h2", patient, ["钾"], encounter_id="V1", encounter="inpatient")
+    assert action(page) == "keep" and gained() == 0
+    [row] = case_file(page)["钾"]
+    assert "4.2" in row[1] and "最终仍已开立" in row[-1], row
+
+
+def test_the_last_release_audits_these_logs(net, old):
+    net.settle()
+    for check in "verify", "replay", "reconcile":
+        subprocess.run([old, "--home", net.home("regulator"), "audit", check], check=True, capture_output=True)
 
 
 def test_her_own_undo_is_no_acceptance(net):
