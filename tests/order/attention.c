@@ -538,6 +538,7 @@ first_choice(const char *given)
     char *phrase = phrase_copy(given);
     const bool is_lapsed = phrase_take(phrase, "lapsed");
     const bool is_urgent = phrase_take(phrase, "emergency");
+    const bool was_accepted = phrase_take(phrase, "accepted-before");
     const char *verdict = phrase + strspn(phrase, " ");
     json_auto_t *found =
         json_pack("{s:[{s:s}],s:[{s:s,s:s,s:s,s:b,s:[{s:s}],s:[{s:s,s:s}]}]}", "items", "item",
@@ -548,6 +549,7 @@ first_choice(const char *given)
         json_pack("[{s:[{s:[s],s:b}]}]", "parts", "items", "LAB.K", "urgent", is_urgent);
 
     struct order_answer *answer = written_answer(found, policy);
+    answer->told.answer->results[0]->accepted_at = was_accepted;
     struct order_model order;
     OK(order_model_make(answer, &(struct order_state){.lines = lines}, &order));
     SEE("%s, %s", choices[order.at->choice],
@@ -565,6 +567,8 @@ repeat_is_preselected_for_an_old_result_that_needs_an_answer(void **state)
         {"it still recommends it", "should", "repeat, asked"},
         {"it only permits it", "may", "nothing, optional"},
         {"the result is past every limit", "lapsed must", "nothing, optional"},
+        {"the visit has accepted it", "accepted-before may", "repeat, asked"},
+        {"even past every limit", "accepted-before lapsed may", "repeat, asked"},
         {"an emergency", "emergency must", "nothing, optional"},
     };
     char error[256];

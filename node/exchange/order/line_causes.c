@@ -210,8 +210,9 @@ make_offer(const struct order_values *values, struct line *line)
     line->danger = danger_of_line(values, line, DANGERS_ALL);
     line->new_danger = danger_of_line(values, line, DANGERS_NEW);
     if (line->danger != DANGER_GRAVE) {
-        line->optional = !is_logged_as_due(line) && line->recalled == NULL;
-        line->lapsed = is_lapsed(line);
+        const bool was_accepted = (line->causes & CAUSE_ACCEPTED) != 0;
+        line->optional = !is_logged_as_due(line) && line->recalled == NULL && !was_accepted;
+        line->lapsed = is_lapsed(line) && !was_accepted;
         line->grey = line->lapsed || (line_repeats_as_emergency(line) &&
                                       (line->causes & ~of_normal_values) == 0);
     }
