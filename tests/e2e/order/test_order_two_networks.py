@@ -262,12 +262,25 @@ def test_the_rule_of_the_page_decides_the_window(net):
         patient = net.patient()
         publish(net, "city", [SECOND], patient, days, **values)
         before = size(net, "county", SECOND, "county/exch")
-        assert flags(net.order("county", patient, ["钾"], network=FIRST)) == {"complete"} and size(net, "county", SECOND, "county/exch") == before
+        assert flags(net.order("county", patient, ["钾"], network=FIRST)) == expected
         order = net.order("county", patient, ["钾"])
         assert flags(order) == expected and order.launched["reports"] == (days == 1), (values, order.launched)
         assert ("有该患者的危急值" in order.text) == ("interrupt" in expected), order.text
         assert size(net, "county", SECOND, "county/exch") > before
     assert "未查到" not in order.text and "6.9" in order.switch(SECOND).text, order.text
+
+
+def test_a_named_network_chooses_where_an_order_counts_but_hides_no_danger(net):
+    patient = net.patient()
+    publish(net, "town", [FIRST], patient, 2, 钾=4.1)
+    publish(net, "city", [SECOND], patient, 1, 钾=6.9)
+    order = net.order("county", patient, ["钾"], network=FIRST)
+    assert "interrupt" in flags(order) and "6.9" in order.text and not order.preselected(), order.text
+    assert not net.ask("county", "lookup", patient, ["钾"], network=FIRST)["results"][0]["preselected"]
+
+    patient = net.patient()
+    publish(net, "city", [SECOND], patient, 1, 钾=4.1)
+    assert net.order("county", patient, ["钾"], network=FIRST).confirm().sign()["settled"], "the second network prompts for nothing"
 
 
 def test_an_older_critical_value_is_named_until_either_network_has_a_recheck(net):

@@ -134,25 +134,21 @@ forget_call(void)
 static void
 wish(const char *given)
 {
-    static const struct live_token token;
-    const struct cli caller = {.token = text_begins(text_view(given), "HTTP") ? &token : NULL};
-    json_auto_t *question = json_loads(strchr(given, '{'), 0, NULL);
+    json_auto_t *question = json_loads(given, 0, NULL);
     assert_non_null(question);
-    see_word(comparison_is_wanted(&caller, question) ? "compares" : "alone");
+    see_word(comparison_is_wanted(question) ? "compares" : "alone");
 }
 
 static void
-only_an_http_call_chooses_a_network_by_naming_it(void **state)
+naming_a_network_hides_no_other(void **state)
 {
     (void)state;
     static const struct phrase_row rows[] = {
-        {"a call", "HTTP {}", "compares"},
-        {"a call that names one", "HTTP {\"network\": \"county\"}", "alone"},
-        {"a command that names one", "{\"network\": \"county\"}", "compares"},
+        {"a call", "{}", "compares"},
+        {"a call that names one", "{\"network\": \"county\"}", "compares"},
         {"a look-up of all reports", "{\"all\": true}", "alone"},
-        {"a page asks for all", "HTTP {\"network\": \"county\", \"all_networks\": true}",
-         "compares"},
-        {"a page asks for one", "HTTP {\"all_networks\": false}", "alone"},
+        {"a page asks for all", "{\"all\": true, \"all_networks\": true}", "compares"},
+        {"a page asks for one", "{\"all_networks\": false}", "alone"},
     };
     assert_phrases(rows, wish);
 }
@@ -166,7 +162,8 @@ calls(const char *given)
     *city++ = '\0';
     owner.blob = "answer";
     owner.answer = make_answer(city, "city");
-    json_auto_t *question = json_pack("{s:[s]}", "items", "LAB.K");
+    json_auto_t *question =
+        json_pack("{s:[s],s:b}", "items", "LAB.K", "can_switch", !phrase_take(county, "named"));
     json_auto_t *sent = json_copy(question);
     struct order_answer *answer = compare(make_answer(county, "county"), question, sent);
 
@@ -188,6 +185,7 @@ the_first_network_with_a_result_prompts_for_it(void **state)
     static const struct phrase_row rows[] = {
         {"both have one", NORMAL " > " NORMAL, "asked county"},
         {"only the second has one", "> " NORMAL, "asked city"},
+        {"the order counts only in the first", "named > " NORMAL, "asked"},
         {"the second has no entries", "no-entries " NORMAL " >", "skipped county"},
         {"the caller chose the first", "chosen " NORMAL " > " NORMAL, "skipped"},
         {"there is no second", "one-network " NORMAL " >", "skipped"},
@@ -314,7 +312,7 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_an_http_call_chooses_a_network_by_naming_it),
+        cmocka_unit_test(naming_a_network_hides_no_other),
         cmocka_unit_test(the_first_network_with_a_result_prompts_for_it),
         cmocka_unit_test(the_basis_goes_along_but_nothing_that_the_patient_brought),
         cmocka_unit_test(a_danger_counts_unless_we_have_it_or_its_recheck),

@@ -11,16 +11,14 @@
 #include "proto/memory.h"
 
 bool
-comparison_is_wanted(const struct cli *cli, const json_t *question)
+comparison_is_wanted(const json_t *question)
 {
     if (json_object_get(question, "all_networks") != NULL) {
         return json_flag(question, "all_networks");
     }
 
-    /* An HTTP call may choose one network alone, but a command has to name one anyway.  Neither
-     * would be shown the reports that `all` opens in another network. */
-    const bool has_chosen = cli->token != NULL && json_has_text(question, "network");
-    return !has_chosen && !json_flag(question, "all");
+    /* Nobody would be shown the reports that `all` opens in another network. */
+    return !json_flag(question, "all");
 }
 
 struct reply {
@@ -110,8 +108,10 @@ comparison_add(struct cli *cli, struct caller *caller, const json_t *question, j
         struct other_answer other = {answer->others, found->networks_with_entries[i],
                                      order_answer_new(), .failed = true, .interrupts = true};
         ask_network(cli, caller, sent, found, &other);
-        if (!other.failed) {
+        if (!other.failed && json_flag(question, "can_switch")) {
             prompts_note(prompts, &other.answer->told);
+        }
+        if (!other.failed) {
             other_papers_mark(answer, other.answer->found);
             weigh(cli, question, found, &other);
         }

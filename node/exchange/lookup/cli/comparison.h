@@ -14,7 +14,7 @@
 #include "node/core/commands/caller.h"
 #include "node/exchange/order/answer.h"
 
-bool comparison_is_wanted(const struct cli *cli, const json_t *question);
+bool comparison_is_wanted(const json_t *question);
 
 /* Ask the networks that `answer` names, and add what they say to it.  `sent` has the arguments
  * that `caller` sent for `question`. */
