@@ -2,15 +2,23 @@
 # Goal: an acceptance whose test is ordered or done after all counts in no figure, whatever has become of its page, and its correction still reaches the physician.
 # Method: it confirms pages, changes their reports, orders or measures the tests, and reads the monthly form, the case file and the recalls.
 """Acceptances whose test was ordered after all."""
-import subprocess
+import os
 import urllib.parse
 
 import pytest
 
+from harness import mixed_program
 from last_word import case_file, enter_paper, own_browser, restart, search
+from network import Network
 from nodes import until
 
 WITHDRAWN, CORRECTED = {"结果状态": "作废"}, {"结果": "4.6", "结果状态": "更正"}
+
+
+@pytest.fixture(scope="module")
+def net(work, old):
+    os.environ["HUREN"] = mixed_program(work, old, "regulator")
+    return Network(work)
 
 
 @pytest.fixture
@@ -175,10 +183,10 @@ def test_the_case_file_keeps_what_the_ward_has_relied_on(net, clock, gained):
     assert "4.2" in row[1] and "最终仍已开立" in row[-1], row
 
 
-def test_the_last_release_audits_these_logs(net, old):
+def test_the_last_release_audits_these_logs(net):
     net.settle()
     for check in "verify", "replay", "reconcile":
-        subprocess.run([old, "--home", net.home("regulator"), "audit", check], check=True, capture_output=True)
+        net.run("regulator", "audit", check)
 
 
 def test_her_own_undo_is_no_acceptance(net):

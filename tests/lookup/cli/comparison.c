@@ -169,7 +169,7 @@ calls(const char *given)
 
     assert_int_equal(answer->others != NULL, owner.args != NULL);
     see_word(owner.args != NULL ? "asked" : "skipped");
-    if (json_object_get(sent, "prompts") != NULL) {
+    if (json_object_size(json_object_get(sent, "prompts")) > 0) {
         see_word(json_text(json_object_get(sent, "prompts"), "LAB.K"));
     }
     order_answer_release(answer);
