@@ -80,15 +80,44 @@ is_redone_here(const struct line_entry *entries, size_t count, const struct orde
     return false;
 }
 
-/* A paper report that was just entered is what the physician wants to use.  But if it is too
- * old, it must not displace a result that still counts. */
-static int
-preference(const struct order_values *values, const struct order_row *row)
+static bool
+is_chosen(const struct order_values *values, const struct order_row *row)
 {
-    const bool is_chosen = row->outcome == ROW_ACCEPTED || row->index < values->source->kept;
-    const bool is_outdated = row->too_old || row->details->lapsed;
-    const bool is_entered = row->result->entered_today && !is_outdated;
-    return 4 * is_entered + 2 * is_chosen + (row->result->preselected != 0);
+    return row->outcome == ROW_ACCEPTED || row->index < values->source->kept;
+}
+
+/* Return whether `row` leads rather than `other`, which is of the same kind and stands before
+ * it in the answer.  A paper report's leaf is its place in the folder, which has the newest
+ * first. */
+static bool
+is_preferred(const struct order_values *values, const struct order_row *row,
+             const struct order_row *other)
+{
+    if (is_chosen(values, row) != is_chosen(values, other)) {
+        return is_chosen(values, row);
+    }
+    if (row->result->paper) {
+        return row->leaf < other->leaf;
+    }
+    return row->result->preselected && !other->result->preselected;
+}
+
+/* The newer examination leads, and on the same day the signed result does.  A paper report that
+ * is too old displaces no result that still counts. */
+static bool
+paper_leads(const struct order_values *values, const struct order_row *paper,
+            const struct order_row *signed_result)
+{
+    if (paper == NULL || signed_result == NULL) {
+        return paper != NULL;
+    }
+    if (is_chosen(values, paper) != is_chosen(values, signed_result)) {
+        return is_chosen(values, paper);
+    }
+
+    const bool is_newer =
+        lookup_day(paper->at_ms / 1000) > lookup_day(signed_result->at_ms / 1000);
+    return is_newer && (!paper->too_old || signed_result->too_old);
 }
 
 /* Return the result whose report answers the part, or NULL.  The part's `count` candidates
@@ -97,16 +126,20 @@ static const struct order_row *
 find_result_to_offer(const struct order_values *values, const struct line *line,
                      const struct line_part *part, size_t count)
 {
-    const struct order_row *lead = NULL;
+    const struct order_row *paper = NULL, *signed_result = NULL;
     for (size_t i = 0; i < count; i++) {
         const struct order_row *row = line->entries[line->entry_count + i].row;
         bool fits = can_cover(values, row) &&
                     (!part->supplement || is_of_offered_draw(line, row)) &&
                     !is_redone_here(line->entries + line->entry_count, count, row);
-        if (fits && (lead == NULL || preference(values, row) > preference(values, lead))) {
-            lead = row;
+        const struct order_row **best = row->result->paper ? &paper : &signed_result;
+        if (fits && (*best == NULL || is_preferred(values, row, *best))) {
+            *best = row;
         }
     }
+
+    const struct order_row *lead =
+        paper_leads(values, paper, signed_result) ? paper : signed_result;
     if (lead == NULL || !part->supplement) {
         return lead;
     }
@@ -194,9 +227,9 @@ goes_with_lead(const struct line_part *part, const struct order_row *lead,
 {
     const bool is_certain =
         strcmp(row->result->answers, hr_answer_name(HR_ANSWERS_PERHAPS)) != 0;
-    const bool is_chosen = lead->decided_alone && lead->outcome == ROW_ACCEPTED;
+    const bool is_accepted_alone = lead->decided_alone && lead->outcome == ROW_ACCEPTED;
     const bool is_further_diagnosis =
-        part->tissue && is_certain && !is_chosen && row->succession != ROW_SUPERSEDED &&
+        part->tissue && is_certain && !is_accepted_alone && row->succession != ROW_SUPERSEDED &&
         !row->result->older && !row->in_doubt && row->too_old == lead->too_old;
     return row_is_acceptable(row) && (rows_same_report(row, lead) || is_further_diagnosis);
 }

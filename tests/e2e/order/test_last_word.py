@@ -116,12 +116,13 @@ def test_tabs_keep_an_unconfirmed_repeat(net):
     assert re.search(r'/noted"[^>]*>本次医嘱', page.html) and re.search(r'formaction="[^"]*/en"[^>]*>English', page.html)
 
 
-def test_paper_reports_belong_to_their_tests_and_visit(net):
+def test_paper_reports_belong_to_their_tests_and_patient(net):
     patient = net.patient()
     page = net.order("h2", patient, ["尿酸", "镁"], encounter_id="V1")
     enter_paper(enter_paper(page, 0, "P1", "301"), 1, "P2", "0.9").accept()
-    for other, visit in (patient, "V2"), (net.patient(), "V1"):
-        assert not net.order("h2", other, ["尿酸", "镁"], encounter_id=visit).accepts
+    assert not net.order("h2", net.patient(), ["尿酸", "镁"], encounter_id="V1").accepts
+    later = net.order("h2", patient, ["尿酸", "镁"], encounter_id="V2")
+    assert len(later.accepts) == 2 and actions(later) == ["keep", "keep"]
 
     page = net.order("h2", patient, ["镁", "钾", "尿酸"], encounter_id="V1")
     assert re.findall(r"【(.*?)】医院(P\d).*：(.*)。", page.sign()["record"]) == [("镁", "P2", "0.9"), ("尿酸", "P1", "301")]

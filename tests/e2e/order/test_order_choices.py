@@ -255,7 +255,7 @@ def test_paper(net):
     page = order()
     assert page.html.count("name=hospital") == 1 and "on_paper4" in page.html and "on_paper5" not in page.html
     assert "请勾选" in press(page, "paper", **report, choice2="repeat", code2="NEG.EMERGENCY").text
-    for field, words in ("hospital", "出具机构"), ("day", "检查日期"), ("report", "报告单号"):
+    for field, words in ("hospital", "出具机构"), ("day", "检查日期"):
         assert "请填写纸质报告的" + words in press(page, "paper", **typed | {field: ""}).text
     assert "不能晚于今天" in press(page, "paper", **typed | dict(day=ago(-2)[:10])).text
     assert "role=alert" in page.html and 'value="5.55"' in page.html and "choice0" not in page.accepts, page.text

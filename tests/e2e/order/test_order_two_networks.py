@@ -112,18 +112,27 @@ def test_a_paper_that_the_second_network_has_recalled_cannot_be_accepted(net):
         assert not page.accepts and f"出具机构{said}部分结果" in page.text, page.text
 
 
-def test_a_paper_report_belongs_to_the_visit_in_both_networks(net):
+def test_a_paper_report_belongs_to_the_patient_in_both_networks(net):
     patient = net.patient()
 
     def page(network):
         return net.order("county", patient, ["钾"], encounter_id="V1", network=network, person="D" + network)
 
     last_word.enter_paper(page(FIRST), 0, "P1", "4.1")
-    assert "医院P1" in last_word.enter_paper(page(SECOND), 0, "P2", "4.2").text, "it says what it replaces"
+    assert "4.1" not in last_word.enter_paper(page(SECOND), 0, "P1", "4.2").text, "it is mended in the other network"
     first = page(FIRST)
-    assert "P1" not in first.text and "4.2" in first.accept().sign()["record"] and list(last_word.case_file(first)) == ["钾"]
+    assert "4.1" not in first.text and "4.2" in first.accept().sign()["record"] and list(last_word.case_file(first)) == ["钾"]
     last_word.press(page(SECOND), "unpaper", item="LAB.K")
     assert first.sign()["lines"][0]["action"] == "keep" and not page(FIRST).accepts and not last_word.case_file(first).get("钾")
+
+
+def test_an_order_in_one_network_ends_an_acceptance_in_the_other(net):
+    patient = net.patient()
+    publish(net, "city", [SECOND], patient, 钾=4.1)
+    page = net.order("county", patient, ["钾"], encounter_id="V1", network=SECOND).accept()
+    assert list(last_word.case_file(page)) == ["钾"]
+    assert net.order("county", patient, ["钾"], encounter_id="V1", encounter="emergency").sign()["lines"][0]["action"] == "keep"
+    assert not last_word.case_file(page).get("钾")
 
 
 def test_a_danger_of_the_second_network_interrupts_until_she_confirms_it_there(net):

@@ -1,5 +1,5 @@
 # Tier: change
-# Goal: the node remembers a visit's paper reports, scanned codes and disputes, and shows them only where they belong.
+# Goal: the node remembers a patient's paper reports, and a visit's scanned codes and disputes, and shows them only where they belong.
 # Method: each story takes one door that the seeded visits of test_last_word.py do not.  h2 hosts the clinic h3.
 """The rule of RESULTS.md: losing a page can only make Huren ask again."""
 import io
@@ -58,13 +58,76 @@ def test_each_panel_of_a_line_takes_its_own_report(net):
     page = enter_paper(order(net, patient, "肝肾功能"), fields["肝功能"], "G1", "ALT 25")
     assert actions(page.accept()) == ["keep_parts"]
     page = enter_paper(choices(page), fields["肾功能"], "S2", "肌酐 70")
-    assert "替换了" not in page.text and "ALT 25" in page.text and actions(page.accept()) == ["drop"], page.text
+    assert "ALT 25" in page.text and actions(page.accept()) == ["drop"], page.text
     liver, kidney = page.sign()["record"].splitlines()[1:]
     assert re.fullmatch("【丙氨酸.*白蛋白】医院G1.*：ALT 25。", liver) and re.fullmatch("【尿素、肌酐、尿酸】医院S2.*：肌酐 70。", kidney), (liver, kidney)
 
-    assert "将替换报告 G1" in choices(page).html
-    assert re.search("替换了纸质报告 医院G1 .*ALT 25", enter_paper(page, fields["肝功能"], "G3", "ALT 30").text), page.text
-    assert "替换了" not in enter_paper(page, fields["肝功能"], "G3", "ALT 31").text, "the same number mends the report"
+    assert {name: [row[1] for row in own] for name, own in case_file(page).items()} == {"肝功能": ["ALT 25"], "肾功能": ["肌酐 70"]}
+
+
+def test_no_report_replaces_another_and_the_newest_leads(net):
+    patient = net.patient()
+    enter_paper(order(net, patient, "血常规"), 0, "A2", "WBC 4.53")
+    enter_paper(order(net, patient, "血常规", encounter_id=None), 0, "A1", "WBC 0.93", day=ago(5)[:10])
+    page = order(net, patient, "血常规", encounter_id="V2")
+    assert (page.text.count("WBC 4.53"), page.text.count("WBC 0.93"), page.preselected()) == (1, 1, []), page.text
+    record = page.accept().sign()["record"]
+    assert "4.53" in record and "0.93" not in record and str(case_file(page)).count("WBC") == 1
+    assert not case_file(order(net, patient, "血常规", encounter_id="V3")), "another visit has accepted nothing"
+
+    for days, leading in (2, "4.2"), (1, "4.2"), (0, "3.9"):
+        page = enter_paper(order(net, patient_with_results(net), "钾"), 0, "P1", "3.9", day=ago(days)[:10])
+        assert "4.2" in page.text and "3.9" in page.text and re.findall(r"4\.2|3\.9", page.accept().sign()["record"]) == [leading], days
+
+
+def test_the_same_header_mends_a_report_but_a_missing_number_does_not(net):
+    page = enter_paper(order(net, net.patient(), "甲功三项"), 0, "T1", "TSH 2.11")
+    enter_paper(press(page, "again", items="TSH"), 0, "T1", "TSH 21.1")
+    assert "21.1" in press(page, "again", items="甲功三项").text and "2.11" not in page.text, page.text
+
+    page = order(net, net.patient(), "尿酸")
+    for value in "301", "455", "455":
+        enter_paper(page, 0, "", value)
+    assert (page.text.count("301"), page.text.count("455")) == (1, 1) and "无编号" in page.text, page.text
+    assert "301" not in press(page, "unpaper", item="LAB.UA/1").text and "455" in page.text, page.text
+
+
+def test_a_part_that_nobody_ordered_is_only_shown(net):
+    def enter(number, name, text):
+        return press(order(net, patient, "钾"), "paper", hospital="医院", day=ago(2)[:10], report=number, other_name=name, other_text=text)
+
+    patient = net.patient()
+    assert "请都填写" in enter("B0", "", "低分化腺癌").text
+    assert "只在开立该项目时显示" in enter("B1", "HIV抗体", "待复核").text
+    assert "低分化腺癌" in enter("B2", "胃镜病理", "低分化腺癌").text
+
+    other = order(net, patient, "胃镜病理", "钠", person="D2", encounter_id="V2")
+    assert "低分化腺癌" in other.text and not other.accepts and not re.search("B1|HIV|待复核", other.text + press(tab(other), "all").text), other.text
+    assert "待复核" in order(net, patient, "HIV抗体", encounter_id="V2").text
+    assert "低分化腺癌" not in press(other, "unpaper", item="/0").text and "已由 D2 移除" in other.text, other.text
+
+
+def test_a_removal_asks_first_and_uncovers_no_earlier_acceptance(net):
+    patient = net.patient()
+    enter_paper(order(net, patient, "尿酸"), 0, "P1", "301").accept()
+    page = enter_paper(order(net, patient, "尿酸"), 0, "P2", "455")
+    early = order(net, patient, "钠", person="D2", encounter_id="V2")
+    assert "455" in page.accept().sign()["record"]
+
+    assert "未删除" in press(early, "unpaper", item="LAB.UA").text and "455" in early.text, early.text
+    assert early.html.count("D1 已采用这份报告") == 2
+    assert "455" not in press(early, "unpaper", item="LAB.UA").text and "已由 D2 移除" in early.text, early.text
+    [row] = case_file(order(net, patient, "钠", person="D3"))["尿酸"]
+    assert row[1] == "455" and "纸质报告已移除" in row[-1], row
+    assert actions(page) == ["keep"] and not case_file(page)
+
+
+def test_a_test_that_the_visit_has_accepted_needs_an_answer(net):
+    patient = net.patient()
+    page = enter_paper(order(net, patient, "尿酸"), 0, "P1", "301")
+    assert order(net, patient, "尿酸", person="D2").confirm().sign()["settled"]
+    page.accept()
+    assert not order(net, patient, "尿酸", person="D3").confirm().sign()["settled"]
 
 
 def test_an_outdated_report_displaces_no_result_that_counts(net):
@@ -93,9 +156,9 @@ def test_a_sensitive_report_needs_its_order_and_intimate_text_a_click(net):
     page.accept()
 
     other = order(net, patient, "钠", person="D2")
-    assert re.findall(r"医院(\w\d)", other.text) == ["P3", "P4"] and "4.4 mmol" in other.text and "早孕" not in other.html, other.text
+    assert re.findall(r"医院(\w\d)", other.text) == ["P4", "P3"] and "4.4 mmol" in other.text and "早孕" not in other.html, other.text
     reports = press(other, "all")
-    assert re.findall(r"医院(\w\d)", reports.text) == ["P3", "P4"] and "未查到" not in reports.text, reports.text
+    assert re.findall(r"医院(\w\d)", reports.text) == ["P4", "P3"] and "未查到" not in reports.text, reports.text
     assert re.search("<details><summary>[^<]*</summary><p class=text>0.9，早孕", reports.html)
 
     filed = str(case_file(reports))
@@ -113,7 +176,7 @@ def test_the_case_file_follows_a_colleagues_mending(net, clock):
     press(enter_paper(colleague, 0, "P1", "301"), "unpaper", item="LAB.MG")
 
     filed = case_file(colleague)
-    assert filed["尿酸"][0][1] == "310 有危急值" and "重新录入为：301" in filed["尿酸"][0][-1] and "纸质报告已删除" in filed["镁"][0][-1], filed
+    assert filed["尿酸"][0][1] == "310 有危急值" and "重新录入为：301" in filed["尿酸"][0][-1] and "纸质报告已移除" in filed["镁"][0][-1], filed
 
 
 def test_the_case_file_takes_no_other_text_for_a_mending(net):
@@ -148,6 +211,10 @@ def test_a_child_under_her_mothers_card_has_a_folder_of_her_own(net):
     assert enter_paper(order(net, mother, "尿酸", name=mother.name + "之女"), 0, "P1", "301").accepts
     assert not order(net, mother, "尿酸").accepts and order(net, mother, "尿酸", name=mother.name + "之女").accepts
     assert not order(net, mother, "尿酸", name=mother.name + "之子").accepts, "her twin has another folder"
+
+    enter_paper(order(net, mother, "镁"), 0, "P2", "0.9")
+    for name, shown in (mother.name, ["P2"]), (None, ["P2"]), (mother.name + "之女", ["P1"]), ("欧阳别人", []):
+        assert re.findall(r"医院(P\d)", order(net, mother, "钠", name=name, encounter_id="V2").text) == shown, name
 
 
 def test_a_card_names_the_paper_report(net):
@@ -313,7 +380,7 @@ def test_the_days_of_a_stay_and_midnight(net, clock):
     net.publish("h2", [stay.row("镁", "0.8", 0, 互认项目代码="LAB.MG", 单位="mmol/L", 参考区间="0.75-1.02")])
 
     clock.advance(minutes=20)
-    assert "只在录入当天有效" in page.load(page.url).text and not page.accepts, page.text
+    assert "301" in page.load(page.url).text and page.accepts, page.text
     restart(net)
     later = order(net, stay, "尿酸", "镁", encounter="inpatient")
     assert not later.launched["interrupt"] and actions(later) == ["keep", "keep"] and "P1" in later.text and "P2" in later.text, later.text

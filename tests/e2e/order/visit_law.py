@@ -38,6 +38,7 @@ def run_together(net, visits):
 class Visit:
     """`said` maps a test to her last word: "accept" or "repeat", or else "disputed", "corrected" or "removed" for an acceptance that this followed.
     `source` maps a test to its report's number and its value, and `disputed` maps a report to the gravest reason so far.
+    `papers` maps a test to its paper reports, of which the last leads, and `removed` lists those that were removed.
     With a `token` she has no HIS, and types her orders."""
 
     def __init__(self, net, patient, chance, token=None):
@@ -46,6 +47,7 @@ class Visit:
         self.number = "" if token and chance.random() < 0.5 else "V1"
         self.said, self.disputed, self.outdated, self.corrections = {}, {}, set(), []
         self.is_up, self.is_reworded = True, False
+        self.papers, self.removed = {test: [] for test in ON_PAPER}, []
         self.unheard = None  # the report that was disputed after its issuer had stopped
         self.source = {test: (patient.report(days)["报告单号"], f"{value} {unit}") for test, (_, value, unit, _, days) in ONLINE.items()}
 
@@ -178,21 +180,24 @@ class Visit:
     # ---- paper ----
 
     def paper(self):
-        """She enters a paper report, which may replace one, and accepts it."""
+        """She enters a paper report beside the earlier ones, and accepts it."""
         for test in self.chance.sample(list(ON_PAPER), 2):
             if test in self.lines:
-                earlier, self.source[test] = self.source.get(test), (f"P{len(self.steps)}N", f"0.{len(self.steps)}7 单位")
-                page = enter_paper(choices(self.page), self.lines.index(test), *self.source[test])
-                assert not earlier or earlier[0] in page.text, self.tell("a report was replaced in silence", earlier)
+                self.source[test] = f"P{len(self.steps)}N", f"0.{len(self.steps)}7 单位"
+                self.papers[test].append(self.source[test])
+                self.check_papers(enter_paper(choices(self.page), self.lines.index(test), *self.source[test]))
                 return test, self.confirm(accepts=test)
 
     def remove_paper(self):
-        """She or a colleague removes it."""
+        """She or a colleague removes the leading report of a test, and the one before it is offered again."""
         for test, code in ON_PAPER.items():
             if test in self.lines and test in self.source:
                 is_hers = self.chance.random() < 0.5
                 press(choices(self.page) if is_hers else self.colleagues_page([test], self.number), "unpaper", item=code)
+                self.removed.append(self.papers[test].pop())
                 del self.source[test]
+                if self.papers[test]:
+                    self.source[test] = self.papers[test][-1]
                 self.said[test] = "removed"
                 return test, is_hers, self.confirm()
 
@@ -240,10 +245,11 @@ class Visit:
                     whys=[line.get("why", "") for line in answer["lines"]])
 
     def check_papers(self, page):
-        """A new page shows each paper report of the visit with its value, whether its test is ordered or not, and no other."""
-        brought = [self.source[test] for test in ON_PAPER if test in self.source]
+        """A page shows each paper report with its value, whether its test is ordered or not.  Of a removed one it shows only a trace."""
+        brought = [paper for papers in self.papers.values() for paper in papers]
         assert all(value in page.text for _, value in brought), self.tell("a typed value is not shown", page.text)
-        assert set(re.findall(r"P\d+N", page.text)) == {report for report, _ in brought}, self.tell("the paper reports differ", page.text)
+        assert not any(value in page.text for _, value in self.removed), self.tell("a removed value is shown", page.text)
+        assert set(re.findall(r"P\d+N", page.text)) == {report for report, _ in brought + self.removed}, self.tell("the paper reports differ", page.text)
 
     def check_orders(self):
         """Return whether she would be sent to the page.  While the issuer is silent, a new order can only keep its tests."""
@@ -267,9 +273,9 @@ class Visit:
             if word == "accept":
                 report, value = self.source[test]
                 assert [report in row[2] for row in own if value in row[1]] == [True], self.tell("the case file lacks it", test, own)
-                assert test in ONLINE or len(own) == 1, self.tell("the case file has a replaced report", own)
+                assert test in ONLINE or len(own) == 1, self.tell("the case file has a report that she no longer accepts", own)
             else:
-                assert not own or word in ("disputed", "corrected") and all(row[-1] for row in own), self.tell("the case file has it", test, own)
+                assert not own or word in ("disputed", "corrected", "removed") and all(row[-1] for row in own), self.tell("the case file has it", test, own)
 
     def do(self, action):
         self.steps.append([action.__name__])

@@ -34,7 +34,7 @@ objection_words(const struct order_model *now, struct objection objection)
     if (objection.causes == CAUSE_NONE) {
         return json_sprintf(
             row->result->paper
-                ? _("The paper report on %s from %s was removed or replaced.")
+                ? _("The paper report on %s from %s was removed or mended.")
                 : _("%s of %s has since been corrected, withdrawn, replaced or restricted."),
             name.text, row->issuer_name);
     }

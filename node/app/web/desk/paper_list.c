@@ -2,26 +2,54 @@
 
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/scan/scan.h"
-#include "node/exchange/lookup/lookup.h"
+#include "node/exchange/lookup/answer/alerts.h"
 #include "node/results/import/codes/intimate.h"
+#include "proto/list.h"
 
 /* A list names this many of a sheet's tests. */
 enum { NAMED_TESTS_MAX = 6 };
 
 /* ---- in a line ---- */
 
+const Hr__Answer__Sheet *
+paper_sheet_of(const Hr__Answer__Lookup *answer, const struct order_row *row)
+{
+    SHEETS_EACH (sheet, answer) {
+        const bool is_its_report = strcmp((*sheet)->day, row->examined_at) == 0 &&
+                                   strcmp((*sheet)->number, row->report_id) == 0;
+        if (row->result->paper && is_its_report &&
+            strcmp((*sheet)->printed, row->findings) == 0 &&
+            list_has_text((*sheet)->items, (*sheet)->n_items, row->item)) {
+            return *sheet;
+        }
+    }
+    return NULL;
+}
+
+struct phrase
+paper_part_name(const struct desk *desk, const struct line *line, const struct order_row *row)
+{
+    struct phrase name = {""};
+    const Hr__Answer__Sheet *sheet = paper_sheet_of(desk->a->lookup, row);
+    if (sheet != NULL && sheet->name[0] != '\0') {
+        phrase_append(&name, "", sheet->name);
+        return name;
+    }
+
+    LINE_ENTRIES (entry, line) {
+        if (paper_is_same_sheet(entry->row, row)) {
+            phrase_append(&name, _(", "), phrase_row(desk, entry->row).text);
+        }
+    }
+    return name;
+}
+
 void
 paper_put_result(const struct desk *desk, const struct line *line, const struct order_row *row)
 {
-    struct phrase names = {""};
-    bool has_other = false;
-    LINE_ENTRIES (entry, line) {
-        const bool is_same = paper_is_same_sheet(entry->row, row);
-        has_other |= entry->row->result->paper && !is_same;
-        phrase_append(&names, _(", "), is_same ? phrase_row(desk, entry->row).text : "");
-    }
-    if (has_other) {
-        page_html(desk->p, "<span class=s>%s%s</span>", names.text, _(": "));
+    const struct phrase name = paper_part_name(desk, line, row);
+    if (strcmp(name.text, phrase_heading(desk, line).text) != 0) {
+        page_html(desk->p, "<span class=s>%s%s</span>", name.text, _(": "));
     }
     desk_value(desk, row);
 }
@@ -50,15 +78,22 @@ paper_list_count(const Hr__Answer__Lookup *answer)
 {
     json_auto_t *reports = json_object();
     SHEETS_EACH (sheet, answer) {
-        json_set_flag(reports, paper_source(*sheet).text, true);
+        if ((*sheet)->removed_ms == 0) {
+            json_set_flag(reports, paper_source(*sheet).text, true);
+        }
     }
     return json_object_size(reports);
 }
 
 static struct phrase
-name_tests(const struct desk *desk, const Hr__Answer__Sheet *sheet)
+name_part(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 {
     struct phrase names = {""};
+    if (sheet->name[0] != '\0') {
+        phrase_append(&names, "", sheet->name);
+        return names;
+    }
+
     for (size_t i = 0; i < sheet->n_items && i < NAMED_TESTS_MAX; i++) {
         phrase_append(&names, _(", "), phrase_item(desk, sheet->items[i]).text);
     }
@@ -69,7 +104,7 @@ name_tests(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 static bool
 is_intimate(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 {
-    bool is = intimate_text(text_view(sheet->printed));
+    bool is = intimate_text(text_view(sheet->printed)) || intimate_text(text_view(sheet->name));
     for (size_t i = 0; i < sheet->n_items; i++) {
         const struct hr_item *item = policy_set_item(desk->policy, sheet->items[i]);
         is |= item != NULL && intimate_text(rule_view(item->name_zh));
@@ -81,7 +116,7 @@ is_intimate(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 static void
 put_sheet(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 {
-    page_html(desk->p, "<div class=typed>%s%s", name_tests(desk, sheet).text,
+    page_html(desk->p, "<div class=typed>%s%s", name_part(desk, sheet).text,
               sheet->printed[0] == '\0' ? "" : _(": "));
     if (desk->printed || !is_intimate(desk, sheet)) {
         page_html(desk->p, "<span class=text>%s</span>", sheet->printed);
@@ -98,17 +133,87 @@ put_sheet(const struct desk *desk, const Hr__Answer__Sheet *sheet)
     page_html(desk->p, "</div>");
 }
 
+/* A button names a sheet by one of its tests, and by how many sheets before it have that test.
+ * It has the test "" if it has none. */
+static json_t *
+key_of(const Hr__Answer__Lookup *answer, const Hr__Answer__Sheet *sheet, const char *item)
+{
+    size_t earlier = 0;
+    for (Hr__Answer__Sheet **other = answer->folder->sheets; *other != sheet; other++) {
+        earlier += item[0] == '\0' || list_has_text((*other)->items, (*other)->n_items, item);
+    }
+    return earlier == 0 && item[0] != '\0' ? json_string(item)
+                                           : json_sprintf("%s/%zu", item, earlier);
+}
+
+const Hr__Answer__Sheet *
+paper_sheet_named(const Hr__Answer__Lookup *answer, const char *key)
+{
+    json_auto_t *item = json_stringn(key, strcspn(key, "/"));
+    const char *code = json_is_string(item) ? json_string_value(item) : "";
+    SHEETS_EACH (sheet, answer) {
+        json_auto_t *own = key_of(answer, *sheet, code);
+        const bool has_test =
+            code[0] == '\0' || list_has_text((*sheet)->items, (*sheet)->n_items, code);
+        if (has_test && (*sheet)->removed_ms == 0 && strcmp(json_string_value(own), key) == 0) {
+            return *sheet;
+        }
+    }
+    return NULL;
+}
+
+static const char *
+name_colleague(const char *staff_number)
+{
+    return staff_number[0] == '\0' ? _("a colleague") : staff_number;
+}
+
+static void
+put_remove_button(const struct desk *desk, const Hr__Answer__Sheet *sheet, const char *words)
+{
+    json_auto_t *key =
+        key_of(desk->a->lookup, sheet, sheet->n_items == 0 ? "" : sheet->items[0]);
+    page_html(desk->p,
+              " <button class=link formnovalidate formaction=\"%s/unpaper\" name=item "
+              "value=\"%s\">%s</button>",
+              desk->s->base, json_string_value(key), words);
+}
+
+static void
+put_removal(const struct desk *desk, const Hr__Answer__Sheet *sheet)
+{
+    if (!sheet->accepted_by_other) {
+        put_remove_button(desk, sheet, _("Remove this report"));
+        return;
+    }
+
+    page_html(desk->p, " <details><summary>%s</summary>", _("Remove this report"));
+    page_html(
+        desk->p,
+        _("<b class=ask>This report was accepted by %s. Remove it for all physicians?</b>"),
+        name_colleague(sheet->accepted_by));
+    put_remove_button(desk, sheet, _("Remove it anyway"));
+    page_html(desk->p, "</details>");
+}
+
 static void
 put_report(const struct desk *desk, const Hr__Answer__Sheet *first)
 {
-    page_html(desk->p, "<p class=s>%s%s", _("Report on paper: "), paper_source(first).text);
-    if (desk->deciding) {
+    char when[ALERT_TIME_CHARS];
+    if (first->removed_ms != 0) {
         page_html(desk->p,
-                  " <button class=link formnovalidate formaction=\"%s/unpaper\" name=item "
-                  "value=\"%s\">%s</button>",
-                  desk->s->base, first->items[0], _("Remove this report"));
+                  _("<p class=s>The paper report from %s of %s was removed by %s (%s).</p>"),
+                  first->hospital, first->day, name_colleague(first->removed_by),
+                  alerts_moment(first->removed_ms / 1000, when));
+        return;
     }
-    page_html(desk->p, "</p>");
+
+    page_html(desk->p, "<div class=\"s brought\">%s%s", _("Report on paper: "),
+              paper_source(first).text);
+    if (desk->deciding) {
+        put_removal(desk, first);
+    }
+    page_html(desk->p, "</div>");
 
     SHEETS_EACH (sheet, desk->a->lookup) {
         if (is_same_report(*sheet, first) && !(*sheet)->ordered) {
@@ -123,16 +228,15 @@ paper_list_put(const struct desk *desk)
     const Hr__Answer__Folder *folder = desk->a->lookup->folder;
     const bool is_card = desk->v->unordered && folder != NULL && folder->n_sheets > 0;
     if (folder != NULL && folder->unusable > 0) {
-        page_html(
-            desk->p, "<p class=\"tell warning\">%s</p>",
-            _("A report that the patient brought to this visit cannot be read or verified "
-              "now. Enter or scan it again."));
+        page_html(desk->p, "<p class=\"tell warning\">%s</p>",
+                  _("A report that the patient brought cannot be read or verified "
+                    "now. Enter or scan it again."));
     }
     if (is_card) {
         page_html(desk->p,
                   "<section class=\"card papers\"><div class=hd><h2>%s</h2><span "
                   "class=s>%s</span></div>",
-                  _("Paper reports of this visit"), _("typed in here, and not verified"));
+                  _("The patient's paper reports"), _("typed in here, and not verified"));
     }
 
     json_auto_t *seen = json_object();
@@ -148,57 +252,26 @@ paper_list_put(const struct desk *desk)
 
 /* ---- reports that leave ---- */
 
-/* Append a sentence, which this takes over, to the plain text *to. */
-static void
-append(json_t **to, json_t *sentence)
-{
-    json_t *both = json_sprintf("%s%s", json_string_value(*to), json_string_value(sentence));
-    json_decref(sentence);
-    json_decref(*to);
-    *to = both;
-}
-
-void
-paper_list_tell_replaced(const struct live_view *view)
-{
-    const Hr__Answer__Folder *folder = view->answer->told.answer->folder;
-    const struct desk desk = {.policy = view->answer->told.policy};
-    json_auto_t *words = json_string("");
-    for (size_t i = 0; folder != NULL && i < folder->n_replaced; i++) {
-        const Hr__Answer__Sheet *old = folder->replaced[i];
-        append(&words,
-               json_sprintf(_("This entry has replaced the paper report %s for %s%s%s. "),
-                            paper_source(old).text, name_tests(&desk, old).text,
-                            old->printed[0] == '\0' ? "" : _(": "), old->printed));
-    }
-    if (json_string_length(words) > 0) {
-        scan_refuse(view->asked, json_string_value(words));
-    }
-}
-
 void
 paper_list_tell_lost(const struct live_view *view, const Hr__Answer__Lookup *now)
 {
-    json_auto_t *known = json_object(), *words = json_string("");
+    json_auto_t *known = json_object();
+    struct page words = {0};
     SHEETS_EACH (sheet, now) {
-        json_set_flag(known, paper_source(*sheet).text, true);
+        if ((*sheet)->removed_ms == 0) {
+            json_set_flag(known, paper_source(*sheet).text, true);
+        }
     }
     SHEETS_EACH (sheet, view->answer->told.answer) {
         if ((*sheet)->ordered && desk_first_time(known, paper_source(*sheet).text)) {
-            append(
-                &words,
-                json_sprintf(_("The paper report from %s was removed or replaced elsewhere. "),
-                             (*sheet)->hospital));
+            page_put(&words,
+                     _("The paper report from %s was removed elsewhere, or has expired. "),
+                     (*sheet)->hospital);
         }
     }
-    if (json_string_length(words) == 0) {
-        return;
-    }
 
-    const bool is_new_day = lookup_day(now->at) != lookup_day(view->answer->told.answer->at);
-    const bool has_lapsed = is_new_day && !json_has_text(view->question, "encounter_id");
-    scan_refuse(view->asked,
-                has_lapsed ? _("Without a visit number, paper reports count only on the day of "
-                               "their entry. Enter yesterday's again.")
-                           : json_string_value(words));
+    if (words.size > 0) {
+        scan_refuse(view->asked, words.bytes);
+    }
+    free(words.bytes);
 }

@@ -8,6 +8,7 @@
 #include "node/core/logs/outcome_kinds.h"
 #include "node/core/logs/parties.h"
 #include "node/core/upgrade/entry.h"
+#include "node/exchange/lookup/daemon/folder_rows.h"
 #include "node/exchange/recall/daemon/correction/state.h"
 #include "node/exchange/recall/daemon/decision.h"
 #include "node/exchange/recall/doubt.h"
@@ -56,7 +57,10 @@ acceptance_is_in_question(const struct acceptance *acceptance)
     const struct network *network = acceptance->network;
     const Hr__Leaf *used = acceptance->decided->leaf;
     if (used == NULL) {
-        return false;
+        int64_t removed_ms;
+        return folder_removed_ms(network, acceptance->txn, acceptance->member, acceptance->kept,
+                                 acceptance->decided->at_ms, &removed_ms) == STATUS_OK &&
+               (uint64_t)removed_ms > acceptance->outcome.at_ms;
     }
 
     char value[CORRECTION_VALUE_CHARS];

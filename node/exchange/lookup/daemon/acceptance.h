@@ -37,7 +37,8 @@ MUST_USE enum status acceptance_open(struct network *network, struct store_txn *
                                      uint32_t log, uint64_t entry, struct acceptance *out);
 void acceptance_close(struct acceptance *acceptance);
 
-/* Return whether the value was recalled, or was disputed after she had accepted it. */
+/* Return whether the value was recalled, or was disputed after she had accepted it.  A paper
+ * report is in question once it is removed. */
 bool acceptance_is_in_question(const struct acceptance *acceptance);
 
 /* Log the end.  The caller removes the acceptance's row of repeated.h. */

@@ -166,9 +166,15 @@ static void
 set_typed_fate(const struct lookup_run *run, const struct visit_outcome *outcome,
                Hr__Answer__Acceptance *to)
 {
-    const char *printed = folder_sheets_printed(run, outcome->kept->paper, outcome->item);
+    const json_t *sheet =
+        folder_sheets_find(run, outcome->kept->paper, outcome->item, to->value);
+    const char *printed = json_text(sheet, "printed");
+    if (json_says(sheet, "printed", to->value) &&
+        json_array_size(json_object_get(sheet, "items")) > 1) {
+        to->part = (char *)(uintptr_t)json_text(sheet, "name");
+    }
     to->is_removed = outcome->is_removed;
-    if (printed != NULL && printed[0] != '\0' && strcmp(printed, to->value) != 0 &&
+    if (printed[0] != '\0' && strcmp(printed, to->value) != 0 &&
         to->fate == HR__ANSWER__ACCEPTANCE__FATE__stands) {
         to->fate = HR__ANSWER__ACCEPTANCE__FATE__corrected;
         to->new_value = (char *)(uintptr_t)printed;
