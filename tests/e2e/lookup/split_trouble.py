@@ -175,9 +175,9 @@ def with_paper(net, patient, hospital, **visit):
 def recall(net, network, hospital, days=0.5):
     """h3 withdraws a report of that age, after one paper was accepted and before another is entered."""
     filed, later = net.patient(), net.patient()
+    page = with_paper(net, filed, hospital, encounter="inpatient").accept()
     for patient in filed, later:
         publish(net, "h3", network, patient, days, K=4.2)
-    page = with_paper(net, filed, hospital, encounter="inpatient").accept()
     for patient in filed, later:
         publish(net, "h3", network, patient, days, "withdrawn", K=4.2)
     remarks = " ".join(row[-1] for row in last_word.case_file(page)["钾"])

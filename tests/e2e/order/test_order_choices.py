@@ -158,16 +158,17 @@ def accepted_list(net, patient, visit):
 
 def test_recalled_paper(net):
     corrected, withdrawn, filed, other_day, misfiled = (net.patient() for _ in range(5))
-    net.publish("h1", rows(corrected, "K NA") + rows(withdrawn, "K") + rows(filed, "K") + rows(other_day, "K", 3) + rows(misfiled, "K"))
 
     def with_paper(patient):
         page = net.order("h2", patient, ["钾"], encounter_id="V1")
         return press(page, "paper", hospital="Hospital 1", day=ago(1)[:10], report=patient.report()["报告单号"], printed0="4.2")
 
+    # The papers come first, because a signed result of the same day would lead.
     repeated = with_paper(corrected).confirm(choice0="repeat", code0="NEG.EMERGENCY")
     accepted = with_paper(withdrawn).accept()
     assert actions(accepted) == ["drop"] and "纸质" in accepted.sign()["record"]
     assert actions(with_paper(filed).accept()) == actions(with_paper(other_day).accept()) == ["drop"]
+    net.publish("h1", rows(corrected, "K NA") + rows(withdrawn, "K") + rows(filed, "K") + rows(other_day, "K", 3) + rows(misfiled, "K"))
     net.run("h1", "move", "RI:" + misfiled.card, "--to", "RI:" + net.patient().card)
     net.publish("h1", [row | {"结果状态": "作废"} for row in rows(withdrawn, "K")]
                 + [row | {"结果": "5.9", "结果状态": "更正"} for row in rows(corrected, "K") + rows(filed, "K") + rows(other_day, "K", 3)])

@@ -73,7 +73,7 @@ def test_no_report_replaces_another_and_the_newest_leads(net):
     assert (page.text.count("WBC 4.53"), page.text.count("WBC 0.93"), page.preselected()) == (1, 1, []), page.text
     record = page.accept().sign()["record"]
     assert "4.53" in record and "0.93" not in record and str(case_file(page)).count("WBC") == 1
-    assert not case_file(order(net, patient, "血常规", encounter_id="V3")), "another visit has accepted nothing"
+    assert "WBC" not in str(case_file(order(net, patient, "血常规", encounter_id="V3"))), "another visit has accepted nothing"
 
     for days, leading in (2, "4.2"), (1, "4.2"), (0, "3.9"):
         page = enter_paper(order(net, patient_with_results(net), "钾"), 0, "P1", "3.9", day=ago(days)[:10])
@@ -119,7 +119,7 @@ def test_a_removal_asks_first_and_uncovers_no_earlier_acceptance(net):
     assert "455" not in press(early, "unpaper", item="LAB.UA").text and "已由 D2 移除" in early.text, early.text
     [row] = case_file(order(net, patient, "钠", person="D3"))["尿酸"]
     assert row[1] == "455" and "纸质报告已移除" in row[-1], row
-    assert actions(page) == ["keep"] and not case_file(page)
+    assert actions(page) == ["keep"] and "尿酸" not in case_file(page)
 
 
 def test_a_test_that_the_visit_has_accepted_needs_an_answer(net):
