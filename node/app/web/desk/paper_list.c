@@ -256,7 +256,7 @@ void
 paper_list_tell_lost(const struct live_view *view, const Hr__Answer__Lookup *now)
 {
     json_auto_t *known = json_object();
-    struct page words = {0};
+    struct phrase words = {""};
     SHEETS_EACH (sheet, now) {
         if ((*sheet)->removed_ms == 0) {
             json_set_flag(known, paper_source(*sheet).text, true);
@@ -264,14 +264,14 @@ paper_list_tell_lost(const struct live_view *view, const Hr__Answer__Lookup *now
     }
     SHEETS_EACH (sheet, view->answer->told.answer) {
         if ((*sheet)->ordered && desk_first_time(known, paper_source(*sheet).text)) {
-            page_put(&words,
-                     _("The paper report from %s was removed elsewhere, or has expired. "),
-                     (*sheet)->hospital);
+            json_auto_t *sentence = json_sprintf(
+                _("The paper report from %s was removed elsewhere, or has expired. "),
+                (*sheet)->hospital);
+            phrase_append(&words, "", json_string_value(sentence));
         }
     }
 
-    if (words.size > 0) {
-        scan_refuse(view->asked, words.bytes);
+    if (words.text[0] != '\0') {
+        scan_refuse(view->asked, words.text);
     }
-    free(words.bytes);
 }

@@ -9,6 +9,7 @@
 #include "proto/bigend.h"
 #include "proto/json/json_set.h"
 #include "proto/patient/name.h"
+#include "proto/patient/relative.h"
 #include "store/cursor.h"
 
 enum row_kind { KIND_FOLDER = 'V', KIND_REMOVAL = 'R' };
@@ -60,6 +61,15 @@ static struct view
 name_of(const struct folder_row *row)
 {
     return (struct view){row->name, FOLDER_NAME_BYTES};
+}
+
+bool
+folder_is_of_child(const struct lookup_question *question)
+{
+    return relative_holds_document(&(struct stated_patient){question->type, question->value,
+                                                            question->name,
+                                                            question->birth_date},
+                                   (int32_t)lookup_day(question->at_s));
 }
 
 /* A child who is seen under a relative's document has a row of her own. */

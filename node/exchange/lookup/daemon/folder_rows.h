@@ -23,6 +23,9 @@ struct folder_row {
     json_t *content; /* NULL if the row does not exist, or is damaged */
 };
 
+/* Return whether the patient is a child who is seen under a relative's document. */
+bool folder_is_of_child(const struct lookup_question *question);
+
 /* Read the row of the look-up's visit.  The caller releases its content.  A damaged row must
  * not fail every order of the patient, so all readers only count it in run->folder.unusable. */
 enum status folder_row_of_visit(struct lookup_run *run, const struct network *network,
