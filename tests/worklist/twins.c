@@ -83,6 +83,8 @@ a_rounded_id_number_finds_only_its_own_report(void **)
     } rows[] = {
         {"six digits", BOTH(AT("R1", CARD)), BOTH(AT("R1", "1.10105E+17")), true},
         {"fifteen digits", BOTH(AT("R1", CARD)), BOTH(AT("R1", "110105195001010000")), true},
+        {"a check character", BOTH(AT("R1", "11010519491231002X")),
+         BOTH(AT("R1", "1.10105E+17")), true},
         {"a rerun", BOTH(AT("R1", CARD)), K(AT("R1", "1.10105E+17"), "4.9"), true},
         {"no report number", BOTH(AT("", CARD)), BOTH(AT("", "1.10105E+17")), true},
         {"a namesake without one", BOTH(AT("", CARD)), K(AT("", "1.10105E+17"), "4.9"), false},

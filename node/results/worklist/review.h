@@ -35,6 +35,7 @@
  *   missing, held,       after a restore: the node lacks the current report, the draft may be
  *   resend               outdated, or it has to be resent
  *   stands               the results that the log holds for a report with several log entries
+ *   unshared             the set of its tests that only an opt-out keeps out of `stands`
  *   restricted,          a log entry is restricted because of what it says; the patient refuses
  *   opted_out            sharing
  * Its `view` is what worklist_review made of it:

@@ -161,7 +161,7 @@ def test_an_added_hiv_test_hides_only_itself(net, clerk):
     row, = rows_of(clerk.publish(upload(clerk, *lines(who, **BASE), hiv)), who)
     sheet = clerk.page(re.search(r"/today/report/\w+/print", row.html)[0]).text
     assert "4.4" in sheet and not re.search("HIV|estricted", sheet)
-    assert "HIV" not in row.html + clerk.page(row.link).html
+    assert "HIV" not in row.html + clerk.page(row.link).html and "All within" not in row.html
 
     clerk.press(clerk.report(who), "save", K="4.9", NA="")
     assert "HIV" not in clerk.page().html
@@ -244,3 +244,23 @@ def test_a_typed_form_returns_only_to_its_author(net, clerk):
     form = typing(clerk)
     assert [form[name] for name in ("patient", "panel", "LAB.K", "LAB.K.reference")] == [who.name, "4", "4.4", "3.5-5.3"]
     assert states(form.send(), who) == ["ready"] and typing(clerk)["patient"] == ""
+
+
+def test_a_twin_may_come_through_a_profile(net, clerk):
+    """This comes last, because the clinic's tables are from now on read with the profile."""
+    def rows(who, **values):
+        return [f"P{who.serial},{who.card},{who.name},{DAY} 08:03,{code},LAB.{code},{value},mmol/L" for code, value in values.items()]
+
+    headings = "F1,F2,F3,F4,F5,F6,F7,F8"
+    fields = "report_id resident_card name examined_at item_name item value unit".split()
+    sample = net.file("sample.csv", "\n".join([headings, *rows(visitor(net), **BASE)]))
+    net.run("h1", "--member", "h3", "source", "add", "analyser", sample, *(f"--column=F{n}={field}" for n, field in enumerate(fields, 1)), "--yes", codes=(0, 1))
+
+    who = visitor(net)
+    type_in(clerk, who, **BASE)
+    clerk.publish()
+    assert states(upload(clerk, *rows(who, **BASE), headings=headings), who) == ["published"]
+    upload(clerk, *rows(who, K="4.9", NA="141"), headings=headings)
+    assert published(net, clerk, who) == [("K", "4.9"), ("NA", "141")], "the typed values are replaced, although no typed row is left"
+    clerk.report(who).press("remove").send()
+    assert published(net, clerk, who) == []
