@@ -42,6 +42,7 @@ K, UREA, FASTING = mmol("电解质", "钾", "4.1", 10), mmol("肾功能", "尿�
 FED, UNTITLED = mmol("餐后2小时血糖", "葡萄糖", "5.9"), dict(组合名称="")
 URINE_K, SUMMARIES = mmol("尿电解质", "钾", "40"), [row("电解质", "小结", "电解质正常"), row("肾功能", "小结", "肾功能正常")]
 CHEST, HEAD = scan("胸部CT平扫", "两肺未见异常。", 影像号="A1"), scan("头颅CT平扫", "左侧腔隙灶。", 影像号="A2")
+LATER_HEAD = HEAD | dict(采样时间=at(8 * 60))
 LEFT, RIGHT = scan("膝关节MRI平扫", "半月板撕裂。", 检查部位="左膝"), scan("膝关节MRI平扫", "未见异常。", 检查部位="右膝")
 JOINT = [scan(name, "均未见异常。") for name in ("胸部CT平扫", "头颅CT平扫")]
 ECG = [row("心电图", "心率", "48", 单位="次/分"), row("心电图", "小结", "窦性心动过缓")]
@@ -72,8 +73,8 @@ CASES = {
     "one knee is void, twice": Case([[LEFT, RIGHT], [RIGHT | VOID], [RIGHT | VOID]], ["半月板撕裂。"], ["未见异常"]),
     "one examination's order is void": Case([[CHEST, HEAD], [HEAD | dict(医嘱状态="作废")]], BOTH_SCANS[:1], ["腔隙灶"]),
     "a label covers the other examinations": Case([[CHEST, HEAD | SECRET]], []),
-    "also if it comes later": Case([[CHEST, HEAD], [HEAD | SECRET]], []),
-    "and one that comes later": Case([[HEAD | SECRET], [CHEST]], []),
+    "also if it comes later": Case([[CHEST, LATER_HEAD], [LATER_HEAD | SECRET]], []),
+    "and one that comes later": Case([[LATER_HEAD | SECRET], [CHEST]], []),
 }
 
 # The last release takes the first table of these.
@@ -101,6 +102,10 @@ def evening(clock):
     clock.set(at(EXPORTS[-1] + 30))
 
 
+def of_patient(patient, one):
+    return dict(报告单号=f"R{patient:07}", 身份证号=card(patient), 姓名="林小禾") | one
+
+
 def described(result):
     return " ".join(filter(None, (result["shown"], result.get("moment"), result.get("accession")))) + "?" * bool(is_warned(result))
 
@@ -110,7 +115,7 @@ def play(net, cases, send, after_first=lambda: None):
     patients = dict(zip(cases, itertools.count(1)))
 
     def take(rows_of):
-        rows = [dict(报告单号=f"R{patients[name]:07}", 身份证号=card(patients[name]), 姓名="林小禾") | one for name, case in cases.items() for one in rows_of(case)]
+        rows = [of_patient(patients[name], one) for name, case in cases.items() for one in rows_of(case)]
         if rows:
             send(rows)
             net.settle()
@@ -136,6 +141,11 @@ def play(net, cases, send, after_first=lambda: None):
 def test_tables(folder):
     net = Hospitals(folder)
     assert play(net, CASES, lambda rows: net.take("", table(rows))) == {}
+
+    patient = len(CASES) + 1
+    net.take("", table([of_patient(patient, one) for one in (UREA, K)]))
+    net.settle()
+    assert {result["reported_at"][11:16] for result in net.results(patient)} == {"10:00"}, "a report has the time of its latest row"
 
 
 def test_tables_of_the_last_release(folder, old):
