@@ -42,19 +42,38 @@ find_equal(const Hr__Report *report, struct result result, bool *is_shared)
     return NULL;
 }
 
-/* Return whether `other` repeats enough results of `one`, and contradicts none. */
+/* Return whether `corrected` has corrected what `copy` says of the test of `result`. */
 static bool
-is_repeated_in(const Hr__Report *one, const Hr__Report *other)
+has_corrected(const struct lookup_leaf *corrected, const struct lookup_leaf *copy,
+              struct result result)
 {
+    for (size_t i = 0; copy->relations != NULL && i < copy->report->n_items; i++) {
+        const struct candidate *in = copy->relations[i].changed_in;
+        if (in != NULL && in->log == corrected->c.log && in->leaf == corrected->c.leaf &&
+            relation_is_same_test(result,
+                                  (struct result){copy->report, copy->report->items[i]})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Return whether `second` repeats enough results of `first`, and contradicts none. */
+static bool
+is_repeated_in(const struct lookup_leaf *first, const struct lookup_leaf *second)
+{
+    const Hr__Report *one = first->report, *other = second->report;
     const bool has_text = one->findings[0] != '\0' || one->impression[0] != '\0';
     size_t numbers = 0, statements = 0;
     for (size_t i = 0; i < one->n_items; i++) {
         const Hr__Item *item = one->items[i];
+        const struct result result = {one, item};
         bool is_shared;
-        if (find_equal(other, (struct result){one, item}, &is_shared) != NULL) {
+        if (find_equal(other, result, &is_shared) != NULL) {
             numbers += recheck_is_number(item);
             statements += has_text || item->value[0] != '\0';
-        } else if (is_shared) {
+        } else if (is_shared && !has_corrected(first, second, result) &&
+                   !has_corrected(second, first, result)) {
             return false;
         }
     }
@@ -87,8 +106,7 @@ are_twins(const struct lookup_leaf *one, const struct lookup_leaf *other)
     if (needs_same_day && one->c.brief.day != other->c.brief.day) {
         return false;
     }
-    return is_repeated_in(one->report, other->report) &&
-           is_repeated_in(other->report, one->report) &&
+    return is_repeated_in(one, other) && is_repeated_in(other, one) &&
            (!have_one_issuer || may_be_repeated_by_issuer(one->report, other->report));
 }
 

@@ -5,6 +5,7 @@
  * members, and the same day, findings and conclusion.  One member's two reports must be of one
  * day, because its other days are other draws, and of two times, because measurement.h ranks
  * the values of one time.  A restricted report, or one whose patient is in doubt, has no twin.
+ * Twins stay twins when one corrects a value, but that value is no longer shared.
  *
  * One twin leads, and the shared values of the other are its copies (relations.h).  A copy has
  * the time of its original, and rechecks nothing.  Pure. */

@@ -63,6 +63,8 @@ def test_a_later_copy_does_not_end_the_alarm_of_a_correction_in_any_interface(ne
     assert (correction["value"], copy["value"], copy["changed_elsewhere"]["issuer"]) == ("6.9", "4.2", "h1")
     assert copy["decisions"][0]["verdict"] == results(net, patient, ["LAB.NA"])[0]["decisions"][0]["verdict"]
     assert doubted(net, patient) == {"LAB.K"}
+    assert [result["issuer"] for result in results(net, patient, ["LAB.NA"])] == ["h1"]
+    assert "可能是过时的副本" in net.order("h3", patient, ["钾"]).text
 
 
 def test_nothing_is_preselected_behind_the_copy_of_a_withdrawn_report(net):
@@ -153,7 +155,7 @@ def test_what_a_twin_adds_stays_visible(net):
 
     original, copy = results(net, noted)
     assert (original["issuer"], original["preselected"], copy["copy_of"]["issuer"], copy["decisions"]) == ("h1", False, "h1", [])
-    assert "标本溶血" in net.order("h3", noted, ["钾"]).text
+    assert re.search("同一结果 .*标本溶血", net.order("h3", noted, ["钾"]).text)
     assert "标本溶血" in (page := net.order("h1", noted, ["钾"])).text and not page.accepts
     assert {(result["item"], result["issuer"]) for result in results(net, longer, ["LAB.K", "LAB.CL"])} == {("LAB.K", "h1"), ("LAB.CL", "h2")}
     assert [len(results(net, patient)) for patient in (differing, single)] == [2, 2]

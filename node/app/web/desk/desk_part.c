@@ -109,6 +109,12 @@ desk_why_beside(const struct line *line, const struct line_entry *entry)
     if (!row->opened || row->result->paper) {
         return row->opened ? _("on paper") : _(row->status);
     }
+    if (row->details->copy_of != NULL) {
+        return _("the same result");
+    }
+    if (row->details->changed_elsewhere != NULL) {
+        return _("perhaps an outdated copy");
+    }
     if (row->details->remeasured) {
         return _("earlier result");
     }
