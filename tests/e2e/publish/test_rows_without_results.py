@@ -7,7 +7,7 @@ import random
 
 import pytest
 
-from harness import SEED, needs_odbc
+from harness import HUREN, SEED, needs_odbc
 from report_versions import CANCELLED, SOURCES, VOID, WAITS, Laboratories, Report, is_number
 
 pytestmark = needs_odbc("SQLite3")
@@ -144,3 +144,24 @@ def test_old_and_late_versions_do_not_undo_later_ones(net):
     assert late.look().has(**BASE), "a delayed value does not outlive its cancellation"
     assert morning.look().has(**BASE, CL="101"), "the morning's file does not withdraw the rerun"
     assert not revived.order("CL").preselected(), "an old file does not revive a cancelled value"
+
+
+def test_what_the_last_release_listed_gets_its_first_value_unremarked(folder, old):
+    os.environ["HUREN"] = old
+    net = Laboratories(folder)
+    listed = {Report(net, source): cell for source, cell in (("table", ""), ("bare", "未做"), ("hl7", WAITS), ("fhir", "检测中"), ("database", "未做"))}
+    for report, cell in listed.items():
+        report.send(**BASE, CL=cell, CA=cell)
+    net.deliver()
+    for report in listed:
+        report.order("K", "CL").accept()
+
+    net.stop("h1", "h2")
+    os.environ["HUREN"] = HUREN
+    net.start("h1", "h2")
+    for report, cell in listed.items():
+        report.send(**BASE, CL="101", CA=cell)
+    net.deliver()
+    for report in listed:
+        seen = report.look()
+        assert seen.has(**BASE, CL="101") and seen.reports == 1 and not seen.doubted | seen.corrected | seen.withdrawn, (report.source, seen)
