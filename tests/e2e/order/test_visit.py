@@ -71,6 +71,7 @@ def test_no_report_replaces_another_and_the_newest_leads(net):
     enter_paper(order(net, patient, "血常规", encounter_id=None), 0, "A1", "WBC 0.93", day=ago(5)[:10])
     page = order(net, patient, "血常规", encounter_id="V2")
     assert (page.text.count("WBC 4.53"), page.text.count("WBC 0.93"), page.preselected()) == (1, 1, []), page.text
+    assert page.text.count("未经核验】") == 1, "the older report takes one line"
     record = page.accept().sign()["record"]
     assert "4.53" in record and "0.93" not in record and str(case_file(page)).count("WBC") == 1
     assert "WBC" not in str(case_file(order(net, patient, "血常规", encounter_id="V3"))), "another visit has accepted nothing"
