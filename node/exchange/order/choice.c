@@ -145,8 +145,7 @@ choices_copy(const struct order_choices *choices)
         return copy;
     }
 
-    CHOICES_EACH(choice, choices)
-    {
+    CHOICES_EACH (choice, choices) {
         list_grow(&copy.at, &copy.room, copy.count + 1, sizeof *choice);
         copy.at[copy.count++] = make_choice(choice->decision, choice->state, choice->record);
     }
@@ -157,8 +156,7 @@ choices_copy(const struct order_choices *choices)
 void
 choices_free(struct order_choices *choices)
 {
-    CHOICES_EACH(choice, choices)
-    {
+    CHOICES_EACH (choice, choices) {
         free(choice->decision);
     }
     free(choices->at);
