@@ -58,7 +58,7 @@ def specimen_and_deleted_row():
     edit(home("h1") + "/codemap.csv", "*,*,C2,LAB.K\n", "")
     soon(lambda: not is_due(), "the worker has not applied the deleted row")
     assert (items(20), items(21)) == ([("4.10", "LAB.K")], [("4.10", "")])
-    assert "corrects 1 published reports and withdraws 0" in text("h1", "map", "X6", "urine", "--system", "SPM-4")
+    assert "corrects 1 published report and withdraws 0" in text("h1", "map", "X6", "urine", "--system", "SPM-4")
     retry()
     assert items(20) == items(21) == [("4.10", "")]
 
