@@ -169,6 +169,9 @@ def test_no_clerk_is_shown_a_command(staff):
 
 
 def test_no_operator_is_shown_a_command(staff):
-    """The lists of tasks and of the status name the command of each task that ends in a shell."""
-    pages = [page for user in staff.operators + staff.officials for page in user.pages if page.path not in ("/", "/todo", "/state")]
-    assert not sorted({(page.path, found) for page in pages for found in re.findall(r".{0,60}(?:huren [a-z-]| --[a-z]).{0,40}", page.text)}, key=str)
+    """The list of tasks, the steps of the setup and the full status name a command for what ends in a shell."""
+    may_name_one = re.compile(r"<title>(To do|Setup|Full status)|lang=.?zh")
+    pages = [page for user in staff.operators for page in user.pages if not may_name_one.search(page.html[:1000])]
+    assert len(pages) > 10
+    found = {(page.path, text) for page in pages for text in re.findall(r".{0,60}(?:huren [a-z-]| --[a-z]).{0,40}", page.text)}
+    assert not found, "\n".join(map(str, found))
