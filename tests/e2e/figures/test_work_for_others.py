@@ -67,7 +67,7 @@ def test_pages_and_printouts_say_for_whom_a_report_was_made(net):
 
     row = potassium(by_source, 检验申请机构名称="Hospital 3", 检验机构名称="Hospital 4", 医疗机构名称="Hospital 1")
     table = net.file("centre.csv", ",".join(row) + "\n" + ",".join(row.values()) + "\n")
-    net.run("h1", "source", "add", "centre", table, "--yes")
+    assert "检验申请机构名称 = requester" in net.text("h1", "--lang", "en", "source", "add", "centre", table, "--yes", codes=(0,))
     net.run("h1", "import", "--sender", "centre", table)
     found = result(net, "h1", by_source)
     assert (found["requester"], found["performer"]) == ("h3", "Hospital 4")
