@@ -3,18 +3,14 @@
 # Method: exports.py draws a laboratory's day and exports it three times, and export_law.py judges what another hospital sees.
 # A run takes a few ways, which depend on HR_SEED.  HR_ALL_ROUNDS=1 takes all, and HR_WAYS names some.
 import os
-import pathlib
 import random
-import sys
 
 import pytest
 
+from clerk import Clerk
 from export_law import Hospitals, assert_holds
 from exports import EXPORTS, ON_A_PAGE, WAYS, Laboratory, at
 from harness import SEED, needs_odbc
-
-sys.path.append(str(pathlib.Path(__file__).parents[1] / "worklist"))
-from clerk import Clerk  # noqa: E402
 
 pytestmark = needs_odbc("SQLite3")
 TAKES_ALL = "HR_ALL_ROUNDS" in os.environ
