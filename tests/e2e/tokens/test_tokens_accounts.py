@@ -98,6 +98,13 @@ def test_an_account_that_is_invited_on_the_page_ends_after_its_days():
         assert "roles are changed" in change_roles(sign_in("IT1"), name="P9", role=roles, days=days) and row("P9")["expires"] == account["expires"]
 
 
+def test_only_the_form_for_tokens_is_folded():
+    account("D99", "doctor")
+    shown = node.send("GET", "/login").text
+    folded = re.search(r"(?s)<details>.*?</details>", shown)
+    assert folded and folded[0].endswith("</form></details>") and "name=token" in folded[0] and "&lt;" not in shown, shown
+
+
 def test_a_clinics_user_is_not_offered_the_host():
     def offered(reply):
         return re.findall(r'<option value="([^"]*)" selected', reply)

@@ -102,11 +102,11 @@ put_token_form(const struct turn *turn, struct page *page, bool has_accounts)
     page_html(page,
               "<form class=\"card fields\" method=post action=/login><label>%s<input "
               "name=token type=password required%s autocomplete=off></label><label>%s<input "
-              "name=user maxlength=21 autocomplete=off></label><button%s>%s</button></form>%s",
+              "name=user maxlength=21 autocomplete=off></label><button%s>%s</button></form>",
               _("Token"), has_accounts ? "" : " autofocus",
               _("Staff number, if colleagues use the same token"),
-              has_accounts ? "" : " class=main", _("Sign in"),
-              has_accounts ? "</details>" : "");
+              has_accounts ? "" : " class=main", _("Sign in"));
+    page_markup(page, has_accounts ? "</details>" : "");
 }
 
 void
