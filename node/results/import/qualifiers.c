@@ -282,6 +282,16 @@ moment(struct report_arena *arena, const Hr__Item *item, struct view service,
     return report_text(arena, found.count > 0 ? found : of_service);
 }
 
+/* Return the time point of a note that says nothing else.  In a longer note, such as
+ * 建议复查空腹血糖, it may be another draw's. */
+static struct view
+moment_of_note(const char *note)
+{
+    struct view text = text_trim(text_view(note));
+    text.count -= text_ends_any(text, "采血|抽血|血糖|标本|血");
+    return moment_of_text(text).count == text.count ? text : text_view("");
+}
+
 /* Return the meal or sugar load that any component of the specimen's type or its modifier
  * states, or "". */
 static char *
@@ -430,6 +440,9 @@ qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct v
             item->moment = report->from_table && own.count > 0
                                ? moment(run->arena, item, own, moment_of_event(own))
                                : moment(run->arena, item, service, of_service);
+        }
+        if (item->moment[0] == '\0' && report->from_table) {
+            item->moment = report_text(run->arena, moment_of_note(item->note));
         }
         if (item->organism[0] == '\0' && needs_organism(item)) {
             char *near = organism[0] != '\0' ? organism : organism_near(report, first, i);

@@ -12,7 +12,7 @@ from exports import EXPORTS, at, card, groups, table
 from harness import needs_odbc
 
 VOID, CORRECTED, SECRET = dict(状态="作废"), dict(状态="已更正"), dict(保密="是")
-EMPTY = dict.fromkeys("组合名称 项目名称 结果 单位 标本类型 检查部位 诊断意见 影像号 状态 医嘱状态 保密".split(), "")
+EMPTY = dict.fromkeys("组合名称 项目名称 结果 单位 标本类型 检查部位 诊断意见 影像号 状态 医嘱状态 保密 备注".split(), "")
 
 
 def row(title, name, value, reported=9, drawn=7.5, **columns):
@@ -47,6 +47,7 @@ LEFT, RIGHT = scan("膝关节MRI平扫", "半月板撕裂。", 检查部位="左
 JOINT = [scan(name, "均未见异常。") for name in ("胸部CT平扫", "头颅CT平扫")]
 ECG = [row("心电图", "心率", "48", 单位="次/分"), row("心电图", "小结", "窦性心动过缓")]
 SALTS = [mmol("电解质", "钾", "4.0"), mmol("电解质", "钠", "140")]
+NOTED = [one | dict(组合名称="血糖", 备注=note) for one, note in ((FASTING, "空腹"), (FED, "餐后2小时"))]
 BOTH_SCANS = ["两肺未见异常。 A1", "左侧腔隙灶。 A2"]
 
 CASES = {
@@ -74,7 +75,17 @@ CASES = {
     "one examination's order is void": Case([[CHEST, HEAD], [HEAD | dict(医嘱状态="作废")]], BOTH_SCANS[:1], ["腔隙灶"]),
     "a label covers the other examinations": Case([[CHEST, HEAD | SECRET]], []),
     "also if it comes later": Case([[CHEST, LATER_HEAD], [LATER_HEAD | SECRET]], []),
-    "and one that comes later": Case([[LATER_HEAD | SECRET], [CHEST]], []),
+    "a label on a row without a value": Case([[K, UREA], [UREA | SECRET | dict(结果="")]], []),
+    "or without a test": Case([[K, UREA], [row("肾功能", "", "", 12, **SECRET)]], []),
+    "a void row names only its panel": Case([[K, UREA], [row("肾功能", "", "", 12, **VOID)], [K, UREA]], ["4.1"], ["5.2"]),
+    "it stands beside a valid row": Case([[K, UREA], [K, row("肾功能", "肾功能", "", 12, **VOID)]], ["4.1"], ["5.2"]),
+    "a void row names only its report": Case([[K, UREA], [row("", "", "", 12, **VOID)]], [], ["4.1", "5.2"]),
+    "a note has the time point": Case([NOTED, [NOTED[1] | dict(结果="6.0", 报告时间=at(12 * 60))]], ["5.0 空腹", "6.0 餐后2小时"], ["5.9"]),
+    "a note that only mentions one": Case([[NOTED[0] | dict(备注="建议复查空腹血糖")]], ["5.0"]),
+    "a value loses its time point": Case([[FED], *[[mmol("血糖", "葡萄糖", "5.6", 12)]] * 2], ["5.6?", "5.9 餐后2小时?"]),
+    "another value is drawn within minutes": Case([[K], *[[mmol("电解质", "钾", "5.0", 12, 7.4)]] * 2], ["4.1?", "5.0?"], ["4.1"]),
+    "but half an hour makes a second draw": Case([[K], [mmol("电解质", "钾", "5.0", 12, 8)]], ["4.1", "5.0"]),
+    "a label covers an examination that comes later": Case([[LATER_HEAD | SECRET], [CHEST]], []),
 }
 
 # The last release takes the first table of these.

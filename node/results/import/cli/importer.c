@@ -807,6 +807,12 @@ importer_report(struct importer *im, const struct imported *n)
             n->withdraw_reason != 0 || strcmp(n->report->status, "unknown") == 0;
         return importer_pending(im, n, is_unclear);
     }
+    if (w.never && n->action == IMPORT_HOLD && n->secrecy.is_labelled) {
+        /* A label counts against the published report even if it comes without results. */
+        struct imported label = *n;
+        label.may_stand_in = false;
+        return importer_pending(im, &label, false);
+    }
     return STATUS_OK;
 }
 

@@ -4,6 +4,7 @@
 #include "node/results/clinical/subject.h"
 #include "node/results/import/measurements.h"
 #include "node/results/import/specimen.h"
+#include "node/results/publish/identity.h"
 
 static const size_t NONE = SIZE_MAX;
 
@@ -23,6 +24,7 @@ struct member {
 
 struct division {
     struct import_run *run;
+    const struct draft *draft;
     Hr__Item *const *items;
     const struct narrative *texts;
     struct division_row *rows;
@@ -48,6 +50,16 @@ is_examination_row(const struct division *division, size_t at)
     const uint32_t specimens = import_specimen(division->run, text_view(row->specimen));
     return (specimens & (SPECIMEN_BLOOD | SPECIMEN_URINE)) == 0 &&
            strstr(item->name, "培养") == NULL && strstr(row->title, "培养") == NULL;
+}
+
+bool
+division_voids_order(const struct draft *draft, size_t at, const char *title)
+{
+    const Hr__Item *item = draft->report->items[at];
+    return identity_is_withdrawn(item) && item->value[0] == '\0' &&
+           item->local_code[0] == '\0' && strcmp(item->name, title) == 0 &&
+           draft->row_texts != NULL && draft->row_texts[at].findings[0] == '\0' &&
+           draft->row_texts[at].impression[0] == '\0';
 }
 
 static void
@@ -139,7 +151,10 @@ find_units(struct division *division, const char **names)
         struct member *member = &division->members[i];
         const struct member *title = &division->members[member->title];
         const bool is_titled = division->rows[i].title[0] != '\0';
-        if (is_titled && title->is_examination && title->has_values) {
+        if (!title->is_examination &&
+            division_voids_order(division->draft, i, division->rows[i].title)) {
+            member->unit = i;
+        } else if (is_titled && title->is_examination && title->has_values) {
             member->unit = member->title;
         } else if (is_titled ? title->is_examination
                              : !has_value(division, i) && is_examination_row(division, i)) {
@@ -253,8 +268,9 @@ static bool
 is_plainly_one(const struct draft *draft, const struct division_row *rows)
 {
     const Hr__Report *report = draft->report;
-    for (size_t i = 1; i < report->n_items; i++) {
-        if (strcmp(rows[i].title, rows[0].title) != 0) {
+    for (size_t i = 0; i < report->n_items; i++) {
+        if (strcmp(rows[i].title, rows[0].title) != 0 ||
+            division_voids_order(draft, i, rows[i].title)) {
             return false;
         }
     }
@@ -270,6 +286,7 @@ division_make(struct import_run *run, const struct draft *draft, struct division
     }
 
     struct division division = {.run = run,
+                                .draft = draft,
                                 .items = draft->report->items,
                                 .texts = draft->row_texts,
                                 .rows = rows,

@@ -16,6 +16,10 @@ struct division_row {
     bool needs_site; /* Only its site tells it from another examination of its name. */
 };
 
+/* Whether result `at` is a void row that names no test but only its order, which has this
+ * title.  Such a row is a report by itself, because it withdraws that whole order. */
+bool division_voids_order(const struct draft *draft, size_t at, const char *title);
+
 /* `rows` has one element for each result of the draft.  Return the number of reports. */
 size_t division_make(struct import_run *run, const struct draft *draft,
                      struct division_row *rows);

@@ -212,6 +212,14 @@ enum fate pooled_judge(const struct planner *planner, const struct result *said,
  * first result, which is then new like an added test. */
 void planner_vacate(struct planner *planner);
 
+/* ---- neighbours.c ---- */
+
+/* Whether `said` has no time point, although its draw has a value after a meal. */
+bool neighbours_may_be_fed(const struct planner *planner, const struct result *said);
+
+/* Contest a new value and a published one that were collected within minutes. */
+void neighbours_contest(struct planner *planner);
+
 /* ---- cultures.c ---- */
 
 /* Work out each culture's next version, and set `said_by` of the rows that the message repeats.
