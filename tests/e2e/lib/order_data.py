@@ -48,6 +48,7 @@ def history(patient):
         panel = dice.choice((SALTS, LIVER, KIDNEY, LIVER + KIDNEY + SALTS, COUNT, COUNT + DIFFERENTIAL, COUNT + DIFFERENTIAL, ["LAB.HBA1C"]))
         tests = [code for code in panel if code in DIFFERENTIAL or dice.random() < 0.93] or panel
         values = {code: round(TESTS[code].high * 1.04, 2) if dice.random() < 0.06 else value for code, value in normal(tests).items()}
+        values = {code: round(value + n / 100, 2) for code, value in values.items()}  # Equal reports would count as one tube's.
         reports.append(Report(dice.choice(("h1", "h2")), f"R{patient}x{n}", 24 * dice.choice((1, 2, 3, 4, 10, 104)) + n, values))
     return reports
 
