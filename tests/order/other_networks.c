@@ -187,7 +187,14 @@ objections(const char *given)
             continue;
         }
 
-        see_word(strstr(caveat->text, "city has a newer result") != NULL ? "newer" : "reading");
+        if (other_networks_have_recalled(&ours.verdicts[0].caveats)) {
+            page_remake(&ours);
+            assert_int_equal(ours.model.at->offer, OFFER_NOTHING);
+            see_word("barred");
+        } else {
+            see_word(strstr(caveat->text, "city has a newer result") != NULL ? "newer"
+                                                                             : "reading");
+        }
         if (strstr(caveat->text, "CRITICAL VALUE") != NULL) {
             see_word("critical");
         }
@@ -229,9 +236,10 @@ a_recall_that_reaches_another_network_first_speaks_against_a_result(void **state
     (void)state;
     static const struct phrase_row rows[] = {
         {"the same version", "K=4.1 id:A > K=4.1 id:A", ""},
-        {"a correction", "K=4.1 id:A > K=4.4 id:A corrected", "unsure"},
+        {"a correction", "K=4.1 id:A > K=4.4 id:A corrected", "barred 4.4"},
         {"the version that we have corrected", "K=4.1 id:A corrected > K=4.4 id:A", ""},
-        {"a withdrawal of that day", "K=4.1 > K closed withdrawn", "unsure"},
+        {"a withdrawal of that day", "K=4.1 > K closed withdrawn", "barred"},
+        {"a withdrawal of another test", "K=4.1 > NA closed withdrawn", "unsure"},
         {"a withdrawal without a day", "K=4.1 > K closed withdrawn undated", "unsure"},
         {"a withdrawal of another day", "K=4.1 > K closed withdrawn 2d", ""},
         {"another hospital's withdrawal", "K=4.1 > K closed withdrawn h2", ""},

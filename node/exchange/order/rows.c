@@ -4,6 +4,7 @@
 #include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/answer/fields.h"
 #include "node/exchange/order/alarms.h"
+#include "node/exchange/order/other_networks.h"
 #include "node/exchange/order/specimens.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
@@ -286,8 +287,8 @@ standing_of(const struct order_row *row)
         (row->rules == NULL && row->result->older)) {
         return ROW_OLDER;
     }
-    /* A paper report keeps the verdict that it had when its test was chosen for a repeat. */
-    if (row->rules == NULL || !row->opened ||
+    /* A recalled result keeps the verdict that it had when its test was chosen for a repeat. */
+    if (row->rules == NULL || !row->opened || other_networks_have_recalled(row->caveats) ||
         (row->result->paper && row->result->recalled != NULL)) {
         return ROW_UNREAD;
     }

@@ -5,6 +5,8 @@
 import io
 import itertools
 import os
+import pathlib
+import re
 import zipfile
 
 import pytest
@@ -110,6 +112,33 @@ def test_a_paper_that_the_second_network_has_recalled_cannot_be_accepted(net):
     for version, said in (("withdrawn", 4.2), "已撤回"), (("corrected", 4.9), "已更正"):
         page = with_paper("city院", version)
         assert not page.accepts and f"出具机构{said}部分结果" in page.text, page.text
+
+
+def test_a_result_that_only_the_second_network_has_recalled_cannot_be_accepted(net):
+    """The issuer is out of the first network while it changes its reports, which leaves that network as a late drive would."""
+    def restart_issuer(settings):
+        net.stop("town")
+        config.write_text(settings)
+        net.start("town")
+
+    changes = [(net.patient(), dict(status="withdrawn", 钾=4.2), "撤回或替换"), (net.patient(), dict(status="corrected", 钾=4.9), "4.9")]
+    for patient, _, _ in changes:
+        publish(net, "town", [FIRST, SECOND], patient, 钾=4.2)
+    config = pathlib.Path(net.home("town"), "config.yaml")
+    settings = config.read_text()
+    restart_issuer(re.sub(rf"  - name: {FIRST}\n(    .*\n)*", "", settings))
+    try:
+        for patient, change, _ in changes:
+            publish(net, "town", [SECOND], patient, **change)
+    finally:
+        restart_issuer(settings)
+        stranger = net.patient()
+        until("it is heard again", lambda: net.order("county", stranger, ["钾"]).launched["complete"])
+
+    for patient, _, said in changes:
+        page = net.order("county", patient, ["钾"])
+        assert "不能采用" in page.text and "非互认项目" not in page.text and said in page.text and not page.accepts, page.text
+        assert not any(result["decisions"] for result in net.ask("county", "lookup", patient, ["钾"])["results"])
 
 
 def test_a_paper_report_belongs_to_the_patient_in_both_networks(net):

@@ -4,6 +4,7 @@
 #include "node/core/attachments/attachment.h"
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/text.h"
+#include "node/exchange/order/other_networks.h"
 #include "node/results/clinical/unit_text.h"
 #include "proto/civil.h"
 
@@ -79,6 +80,9 @@ desk_verdict(const struct order_row *row)
     case ROW_OLDER:
         return _("earlier result");
     case ROW_UNREAD:
+        if (other_networks_have_recalled(row->caveats)) {
+            return _("recalled by its issuer");
+        }
         return row->opened ? _("outside the rules") : _("not opened");
     case ROW_BARRED:
     case ROW_OPEN:

@@ -93,6 +93,19 @@ weigh(struct cli *cli, const json_t *question, const Hr__Answer__Lookup *ours,
     order_model_free(&order);
 }
 
+/* Without a decision, no program can log an acceptance either. */
+static void
+drop_recalled_decisions(struct order_answer *answer)
+{
+    for (size_t i = 0; i < answer->found->n_results; i++) {
+        struct lookup_again *told = &answer->told.results[i];
+        if (other_networks_have_recalled(&told->caveats)) {
+            answer->found->results[i]->n_decisions = told->count = 0;
+            answer->found->results[i]->preselected = false;
+        }
+    }
+}
+
 void
 comparison_add(struct cli *cli, struct caller *caller, const json_t *question, json_t *sent,
                struct order_answer *answer)
@@ -118,4 +131,5 @@ comparison_add(struct cli *cli, struct caller *caller, const json_t *question, j
         answer->others = xmemdup(&other, sizeof other);
     }
     other_networks_compare(answer);
+    drop_recalled_decisions(answer);
 }
