@@ -252,7 +252,8 @@ def test_her_last_word_in_either_network_decides(net):
         remarks = {row[1]: row[-1].partition("：")[0] for row in last_word.case_file(page).get("钾", [])}
         # Her repeat within the hour takes the acceptance back, as in one network.
         overruled = [("4.1 mmol/L", "此后该项目又采用了另一份报告")] * (first == last == "accept")
-        assert remarks == dict(overruled + [("4.4 mmol/L", "")] * (last == "accept")), story
+        is_ordered_after_all = then == "relaunches" and signed["lines"][0]["action"] == "keep"
+        assert remarks == ({} if is_ordered_after_all else dict(overruled + [("4.4 mmol/L", "")] * (last == "accept"))), story
 
 
 def test_the_his_can_revoke_an_acceptance_in_either_network(net):
