@@ -203,10 +203,15 @@ def test_only_a_skipped_network_with_entries_is_called_unsearched(net):
     patient, stranger = net.patient(), net.patient()
     publish(net, "town", [FIRST], patient, 钾=4.2)
     publish(net, "city", [SECOND], patient, 0.5, 钾=4.4)
-    for who, more, is_unsearched, offer in (patient, {}, False, "shown"), (patient, {"network": FIRST}, True, "preselected"), (stranger, {"network": FIRST}, False, "nothing"):
-        answer = net.ask("county", "lookup", who, ["钾"], **more)
+
+    def is_unsearched(answer):
         note, = (caveat["text"] for caveat in answer["caveats"] if caveat["kind"] == "other_network")
-        assert ("not searched" in note, answer["lines"][0]["offer"]) == (is_unsearched, offer)
+        return "not searched" in note
+
+    for more in {}, {"network": FIRST}:
+        answer = net.ask("county", "lookup", patient, ["钾"], **more)
+        assert not is_unsearched(answer) and answer["lines"][0]["offer"] == "shown"
+    assert [is_unsearched(net.ask("county", "lookup", who, [], all=True)) for who in (patient, stranger)] == [True, False]
 
 
 def case_file(net, patient, **visit):
