@@ -94,7 +94,7 @@ out_has "too short for an id"
 form quarantine "do=drop&id=$id"
 out_has "1 record dropped"
 page "$url/quarantine"
-out_has "All messages were imported."
+out_has "No message is in quarantine."
 
 expect 0 --home "$A/h1" --json status
 read -r network member < <(python3 -c 'import json, sys

@@ -143,6 +143,14 @@ def test_a_new_column_strands_no_waiting_report(desk):
     desk.net.run("h1", "quarantine", "drop", "--all")
 
 
+def test_a_source_leads_to_the_quarantine_only_for_what_is_there(desk):
+    patient = desk.net.patient()
+    source = desk.source([row(patient, "K", 状态="已审核")])
+    desk.press(desk.upload([row(patient, "K", 状态="未审核")], source), [patient])
+    page = Page(desk.operator, "/sources/of/" + source.encode().hex())
+    assert "has no reviewed result yet" in page.text and "<li><a href=/quarantine>" not in page.html, page.text
+
+
 @pytest.mark.parametrize("count", [2, 60])
 def test_a_removed_mapping_corrects_what_the_page_says(desk, count):
     patients, code = desk.coded(count, "GLU")

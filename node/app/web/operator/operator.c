@@ -96,7 +96,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
     size_t count = json_array_size(list);
     bool may = live_session_has(t->session, LIVE_OPERATOR);
     if (count == 0 && why == NULL) {
-        page_html(p, "<p class=done>%s</p>", _("All messages were imported."));
+        page_html(p, "<p class=done>%s</p>", _("No message is in quarantine."));
     }
     if (may) {
         html_form(p, t->session, "/quarantine");
