@@ -56,7 +56,8 @@ logged_follow(json_t *entry)
         stands != NULL && json_flag(entry, "published") && !json_flag(entry, "opted_out");
     JSON_EACH (result, results_of(entry)) {
         if (is_comparable && json_has_text(result, "value") &&
-            !logged_is_restricted(entry, result) && find_equal(stands, result) == NULL) {
+            !json_flag(result, "is_vacant") && !logged_is_restricted(entry, result) &&
+            find_equal(stands, result) == NULL) {
             json_set_flag(json_object_in(entry, "ceded"), json_text(result, "name"), true);
         }
     }
