@@ -25,6 +25,9 @@ struct comparison {
  * site. */
 const char *fit_name(const char *line, const char *words);
 
+/* Whether the value only says that its test is being repeated.  It then fits no order. */
+bool fit_is_being_repeated(struct result result);
+
 /* Compare a result with the item `asked` that it answers, and with what the order states beyond
  * that.  A result fits if the catalog lacks either item. */
 struct comparison fit_compare(const struct policy_set *policy, const char *asked,

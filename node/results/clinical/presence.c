@@ -51,6 +51,11 @@ has_digit(struct view text)
 bool
 presence_is_repeated(struct view value)
 {
+    const struct view verb = view_from(value, text_begins_any(value, "需要|需|建议"));
+    if (text_is_any(verb, "复查|复检|复测|重做")) {
+        return true;
+    }
+
     /* Nothing was measured if the specimen has failed, as in 标本溶血，待复查. */
     const bool has_failed = condition_is_mentioned(value) || text_has_any(value, "抽|采");
     return text_has_any(value, "待复|复查中|复检中|复测中") && !has_digit(value) && !has_failed;
@@ -60,9 +65,7 @@ enum said_value
 said_value(struct view value, bool quantity)
 {
     value = text_trim(value);
-    const bool asks_for_repeat = text_is_any(
-        view_from(value, text_begins_any(value, "需要|需|建议")), "复查|复检|复测|重做");
-    if (has_digit(value) || presence_is_repeated(value) || asks_for_repeat) {
+    if (has_digit(value) || presence_is_repeated(value)) {
         return SAID_VALUE;
     }
     if (text_is_any(value, "未检测|未检|未检验|未做|未测|未查|不测|未送|待报告|to follow") ||

@@ -18,8 +18,8 @@ text_says(const char *text)
     enum { PHRASE_BYTES = 36 };
     struct view view = text_view(text);
     view.count -= text_ends_any(view, "。|.");
-    const bool announces =
-        text_ends_any(view, vocabulary_announcement) > 0 || presence_is_repeated(view);
+    const bool is_under_way = presence_is_repeated(view) && text_has_any(view, "待|中");
+    const bool announces = text_ends_any(view, vocabulary_announcement) > 0 || is_under_way;
     const enum said_value said = announces ? SAID_NOT_YET : said_value(view, false);
     if (said != SAID_NOT_YET) {
         return said;

@@ -118,6 +118,26 @@ def test_only_a_test_that_is_awaited_or_repeated_ends_an_older_preselection(net)
         assert bool(page.preselected()) == is_preselected and ("复" not in today or today in page.text), (today, page.text)
 
 
+def test_a_test_that_is_being_repeated_cannot_be_accepted(net):
+    report = Report(net, "table")
+    report.send(K="待复检", NA="复查", HBSAG="复查中")
+    net.deliver()
+    page = report.order("K", "NA", "HBSAG")
+    assert not page.accepts and "待复检" in page.text and "正在复检" in page.text, page.text
+    assert "drop" not in [line["action"] for line in page.sign()["lines"]]
+
+
+def test_a_rerun_on_a_page_is_never_called_corrected(net):
+    report = Report(net, "page")
+    for cells in dict(GLU="漏检"), dict(GLU="漏检", CA="2.3"), dict(GLU="4.5", CA="2.3"), dict(GLU="4.5", CA="2.3", CL="101"):
+        report.send(**BASE, **cells)
+        net.deliver()
+    report.empty_box("CL")
+    net.settle()
+    seen = report.look()
+    assert seen.has(**BASE, GLU="4.5", CA="2.3") and not seen.corrected, seen
+
+
 def test_who_saw_an_awaited_test_is_told_only_of_real_corrections(net):
     report = Report(net, "hl7")
     report.send(**BASE, CL=WAITS, HBSAG=WAITS)
