@@ -55,7 +55,10 @@ only_a_table_of_the_same_tube_is_a_twin(void **)
          BOTH(ANALYSED) OF("R1", CARD, "01 10:00", "血清") "钙,2.3,mmol/L\n", TWINS_UNLIKE},
         {"urine", BOTH(OF("R1", CARD, "01 08:03", "尿液")), TWINS_NOT},
         {"one shared value", K(ANALYSED, "4.4"), TWINS_NOT},
-        {"one of three differs", BOTH(ANALYSED) CL(ANALYSED, "101"), TWINS_NOT},
+        {"one of three differs", BOTH(ANALYSED) CL(ANALYSED, "101"), TWINS_NEARLY},
+        {"one differs two hours later",
+         BOTH(OF("R1", CARD, "01 10:00", "血清")) CL(OF("R1", CARD, "01 10:00", "血清"), "101"),
+         TWINS_NOT},
         {"another unit", K(ANALYSED, "4.4") ANALYSED "钠,140,mg/dL\n", TWINS_NOT},
         {"the next day", BOTH(OF("R1", CARD, "02 08:00", "血清")), TWINS_NOT},
         {"a namesake", BOTH(OF("R1", "110105195001010039", "01 08:03", "血清")), TWINS_NOT}};

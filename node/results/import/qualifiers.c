@@ -422,6 +422,17 @@ outside_by_note(struct view note)
     return note;
 }
 
+/* A clinic's clerk, whose page reads each cell, knows no code map. */
+static const char *
+outside_words(const struct import_run *run)
+{
+    if (run->o->cell_read != NULL) {
+        return _("done by another laboratory; if it is your own, tell the IT department");
+    }
+    return _("done by another laboratory; if it is the hospital's own, the code map "
+             "needs a row *,OBX-15,<its code or name>,own");
+}
+
 void
 qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct view service,
               char *organism)
@@ -456,11 +467,8 @@ qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct v
         }
         if (item->performer[0] != '\0' &&
             (i == first || report->items[i - 1]->performer[0] == '\0')) {
-            import_warn(
-                run, (struct place){"OBX", 0, 15},
-                _("done by another laboratory; if it is the hospital's own, the code map "
-                  "needs a row *,OBX-15,<its code or name>,own"),
-                text_view(item->performer));
+            import_warn(run, (struct place){"OBX", 0, 15}, outside_words(run),
+                        text_view(item->performer));
         }
     }
 }

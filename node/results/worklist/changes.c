@@ -6,6 +6,9 @@
 static bool
 has_result(const json_t *view, const json_t *result)
 {
+    if (json_flag(view, "withdraws") || json_flag(result, "is_void")) {
+        return false;
+    }
     return json_flag(view, "is_examination") || worklist_has_value(view, result);
 }
 
@@ -71,6 +74,12 @@ changes_since(const json_t *entry, const json_t *values)
             !json_says(was, "text", json_text(now, "text"))) {
             json_set_text(change, "was", json_text(was, "text"));
             json_set_text(change, "now", json_text(now, "text"));
+        }
+    }
+
+    JSON_EACH (hidden, json_object_get(json_object_get(entry, "view"), "hidden_voids")) {
+        if (json_object_get(values, slot_of(hidden).text) != NULL) {
+            (void)add_change(changes, CHANGE_REMOVED, hidden);
         }
     }
     return changes;

@@ -13,7 +13,8 @@ json_t *changes_values(const json_t *entry);
 
 /* Compare the results of the entry's view with earlier `values`, and return a new array of
  * {kind, name}.  A replaced value also has what it `was` and is `now`, unless it is restricted,
- * or only its interval, note or findings have changed. */
+ * or only its interval, note or findings have changed.  A hidden result that is withdrawn has
+ * an empty name. */
 json_t *changes_since(const json_t *entry, const json_t *values);
 
 #endif

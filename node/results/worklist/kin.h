@@ -21,6 +21,9 @@ bool kin_may_be_twins(const json_t *a, const json_t *b);
 
 bool kin_have_one_day(const json_t *a, const json_t *b);
 
+/* Whether both have one report number and one day, whoever their patients are. */
+bool kin_have_one_daily_number(const json_t *a, const json_t *b);
+
 /* Whether `entry` has the "patient", "name" or "time" of `old`, or one that `old` has had. */
 bool kin_knows(const json_t *old, const json_t *entry, const char *fact);
 

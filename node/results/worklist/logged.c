@@ -105,6 +105,10 @@ logged_show(json_t *entry, bool any_report)
                                (is_published || worklist_stands(entry, result));
         hides |= is_hidden;
         json_array_append(shown, is_hidden ? NULL : result);
+        if (is_hidden && (json_flag(result, "is_void") || json_flag(view, "withdraws"))) {
+            json_array_append_new(json_array_in(view, "hidden_voids"),
+                                  json_pack("{s:O}", "at", json_object_get(result, "at")));
+        }
     }
     json_set_flag(view, "hides", hides);
     if (hides) {

@@ -18,7 +18,8 @@ bool logged_is_restricted(const json_t *entry, const json_t *result);
 
 /* Prepare the view of an entry for a page.  It loses the ceded results, and with `any_report`
  * gets those that only the log has.  A restricted result is shown only until it is published;
- * after that, the view says that it `hides` something. */
+ * after that, the view says that it `hides` something, and has the slots of the withdrawn ones
+ * as `hidden_voids`. */
 void logged_show(json_t *entry, bool any_report);
 
 #endif

@@ -45,16 +45,17 @@
  *   restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
  *   confidential         a cell restricts the whole report, and not only its sensitive tests
  *   filled               {findings, impression or a result's name: whether it has a result}
- *   twin                 of a draft that may repeat another report: that one's `report_id` and
- *                        `examined_at`, and whether she `can_merge` them (twins.h)
+ *   twin                 of a draft that may repeat another report: that one's `name`,
+ *                        `report_id` and `examined_at`, and whether she `can_merge` them
  *   panel                a hash of the items that have a reference interval
  *   warnings, remarks    the sets of the importer's warnings about the report, and its table
  *   cells, slot_count    {CELL: text}, for the cells that can be corrected; 1 + the last slot
  *   mistakes             {CELL: enum entry_mistake}
  *   results              [{at (its slot, or -1), item, name, value, unit, units, reference,
  *                          collected_at, specimen, moment, print (a hash), corrected,
- * restricted, rating (enum value_rating), side (enum value_side), critical, misfit (its unit,
- * interval or kind does not fit its item)}] */
+ *                          restricted, is_void (its row has a value, but withdraws it),
+ *                          rating (enum value_rating), side (enum value_side), critical,
+ *                          misfit (its unit, interval or kind does not fit its item)}] */
 #ifndef NODE_WORKLIST_REVIEW_H
 #define NODE_WORKLIST_REVIEW_H
 
@@ -95,7 +96,9 @@ enum entry_obstacle {
     ENTRY_RETURNED,
     ENTRY_TWO_NAMES,
     ENTRY_DELETED,
-    ENTRY_TWIN
+    ENTRY_TWIN,
+    ENTRY_NEAR_TWIN,
+    ENTRY_OTHER_PATIENT
 };
 
 typedef enum status report_taker(void *user, const struct imported *imported);

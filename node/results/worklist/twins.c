@@ -65,6 +65,20 @@ twins_have_one_value(const json_t *a, const json_t *b)
            (kin_fits(a, "unit", unit) || unit_same(json_text(a, "unit"), unit));
 }
 
+bool
+twins_have_same_results(const json_t *a, const json_t *b)
+{
+    json_auto_t *pairs = shared_results(a, b);
+    JSON_EACH (pair, pairs) {
+        if (!twins_have_one_value(json_array_get(pair, 0), json_array_get(pair, 1))) {
+            return false;
+        }
+    }
+    const char *conclusion = json_text(view_of(a), "impression");
+    return json_says(view_of(b), "impression", conclusion) &&
+           (json_array_size(pairs) > 0 || conclusion[0] != '\0');
+}
+
 static enum twinship
 compare_results(const json_t *a, const json_t *b)
 {
@@ -72,8 +86,11 @@ compare_results(const json_t *a, const json_t *b)
     const bool has_one_kind =
         specimen_fits(specimen_of_text(text_view(specimen)),
                       specimen_of_text(text_view(json_text(a, "specimen"))));
-    if (!twins_have_one_value(a, b) || !has_one_kind) {
+    if (!has_one_kind) {
         return TWINS_NOT;
+    }
+    if (!twins_have_one_value(a, b)) {
+        return TWINS_NEARLY;
     }
     if (!kin_fits(a, "specimen", specimen) || !kin_fits(a, "moment", json_text(b, "moment"))) {
         return TWINS_UNLIKE;
@@ -129,16 +146,18 @@ twins_compare(const json_t *a, const json_t *b)
     }
 
     size_t numbers = 0;
-    enum twinship least = compare_times(a, b);
+    const enum twinship by_time = compare_times(a, b);
+    enum twinship least = by_time;
     json_auto_t *pairs = shared_results(a, b);
     JSON_EACH (pair, pairs) {
         struct printed_number number;
         const json_t *one = json_array_get(pair, 0);
         const enum twinship own = compare_results(one, json_array_get(pair, 1));
         least = own < least ? own : least;
-        numbers += reading_value(json_text(one, "value"), "", &number);
+        numbers += own > TWINS_NEARLY && reading_value(json_text(one, "value"), "", &number);
     }
-    return numbers >= SHARED_NUMBERS_MIN ? least : TWINS_NOT;
+    const bool is_other_draw = least == TWINS_NEARLY && by_time != TWINS_CERTAIN;
+    return numbers >= SHARED_NUMBERS_MIN && !is_other_draw ? least : TWINS_NOT;
 }
 
 bool

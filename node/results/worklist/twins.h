@@ -11,6 +11,8 @@
 
 enum twinship {
     TWINS_NOT,
+    /* Within an hour they share two numbers, but another result differs, as after a slip. */
+    TWINS_NEARLY,
     /* They call their specimen differently, or one has several draws, so they cannot merge. */
     TWINS_UNLIKE,
     /* They are over an hour apart, or only one names a time point, so the doctor decides. */
@@ -26,6 +28,9 @@ bool twins_can_merge(const json_t *draft, const json_t *other);
 
 /* Whether two whole entries have a result of one test. */
 bool twins_overlap(const json_t *a, const json_t *b);
+
+/* Whether two whole entries have one conclusion and no differing value, and share either. */
+bool twins_have_same_results(const json_t *a, const json_t *b);
 
 /* Whether two of the `results` of views have one value, however it is spelled. */
 bool twins_have_one_value(const json_t *a, const json_t *b);

@@ -120,6 +120,35 @@ def test_she_decides_about_draws_that_are_hours_apart(net, clerk):
     assert states(analyse(clerk, one, number="B", **BASE), one) == ["ready", "published"], "two uploads never merge"
 
 
+def test_a_table_that_differs_in_one_value_asks(net, clerk):
+    who = visitor(net)
+    type_in(clerk, who, **BASE, CL="100")
+    page = clerk.publish(analyse(clerk, who, K="5.9", NA="140", CL="100"))
+    assert states(page, who) == ["yellow", "published"] and "one or more differ" in page.text
+
+
+def test_the_same_results_under_another_patient_ask(net, clerk):
+    first, copied, stranger = visitor(net), visitor(net), visitor(net)
+    copied.serial = stranger.serial = first.serial
+    clerk.publish(upload(clerk, *lines(first, **BASE)))
+    upload(clerk, *lines(copied, **BASE))
+    page = clerk.publish(upload(clerk, *lines(stranger, K="3.9", NA="143")))
+    assert [states(page, who) for who in (first, copied, stranger)] == [["published"], ["yellow"], ["published"]]
+    assert first.name in rows_of(page, copied)[0].html
+    assert states(press(clerk, page, copied, "save"), copied) == ["ready"]
+    clerk.report(copied).press("remove").send()
+
+
+def test_void_rows_are_announced(net, clerk):
+    who, headings = visitor(net), HEADINGS + ",状态"
+    hiv = f"R{who.serial},{who.card},{who.name},{TAKEN},HIV抗体,,阴性,"
+    clerk.publish(upload(clerk, *lines(who, **BASE, CL="100"), hiv))
+    page = upload(clerk, *(row + ",作废" for row in (*lines(who, CL="100"), hiv)), headings=headings)
+    assert page.text.count("氯: value taken out; A restricted test: value taken out") == 2 and "HIV" not in page.text
+    assert "氯 Void" in clerk.page(rows_of(page, who)[0].link).text
+    assert published(net, clerk, who) == sorted(BASE.items()) and not is_hiv_held(net, who)
+
+
 def test_a_twin_keeps_its_restriction(net, clerk):
     who = visitor(net)
     type_in(clerk, who, **BASE)
@@ -215,6 +244,9 @@ def test_the_call_about_a_critical_correction_names_its_report(net, clerk):
 def test_refusals_and_mends_are_explained(net, clerk):
     who = visitor(net)
     assert "nCa" in upload(clerk, f"R1,{who.card},{who.name},{TAKEN},4.4,140,1.2", headings="报告单号,身份证号,姓名,采样时间,钾(mmol/L),钠(mmol/L),nCa(mmol/L)").text
+
+    outside = upload(clerk, *(line + ",某县人民医院" for line in lines(visitor(net), K="4.4")), headings=HEADINGS + ",检测机构")
+    assert "done by another laboratory" in outside.text and "OBX" not in outside.text
 
     page = clerk.publish(upload(clerk, *lines(who, K="4.o"))).form("/today/act").retype("4.o", "4.0").press("publish").send()
     assert "saved, but not published: 1" in page.text and states(page, who) == ["ready"]

@@ -48,7 +48,9 @@ put_changes(struct page *page, const json_t *changes)
                                                     [CHANGE_REPLACED] = N_("changed"),
                                                     [CHANGE_REMOVED] = N_("value taken out")};
     JSON_EACH (change, changes) {
-        page_html(page, _("%s%s: "), change_at == 0 ? "" : _("; "), json_text(change, "name"));
+        page_html(page, _("%s%s: "), change_at == 0 ? "" : _("; "),
+                  json_has_text(change, "name") ? json_text(change, "name")
+                                                : _("A restricted test"));
         if (json_has_text(change, "was")) {
             page_html(page, "%s → %s", json_text(change, "was"), json_text(change, "now"));
         } else {

@@ -46,6 +46,14 @@ obstacle_of(const json_t *entry)
         [ENTRY_DELETED] =
             N_("You deleted this report, and a table has it again. It is not published unless "
                "you press Save. Check its patient and values first, or delete it again."),
+        [ENTRY_NEAR_TWIN] =
+            N_("Another report of this patient and hour has these values too, but one or more "
+               "differ. If both are of one sample, correct the wrong value, or delete or "
+               "withdraw the wrong report. If this is a second sample, press Save."),
+        [ENTRY_OTHER_PATIENT] = N_(
+            "Another patient's report has this number and day, and the same results. "
+            "Publishing this one withdraws that one, or makes both doubtful. Check whose "
+            "results they are. Delete this report, or press Save if they are this patient's."),
         [ENTRY_TWIN] = N_("Another report of this patient and day has the same values, so both "
                           "may be of one sample. If this is a second sample, press Save."),
         [ENTRY_OTHER_NAME] =
@@ -84,6 +92,8 @@ today_asks_to_save(const json_t *entry)
     case ENTRY_WITHDRAWN:
     case ENTRY_DELETED:
     case ENTRY_TWIN:
+    case ENTRY_NEAR_TWIN:
+    case ENTRY_OTHER_PATIENT:
     case ENTRY_RETURNED:
     case ENTRY_NUMBER_TAKEN:
     case ENTRY_NUMBER_SHARED:
@@ -118,12 +128,13 @@ put_twin(struct page *page, const json_t *entry)
         return;
     }
 
-    page_html(page, _("<br>The other report is %s, sampled at "), json_text(twin, "report_id"));
+    page_html(page, _("<br>The other report is %s of %s, sampled at "),
+              json_text(twin, "report_id"), json_text(twin, "name"));
     html_time(page, json_text(twin, "examined_at"));
     if (json_flag(twin, "can_merge")) {
         page_html(page, "<br><button class=small name=merge value=\"%s\">%s</button>",
                   json_text(entry, "id"), _("One sample: merge them"));
-    } else {
+    } else if (json_number(json_object_get(entry, "view"), "obstacle") == ENTRY_TWIN) {
         page_html(page, "<br>%s", _("If it is the same sample, delete one of the two."));
     }
 }

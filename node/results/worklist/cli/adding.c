@@ -158,7 +158,7 @@ note_deletion(struct docket *docket, json_t *entry, const json_t *table, bool is
     JSON_EACH (old, withdrawn) {
         if (json_flag(old, "discarded") &&
             (kin_is_same_report(old, table) ||
-             (is_new && twins_compare(old, table) != TWINS_NOT))) {
+             (is_new && twins_compare(old, table) >= TWINS_UNLIKE))) {
             json_set_text(entry, "deleted_as", json_text(old, "id"));
         }
     }
