@@ -537,6 +537,20 @@ changes_obstacle(const struct merge *merge)
            now != json_number(merge->view, "obstacle") && now != ENTRY_RIVALS;
 }
 
+/* Whether the table withdraws a panel, and the entry has another.  Merged, it would take the
+ * whole entry off the page.  Apart, it is sent by itself, and the entry follows the log. */
+static bool
+voids_only_a_panel(const struct merge *merge)
+{
+    const json_t *view = json_object_get(merge->request->table, "view");
+    JSON_EACH (old, json_flag(view, "voids_order") ? member_of(merge->before, "sent") : NULL) {
+        if (!kin_fits(old, "service", json_text(view, "service"))) {
+            return json_flag(merge->entry, "issued") && !merge->has_twin;
+        }
+    }
+    return false;
+}
+
 static void
 prepare(struct merge *merge)
 {
@@ -575,7 +589,7 @@ merge_table(const struct merge_request *request, json_t *entry, enum merge_outco
 
     json_auto_t *pairs = pairing_make(member_of(before, "sent"),
                                       member_of(request->table, "sent"), merge.at_any_time);
-    if (pairs == NULL) {
+    if (pairs == NULL || voids_only_a_panel(&merge)) {
         *outcome = MERGE_APART;
         return STATUS_OK;
     }

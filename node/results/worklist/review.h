@@ -6,12 +6,13 @@
  *   slots, later
  *   edits                {CELL: text}; a cell is a field, followed by " N" for the slot N
  *   known                how its tables have identified it (kin.h)
- *   heading              its `report_id`, `service` or `program`, if its tables would give
- * another former, returned     its replaced values, and those that a table has brought back
- * (merge.h) published, issued    this version is published; some version has been confirmed the
- * doctor has confirmed its unlikely values, or its reused number revived              she has
- * saved it after the withdrawal of its report sent                 the time of its last
- * correction first, outcome       it was last sent as a first version; what the node answered
+ *   heading              its `report_id`, `service` or `program`, in place of its tables' own
+ *   former, returned     its replaced values, and those that a table has brought back (merge.h)
+ *   published, issued    this version is published; some version has been
+ *   confirmed            the doctor has confirmed its unlikely values, or its reused number
+ *   revived              she has saved it after the withdrawal of its report
+ *   sent                 the time of its last correction
+ *   first, outcome       it was last sent as a first version; what the node answered
  *   previous             the published version, without its view, while a correction waits
  *   stood, uncorrected   of the version that this one corrects: its `filled`, and
  *                        {a result's `print`: whether it was not marked as corrected}
@@ -43,6 +44,7 @@
  *   program, specimen, is_examination, reported_at
  *   identifier           the patient's first number, which may be wrong or the clinic's own
  *   restricted, withdraws, uncoded, obstacle (enum entry_obstacle)
+ *   voids_order          a table withdraws its whole panel, whatever tests it lists
  *   confidential         a cell restricts the whole report, and not only its sensitive tests
  *   filled               {findings, impression or a result's name: whether it has a result}
  *   twin                 of a draft that may repeat another report: that one's `name`,

@@ -11,7 +11,7 @@ from session import Session
 TAKEN = ago(0.2)
 TESTS = {"K": "钾", "NA": "钠", "CL": "氯", "CA": "钙", "GLU": "葡萄糖", "UREA": "尿素"}
 CODES = {name: code for code, name in TESTS.items()}
-STATES = {"To correct": "yellow", "To publish": "ready", "Now published": "published", "Not yet usable": "unusable"}
+STATES = {"To correct": "yellow", "To publish": "ready", "To withdraw": "ready", "Now published": "published", "Not yet usable": "unusable"}
 HEADINGS = "报告单号,身份证号,姓名,采样时间,项目名称,互认项目代码,结果,单位"
 NAMES = ("林" + "".join(pair) for pair in itertools.product("春夏秋冬山川云雨松竹梅兰江河星月", repeat=2))
 Row = collections.namedtuple("Row", "link state html")

@@ -149,6 +149,16 @@ def test_void_rows_are_announced(net, clerk):
     assert published(net, clerk, who) == sorted(BASE.items()) and not is_hiv_held(net, who)
 
 
+@pytest.mark.parametrize("title, left", [("血糖", BASE), ("", {})], ids=["a panel", "the report"])
+def test_a_void_row_without_a_test_withdraws_what_it_names(net, clerk, title, left):
+    who, headings = visitor(net), HEADINGS + ",组合名称,状态"
+    clerk.publish(upload(clerk, *(row + ",电解质," for row in lines(who, **BASE)), lines(who, GLU="5.1")[0] + ",血糖,", headings=headings))
+    page = upload(clerk, f"R{who.serial},{who.card},{who.name},{TAKEN},,,,,{title},作废", headings=headings)
+    assert "To withdraw" in page.text
+    assert published(net, clerk, who) == sorted(left.items())
+    assert clerk.values(who) == sorted(left.items()) if left else clerk.states(who) == []
+
+
 def test_a_twin_keeps_its_restriction(net, clerk):
     who = visitor(net)
     type_in(clerk, who, **BASE)
