@@ -475,12 +475,12 @@ test_only_marked_codes_are_written(void **state)
     expect(ask("/codes", cookie, "", form), 200, "saved and in effect: 1", NULL);
     assert_string_equal(said, "map|||AMK|LAB.BACT.AST|||retry|");
     snprintf(form, sizeof form, "proof=%s&local_code0=1&item0=LAB.K&yes0=1", proof);
-    answers[2] = (struct answer){"map|", 2, "", "no item <x>\n"};
+    answers[1] = (struct answer){"map|", 2, "", "no item <x>\n"};
     expect(ask("/codes", cookie, "", form), 200, "no item &#60;x&#62;", "released: 3");
     snprintf(form, sizeof form, "proof=%s&exact=1", proof);
-    answers[2] = (struct answer){"exact|", 1, "2 of 3 <codes>\n", ""};
+    answers[1] = (struct answer){"exact|", 0, "2 of 3 <codes>\n", ""};
     expect(ask("/codes", cookie, "", form), 200, "2 of 3 &#60;codes", "saved");
-    assert_string_equal(said, "exact|");
+    assert_string_equal(said, "exact|retry|");
 }
 
 static void

@@ -192,12 +192,10 @@ test_an_answer_cannot_become_markup(void **state)
     free(a.body);
     exit_code = 2;
     expect(ask("/lookup", cookie, "", form), 422, "it is &#60;closed&#62;", NULL);
-    /* A value that is too long is none, not its beginning. */
+    /* A value that is too long refuses its form. */
     snprintf(form, sizeof form, "proof=%s&type=RIRIRIRIRIRIRI&number=1&items=K", proof);
-    expect(ask("/lookup", cookie, "", form), 422, NULL, NULL);
-    assert_string_equal(said, OF_A_PAGE "\"lines\":[\"K\"],"
-                                        "\"patient\":\":1\",\"items\":[\"K\"],\"compact\":true,"
-                                        "\"critical\":true}|");
+    expect(ask("/lookup", cookie, "", form), 413, "too long", NULL);
+    assert_string_equal(said, "");
 }
 
 /* The server hands paths over decoded, so any sign may stand in one. */
