@@ -1053,6 +1053,26 @@ test_a_name_like_a_members_is_asked_first(void **state)
     rounds_free(&r);
 }
 
+static void
+test_a_namesake_in_another_county_is_asked_about(void **state)
+{
+    struct names *shared = names;
+    make_names(state);
+    assert_int_equal(names_add_member(names, "c1", "石桥镇卫生院"), STATUS_OK);
+    static const char table[] =
+        "区县,医院,钾\n江城,石桥镇卫生院,合格\n白水县,省人民医院,合格\n,石桥镇卫生院,不合格\n";
+    reads(table, MAY, "c1 LAB.K national 2026-05-20 yes; ? institution 白水县 石桥镇卫生院");
+    reads("\x10白水县\n医院,钾\n石桥镇卫生院,不合格\n", MAY,
+          "? section 白水县; ? institution 白水县 石桥镇卫生院");
+    reads("地区,医院,钾\n鄂西,江城市第一人民医院,合格\n", MAY, K_YES);
+    assert_int_equal(
+        names_answer(names, NAME_INSTITUTION, "白水县 石桥镇卫生院", "-", NAME_JUST_ANSWERED),
+        STATUS_OK);
+    reads(table, MAY, "c1 LAB.K national 2026-05-20 yes");
+    names_free(names);
+    names = shared;
+}
+
 int
 main(void)
 {
@@ -1066,6 +1086,7 @@ main(void)
         cmocka_unit_test(test_an_answer_governs_its_rows),
         cmocka_unit_test(test_a_mark_is_remembered_only_with_its_note),
         cmocka_unit_test(test_the_rest_are_not_ours),
+        cmocka_unit_test(test_a_namesake_in_another_county_is_asked_about),
         cmocka_unit_test(test_no_row_of_a_member_is_lost),
         cmocka_unit_test(test_a_signature_hides_no_note),
         cmocka_unit_test(test_a_labelled_date_dates_its_sheet),

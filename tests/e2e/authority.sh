@@ -62,7 +62,7 @@ hu 0 h2 charter adopt p3.charter --announced
 # Rules that were dropped by mistake return at once.
 policy 4 shanxi-2021 2099-01-01
 hu 0 a charter sign p4.charter --key x.key --key y.key
-out_has "! h1 (h1): NOTHING of it will be recognized any longer: " # until 2099
+out_has "! h1 (h1): NOTHING of it will be recognized any longer by duty. " # until 2099
 out_has "! pack hubei-2023 ends as soon as this version is adopted"
 hu 0 h1 charter adopt p4.charter
 removes=0

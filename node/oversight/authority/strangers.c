@@ -2,7 +2,12 @@
 
 #include "proto/base.h"
 
+#include "node/oversight/authority/sections.h"
+#include "node/oversight/authority/signature.h"
+#include "node/results/clinical/span.h"
 #include "proto/list.h"
+
+#define PLACE_ENDS "县|市|区|旗"
 
 struct stranger {
     struct unknown_name name;
@@ -86,4 +91,43 @@ strangers_sort(struct rounds *rounds, const json_t *absent)
         }
     }
     free(all);
+}
+
+const char *
+strangers_place(struct view heading, const char *text)
+{
+    if (heading.count > 0) {
+        const bool is_of_places =
+            text_begins_any(heading, "县|区县|市县|地区|辖区|区域|所在|所属") > 0 &&
+            text_has_any(heading, "县|区|所在地");
+        return is_of_places && han_length(text_view(text)) > HAN_BYTES ? text : "";
+    }
+    text += section_numbering(text_view(text));
+    const bool is_place = text_ends_any(text_view(text), PLACE_ENDS) > 0 &&
+                          text_begins_any(text_view(text), "全|本|各") == 0;
+    return is_place ? text : "";
+}
+
+bool
+strangers_may_be_namesake(const struct names *names, const char *name, const char *place)
+{
+    char code[NAME_CODE_BYTES], stem[NAME_BYTES_MAX];
+    const size_t own_place = span_before_any(text_view(name), "县|市|旗");
+    const bool is_unique =
+        text_is_ascii(text_view(name)) || (own_place > 0 && name[own_place] != '\0');
+    if (place[0] == '\0' || is_unique || !names_find(names, NAME_INSTITUTION, name, 0, code) ||
+        strcmp(code, NAME_NONE) == 0) {
+        return false;
+    }
+
+    struct view text = text_view(place);
+    text.count -= text.count > 2 * HAN_BYTES ? text_ends_any(text, PLACE_ENDS) : 0;
+    text_show(text, stem, sizeof stem);
+    const char *member_code, *member;
+    for (size_t i = 0; names_member(names, i, &member_code, &member); i++) {
+        if (strstr(member, stem) != NULL) {
+            return false;
+        }
+    }
+    return true;
 }

@@ -9,4 +9,12 @@
  * without a row.  All other questions keep their places. */
 void strangers_sort(struct rounds *rounds, const json_t *absent);
 
+/* Return the place that a row's cell, or a heading or a sheet's name, gives its hospitals, or
+ * "". `heading` is that of the cell's column, or empty for the other two. */
+const char *strangers_place(struct view heading, const char *text);
+
+/* Whether a member's name may be a namesake's, because it stands under a place that no member's
+ * name has, and says no place itself: 石桥镇卫生院 under another county. */
+bool strangers_may_be_namesake(const struct names *names, const char *name, const char *place);
+
 #endif

@@ -2,6 +2,7 @@
 
 #include "proto/base.h"
 
+#include "node/core/charter/quality_row.h"
 #include "node/oversight/authority/items/list.h"
 #include "proto/json/json_set.h"
 #include "proto/list.h"
@@ -137,6 +138,15 @@ label_of(enum charter_kind kind, const char *means)
                              N_("Answered as left out")}};
     static const char *const others[][2] = {
         {"-", N_("Answered as not counting here")},
+        {"name", N_("Answered as the column of the items' names")},
+        {"时限", N_("Answered as the column of time limits")},
+        {"kind", N_("Answered as the column of categories")},
+        {"remark", N_("Answered as the column of remarks")},
+        {"new", N_("Answered as a new item")},
+        {"lab", N_("Answered as a new laboratory test")},
+        {"imaging", N_("Answered as a new imaging examination")},
+        {"pathology", N_("Answered as a new item of pathology")},
+        {"all", N_("Answered as all such examinations")},
         {RECORD_NO_RESULT, N_("Answered as meaning no result")},
         {RECORD_NOT_OURS, N_("Answered as not of this network")}};
     if (text_is_any(text_view(means), "yes|no") && rulings[kind][0] != NULL) {
@@ -171,7 +181,9 @@ describe_answers(json_t *answers, enum charter_kind kind, const struct policy_se
         if (label != NULL) {
             page_put(&page, "%s", label);
         } else {
-            if (item_name_of(policy, means, name)[0] == '\0') {
+            if (text_is_any(text_view(means), "national|provincial|city|county|consortium")) {
+                text_show(text_view(organiser_title(means)), name, sizeof name);
+            } else if (item_name_of(policy, means, name)[0] == '\0') {
                 text_show(text_view(means), name, sizeof name);
             }
             page_put(&page, _("Answered as \"%s\""), name);

@@ -22,7 +22,7 @@ read_day(struct view text, char out[12])
 {
     struct civil day;
     text = text_trim(view_from(text, text_begins_any(text, ":|：|为")));
-    const size_t length = span_before_any(text, " |\u3000|\n|)|）|(|（|,|，|;|；|。");
+    const size_t length = span_before_any(text, " |\u3000|\n|)|）|(|（|,|，|;|；|。|起");
     const bool is_range = text_begins_any(text_trim(view_from(text, length)), "至|到|-|—|~|～");
     text.count = length;
     if (is_range || text_begins_any(text, "19|20") == 0 || text.count < strlen("20260510") ||
@@ -83,4 +83,20 @@ title_date_find(const struct sheet *sheet, size_t rows)
         snprintf(date.day, sizeof date.day, "%s", json_object_iter_key(first));
     }
     return date;
+}
+
+bool
+title_first_day(const struct sheet *sheet, size_t rows, char out[12])
+{
+    bool is_found = false;
+    for (size_t row = 0; row < rows && row < sheet->row_count && !is_found; row++) {
+        char *text = other_of_row(sheet, row);
+        for (struct view rest = text_view(text); rest.count > 0 && !is_found;) {
+            const struct view label = span_cut(&rest, DATE_WORDS);
+            is_found = text_ends_any(label, "执行|施行|实施|生效|起始|开始|启用") > 0 &&
+                       read_day(text_trim(rest), out);
+        }
+        free(text);
+    }
+    return is_found;
 }

@@ -1,4 +1,4 @@
-/* authority/title_date.h: the labelled date above a round's table, such as
+/* authority/title_date.h: the labelled date above a table, such as
  * 评价日期：2026年5月10日.  Pure. */
 #ifndef NODE_AUTHORITY_TITLE_DATE_H
 #define NODE_AUTHORITY_TITLE_DATE_H
@@ -14,5 +14,9 @@ struct title_date {
 
 /* Look at the first `rows` rows of the sheet. */
 struct title_date title_date_find(const struct sheet *sheet, size_t rows);
+
+/* Find the day on which a list begins, such as 执行日期：2027年3月1日, among the first `rows`
+ * rows. */
+bool title_first_day(const struct sheet *sheet, size_t rows, char out[12]);
 
 #endif

@@ -189,3 +189,27 @@ def test_in_hunan_the_draft_says_that_marked_results_outlast_an_exclusion(folder
     draft("钾,是\n钠,是\n", "--key", f"{folder}/official.key")
     said = draft("钾,是\n钠,否\n氯,否\n", "--draft")
     assert "that already carry the mark: Sodium\n" in said and "must still" not in said, said
+
+
+def test_a_date_above_prices_is_their_first_day(official):
+    def upload(**sheets):
+        form = Page(official, "/commission/tables").form("/commission/tables")
+        return form.fill(file=workbook(**{name: [title, ("项目名称", "价格"), ("钾", yuan)] for name, (title, yuan) in sheets.items()})).send()
+
+    stored = upload(今年=("执行日期：2026年1月1日", 5), 明年=("生效时间：2027年3月1日起 单位：元", 3))
+    assert "5.00 2026-01-01" in stored.text and "3.00 2027-03-01" in stored.text, stored.text
+    refused = upload(现行=("价格表", 5), 已停用=("价格表", 5))
+    assert refused.status == 422 and '"已停用"' in refused.text, refused.text
+
+
+def test_a_list_begins_on_its_own_day_or_the_draft_says_so(official):
+    day = ago(-40)[:10]
+    table = ["施行日期：" + day, ("项目名称", "互认时限", "附注"), ("葡萄糖", "3天", "餐后2小时")]
+    for announced, said in ([], f"It takes effect on {day}."), ("on", f"the list begins on {day}, but"):
+        form = Page(official, "/govern/items").form("/govern/table", "list")
+        page = form.fill(file=workbook(Sheet1=table), territory="420581", mark="县HR", citation="第2号").send()
+        rows = page.form("/govern/table", "upload").fill(choice0="yes", choice1="remark").send()
+        draft = rows.form("/govern/table", "upload").fill(announced=announced).press("new_items").send()
+        assert said in draft.text and "Answered as the column of remarks" in draft.text, draft.text
+        assert "葡萄糖（餐后2小时） = Glucose 2 hours" in draft.text and "1 hour post" not in draft.text, draft.text
+        draft.form("/govern/do", "discard").fill(do="discard").send()

@@ -99,22 +99,33 @@ read_terms(const struct reading *reading, const struct block *block,
     row->doubts[DOUBT_CITATION] = citation[0] == '\0' ? "" : NULL;
 }
 
-/* If the row's remark is only a qualifier that the name could have, move it there: 葡萄糖 with
- * the remark 空腹 is 葡萄糖（空腹）. */
+/* Move the row's remark into the name, if it is a qualifier that the name could have, or makes
+ * it that of another test of the same specimen: 葡萄糖 with the remark 餐后2小时 is
+ * 葡萄糖（餐后2小时）. */
 static void
 qualify(const struct reading *reading, struct item_cells *cells, char name[ITEM_TEXT_BYTES])
 {
     char qualified[2 * ITEM_TEXT_BYTES];
     const char *remark = cells->cell[COLUMN_REMARK];
     const struct view qualifier = item_remark_qualifier(remark);
-    if (qualifier.count == 0 || item_answer(&reading->answers, name) != NULL ||
+    const struct view words = qualifier.count > 0 ? qualifier : text_view(remark);
+    const bool widens = qualifier.count == 0 && text_has_any(words, "包括|含|及|和|或");
+    if (words.count == 0 || widens || item_answer(&reading->answers, name) != NULL ||
         item_ruling(&reading->answers, remark) == RULING_NO) {
         return;
     }
 
-    snprintf(qualified, sizeof qualified, "%s（%.*s）", name, (int)qualifier.count,
-             (const char *)qualifier.bytes);
-    if (item_is_plainly_known(reading->names, cells, qualified)) {
+    snprintf(qualified, sizeof qualified, "%s（%.*s）", name, (int)words.count,
+             (const char *)words.bytes);
+    const struct catalog_item *item = item_plainly_named(reading->names, cells, qualified);
+    if (item == NULL) {
+        return;
+    }
+    const struct catalog_item *wider = item_plainly_named(reading->names, cells, name);
+    const bool is_other_test = wider != NULL && wider != item &&
+                               text_begins(text_view(item->kind), "lab") &&
+                               (item->specimens & wider->specimens) != 0;
+    if (qualifier.count > 0 || is_other_test) {
         reading_copy_text(text_view(qualified), name);
         cells->cell[COLUMN_REMARK] = "";
     }

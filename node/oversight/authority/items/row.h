@@ -44,9 +44,10 @@ void item_names_free(struct item_names *item_names);
 bool item_is_known(const struct item_names *names, const struct item_cells *cells,
                    const char *name);
 
-/* Return whether `name` identifies a catalog item, and has no word that might say more. */
-bool item_is_plainly_known(const struct item_names *names, const struct item_cells *cells,
-                           const char *name);
+/* Return the catalog item that `name` identifies, if it has no word that might say more; or
+ * NULL. */
+const struct catalog_item *item_plainly_named(const struct item_names *names,
+                                              const struct item_cells *cells, const char *name);
 
 /* Identify the item that row->text names.  Sets the row's `fate`, `code`, `suggestion` and
  * `item` as they apply, and raises doubts. */
