@@ -36,12 +36,18 @@ paper_part_name(const struct desk *desk, const struct line *line, const struct o
         return name;
     }
 
-    LINE_ENTRIES (entry, line) {
-        if (paper_is_same_sheet(entry->row, row)) {
-            phrase_append(&name, _(", "), phrase_row(desk, entry->row).text);
+    bool covers_line = true;
+    LINE_PARTS (part, line) {
+        bool is_covered = false;
+        LINE_ENTRIES (entry, line) {
+            if (entry->part == part && paper_is_same_sheet(entry->row, row)) {
+                phrase_append(&name, _(", "), phrase_row(desk, entry->row).text);
+                is_covered = true;
+            }
         }
+        covers_line &= is_covered || part->supplement;
     }
-    return name;
+    return covers_line ? phrase_heading(desk, line) : name;
 }
 
 void
