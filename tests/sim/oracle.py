@@ -148,7 +148,10 @@ class Oracle:
             elif report.value == use.value:
                 right = recall["state"] in (None, "unchanged")
             else:
-                right = recall["state"] == "changed" and recall["new_value"] == f"{report.value} mmol/L" and recall["critical"] == is_critical(report.value)
+                # An operator does not learn the value of a report that is restricted, or was when it was used.
+                was_restricted = any(one and (one.held or one.opted_out or one.erased) for one in self.versions(use.number, -math.inf))
+                shown = None if was_restricted and recall.get("item") == "restricted" else f"{report.value} mmol/L"
+                right = recall["state"] == "changed" and recall["new_value"] == shown and recall["critical"] == is_critical(report.value)
                 right = right or (recall["state"] == "restricted" and not report.is_open_to(member))
             if not right:
                 raise Pending(f"{use} has a recall that is {recall['state']} with {recall.get('new_value')}, but the truth is {report}")

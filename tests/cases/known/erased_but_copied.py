@@ -19,7 +19,7 @@ def scenario():
     hidden_from("h2", 1, "only its clinic disputes the result")
 
     publish("h1", "R1", 1, "6.90", "C")
-    soon(lambda: "6.90" in text("h3", "recall", "list"), "the recall lacks the new value")
+    soon(lambda: "6.90" in text("h3", "recall", "list", "--cursor", "start"), "the poll lacks the new value, which is restricted")
     sees("h2:h4", 1, "6.90")
     hidden_from("h2", 1, "only its clinic had the result")
     soon(lambda: erase("h1", 1) or "6.90" not in text("h1", "lookup", "--patient", RI(1), "--all"), "the erasure does not end")

@@ -335,12 +335,23 @@ explain_effects(struct importer *im, const struct waiting_report *report, const 
     }
 }
 
+/* Restricted results follow the rest of their report, and a page counts both as one. */
+static bool
+is_second_part(const struct waiting_report *report, const struct waiting_report *before)
+{
+    return before != NULL && report->restricted && !before->restricted &&
+           report->record == before->record &&
+           strcmp(report->report_id, before->report_id) == 0;
+}
+
 /* Read the answer, which has one object for each report that was sent.  Return the number of
  * waiting reports whose outcome is known. */
 static size_t
 read_answer(struct importer *im)
 {
     size_t next = 0, sent = 0;
+    const struct waiting_report *last = NULL;
+    enum record_outcome last_outcome = RECORD_OUTCOMES;
     for (size_t i = 0; i < im->count; i++) {
         struct waiting_report *w = &im->waiting[i];
         sent += !w->never;
@@ -391,7 +402,11 @@ read_answer(struct importer *im)
             w->remarked_by[0] = '\0'; /* Nothing of it is published, so no answer repairs it. */
         }
         explain_effects(im, w, o, &outcome, &reason);
-        count_outcome(im, outcome, reason);
+        if (!(im->cli->bare && outcome == last_outcome && is_second_part(w, last))) {
+            count_outcome(im, outcome, reason);
+        }
+        last = w;
+        last_outcome = outcome;
         im->counts.incomplete += json_flag(o, "loses_value");
         im->counts.refilled += json_flag(o, "refilled") && outcome != RECORD_ERASED;
         print_outcome(im, w, outcome, reason, json_object_get(o, "details"));
