@@ -26,6 +26,9 @@ a_first_result_is_an_added_test(void **)
         {"another value is corrected", "K=4 CL | K=5 CL=101", "correct 1: 5 101"},
         {"another value is withdrawn", "K=4 NA=140 CL | K=4" CANCELLED " CL=101",
          "withdraw 1; rest: 140; new: 101"},
+        {"it is critical, and the row could be accepted", "K" AWAITED " | K=6.9",
+         "correct 1: 6.9"},
+        {"it is critical, and no order found the row", "K item: | K=6.9", "confirm 1: 6.9"},
         {"it is older than the row", "CL=未做 | CL=101" OLDER, "outdated"},
         {"a test that is repeated had a result", "CL=待复查 | CL=101", "correct 1: 101"},
     };

@@ -25,8 +25,11 @@ struct comparison {
  * site. */
 const char *fit_name(const char *line, const char *words);
 
-/* Whether the value only says that its test is being repeated.  It then fits no order. */
+/* Whether the value only says that its test is being repeated. */
 bool fit_is_being_repeated(struct result result);
+
+/* Whether the test is being repeated or has no result yet.  It then fits no order. */
+bool fit_is_unfinished(struct result result);
 
 /* Compare a result with the item `asked` that it answers, and with what the order states beyond
  * that.  A result fits if the catalog lacks either item. */

@@ -80,6 +80,10 @@ class Laboratories(Network):
         self.map_exact_names("h1")
         self.clerk, self.outbox, self.sql, self.polls = Clerk(self), [], None, 0
 
+        # A name is mapped only once it has come with a value.
+        Report(self, "hl7").send(K="4.1", NA="140", CL="101", CA="2.3", GLU="5.0", UREA="5.0", HBSAG="阴性")
+        self.deliver()
+
     def deliver(self):
         """A file has one version of a report, so later ones follow in further files."""
         while self.outbox:

@@ -118,13 +118,19 @@ def test_only_a_test_that_is_awaited_or_repeated_ends_an_older_preselection(net)
         assert bool(page.preselected()) == is_preselected and ("复" not in today or today in page.text), (today, page.text)
 
 
-def test_a_test_that_is_being_repeated_cannot_be_accepted(net):
-    report = Report(net, "table")
-    report.send(K="待复检", NA="复查", HBSAG="复查中")
+def test_a_test_that_is_awaited_or_repeated_cannot_be_accepted(net):
+    report = Report(net, "hl7")
+    report.send(K="待复检", NA="复查", HBSAG="复查中", CL=WAITS, CA="2.3")
     net.deliver()
-    page = report.order("K", "NA", "HBSAG")
-    assert not page.accepts and "待复检" in page.text and "正在复检" in page.text, page.text
+    page = report.order("K", "NA", "HBSAG", "CL")
+    assert not page.accepts and all(words in page.text for words in ("待复检", "正在复检", "尚无结果")), page.text
     assert "drop" not in [line["action"] for line in page.sign()["lines"]]
+
+    results = net.ask("h2", "lookup", report.who, ["LAB.K", "LAB.NA", "LAB.HBSAG", "LAB.CL", "LAB.CA"], person=report.doctor)["results"]
+    assert len(results) == 5
+    for result in results:
+        net.run("h2", "outcome", result["decisions"][0]["decided"], "recognized", "--person", report.doctor, codes=(0, 1))
+        assert (net.last.returncode == 0) == (result["item"] == "LAB.CA"), (result["item"], net.last.stderr)
 
 
 def test_a_rerun_on_a_page_is_never_called_corrected(net):

@@ -2,6 +2,7 @@
  * result (clinical/presence.h).  Nothing corrects or withdraws them. */
 #include "node/results/publish/planner/state.h"
 
+#include "node/results/publish/assessment.h"
 #include "node/results/publish/reissue.h"
 
 /* Whether one of the entries has a version of `result`, with a result or without one. */
@@ -47,6 +48,14 @@ may_precede(const struct planner *planner, const struct result *said, const stru
            planner_arrival_order(in, row->leaf->at, &row->r) != VERSION_NEWER;
 }
 
+/* Releases up to 0.17.0 let a physician accept an awaited test in place of her order.  Only a
+ * correction tells her of its critical value. */
+static bool
+needs_notice(const struct result *said, const struct row *row)
+{
+    return row->r.item->code[0] != '\0' && value_critical(NULL, said->report, said->item);
+}
+
 static void
 vacate_row(struct planner *planner, struct row *row)
 {
@@ -59,7 +68,7 @@ vacate_row(struct planner *planner, struct row *row)
     } else if (plan_reason(in->message, said.item) != 0) {
         row->fate = may_precede(planner, &said, row) ? LEFT : VACATED;
     } else if (presence_has_result(said.report, said.item) && !is_resent &&
-               !may_precede(planner, &said, row)) {
+               !needs_notice(&said, row) && !may_precede(planner, &said, row)) {
         row->fate = VACATED;
         planner->is_new[index] = true;
     }

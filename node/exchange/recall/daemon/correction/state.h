@@ -50,7 +50,8 @@ enum { CORRECTION_VALUE_CHARS = 64, CORRECTION_NAME_BYTES = 256 };
 /* The value that is kept of a test which was only awaited. */
 #define CORRECTION_NO_RESULT " "
 
-/* Whether the used row had no result.  Its state is CORRECTION_NONE, whatever follows it. */
+/* Whether the used row had no result.  Its state is CORRECTION_NONE, whatever follows it,
+ * unless it was accepted, which releases up to 0.17.0 allowed. */
 bool correction_lacked_result(const struct recall_row *use, const Hr__Kept *kept);
 
 /* Return the correction state of the value that a RECALL_USE row refers to.  The result's
