@@ -173,7 +173,7 @@ if not good:
 # network) holds, at most so many seconds.
 wait_status() { # HOME SECONDS EXPRESSION
     # A loaded machine gets three times as long.
-    python3 -S "$source_tree/$lib/control.py" until $((3 * $2)) "$1" "$3" && return 0
+    python3 -S "$source_tree/tests/e2e/lib/control.py" until $((3 * $2)) "$1" "$3" && return 0
     fail "$1 did not come to: $3"
     "$HUREN" --home "$1" --json status | head -c 3000
     return 0
