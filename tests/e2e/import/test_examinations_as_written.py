@@ -255,12 +255,10 @@ def test_a_specimen_or_a_pathologist_overrules_the_title(net):
 def test_a_panel_under_the_same_number_stays_the_laboratorys(net):
     patient = net.patient()
     orders = [order(patient, "常规心电图", ECG), order(patient, "血常规", [("NM", "血红蛋白", "131", "g/L")])]
-    for both in orders, orders[::-1]:
-        reports = read(net, message(patient, *both))
-        assert {(report["kind"], report["items"][0]["code"]) for report in reports} == {("imaging", "EP.ECG"), ("laboratory", "LAB.HGB")}
-
     rows = [patient.row("心率", "38", 单位="bpm", 组合名称="常规心电图"), patient.row("血红蛋白", "131", 单位="g/L", 组合名称="血常规")]
-    assert "LAB.HGB" in [item.get("code") for item in report_of(net, table(rows))["items"]]
+    for content in message(patient, *orders), message(patient, *orders[::-1]), table(rows), table(rows[::-1]):
+        reports = read(net, content)
+        assert {(report["kind"], report["items"][0]["code"]) for report in reports} == {("imaging", "EP.ECG"), ("laboratory", "LAB.HGB")}
 
 
 def test_the_conclusion_of_a_document_is_the_impression(net):
