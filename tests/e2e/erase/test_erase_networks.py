@@ -140,8 +140,8 @@ def new_requests_reach_both(net):
     assert net.call("h1", "optout", action="out", patient="RI:" + out.card)["restricted"] == 2
     sheet = request(net, out, "audit", "who")
     assert [line["at"] for line in sheet] == sorted(line["at"] for line in sheet)
-    assert sum(line["what"] == "given" for line in sheet) == 2
-    assert sum(line["what"] == "given" for line in request(net, out, "audit", "who", "--network", CITY)) == 1
+    assert sum(line["what"] == "given" for line in sheet) == 4, "each of the two look-ups has searched both networks"
+    assert sum(line["what"] == "given" for line in request(net, out, "audit", "who", "--network", CITY)) == 2
     assert "乙医院" in page(net, "/access/patient", out)
     request(net, out, "release", "--to", "h2", "--network", CITY)
     assert erase(net, erased)["results"] == 2
