@@ -81,11 +81,13 @@ class Oracle:
         self.reports, self.uses = {}, []
         self.doubts, self.shown = set(), set()  # Both hold pairs of a report number and a node.
         self.history = [(math.inf, {})]  # These are the states of all reports, each with the time at which it ended.
+        self.once_restricted = set()  # This has the numbers of the reports that were restricted at some time.
 
     def acknowledged(self, now_s):
         """The issuer has confirmed the changes that the caller made to `reports`."""
         self.history[-1] = (now_s, self.history[-1][1])
         self.history.append((math.inf, {number: dataclasses.replace(report) for number, report in self.reports.items()}))
+        self.once_restricted |= {number for number, one in self.reports.items() if one.held or one.opted_out or one.erased}
 
     def settled(self):
         """Every node has heard of every change."""
@@ -148,9 +150,8 @@ class Oracle:
             elif report.value == use.value:
                 right = recall["state"] in (None, "unchanged")
             else:
-                # An operator does not learn the value of a report that is restricted, or was when it was used.
-                was_restricted = any(one and (one.held or one.opted_out or one.erased) for one in self.versions(use.number, -math.inf))
-                shown = None if was_restricted and recall.get("item") == "restricted" else f"{report.value} mmol/L"
+                # An operator does not learn the value of a version that was published as restricted.
+                shown = None if use.number in self.once_restricted and recall.get("item") == "restricted" else f"{report.value} mmol/L"
                 right = recall["state"] == "changed" and recall["new_value"] == shown and recall["critical"] == is_critical(report.value)
                 right = right or (recall["state"] == "restricted" and not report.is_open_to(member))
             if not right:

@@ -108,16 +108,16 @@ def test_a_held_upload_is_restricted(net, operator):
 
 def test_junk_is_not_imported(operator):
     operator.upload("results", "junk.bin", b"\0\1\2 no report")
-    operator.sees("not imported")
+    operator.sees("NOTHING was published")
 
 
 def test_a_result_waits_for_the_patient_table(net, operator):
     operator.upload("results", "waits.csv", f"报告单号,病历号,姓名,互认项目代码,结果,单位,采样时间\nW1,Z9,王小二,LAB.K,4.4,mmol/L,{ago(1)}\n".encode())
     text = operator.sees("1 waiting in quarantine")
-    assert "The whole file" not in text
+    assert "The import is complete" not in text
     assert "王小二" not in text
     operator.upload("patients", "patients.csv", f"病历号,身份证号,姓名\nZ9,{card(3)},王小二\n".encode())
-    operator.sees("1 patient:")
+    operator.sees("Patients stored: 1. Waiting reports released: 1.")
     h2_finds(net, 3, "4.4")
 
 
