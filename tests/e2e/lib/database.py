@@ -67,26 +67,27 @@ class Laboratory:
         self.ticks += 1
         return ago(60 - self.ticks / 60 + self.chance.choice([0, 0, 10]))
 
-    def value(self) -> str:
-        return f"'{self.chance.randrange(40, 44) / 10}'"  # so few that old values come back
+    def value(self, n: int) -> str:
+        """Report n has so few values that old ones come back.  No other has them, because a look-up shows equal reports once."""
+        return f"'{self.chance.randrange(40, 44) / 10}{n:03}'"
 
     def insert(self, status: str = "2") -> str:
         """Numbers are reused, for other patients and on other days."""
         self.count += 1
         n = self.count
         head = f"{n}, 'R{n // 2}', '{self.cards[n % 5]}', {collected(1440 * (n % 4 == 0) + 3 * n)}, {ago(200)}, '{status}'"
-        return "".join(f"INSERT INTO jg VALUES ({head}, '{test}', {self.value()}, 'mmol/L', {self.stamp()});" for test in TESTS[:3])
+        return "".join(f"INSERT INTO jg VALUES ({head}, '{test}', {self.value(n)}, 'mmol/L', {self.stamp()});" for test in TESTS[:3])
 
     def change(self) -> str:
         pick, n = self.chance.choice, self.chance.randint(1, self.count)
         test, update = pick(TESTS), f"UPDATE jg SET gxsj = {self.stamp()},"
         report, row = f"WHERE id = {n};", f"WHERE id = {n} AND xmmc = '{test}';"
         return pick([
-            "", "", f"{update} 结果 = {self.value()} {row}", f"UPDATE jg SET 结果 = {self.value()} {row}",
+            "", "", f"{update} 结果 = {self.value(n)} {row}", f"UPDATE jg SET 结果 = {self.value(n)} {row}",
             f"DELETE FROM jg {row}", f"DELETE FROM jg {report}", f"{update} bgzt = '{pick('12229')}' {report}",
-            f"DELETE FROM jg {row} INSERT INTO jg SELECT DISTINCT id, bgdh, sfzh, cjsj, shsj, bgzt, '{test}', {self.value()}, dw, shsj FROM jg {report}",
+            f"DELETE FROM jg {row} INSERT INTO jg SELECT DISTINCT id, bgdh, sfzh, cjsj, shsj, bgzt, '{test}', {self.value(n)}, dw, shsj FROM jg {report}",
             f"{update} sfzh = '{pick(self.cards)}', bgdh = 'S{n}' {report}", f"{update} sfzh = '{self.cards[(n + pick([0, 2])) % 5]}' {report}",
-            f"{update} cjsj = {collected(pick([1, 2880]) + 3 * n)} {report}", f"{update} shsj = {ago(pick([100, 200, 300]))}, 结果 = {self.value()} {report}",
+            f"{update} cjsj = {collected(pick([1, 2880]) + 3 * n)} {report}", f"{update} shsj = {ago(pick([100, 200, 300]))}, 结果 = {self.value(n)} {report}",
         ]) or self.insert(pick("122"))
 
     def truth(self) -> list[tuple[str, ...]]:
