@@ -50,6 +50,7 @@ def test_a_plain_import_that_would_double_a_source_is_refused(net):
     other = net.patient()
     net.run("h1", "import", export(net, [other], ("报告单号",)))
     assert net.values(other) == ["4.1"], "another layout is not refused"
+    net.run("h1", "source", "remove", "old")
 
 
 def test_the_copies_of_a_plain_import_can_be_withdrawn(net):
