@@ -52,7 +52,8 @@ manual_page_of(const char *topic)
         const char *topics, *page;
     } rows[] = {{"hl7|HL7|csv|CSV|xlsx|excel|cda|CDA", "import"},
                 {"fhir|FHIR|cds|CDS", "standards"},
-                {"feeds|odbc|ODBC|sql|SQL|lis|LIS", "source"},
+                {"odbc|ODBC|sql|SQL|lis|LIS", "source"},
+                {"feeds", "profile"},
                 {"founding", "charter"},
                 {"ports", "ping"},
                 {"api|API|http|HTTP|his|HIS", "connect"},
