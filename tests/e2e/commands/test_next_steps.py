@@ -305,7 +305,7 @@ def test_the_page_setup_leads_to_the_sources(net, upload):
     assert "is not a recognized header" in summary and "huren " not in summary and not re.search("HTTP[:：]", summary)
 
     page = upload(table(net, net.patient(), 互认项目代码=None, 项目名称="xyzzy"))
-    assert "look-ups will miss them.</p>" in page and "href=/codes" in page and "huren " not in page
+    assert "which no order finds: 1</p>" in page and "href=/codes" in page and "huren " not in page
 
 
 def test_the_page_setup_says_that_it_cuts_its_warnings(net, upload):
