@@ -464,24 +464,6 @@ add_objections(struct selection *selection)
     }
 }
 
-/* Return whether, by their summaries, two reports may be twins (twins.h). */
-static bool
-may_be_twins(const struct report *one, const struct report *other)
-{
-    const struct candidate *first = one->choice.c, *second = other->choice.c;
-    const int days_apart_max = one->hospital == other->hospital ? 0 : 1;
-    if (abs(first->brief.day - second->brief.day) > days_apart_max ||
-        second->state != CANDIDATE_LIVE || !candidate_has_summary(second)) {
-        return false;
-    }
-
-    size_t shared = 0;
-    for (uint32_t i = 0; i < first->brief.count; i++) {
-        shared += candidate_may_hold(second, first->brief.numbers[i]);
-    }
-    return shared >= TWINS_SHARED_NUMBERS_MIN;
-}
-
 static bool
 may_recheck_critical(const struct selection *selection, const struct candidate *later)
 {
@@ -512,7 +494,8 @@ add_originals_of_rechecks(struct selection *selection)
         }
         for (struct report *other = selection->reports;
              other < end && added < LOOKUP_CRITICAL_MAX; other++) {
-            if (other->choice.use.rank == unselected && may_be_twins(report, other)) {
+            if (other->choice.use.rank == unselected &&
+                twins_may_be(report->choice.c, other->choice.c)) {
                 select_with_rank(other, NEED_HISTORY, LOOKUP_CRITICAL_MAX + added++);
             }
         }

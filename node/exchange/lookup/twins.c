@@ -8,7 +8,25 @@
 #include "node/results/clinical/stated.h"
 #include "node/results/rules/facts.h"
 
+enum { SHARED_NUMBERS_MIN = 2 };
+
 /* ---- which reports are twins ---- */
+
+bool
+twins_may_be(const struct candidate *one, const struct candidate *other)
+{
+    const int days_apart_max = strcmp(one->institution, other->institution) == 0 ? 0 : 1;
+    if (abs(one->brief.day - other->brief.day) > days_apart_max ||
+        other->state != CANDIDATE_LIVE || !candidate_has_summary(other)) {
+        return false;
+    }
+
+    size_t shared = 0;
+    for (uint32_t i = 0; i < one->brief.count; i++) {
+        shared += candidate_may_hold(other, one->brief.numbers[i]);
+    }
+    return shared >= SHARED_NUMBERS_MIN;
+}
 
 static bool
 is_of_laboratory(const Hr__Report *report)
@@ -77,7 +95,7 @@ is_repeated_in(const struct lookup_leaf *first, const struct lookup_leaf *second
             return false;
         }
     }
-    return is_of_laboratory(one) ? numbers >= TWINS_SHARED_NUMBERS_MIN : statements > 0;
+    return is_of_laboratory(one) ? numbers >= SHARED_NUMBERS_MIN : statements > 0;
 }
 
 /* Each bottle of a culture has a report of its own, and their organisms often agree. */

@@ -14,7 +14,8 @@
 
 #include "node/exchange/lookup/relations.h"
 
-enum { TWINS_SHARED_NUMBERS_MIN = 2 };
+/* Return whether, by their summaries, two current laboratory reports may be twins. */
+bool twins_may_be(const struct candidate *one, const struct candidate *other);
 
 /* Note the copies among the values of the opened reports.  Call this after
  * changes_elsewhere_find. */
