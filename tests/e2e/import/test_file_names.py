@@ -8,10 +8,21 @@ import pathlib
 import pytest
 
 from http_node import Node
+from messages import card
+from network import Network
+from nodes import until
 from session import Session
 
 HEADINGS = "报告单号,身份证号,采样时间,互认项目代码,项目名称,结果,单位"
 ENCODINGS = "utf-8", "gbk"
+
+
+@pytest.fixture(scope="module")
+def net(work):
+    """A look-up without a current result fails until h1 has heard from h2, which may be after both are ready."""
+    net = Network(work)
+    until("h1 has heard from h2", lambda: not net.run("h1", "lookup", "--patient", "RI:" + card(9000), "--all", codes=(0, 1, 2))[0].get("unseen"))
+    return net
 
 
 def named(folder, name, encoding="gbk"):
