@@ -182,7 +182,9 @@ print_normalised(void *user, const struct imported *n)
     struct report_arena *arena = report_arena_new(IMPORT_RECORD_BYTES_MAX);
     enum status st = STATUS_OK;
     const char *hold = n->action == IMPORT_HOLD ? n->action_reason : NULL;
-    partners_resolve(c, issuer_of(run), arena, n->report);
+    if (c != NULL) {
+        partners_resolve(c, issuer_of(run), arena, n->report);
+    }
     if (c != NULL && hold == NULL) {
         st = marks_derive(c, run->policy, issuer_of(run), run->now_s, arena, n->report);
     }
