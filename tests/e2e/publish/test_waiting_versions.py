@@ -193,8 +193,10 @@ def test_the_last_release_as_receiver_and_auditor(network, folder, old, monkeypa
         expected = CHANGES[change][1]
         assert "preselected" not in expected or not visit(net, p).preselected(), change
         if expected.get("told"):
-            told = until("the physician is told", lambda: [text for text in notices(listed(net, "h2"), p) if '"awaited"' not in text], 60)
+            told = until("the physician is told", lambda: notices(listed(net, "h2"), p), 60)
             assert not any(re.search(r'"unchanged"|\b[46]\.9\b', text) for text in told), (change, told)
+            state = '"restricted"' if change == "secret value" else '"awaited"'
+            assert all(state in text for text in told), (change, told)
     assert not notices(listed(net, "h2"), patients["nothing"])
     for name in "h2", "regulator":
         net.run(name, "audit", "verify")
