@@ -20,6 +20,7 @@ report() { # DAYS LOINC:VALUE:UNIT...
     done
 }
 report -1 "${codes[@]}" >"$work/h1.hl7"
+codes[1]=1742-6:21:U/L # With equal values, the two reports would count as one tube's.
 report 0 "${codes[@]:1}" >"$work/h2.hl7"
 for h in h1 h2; do expect 0 --home "$A/$h" import "$work/$h.hl7"; done
 settle
