@@ -9,6 +9,15 @@
 /* Return a view of the string `s`, without its final zero byte. */
 struct view text_view(const char *s);
 
+/* Return `s` without its const, for a member or parameter that is only read although its type
+ * allows writing.  protobuf-c declares every string so, also in a message that is only packed.
+ * Whoever gets the result must neither change nor free it. */
+static inline char *
+text_lend(const char *s)
+{
+    return (char *)(uintptr_t)s;
+}
+
 /* Read the character at `at` (< v.count) into `*point` and return its length in bytes, 1 to
  * 4; 0 when the bytes there are not UTF-8 (overlong forms, surrogates and points above
  * U+10FFFF included). */

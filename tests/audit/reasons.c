@@ -43,7 +43,7 @@ tear_down(void **state)
 static uint32_t
 given(const struct reasons *r, const char *first, const char *second)
 {
-    char *codes[] = {(char *)(uintptr_t)first, (char *)(uintptr_t)second};
+    char *codes[] = {text_lend(first), text_lend(second)};
     Hr__Outcome o = HR__OUTCOME__INIT;
     o.codes = codes;
     o.n_codes = (size_t)(first != NULL) + (size_t)(second != NULL);

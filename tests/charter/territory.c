@@ -16,7 +16,7 @@
 static char *
 text_of(const char *s)
 {
-    return (char *)(uintptr_t)s;
+    return text_lend(s);
 }
 
 static Hr__MemberRow *

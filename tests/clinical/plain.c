@@ -334,9 +334,9 @@ a_confirmation_silences_only_a_template_without_other_signs(void **state)
     FOR_ROWS (rows) {
         const Hr__Report report = HR__REPORT__INIT;
         Hr__Item result = HR__ITEM__INIT;
-        char *flag = (char *)(uintptr_t)row->flag;
-        result.value = (char *)(uintptr_t)row->value;
-        result.organism = (char *)(uintptr_t)row->organism;
+        char *flag = text_lend(row->flag);
+        result.value = text_lend(row->value);
+        result.organism = text_lend(row->organism);
         result.flags = &flag;
         result.n_flags = flag != NULL;
         result.routine_wording = row->is_confirmed;

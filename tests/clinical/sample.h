@@ -32,7 +32,7 @@ struct sample {
 static inline char *
 sample_text(const char *text, const char *otherwise)
 {
-    return (char *)(uintptr_t)(text != NULL ? text : otherwise);
+    return text_lend(text != NULL ? text : otherwise);
 }
 
 /* The hospital's own number precedes the card, as it does in most messages. */

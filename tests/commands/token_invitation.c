@@ -11,11 +11,12 @@
 #include "node/core/commands/services.h"
 #include "node/core/commands/token_file.h"
 #include "node/core/tokens/account_io.h"
+#include "proto/day.h"
 #include "proto/json/json_set.h"
 #include "tests/whole/bare_home.h"
 #include "tests/whole/rows.h"
 
-enum { DAY_S = 86400, NEVER = 0 };
+enum { NEVER = 0 };
 
 /* A physician is made an auditor.  Expiries are days from now. */
 static const struct change {

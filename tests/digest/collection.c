@@ -9,10 +9,11 @@
 #include "node/core/digest/entry.h"
 #include "node/core/digest/set.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "tests/proto/draw.h"
 
 enum { LOGS = 12, DAYS = 6, HOURS = 4, PER_HOUR_MAX = 300, PATIENTS = 2000 };
-enum { PARTS = DAYS * HOURS, DAY_S = 86400, HOUR_S = DAY_S / HOURS };
+enum { PARTS = DAYS * HOURS, HOUR_S = DAY_S / HOURS };
 static const char network[] = "yx.cn";
 static const int64_t begins_s = INT64_C(20000) * DAY_S;
 

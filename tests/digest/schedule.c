@@ -6,9 +6,10 @@
 #include "node/core/digest/collection.h"
 #include "node/core/digest/make.h"
 #include "node/core/digest/schedule.h"
+#include "proto/day.h"
 #include "proto/log.pb-c.h"
 
-enum { DAYS = 4, DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };
+enum { DAYS = 4, HOUR_S = 3600, MINUTE_S = 60 };
 enum { BEGAN_S = 1800000000 / DAY_S * DAY_S };
 static const char network[] = "yx.cn", origin[] = "yx.cn/h1/pub";
 

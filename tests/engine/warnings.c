@@ -17,10 +17,11 @@
 #include "node/core/net/todo.h"
 #include "node/exchange/recall/daemon/warnings.h"
 #include "node/exchange/recall/rows.h"
+#include "proto/day.h"
 #include "store/kv.h"
 #include "tests/engine/home.h"
 
-enum { NOW_S = 1798084800, HOUR_S = 3600, DAY_S = 24 * HOUR_S };
+enum { NOW_S = 1798084800, HOUR_S = 3600 };
 
 /* Compare the warnings of `kind` (NULL: all) with "LEVEL KIND ABOUT: COMMAND;", and free
  * `status`. */

@@ -4,9 +4,10 @@
 #include "tests/store/util.h"
 
 #include "node/core/logs/arrivals.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
-enum { STEPS = 720, STEP_S = 3600, DAY_S = 86400, BEGIN_S = 1800000000, ZONE_S = 8 * 3600 };
+enum { STEPS = 720, STEP_S = 3600, BEGIN_S = 1800000000, ZONE_S = 8 * 3600 };
 
 static int64_t
 arrival(struct store_txn *t, uint64_t leaf)

@@ -10,10 +10,11 @@
 
 #include "node/exchange/lookup/age.h"
 #include "node/exchange/lookup/excuse.h"
+#include "proto/day.h"
 #include "tests/lookup/asked.h"
 #include "tests/whole/rows.h"
 
-enum { DAY_S = 86400, AGE_DAYS = 4 };
+enum { AGE_DAYS = 4 };
 
 static int64_t
 when_aged(int days)

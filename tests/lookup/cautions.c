@@ -36,7 +36,7 @@ each_spelling_gives_its_group(void **state)
         for (struct view rest = text_view(rows[i].spellings); rest.count > 0;) {
             char value[100];
             text_show(clinical_cut(&rest, '|'), value, sizeof value);
-            const Hr__Item item = {.code = (char *)(uintptr_t)rows[i].code, .value = value};
+            const Hr__Item item = {.code = text_lend(rows[i].code), .value = value};
             const uint32_t traits = caution_blood_traits(&item, RATING_UNRATED);
             if (traits != rows[i].traits) {
                 fail_msg("%s gives %#x", value, traits);

@@ -25,10 +25,10 @@ assert_fits(const struct row *rows, size_t count)
     for (const struct row *row = rows; row < rows + count; row++) {
         Hr__Report report = HR__REPORT__INIT;
         Hr__Item item = HR__ITEM__INIT;
-        item.code = (char *)(uintptr_t)row->held;
-        item.name = (char *)(uintptr_t)row->name;
-        item.moment = (char *)(uintptr_t)row->moment;
-        report.body_site = (char *)(uintptr_t)row->site;
+        item.code = text_lend(row->held);
+        item.name = text_lend(row->name);
+        item.moment = text_lend(row->moment);
+        report.body_site = text_lend(row->site);
 
         const struct comparison got =
             fit_compare(policy, row->asked, &(struct order_subject){"", "", "", row->order},
@@ -88,11 +88,11 @@ a_specimen_or_a_bare_remark_states_a_meal(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         Hr__Report report = HR__REPORT__INIT;
         Hr__Item item = HR__ITEM__INIT;
-        item.code = (char *)(uintptr_t)"LAB.GLU";
-        report.specimen = (char *)(uintptr_t)rows[i].of_report;
-        item.specimen = (char *)(uintptr_t)rows[i].specimen;
-        item.specimen_state = (char *)(uintptr_t)rows[i].condition;
-        item.note = (char *)(uintptr_t)rows[i].note;
+        item.code = text_lend("LAB.GLU");
+        report.specimen = text_lend(rows[i].of_report);
+        item.specimen = text_lend(rows[i].specimen);
+        item.specimen_state = text_lend(rows[i].condition);
+        item.note = text_lend(rows[i].note);
 
         const char *order = strcmp(rows[i].asked, "LAB.GLU") == 0 ? "空腹血糖" : "";
         const struct comparison got =
@@ -128,7 +128,7 @@ struct subject_row {
 static char *
 or_empty(const char *text)
 {
-    return (char *)(uintptr_t)(text != NULL ? text : "");
+    return text_lend(text != NULL ? text : "");
 }
 
 static void

@@ -86,7 +86,7 @@ question_of(const char *type, const char *number, struct person p)
 static char *
 field_of(const char *text)
 {
-    return (char *)(uintptr_t)(text == NULL ? "" : text);
+    return text_lend(text == NULL ? "" : text);
 }
 
 static Hr__Patient

@@ -38,7 +38,7 @@ static void
 set(char **field, const char *text)
 {
     if (text != NULL) {
-        *field = (char *)(uintptr_t)text;
+        *field = text_lend(text);
     }
 }
 

@@ -28,7 +28,7 @@ struct typed {
     struct lookup_told told;
 };
 
-#define T(text) ((char *)(uintptr_t)(text))
+#define T(text) (text_lend(text))
 
 /* A decision that says "must", so that the result can be preselected. */
 static inline void

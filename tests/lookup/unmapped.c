@@ -19,11 +19,11 @@ could_be_left_knee(const char *kind, const char *name, const char *site, const c
 {
     Hr__Report report = HR__REPORT__INIT;
     Hr__Item item = HR__ITEM__INIT;
-    report.kind = (char *)(uintptr_t)kind;
-    report.body_site = (char *)(uintptr_t)site;
-    report.side = (char *)(uintptr_t)side;
-    item.name = (char *)(uintptr_t)name;
-    item.method = (char *)(uintptr_t)method;
+    report.kind = text_lend(kind);
+    report.body_site = text_lend(site);
+    report.side = text_lend(side);
+    item.name = text_lend(name);
+    item.method = text_lend(method);
     return unmapped_could_be(book, &report, &item, "MR.KNEE.L.PLAIN");
 }
 
@@ -59,12 +59,12 @@ could_be_test(const char *code, struct printed p)
 {
     Hr__Report report = HR__REPORT__INIT;
     Hr__Item item = HR__ITEM__INIT;
-    report.kind = (char *)(uintptr_t)"laboratory";
-    report.specimen = (char *)(uintptr_t)p.specimen;
-    report.service = (char *)(uintptr_t)p.title;
-    item.name = (char *)(uintptr_t)p.name;
-    item.value = (char *)(uintptr_t)p.value;
-    item.unit = (char *)(uintptr_t)p.unit;
+    report.kind = text_lend("laboratory");
+    report.specimen = text_lend(p.specimen);
+    report.service = text_lend(p.title);
+    item.name = text_lend(p.name);
+    item.value = text_lend(p.value);
+    item.unit = text_lend(p.unit);
     return unmapped_could_be(book, &report, &item, code);
 }
 

@@ -9,10 +9,9 @@
 #include <cmocka.h>
 
 #include "node/results/publish/journal/journal.h"
+#include "proto/day.h"
 #include "tests/publish/own_log.h"
 #include "tests/whole/rows.h"
-
-enum { DAY_S = 86400 };
 
 static void
 an_erasure_takes_what_existed_when_it_was_requested(void **state)

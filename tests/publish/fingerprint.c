@@ -9,7 +9,7 @@
 
 #include "node/results/publish/fingerprint.h"
 
-#define TEXT(s) ((char *)(uintptr_t)(s))
+#define TEXT(s) (text_lend(s))
 
 static void
 test_only_zeros_that_end_decimals_make_no_difference(void **state)

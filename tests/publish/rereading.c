@@ -23,8 +23,8 @@ expect(const char *note, const char *state, const char *compared_note,
     report.n_items = 2;
     potassium.note = checked;
     sodium.note = haemolysed;
-    again.note = (char *)(uintptr_t)note;
-    again.specimen_state = (char *)(uintptr_t)state;
+    again.note = text_lend(note);
+    again.specimen_state = text_lend(state);
     const Hr__Item compared = rereading_without_remarks(&(struct result){&report, &again},
                                                         &(struct result){&report, &potassium});
     assert_string_equal(compared.note, compared_note);
@@ -103,10 +103,10 @@ narrative_read(const char *const texts[3], Hr__Report *report, Hr__Item *item)
 {
     hr__report__init(report);
     hr__item__init(item);
-    item->value_type = (char *)(uintptr_t)"report-text";
-    item->value = (char *)(uintptr_t)texts[0];
-    report->findings = (char *)(uintptr_t)texts[1];
-    report->impression = (char *)(uintptr_t)texts[2];
+    item->value_type = text_lend("report-text");
+    item->value = text_lend(texts[0]);
+    report->findings = text_lend(texts[1]);
+    report->impression = text_lend(texts[2]);
     return (struct result){report, item};
 }
 
@@ -138,7 +138,7 @@ test_another_choice_between_the_same_texts_is_no_new_result(void **state)
         assert_row(rereading_is_same(&said, &stands, VERSION_SAME), row->is_same);
 
         /* A report that is issued again or newly restricted is always news. */
-        reports[1].reported_at = (char *)(uintptr_t)"2024-03-30T09:00:00+08:00";
+        reports[1].reported_at = text_lend("2024-03-30T09:00:00+08:00");
         assert_row(rereading_is_same(&said, &stands, VERSION_NEWER), false);
         reports[1].held = true;
         assert_row(rereading_is_same(&said, &stands, VERSION_SAME), false);

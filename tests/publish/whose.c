@@ -12,10 +12,10 @@
 #include "node/results/publish/numbers.h"
 #include "node/results/publish/part.h"
 #include "node/results/publish/persons.h"
+#include "proto/day.h"
 #include "tests/publish/own_log.h"
 #include "tests/whole/rows.h"
 
-enum { DAY_S = 86400 };
 /* When a message was made; 0 states no time. */
 enum { EARLY = REPORTED_S + 1, LATE };
 

@@ -11,6 +11,7 @@
 #include "node/core/digest/collection.h"
 #include "node/core/digest/make.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "proto/log.pb-c.h"
 #include "proto/text.h"
 #include "store/log.h"
@@ -18,7 +19,6 @@
 #include "tests/sim/province.h"
 #include "tests/sim/sim.h"
 
-constexpr int DAY_S = 86400;
 constexpr int FIRST_DAY = 20527; /* 2026-03-15: a quarter ends after 17 days */
 constexpr int PEOPLE = 60000000; /* in the province */
 /* a day, at the smallest hospital; at the largest 220 times as many */

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/oversight/office/marks.h"
+#include "proto/day.h"
 #include "tests/web/fixture.h"
 
 #define EVIL "<img src=x>{1}\"'"
@@ -146,21 +147,20 @@ load(struct cli *cli, const struct office_query *q, struct office_view *v)
     v->member_count = q->commission && scale > 0 ? sizes[OFFICE_HOSPITAL] : 1;
     v->members = calloc(v->member_count, sizeof *v->members);
     for (size_t i = 0; i < v->member_count; i++) {
-        v->members[i] =
-            (struct office_member){.name = EVIL,
-                                   .is_of_month = true,
-                                   .telephone = EVIL,
-                                   .has_log = !no_logs,
-                                   .unreachable = i % 10 == 1,
-                                   .heard_s = q->now_s - 3600,
-                                   .feed_silent = i % 10 == 2,
-                                   .published_s = q->now_s - 9 * (int64_t)OFFICE_DAY_S,
-                                   .assessed = true,
-                                   .failed_count = 1,
-                                   .failed = strdup(EVIL)};
+        v->members[i] = (struct office_member){.name = EVIL,
+                                               .is_of_month = true,
+                                               .telephone = EVIL,
+                                               .has_log = !no_logs,
+                                               .unreachable = i % 10 == 1,
+                                               .heard_s = q->now_s - 3600,
+                                               .feed_silent = i % 10 == 2,
+                                               .published_s = q->now_s - 9 * (int64_t)DAY_S,
+                                               .assessed = true,
+                                               .failed_count = 1,
+                                               .failed = strdup(EVIL)};
         snprintf(v->members[i].code, sizeof v->members[i].code, "h%04zu", i);
     }
-    v->expires_s[CHARTER_QUALITY] = q->now_s + 18 * (int64_t)OFFICE_DAY_S;
+    v->expires_s[CHARTER_QUALITY] = q->now_s + 18 * (int64_t)DAY_S;
     v->findings = calloc(2, sizeof *v->findings);
     v->findings[0] = (struct office_finding){
         .hospital = "h0001", .title = EVIL, .words = EVIL, .month = v->month};

@@ -3,11 +3,12 @@
 #include "node/oversight/figures/history.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/app/demo/attachments.h"
 #include "node/core/charter/charter.h"
 
-enum { DAY_S = 86400, ROUNDS = 12, ROUND_DAYS = 120, BLOOD_ROWS = 8, STAMP_CHARS = 16 };
+enum { ROUNDS = 12, ROUND_DAYS = 120, BLOOD_ROWS = 8, STAMP_CHARS = 16 };
 
 static const struct row {
     const char *item, *loinc, *name, *unit, *reference, *value[2];

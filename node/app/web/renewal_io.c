@@ -1,6 +1,7 @@
 #include "node/app/web/renewal.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 #include <sodium.h>
 #include <time.h>
 
@@ -9,7 +10,7 @@
 #include "node/core/home/file_io.h"
 #include "node/core/net/gnutls_io.h"
 
-enum { PEM_BYTES_MAX = 256 * 1024, RENEW_S = 30 * 86400 };
+enum { PEM_BYTES_MAX = 256 * 1024, RENEW_S = 30 * DAY_S };
 
 /* A list of TLS credentials, newest first.  Earlier ones are kept, at a few kilobytes each,
  * because open connections may still use them. */

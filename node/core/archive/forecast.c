@@ -2,12 +2,12 @@
 
 #include "proto/base.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
 /* The row "sizes" of SPACE_ARCHIVE holds the older sample and then the newer one. */
 constexpr int SAMPLE_BYTES = 24;
 constexpr int ROW_BYTES = 2 * SAMPLE_BYTES;
-constexpr int DAY_S = 86400;
 constexpr int WEEK_S = 7 * DAY_S;
 
 static enum status

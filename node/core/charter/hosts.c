@@ -1,6 +1,7 @@
 #include "node/core/charter/hosts.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 static const char *
 node_on(const Hr__MemberRow *member, const char *date)
@@ -77,7 +78,7 @@ charter_hosts_day(const struct charter *charter, const char *node, const char *m
         return true;
     }
     const Hr__MemberRow *row = charter_member(charter, member);
-    return row != NULL && day >= 0 && strcmp(charter_node_at(row, day * 86400), node) == 0;
+    return row != NULL && day >= 0 && strcmp(charter_node_at(row, day * DAY_S), node) == 0;
 }
 
 const Hr__MemberRow *

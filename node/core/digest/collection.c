@@ -14,6 +14,7 @@
 #include "node/core/digest/shelf.h"
 #include "node/core/logs/entry_proof.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "proto/list.h"
 #include "store/cursor.h"
 #include "store/kv.h"
@@ -25,7 +26,6 @@ enum {
     COVER_BYTES = 6 * 8
 };
 enum { ITEM_BYTES = 1 + DIGEST_ENTRY_BYTES_MAX + 4 + DIGEST_PROOF_BYTES_MAX };
-enum { DAY_S = 86400 };
 static_assert((int)ITEM_BYTES + (int)DIGEST_SET_BYTES_MAX <= (int)STORE_KV_VALUE_BYTES_MAX,
               "a set is one value");
 

@@ -1,14 +1,14 @@
 /* merge.c: merges the sorted lists of shelf.h, so that each recent day, and each span of older
  * days, has few. */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/digest/lists.h"
 
 enum {
-    LISTS_MAX = 4,    /* If a shelf has more lists than this, the smallest are merged. */
-    SOURCES_MAX = 64, /* the most lists in one merge */
-    STEP_ROWS = 1024, /* rows of 4 KB that one step writes or drops */
-    DAY_S = 86400,
+    LISTS_MAX = 4,      /* If a shelf has more lists than this, the smallest are merged. */
+    SOURCES_MAX = 64,   /* the most lists in one merge */
+    STEP_ROWS = 1024,   /* rows of 4 KB that one step writes or drops */
     QUIET_S = 6 * 3600, /* A day counts as complete after this long without a new set. */
     /* A list this many times smaller than another may stay unmerged, which saves rewriting the
      * large one. */

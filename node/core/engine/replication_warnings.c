@@ -2,10 +2,10 @@
 
 #include "crypto/tlog/origin.h"
 #include "node/core/engine/warnings.h"
+#include "proto/day.h"
 
 enum {
     HOUR_S = 3600,
-    DAY_S = 24 * HOUR_S,
     OUTAGE_S = 60, /* A shorter silence may be just a restart. */
     /* Cosignatures of an own log are overdue after this long.  Online witnesses need only
      * seconds. */

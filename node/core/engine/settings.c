@@ -3,9 +3,10 @@
 
 #include "node/core/engine/engine.h"
 #include "node/core/engine/parts.h"
+#include "proto/day.h"
 #include "proto/timer.h"
 
-enum { LOOK_MS = 500, DAY_S = 86400 };
+enum { LOOK_MS = 500 };
 
 void
 engine_configure_network(struct network *network, const struct config_network *configured)

@@ -12,12 +12,13 @@
 
 #include "node/core/charter/charter.h"
 #include "node/core/home/owner_io.h"
+#include "proto/day.h"
 
 #define PREFIX "events-"
 
 enum {
     MONTHS_KEPT = 12, /* monthly files kept in addition to the current one */
-    YEAR_S = 366 * 86400,
+    YEAR_S = 366 * DAY_S,
     MINUTE_S = 60,
     REPEATS_MAX = 10, /* the most lines per minute for identical events */
     /* Beyond this many distinct events a minute from unauthenticated callers, their address is

@@ -3,9 +3,10 @@
 #include "proto/base.h"
 #include "proto/bigend.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
-enum { DAY_S = 86400, EXACT_S = 8 * DAY_S, LOG_BYTES = 4, NAME_BYTES = LOG_BYTES + 8 };
+enum { EXACT_S = 8 * DAY_S, LOG_BYTES = 4, NAME_BYTES = LOG_BYTES + 8 };
 
 /* A mark says that the entries between the previous mark and `size` had arrived by `at_s`.  Its
  * row is keyed by log id and size.  The row for size 0 instead holds the size that thin_out has

@@ -1,10 +1,12 @@
 #include "node/core/logs/coverage.h"
 
+#include "proto/day.h"
+
 /* Witnesses may still cosign a hospital's last checkpoint shortly after it went down. */
 enum { COSIGN_DELAY_S = 30 };
 /* A sign of life this long after the last USB drive must have come online, because a drive's
  * round trip with its cosignatures takes less. */
-enum { NO_DRIVE_S = 6 * 86400 };
+enum { NO_DRIVE_S = 6 * DAY_S };
 
 static bool
 comes_by_drive(const struct coverage_node *us, const struct coverage_member *member)

@@ -44,7 +44,7 @@ gaps_encode(const struct gaps *gaps, struct gaps_message *out)
         if (gaps->at[i].since_s != 0) {
             Hr__Gap *gap = out->list[count++] = &out->at[i];
             hr__gap__init(gap);
-            gap->institution = (char *)(uintptr_t)gaps->clinics[i];
+            gap->institution = text_lend(gaps->clinics[i]);
             gap->since = gaps->at[i].since_s;
             gap->unreadable = gaps->at[i].unreadable;
         }

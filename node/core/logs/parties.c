@@ -9,11 +9,11 @@ void
 parties_mark(Hr__ExchEntry *entry, const char *member, const char *peer_member)
 {
     if (member != NULL && member[0] != '\0') {
-        entry->member = (char *)(uintptr_t)member;
+        entry->member = text_lend(member);
         entry->needs = CHARTER_FORMAT_5;
     }
     if (peer_member != NULL && peer_member[0] != '\0') {
-        entry->peer_member = (char *)(uintptr_t)peer_member;
+        entry->peer_member = text_lend(peer_member);
         entry->needs = CHARTER_FORMAT_5;
     }
 }

@@ -30,7 +30,7 @@ static inline Hr__Leaf
 parties_leaf(const char *origin, uint64_t index)
 {
     Hr__Leaf leaf = HR__LEAF__INIT;
-    leaf.origin = (char *)(uintptr_t)origin;
+    leaf.origin = text_lend(origin);
     leaf.index = index;
     return leaf;
 }

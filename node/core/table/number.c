@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "proto/civil.h"
+#include "proto/day.h"
 
 enum { SECTION_CHARS = 96, DIGITS_CHARS = 64, DECIMALS_MAX = 20 };
 
@@ -271,9 +272,9 @@ write_number(double number, const struct section *section, char out[NUMBER_CHARS
 static size_t
 write_date(double number, const char *format, bool days_from_1904, char out[NUMBER_CHARS])
 {
-    const int64_t seconds = (int64_t)llround(number * 86400);
-    int64_t days = seconds / 86400;
-    const int clock = (int)(seconds % 86400);
+    const int64_t seconds = (int64_t)llround(number * DAY_S);
+    int64_t days = seconds / DAY_S;
+    const int clock = (int)(seconds % DAY_S);
     const int hour = clock / 3600, minute = clock / 60 % 60, second = clock % 60;
     const bool year = strchr(format, 'y') != NULL, day = strchr(format, 'd') != NULL;
     const bool time = strpbrk(format, "hs") != NULL;

@@ -44,7 +44,7 @@ sheet_builder_element(struct sheet_builder *builder, const char *text)
 {
     const char **last = &builder->sheet.cells[builder->sheet.cell_count - 1];
     const size_t used = strlen(*last), more = strlen(text) + sizeof ";";
-    char *longer = xrealloc((char *)(uintptr_t)*last, used + more);
+    char *longer = xrealloc(text_lend(*last), used + more);
     snprintf(longer + used, more, "%s%s", used == 0 ? "" : ";", text);
     *last = longer;
 }
@@ -53,7 +53,7 @@ void
 sheet_builder_free(struct sheet_builder *builder)
 {
     for (size_t i = 0; i < builder->sheet.cell_count; i++) {
-        free((char *)(uintptr_t)builder->sheet.cells[i]);
+        free(text_lend(builder->sheet.cells[i]));
     }
     sheet_free(&builder->sheet);
 }

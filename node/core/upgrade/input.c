@@ -5,6 +5,7 @@
 #include "node/core/decision/input.h"
 #include "node/core/decision/json.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 bool
 input_is_old(struct view bytes)
@@ -27,7 +28,7 @@ static int32_t
 day_of(const Hr__Decision__Moment *moment)
 {
     int64_t second;
-    return policy_moment_read(moment, &second) ? (int32_t)((second + 8 * 3600) / 86400)
+    return policy_moment_read(moment, &second) ? (int32_t)((second + 8 * 3600) / DAY_S)
                                                : INT32_MIN;
 }
 

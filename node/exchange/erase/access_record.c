@@ -7,8 +7,9 @@
 #include "node/core/upgrade/glance.h"
 #include "node/exchange/erase/patients.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 
-enum { DAY_MS = 86400 * 1000, EXPIRED_AT_ONCE = 256, CURSOR_BYTES = 5 };
+enum { EXPIRED_AT_ONCE = 256, CURSOR_BYTES = 5 };
 
 static const uint8_t NO_SALT[STORE_SALT_BYTES];
 
@@ -49,7 +50,7 @@ access_record_reduce(const struct access_log *log, uint64_t entry, const Hr__Kep
 
     Hr__Kept rest = HR__KEPT__INIT;
     rest.erased = erased_by + 1;
-    rest.erased_in = (char *)(uintptr_t)erased_in;
+    rest.erased_in = text_lend(erased_in);
     rest.access = &record;
 
     TRY(kept_drop(log->txn, log->key, log->id, entry));

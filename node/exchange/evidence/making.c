@@ -7,6 +7,7 @@
 #include "proto/imaging.h"
 #include "proto/list.h"
 #include "proto/memory.h"
+#include "proto/text.h"
 
 struct making *
 making_open(const struct charter *charter)
@@ -106,7 +107,7 @@ making_add_row(struct making *making, const struct charter_document *document, u
 
     Hr__ProvenRow *row = making_take(making, sizeof *row);
     hr__proven_row__init(row);
-    row->kind = (char *)(uintptr_t)charter_kind_text(document->header.kind);
+    row->kind = text_lend(charter_kind_text(document->header.kind));
     row->version = document->header.version;
     row->index = index;
     row->row = making_copy(making, document->rows[index].bytes, document->rows[index].count);

@@ -1,14 +1,15 @@
 #include "node/exchange/lookup/age.h"
 
 #include "node/results/clinical/limits.h"
+#include "proto/day.h"
 
 int64_t
 age_in_days(const struct lookup *lookup, const struct lookup_result *result)
 {
     int64_t zone_ms = INT64_C(8) * 3600 * 1000;
-    int64_t decided = (lookup->question.at_s * 1000 + zone_ms) / 86400000;
+    int64_t decided = (lookup->question.at_s * 1000 + zone_ms) / DAY_MS;
     int64_t examined = result->examined_ms + zone_ms;
-    examined = (examined - (examined % 86400000 + 86400000) % 86400000) / 86400000;
+    examined = (examined - (examined % DAY_MS + DAY_MS) % DAY_MS) / DAY_MS;
     return examined > decided ? 0 : decided - examined;
 }
 

@@ -46,7 +46,7 @@ new_failure(const struct question *question, Hr__Answer__Failure__Of of,
         pb_new(&question->lookup->memory, &hr__answer__failure__descriptor);
     if (failure != NULL) {
         failure->of = of;
-        failure->network = (char *)(uintptr_t)result.network;
+        failure->network = text_lend(result.network);
         failure->organiser = result.organiser == NULL ? failure->organiser : result.organiser;
         failure->date = result.date;
     }

@@ -8,8 +8,7 @@
 #include "node/exchange/lookup/study.h"
 #include "node/results/clinical/subject.h"
 #include "proto/base.h"
-
-enum { DAY_S = 86400 };
+#include "proto/day.h"
 
 /* Return whether the answer shows `item` as a current result.  Items without a value share the
  * report's text, so showing one of them shows all. */

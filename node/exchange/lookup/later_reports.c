@@ -111,8 +111,7 @@ later_report_quote(const Hr__Report *report, const Hr__Item *item, Hr__Answer__L
 {
     const char *words = report->impression[0] != '\0' ? report->impression : item->value;
     out->name = item->name;
-    out->impression =
-        (char *)(uintptr_t)narrative_once(words[0] != '\0' ? words : report->findings);
+    out->impression = text_lend(narrative_once(words[0] != '\0' ? words : report->findings));
 }
 
 static void
@@ -123,11 +122,10 @@ describe(struct lookup *lookup, const struct lookup_leaf *leaf, const Hr__Item *
     const Hr__MemberRow *member = charter_member(lookup->place.charter, leaf->c.institution);
     const char *reported_at = together_reported_at(report);
     out->issuer_name = member != NULL ? member->name : report->institution;
-    out->origin = (char *)(uintptr_t)leaf->c.origin;
+    out->origin = text_lend(leaf->c.origin);
     out->leaf = leaf->c.leaf;
-    out->reported_at =
-        reported_at[0] != '\0' ? (char *)(uintptr_t)reported_at : report->examined_at;
-    out->status = (char *)(uintptr_t)status_of(report, item);
+    out->reported_at = reported_at[0] != '\0' ? text_lend(reported_at) : report->examined_at;
+    out->status = text_lend(status_of(report, item));
     if (may_quote(lookup, leaf, item)) {
         Hr__Report shown = *report;
         shown.findings = report_words_findings(lookup, leaf, item);

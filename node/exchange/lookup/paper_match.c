@@ -3,6 +3,7 @@
 #include "node/exchange/lookup/entries.h"
 #include "proto/base.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 const Hr__MemberRow *
 paper_issuer(const struct charter *charter, const char *words)
@@ -49,7 +50,7 @@ has_day_or_number(const struct candidate *report, const struct lookup_leaf *leaf
                   const char *words)
 {
     char day[CHARTER_DATE_CHARS];
-    charter_date((int64_t)report->brief.day * 86400, day);
+    charter_date((int64_t)report->brief.day * DAY_S, day);
     return report->brief.day == 0 || text_begins(text_view(strchr(words, '\n') + 1), day) ||
            (leaf != NULL && leaf->report != NULL &&
             text_is_nocase(text_trim(text_view(strrchr(words, '\n'))),

@@ -200,7 +200,7 @@ places_ask(const struct places *places, const struct places_question *question,
     }
 
     if (st == STATUS_OK) {
-        ask->origin = (char *)(uintptr_t)question->origin;
+        ask->origin = text_lend(question->origin);
         ask->number = (ProtobufCBinaryData){PLACES_NUMBER_BYTES, (uint8_t *)(uintptr_t)number};
         ask->sought = sought;
         st = pb_pack(&ask->base, out, max, count);

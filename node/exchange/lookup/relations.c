@@ -107,7 +107,7 @@ static char *
 member_name(const struct lookup *lookup, const char *institution)
 {
     const Hr__MemberRow *member = charter_member(lookup->place.charter, institution);
-    return member != NULL ? member->name : (char *)(uintptr_t)institution;
+    return member != NULL ? member->name : text_lend(institution);
 }
 
 static Hr__Answer__Twin *
@@ -118,7 +118,7 @@ describe_twin(struct lookup *lookup, const struct lookup_leaf *leaf)
         twin->issuer = leaf->report->institution;
         twin->issuer_name = member_name(lookup, leaf->c.institution);
         twin->report_id = leaf->report->report_id;
-        twin->origin = (char *)(uintptr_t)leaf->c.origin;
+        twin->origin = text_lend(leaf->c.origin);
         twin->leaf = leaf->c.leaf;
     }
     return twin;
@@ -166,7 +166,7 @@ describe_change(struct lookup *lookup, const struct relation *relation)
         pb_new(&lookup->memory, &hr__answer__change_elsewhere__descriptor);
     if (change != NULL) {
         change->what = relation->change;
-        change->issuer = (char *)(uintptr_t)relation->changed_in->institution;
+        change->issuer = text_lend(relation->changed_in->institution);
         change->issuer_name = member_name(lookup, change->issuer);
     }
     return change;

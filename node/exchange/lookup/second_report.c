@@ -3,6 +3,7 @@
 #include "node/exchange/lookup/cautions.h"
 #include "node/exchange/lookup/recheck_kind.h"
 #include "node/exchange/lookup/sequel.h"
+#include "proto/day.h"
 
 struct weight {
     struct recheck_value value;
@@ -18,7 +19,7 @@ weight_of(const struct lookup *lookup, const struct together_row *row)
     const Hr__Item *item = row->r.item;
     const struct clinical_table table = {charter_clinical_rows(lookup->place.charter)};
     const struct assessment assessed = value_assess(&table, leaf->report, item);
-    const int64_t day_ms = (int64_t)leaf->c.brief.day * 86400000;
+    const int64_t day_ms = (int64_t)leaf->c.brief.day * DAY_MS;
 
     return (struct weight){.value =
                                recheck_value_of((struct result){leaf->report, item}, &assessed),

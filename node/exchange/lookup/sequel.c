@@ -8,9 +8,9 @@
 #include "node/results/publish/paraffin.h"
 #include "node/results/rules/assistance.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 enum {
-    DAY_MS = 86400000,
     READING_DAYS = 30 /* how long after a study or specimen a reading is taken to be of it */
 };
 

@@ -1,6 +1,7 @@
 #include "node/exchange/lookup/summaries.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/results/clinical/limits.h"
 
@@ -123,7 +124,7 @@ choose_may_lack_mark(const struct lookup *lookup, const struct candidate *candid
     }
 
     int64_t issued_day =
-        charter_document(lookup->place.charter, CHARTER_POLICY)->header.issued_at_s / 86400;
+        charter_document(lookup->place.charter, CHARTER_POLICY)->header.issued_at_s / DAY_S;
     if (brief->day > issued_day + SPREADING_DAYS) {
         return false;
     }

@@ -7,12 +7,12 @@
 #include "node/core/upgrade/glance.h"
 #include "node/exchange/recall/state.h"
 #include "node/exchange/recall/sweep_rows.h"
+#include "proto/day.h"
 #include "proto/frame.h"
 #include "store/log.h"
 
 enum {
     SKEW_MS = 3600000, /* the clocks of two members may differ by this much */
-    DAY_MS = 86400000,
     /* What one recovery request costs of a peer's rate limit.  The cost is high, because the
      * request makes this node read all acknowledged recalls. */
     REQUEST_ROWS = RECALL_BUDGET / 4

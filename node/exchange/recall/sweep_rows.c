@@ -1,12 +1,11 @@
 #include "node/exchange/recall/sweep_rows.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/digest/collection.h"
 #include "node/exchange/recall/recovery.h"
 #include "store/log.h"
-
-enum { DAY_MS = 86400000 };
 
 enum status
 sweep_review_get(struct store_txn *txn, const char *network, struct recall_row *out)

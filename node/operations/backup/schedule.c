@@ -1,6 +1,7 @@
 #include "node/operations/backup/schedule.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 static int64_t
 period_of(const struct config *config, int64_t at_s)
@@ -35,7 +36,6 @@ schedule_covers(const struct backup_history *history, int64_t at_s, int64_t now_
 uint32_t
 schedule_days_kept(const struct config *config, int64_t now_s)
 {
-    enum { DAY_S = 86400 };
     const bool is_early =
         (now_s + (int64_t)config->zone_min * 60) % DAY_S < config->backup.offset_s;
     return config->backup.keep + is_early;

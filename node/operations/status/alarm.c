@@ -2,11 +2,11 @@
 
 #include "proto/base.h"
 
+#include "proto/day.h"
 #include "proto/page.h"
 
 enum {
     KEY_CHARS = 400,
-    DAY_S = 86400,
     /* WeCom bots refuse a text of more than 2048 bytes.  A message of up to TEXT_BYTES still
      * has room for one more problem. */
     TEXT_BYTES = 1200,

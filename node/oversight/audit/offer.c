@@ -3,8 +3,9 @@
 #include "node/core/logs/parties.h"
 #include "proto/base.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 
-enum { DAY_MS = 86400000, CHINA_MS = 8 * 3600000 };
+enum { CHINA_MS = 8 * 3600000 };
 
 static uint64_t
 hash_to_u64(struct view bytes, uint64_t number)

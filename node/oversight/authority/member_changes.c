@@ -8,11 +8,11 @@
 #include "node/oversight/authority/exposure.h"
 #include "node/oversight/authority/witnesses.h"
 #include "policy/policy.h"
+#include "proto/day.h"
 #include "proto/list.h"
 
 /* With this many witnesses, even a witness's own log gets a majority while one is absent. */
 enum { WITNESSES_SAFE = 4 };
-enum { DAY_S = 86400 };
 
 #define say changes_say
 

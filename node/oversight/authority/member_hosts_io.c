@@ -7,8 +7,7 @@
 #include "node/core/charter/hosts.h"
 #include "node/oversight/authority/source_io.h"
 #include "proto/civil.h"
-
-enum { DAY_S = 86400 };
+#include "proto/day.h"
 
 static bool
 is_given(const char *text)

@@ -153,7 +153,7 @@ add_row(struct root_rows *rows, const char *name)
     assert(rows->count < ROWS_MAX);
     Hr__RootRow *row = &rows->at[rows->count];
     hr__root_row__init(row);
-    row->name = (char *)(uintptr_t)name;
+    row->name = text_lend(name);
     rows->list[rows->count++] = &row->base;
     return row;
 }
@@ -191,7 +191,7 @@ officials_write(struct officials *all, struct charter_header *header,
         row->roles = roles[i];
         for (enum charter_kind kind = 0; kind < CHARTER_KIND_COUNT; kind++) {
             if (all->at[i].signs[kind]) {
-                row->roles[row->n_roles++] = (char *)(uintptr_t)charter_kind_text(kind);
+                row->roles[row->n_roles++] = text_lend(charter_kind_text(kind));
             }
         }
     }

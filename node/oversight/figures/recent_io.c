@@ -1,13 +1,14 @@
 #include "node/oversight/figures/recent_io.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/home/state_file_io.h"
 #include "node/oversight/audit/tail.h"
 #include "node/oversight/figures/cache_io.h"
 
 /* Entries are only roughly in the order of their dates. */
-enum { LEAD_MS = 86400000 };
+enum { LEAD_MS = DAY_MS };
 
 /* Move `first` back to entries that are dated from `from_ms` on, in ever shorter steps. */
 static uint64_t

@@ -5,6 +5,7 @@
 #include "node/core/attachments/attachment.h"
 #include "node/core/vocabulary/vocabulary.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 const char *
 outline_join(struct outline *outline, const char *a, const char *between, const char *b)
@@ -13,9 +14,9 @@ outline_join(struct outline *outline, const char *a, const char *between, const 
         return outline_or(a, b);
     }
     outline->too_large = outline->too_large || strlen(a) + strlen(b) > REPORT_BYTES_MAX;
-    return outline->too_large ? a
-                              : report_join(outline->arena, (char *)(uintptr_t)a, between,
-                                            (char *)(uintptr_t)b);
+    return outline->too_large
+               ? a
+               : report_join(outline->arena, text_lend(a), between, text_lend(b));
 }
 
 void
@@ -26,8 +27,7 @@ outline_append(struct outline *outline, const char **text, const char *between,
     if (!outline_has(before) || !outline_has(more)) {
         *text = outline_or(before, more);
     } else if (!outline->too_large) {
-        report_append(outline->arena, (char **)(uintptr_t)text, between,
-                      (char *)(uintptr_t)more);
+        report_append(outline->arena, (char **)(uintptr_t)text, between, text_lend(more));
         /* A text moves whenever it has doubled.  The importer checks the exact limit. */
         outline->too_large = *text != before && strlen(*text) > REPORT_BYTES_MAX;
     }
@@ -143,7 +143,7 @@ write_files(const struct outline *outline, struct message_writer *writer)
 static int64_t
 day_of(const char *time)
 {
-    enum { MINUTE_MS = 60000, DAY_MS = 86400000 };
+    enum { MINUTE_MS = 60000 };
     struct civil civil;
     return outline_has(time) && civil_parse(text_view(time), &civil) == STATUS_OK &&
                    civil.precision >= CIVIL_DAY

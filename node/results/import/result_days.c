@@ -2,8 +2,9 @@
 
 #include "node/results/import/isolates.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
-enum { DAY_MS = 86400000, MINUTE_MS = 60000 };
+enum { MINUTE_MS = 60000 };
 static const int64_t no_day = INT64_MIN;
 
 /* Return the day of `time` in China, or no_day. */

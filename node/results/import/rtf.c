@@ -238,7 +238,7 @@ read_control(struct rtf *rtf)
     const bool is_word = rtf->at > name;
     rtf->at += !is_word && *name != '\0' && (uint8_t)*name < 0x80;
     const struct view word = {(const uint8_t *)name, (size_t)(rtf->at - name)};
-    char *end = (char *)(uintptr_t)rtf->at;
+    char *end = text_lend(rtf->at);
     const bool has_number = is_word && isdigit((uint8_t)rtf->at[*rtf->at == '-']);
     const long number = has_number ? strtol(rtf->at, &end, 10) : 1;
     rtf->at = end + (is_word && *end == ' ');

@@ -2,10 +2,11 @@
 
 #include "node/results/publish/identity.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
 enum {
-    WEEK_S = 7 * 86400,
+    WEEK_S = 7 * DAY_S,
     MANY = 10,
     MANY_GRACE_S = 600,
     FEW_GRACE_S = 4 * 3600,

@@ -13,6 +13,7 @@
 #include "node/results/publish/standing.h"
 #include "node/results/publish/steps.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 #include "store/log.h"
 
@@ -229,7 +230,7 @@ count_remaining(const struct publisher *publisher, const struct clinical_table *
 static bool
 may_be_treated(const struct publisher *publisher, uint16_t day)
 {
-    return day + TREATED_DAYS >= publisher->context->now_s / 86400;
+    return day + TREATED_DAYS >= publisher->context->now_s / DAY_S;
 }
 
 /* Decrypt the report at `leaf`; out->report is NULL if that fails.  For a withdrawal `id` is

@@ -1,6 +1,7 @@
 #include "node/results/publish/legacy_rows.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/upgrade/report.h"
 #include "node/results/publish/journal/withdrawals.h"
@@ -179,7 +180,7 @@ enum status
 older_of_number(struct publisher *publisher, const struct publish_message *message,
                 struct rows *rows)
 {
-    enum { MOST_S = 31 * 86400 };
+    enum { MOST_S = 31 * DAY_S };
     uint8_t handle[HANDLE_BYTES];
     size_t kept = rows->count;
     uint16_t day;
@@ -192,7 +193,7 @@ older_of_number(struct publisher *publisher, const struct publish_message *messa
     report_handle1(publish_identity_key(publisher->context), message->report, handle);
     enum status st = standing_rows(publisher, handle, rows);
     for (size_t i = kept; st == STATUS_OK && i < rows->count; i++) {
-        int64_t apart_s = rows->at[i].version.first_s - (int64_t)day * 86400;
+        int64_t apart_s = rows->at[i].version.first_s - (int64_t)day * DAY_S;
         if (!ledger_is_complete(&rows->at[i]) && apart_s < MOST_S && apart_s > -MOST_S) {
             rows->at[kept++] = rows->at[i];
         }

@@ -9,7 +9,7 @@ link_seal(const struct link_place *place, Hr__Report *report, uint8_t *room)
 {
     struct view link = text_view(report->link);
     size_t count = 0;
-    report->link = (char *)(uintptr_t)nothing;
+    report->link = text_lend(nothing);
     report->sealed_link = (ProtobufCBinaryData){0, NULL};
     if (link.count == 0) {
         return STATUS_OK;
@@ -25,7 +25,7 @@ link_open(const struct link_place *place, struct pb_arena *memory, Hr__Report *r
 {
     struct view sealed = {report->sealed_link.data, report->sealed_link.len};
     size_t count = 0;
-    report->link = (char *)(uintptr_t)nothing; /* Ignore any plain-text link in the record. */
+    report->link = text_lend(nothing); /* Ignore any plain-text link in the record. */
     char *text = sealed.count == 0 || sealed.count > LINK_SEALED_MAX
                      ? NULL
                      : pb_take(memory, sealed.count + 1);

@@ -20,7 +20,7 @@ is_same_test(const struct result *said, const struct result *stands)
 {
     if (!identity_same_program(said->report, stands->report)) {
         Hr__Item moved = *stands->item;
-        moved.collected_at = (char *)(uintptr_t)identity_collected_at(said);
+        moved.collected_at = text_lend(identity_collected_at(said));
         return identity_same_across_channels(said, &(struct result){stands->report, &moved});
     }
 

@@ -3,12 +3,12 @@
 #include "node/results/clinical/subject.h"
 #include "node/results/publish/stand_in.h"
 #include "node/results/publish/steps.h"
+#include "proto/day.h"
 
 /* The note's line begins so, and ends with the time of the later report.  It is published. */
 #define ANNOUNCEMENT "此冰冻切片已有后续病理报告，最终诊断以石蜡报告为准："
 
 enum {
-    DAY_S = 86400,
     PARAFFIN_DAYS = 14 /* how long after a frozen section its paraffin report may be dated */
 };
 

@@ -49,8 +49,7 @@ readings_note(struct publisher *publisher, uint64_t leaf, const struct plan_step
         snprintf(unique, sizeof unique, "%llx", (unsigned long long)leaf);
         TRY(numbers_seal(
             publisher,
-            &(Hr__Identifier){.type = unique, .value = (char *)(uintptr_t)publisher->reading},
-            &box));
+            &(Hr__Identifier){.type = unique, .value = text_lend(publisher->reading)}, &box));
         value = (struct view){box->sealed.data, box->sealed.len};
     }
 

@@ -1,9 +1,10 @@
 #include "node/results/publish/relocation.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
-enum { DAY_S = 86400, NAME_CHARS = INSTITUTION_CHARS_MAX + 8 };
+enum { NAME_CHARS = INSTITUTION_CHARS_MAX + 8 };
 
 /* Build the key of a member's confirmation, which shares SPACE_RETURNED with rows keyed by log
  * name. */

@@ -30,7 +30,7 @@ rename_specimen(char **name, const Hr__Report *earlier, const char *reading)
         const char *stored = identity_specimen(&(struct result){earlier, earlier->items[i]});
         if (strcmp(stored, *name) != 0 &&
             (are_listed(reading, stored, *name) || are_listed(reading, *name, stored))) {
-            *name = (char *)(uintptr_t)stored;
+            *name = text_lend(stored);
             return true;
         }
     }

@@ -3,10 +3,11 @@
 #include "node/results/publish/awaiting.h"
 #include "node/results/publish/part.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
 /* On its first day, a waiting correction is left to the task about its record or source. */
-enum { CORRECTION_PATIENCE_S = 86400 };
+enum { CORRECTION_PATIENCE_S = DAY_S };
 
 static enum awaiting
 gravest_awaiting(const struct plan_step *step)

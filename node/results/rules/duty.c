@@ -1,14 +1,13 @@
 #include "node/results/rules/duty.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/charter/hosts.h"
 #include "node/core/charter/listing.h"
 #include "node/core/charter/pack_row.h"
 #include "node/core/charter/quality_row.h"
 #include "node/results/rules/jurisdiction.h"
-
-enum { DAY_S = 86400 };
 
 struct hr_decision
 duty_of_item(const struct policy_set *policy, const Hr__PolicyRow *row, struct hr_text code,

@@ -186,7 +186,7 @@ try_pack(const struct mark_issuer_state *issuer, const struct mark_probe *probe,
     Hr__Report report = HR__REPORT__INIT;
     charter_time_text(probe->at_s, examined);
     charter_date(probe->at_s, day);
-    item.code = (char *)(uintptr_t)probe->code;
+    item.code = text_lend(probe->code);
     item.device = probe->names_device ? device : item.device;
     report.items = items;
     report.n_items = 1;

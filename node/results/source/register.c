@@ -11,12 +11,13 @@
 #include "node/results/publish/steps.h"
 #include "node/results/source/wordings.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "proto/row.h"
 #include "store/cursor.h"
 #include "store/index.h"
 #include "store/kv.h"
 
-enum { NAME_BYTES = 2 + PROFILE_NAME_BYTES_MAX + SIGHTING_PLACE_BYTES, DAY_S = 86400 };
+enum { NAME_BYTES = 2 + PROFILE_NAME_BYTES_MAX + SIGHTING_PLACE_BYTES };
 
 /* The value of sighting.last for a report that vanished.  Its row is kept to preserve
  * `sent_s`. */
@@ -207,8 +208,8 @@ key_of(const struct source_register *sources, const struct sighting *sighting,
     if (sighting->id_type[0] == '\0') {
         put_be64(person, numbers_own(&issuer, sighting->id));
     } else {
-        const Hr__Identifier id = {.type = (char *)(uintptr_t)sighting->id_type,
-                                   .value = (char *)(uintptr_t)sighting->id};
+        const Hr__Identifier id = {.type = text_lend(sighting->id_type),
+                                   .value = text_lend(sighting->id)};
         identity_person(publish_identity_key(&issuer), &id, person);
     }
     identity_number(publish_identity_key(&issuer), sources->source, sighting->number,

@@ -3,10 +3,11 @@
 #include "node/results/clinical/limits.h"
 #include "node/results/publish/assessment.h"
 #include "node/results/source/state.h"
+#include "proto/day.h"
 #include "proto/json/json_set.h"
 #include "proto/page.h"
 
-enum { COUNTED_MAX = 32, DAY_S = 86400 };
+enum { COUNTED_MAX = 32 };
 
 bool
 wordings_needs_confirmation(const Hr__Report *report, const Hr__Item *item)

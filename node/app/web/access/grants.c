@@ -6,8 +6,9 @@
 #include "node/app/web/turn.h"
 #include "proto/base.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
-enum { DAYS_MAX = 3650, DAY_S = 86400, FIELD_CHARS = 128 };
+enum { DAYS_MAX = 3650, FIELD_CHARS = 128 };
 static const char grant_path[] = "/access/patient/grant";
 static const char usual_days[] = "30";
 

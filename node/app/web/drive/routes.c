@@ -1,6 +1,7 @@
 #include "node/app/web/drive/routes.h"
 
 #include "node/app/web/turn.h"
+#include "proto/day.h"
 
 /* The result of the current request, for display.  The page keeps no state between requests. */
 struct drive_visit {
@@ -180,12 +181,12 @@ put_member(struct page *page, const json_t *member, int64_t now_s)
     put_acknowledged(page, member);
     if (known_s == 0) {
         page_html(page, "<td class=%s>%s", late ? "ask" : "s", _("Nothing has arrived yet"));
-    } else if (late && now_s - known_s < 86400) {
+    } else if (late && now_s - known_s < DAY_S) {
         /* A member that was last reached over the network is late after minutes. */
         page_html(page, "<td class=ask>%s", _("Out of contact: please telephone"));
     } else if (late) {
         page_html(page, _("<td class=ask>No news for %lld days: please telephone"),
-                  (now_s - known_s) / 86400);
+                  (now_s - known_s) / DAY_S);
     } else {
         page_html(page, "<td class=ok>%s", _("On time"));
     }

@@ -2,8 +2,9 @@
  * them. */
 #include "node/app/web/govern/shared_forms.h"
 #include "proto/base.h"
+#include "proto/day.h"
 
-enum { DAY_S = 86400, DUE_DAYS = 45 };
+enum { DUE_DAYS = 45 };
 
 static bool
 is_due(const struct screen *screen, const struct document_state *state)

@@ -5,8 +5,9 @@
 #include "node/app/web/office/pages.h"
 #include "node/oversight/audit/group.h"
 #include "node/oversight/office/problems.h"
+#include "proto/day.h"
 
-enum { OVERDUE_S = 2 * OFFICE_DAY_S, LOG_MEGABYTES_MAX = 15 };
+enum { OVERDUE_S = 2 * DAY_S, LOG_MEGABYTES_MAX = 15 };
 static_assert(LOG_MEGABYTES_MAX * 1000000 < LIVE_BUNDLE_BYTES_MAX, "it can be uploaded");
 
 static const char *

@@ -1,6 +1,7 @@
 /* web/office/members.c: silent hospitals and feeds, quality status, and expiring documents. */
 #include "node/app/web/office/pages.h"
 #include "proto/base.h"
+#include "proto/day.h"
 
 enum { SOON_DAYS = 30 };
 
@@ -200,20 +201,19 @@ silent_card(struct office *office)
         const int64_t since_s = silent_since_s(member);
         if (is_silent(member)) {
             count++;
-            page_html(
-                &office->out,
-                "%p<li><b class=\"end %s\">%p</b><b>%s</b> <span "
-                "class=s>%s</span><div>%p</div>",
-                ((struct markup){count == 1 ? "<ul class=lines>" : ""}).html,
-                member->unreachable ? "bad" : "warn",
-                (since_s <= 0 || office->query.now_s - since_s < OFFICE_DAY_S
-                     ? NOTHING
-                     : office_html(office, _("for %s d"),
-                                   office_number((uint64_t)(office->query.now_s - since_s) /
-                                                 OFFICE_DAY_S)
-                                       .text))
-                    .html,
-                member->name, member->telephone, silence(office, member).html);
+            page_html(&office->out,
+                      "%p<li><b class=\"end %s\">%p</b><b>%s</b> <span "
+                      "class=s>%s</span><div>%p</div>",
+                      ((struct markup){count == 1 ? "<ul class=lines>" : ""}).html,
+                      member->unreachable ? "bad" : "warn",
+                      (since_s <= 0 || office->query.now_s - since_s < DAY_S
+                           ? NOTHING
+                           : office_html(office, _("for %s d"),
+                                         office_number(
+                                             (uint64_t)(office->query.now_s - since_s) / DAY_S)
+                                             .text))
+                          .html,
+                      member->name, member->telephone, silence(office, member).html);
         }
     }
 

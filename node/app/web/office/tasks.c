@@ -5,6 +5,7 @@
 #include "node/app/web/govern/shared_forms.h"
 #include "node/app/web/office/pages.h"
 #include "node/core/net/todo.h"
+#include "proto/day.h"
 
 enum { TASKS_OF_A_KIND = 3, NOTICE_DAYS = 31 };
 
@@ -83,7 +84,7 @@ static bool
 is_distant(const struct office *office, const json_t *reminder)
 {
     const struct office_text horizon =
-        office_date(office->query.now_s + (int64_t)NOTICE_DAYS * OFFICE_DAY_S);
+        office_date(office->query.now_s + (int64_t)NOTICE_DAYS * DAY_S);
     return !json_says(reminder, "what", "rectifying") &&
            strcmp(json_text(reminder, "by"), horizon.text) >= 0;
 }

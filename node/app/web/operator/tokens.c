@@ -1,5 +1,6 @@
 /* web/operator/tokens.c: the page that manages accounts and access tokens. */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/app/web/operator/invitations.h"
 #include "node/app/web/operator/setup.h"
@@ -480,7 +481,7 @@ create(struct turn *turn, bool invites, const char *user)
 
     turn_field(turn, "member", chosen.member, sizeof chosen.member);
     if (invites) {
-        chosen.expires_s = count == 0 ? 0 : turn->q->now_s + (int64_t)count * 86400;
+        chosen.expires_s = count == 0 ? 0 : turn->q->now_s + (int64_t)count * DAY_S;
         return invite(turn, text_trim(text_view(name)), &chosen, user);
     }
 

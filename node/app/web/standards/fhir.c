@@ -5,6 +5,7 @@
 #include "node/app/web/standards/caller.h"
 #include "node/results/documents/resources.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 static const char *const types[] = {"DiagnosticReport", "Observation", "ImagingStudy"};
 
@@ -40,7 +41,6 @@ post(struct turn *turn, const char *type)
 static void
 metadata(struct turn *turn)
 {
-    enum { DAY_S = 86400 };
     struct civil day = civil_from_days((int32_t)(turn->q->now_s / DAY_S));
     json_t *resources = json_array();
     for (size_t i = 0; i < sizeof types / sizeof *types; i++) {

@@ -1,6 +1,7 @@
 /* archive/daemon/archiver.c: archives one block at a time between the turns of the event loop,
  * and reports the archive and the growth of the disks in the status. */
 #include "proto/base.h"
+#include "proto/day.h"
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -16,7 +17,6 @@ enum {
     REST_FACTOR = 3, /* archiving takes at most a quarter of the loop's time */
     OWN_EXCHANGE_DAYS = 7,
     QUARTER_DAYS = 92,
-    SECONDS_A_DAY = 86400,
     NOTE_BYTES = 4096,
     TEXT_CHARS = 1024
 };
@@ -76,7 +76,7 @@ limit_of(struct engine *engine, struct store_txn *txn, const struct store_log *l
         return STATUS_OK;
     }
 
-    TRY(archive_due(txn, log, engine_now_ms() / 1000 - days * SECONDS_A_DAY, &due));
+    TRY(archive_due(txn, log, engine_now_ms() / 1000 - days * DAY_S, &due));
     archiver->needs_note[log->id] = due.needs_note;
     *limit = due.to;
     return STATUS_OK;

@@ -5,6 +5,7 @@
 #include "node/core/engine/parts.h"
 #include "node/core/engine/warnings.h"
 #include "node/core/home/backup_history_io.h"
+#include "proto/day.h"
 #include "proto/timer.h"
 #include "store/misses.h"
 
@@ -15,8 +16,8 @@ enum {
     COMMAND_SLICE_MS = 100,
     /* The pause after a pass lasts this many times as long as the pass, up to REST_MS_MAX. */
     REST_FACTOR = 20,
-    REST_MS_MAX = 7 * 86400 * 1000,
-    RECOVERED_SHOWN_S = 86400
+    REST_MS_MAX = 7 * DAY_MS,
+    RECOVERED_SHOWN_S = DAY_S
 };
 
 struct missing {

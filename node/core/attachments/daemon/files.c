@@ -9,6 +9,7 @@
 #include "node/core/attachments/vault_io.h"
 #include "node/core/engine/parts.h"
 #include "node/core/engine/warnings.h"
+#include "proto/day.h"
 #include "proto/pbcheck.h"
 #include "proto/timer.h"
 
@@ -18,7 +19,7 @@ enum {
     SWEEP_MS = 1000,
     SLICE_MS = 10,
     FOLDERS = 256,
-    ORPHANS_MS = 86400 * 1000,
+    ORPHANS_MS = DAY_MS,
     RESERVE_BYTES = 64 << 20
 };
 

@@ -1,6 +1,7 @@
 /* digest/daemon/digests.c: publishes the digests of our own log, in networks that have them
  * (node/core/digest/schedule.h). */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/digest/collection.h"
 #include "node/core/digest/make.h"
@@ -26,7 +27,6 @@ digests_in(const struct network *network)
 
 enum {
     LOOK_MS = 1000,
-    DAY_S = 86400,
     /* The pause after a tidying step lasts this many times as long as the step. */
     TIDY_PAUSES = 2,
     OLD_LOOK_MS = 3600 * 1000, /* the interval between checks for expired digests */

@@ -11,15 +11,10 @@
 #include "node/core/tokens/daemon/current.h"
 #include "node/core/tokens/staff_number.h"
 #include "node/core/tokens/token_io.h"
+#include "proto/day.h"
 #include "proto/json/json_set.h"
 
-enum {
-    PERSONS_NAMED_MAX = 20,
-    HOUR_S = 3600,
-    DAY_S = 86400,
-    URGENT_S = 3 * DAY_S,
-    EXPIRED_S = 7 * DAY_S
-};
+enum { PERSONS_NAMED_MAX = 20, HOUR_S = 3600, URGENT_S = 3 * DAY_S, EXPIRED_S = 7 * DAY_S };
 
 static void
 add(json_t *list, const struct live_token *token, const char *state, int64_t at_s)

@@ -57,8 +57,7 @@ enum status
 choices_call(struct rpc *rpc, struct store_txn *txn)
 {
     char value[IDENTIFIER_CHARS_MAX + 1];
-    const Hr__Identifier id = {.type = (char *)(uintptr_t)json_text(rpc->args, "type"),
-                               .value = value};
+    const Hr__Identifier id = {.type = text_lend(json_text(rpc->args, "type")), .value = value};
     const char *why =
         engine_identifier(rpc->network, id.type, json_text(rpc->args, "value"), value);
     if (why != NULL) {

@@ -7,8 +7,8 @@ static Hr__Identifier
 identifier_in(const json_t *args, const char *name)
 {
     Hr__Identifier id = HR__IDENTIFIER__INIT;
-    id.type = (char *)(uintptr_t)json_text(json_object_get(args, name), "type");
-    id.value = (char *)(uintptr_t)json_text(json_object_get(args, name), "value");
+    id.type = text_lend(json_text(json_object_get(args, name), "type"));
+    id.value = text_lend(json_text(json_object_get(args, name), "value"));
     return id;
 }
 

@@ -51,8 +51,8 @@ log_change(struct opting *opting, const char *member, struct store_txn *txn)
     acting_mark(&entry, member);
     kept.type = opting->type;
     kept.value = opting->value;
-    kept.person = (char *)(uintptr_t)opting->stated.person;
-    kept.token = (char *)(uintptr_t)opting->stated.token;
+    kept.person = text_lend(opting->stated.person);
+    kept.token = text_lend(opting->stated.token);
     randombytes_buf(salt, sizeof salt);
     TRY(engine_exch_log(network, txn, &entry, &index));
     return kept_put(txn, network->ledger_key, network->exch.id, index, salt, &kept);

@@ -14,6 +14,7 @@
 #include "node/exchange/images/cli/connect.h"
 #include "node/exchange/images/cli/parcel.h"
 #include "node/exchange/images/scratch_io.h"
+#include "proto/day.h"
 #include "proto/frame.h"
 
 enum {
@@ -666,8 +667,7 @@ drop_old(void *ctx, const char *path, const char *name)
     time_t days = home_io_path(path, PARCEL_LIST, list) == STATUS_OK && stat(list, &sb) == 0
                       ? KEPT_DAYS
                       : 1;
-    if (stat(days == 1 ? path : list, &sb) == 0 &&
-        sb.st_mtime < time(NULL) - days * 24 * 3600) {
+    if (stat(days == 1 ? path : list, &sb) == 0 && sb.st_mtime < time(NULL) - days * DAY_S) {
         remove_parcel(path);
     }
 }

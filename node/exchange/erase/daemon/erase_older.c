@@ -3,9 +3,9 @@
 
 #include "node/exchange/erase/daemon/erase.h"
 #include "node/results/publish/daemon/publishing.h"
+#include "proto/day.h"
 
 enum {
-    DAY_S = 86400,
     SLICE_MS = 5,
     AT_ONCE = 16 /* leaves per commit; few, because a look-up may wait */
 };

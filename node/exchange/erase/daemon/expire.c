@@ -5,8 +5,9 @@
 #include "node/core/logs/walk.h"
 #include "node/exchange/erase/access_record.h"
 #include "node/exchange/erase/daemon/erase.h"
+#include "proto/day.h"
 
-enum { DAY_MS = 86400 * 1000, FIRST_MS = 1000, AGAIN_MS = 60 * 1000 };
+enum { FIRST_MS = 1000, AGAIN_MS = 60 * 1000 };
 
 extern const struct part engine_expire_part;
 

@@ -13,9 +13,10 @@
 #include "node/results/publish/journal/grants.h"
 #include "node/results/publish/opt_out_act.h"
 #include "node/results/publish/persons.h"
+#include "proto/day.h"
 #include "proto/list.h"
 
-enum { GRANTED_S = 60 * 86400 /* A grant lasts through a dispute and its correction. */ };
+enum { GRANTED_S = 60 * DAY_S /* A grant lasts through a dispute and its correction. */ };
 
 bool
 erase_is_kept(const struct erase_who *who, uint64_t leaf)

@@ -11,6 +11,7 @@
  * "images-came" takes a LIST file as a blob, and returns {name, folder, reason, secret,
  * images}.  All three RPCs may also carry `attachments`, a list of hashes. */
 #include "proto/base.h"
+#include "proto/day.h"
 #include <sodium.h>
 
 #include "crypto/blake2b.h"
@@ -33,7 +34,6 @@ enum {
     ID_BYTES = 8,
     WANTED_MAX = 200
 };
-#define DAY_MS UINT64_C(86400000)
 
 /* ---- requests that came by letter -------------------------------------------------------- */
 
@@ -246,8 +246,8 @@ make_list(const struct packing *packing, const json_t *args, struct frame_queue 
         st = STATUS_BAD_KEY;
     }
 
-    letter.from = (char *)(uintptr_t)network->exch.origin;
-    letter.to = (char *)(uintptr_t)packing->to;
+    letter.from = text_lend(network->exch.origin);
+    letter.to = text_lend(packing->to);
 
     /* This letter is outside the numbered sequence of ordinary letters. */
     letter.number = INT64_MAX;

@@ -10,11 +10,11 @@
 #include "node/exchange/bundle/file.h"
 #include "node/exchange/images/images.h"
 #include "node/exchange/recall/rows.h"
+#include "proto/day.h"
 #include "proto/wire.pb-c.h"
 #include "store/kv.h"
 
 enum { NAME_CHARS = ORIGIN_CHARS_MAX + 24 };
-#define DAY_MS UINT64_C(86400000)
 
 /* ---- received parcels -------------------------------------------------------------------- */
 
@@ -222,7 +222,7 @@ engine_parcel_ask(const struct network *network, struct store_txn *txn, const ch
         return STATUS_BAD_KEY;
     }
 
-    which.origin = (char *)(uintptr_t)origin;
+    which.origin = text_lend(origin);
     which.index = leaf;
     ask.what = IMAGES_TRAVEL;
     ask.leaf = &which;

@@ -5,6 +5,7 @@
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/exchange/lookup/answer/caveat_find.h"
 #include "node/exchange/lookup/lookup.h"
+#include "proto/day.h"
 #include "proto/list.h"
 
 static const Hr__Answer__Result *
@@ -66,7 +67,7 @@ add_unread(struct caveat_list *list, const Hr__Answer__Lookup *answer,
     char report[ALERT_CHARS], why[ALERT_CHARS];
     const char *name = result->issuer_name[0] != '\0' ? result->issuer_name : result->issuer;
     const bool left = result->issuer_left[0] != '\0';
-    const bool recent = answer->at - result->not_after <= (int64_t)LOOKUP_CRITICAL_DAYS * 86400;
+    const bool recent = answer->at - result->not_after <= (int64_t)LOOKUP_CRITICAL_DAYS * DAY_S;
     describe_report(answer, result, report);
     const char *hospital = caveat_hospital(list->memory, name, result->issuer_telephone);
     const char *danger = recent && !left ? _(" It may hold a critical value; ask there.") : "";

@@ -1,12 +1,11 @@
 #include "node/exchange/lookup/answer/description.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/exchange/lookup/later_reports.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
-
-enum { DAY_S = 86400 };
 
 Hr__Answer__Critical *
 description_of_day(struct lookup *lookup, char *institution, uint16_t examined_day)
@@ -98,21 +97,21 @@ description_of_value(struct lookup *lookup, const struct value *value)
     const char *at = together_examined_at(&(struct result){report, value->item}, 0);
     const char *side = value_side_name(value_seen(value->item));
     if (at[0] != '\0') {
-        description->examined_at = (char *)(uintptr_t)at;
+        description->examined_at = text_lend(at);
     }
     if (side != NULL) {
-        description->interval = (char *)(uintptr_t)side;
+        description->interval = text_lend(side);
     }
 
     description->opened = true;
     description->item = value->item->code;
-    description->name = (char *)(uintptr_t)name_in_alarm(lookup, value);
+    description->name = text_lend(name_in_alarm(lookup, value));
     description->value =
         value->item->value[0] != '\0' ? value->item->value : report->impression;
     description->unit = value->item->unit;
     description->reference = value->item->reference;
     description->report_id = report->report_id;
-    description->status = (char *)(uintptr_t)value_status(value);
+    description->status = text_lend(value_status(value));
     description->critical = value->assessed.critical;
     description->unclear = value->assessed.unclear;
     description->in_doubt = lookup_is_in_doubt(value->leaf, value->item);

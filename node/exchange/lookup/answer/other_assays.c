@@ -1,13 +1,14 @@
 #include "node/exchange/lookup/answer/other_assays.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/exchange/lookup/answer/description.h"
 #include "node/exchange/lookup/answer/value_alarm.h"
 #include "node/exchange/lookup/entries.h"
 #include "node/results/clinical/limits.h"
 
-enum { DAY_MS = 86400 * 1000, CHINA_OFFSET_MS = 8 * 3600 * 1000 };
+enum { CHINA_OFFSET_MS = 8 * 3600 * 1000 };
 
 /* A bedside device often prints no interval, and may then flag every value as normal.  The
  * usual interval of its analyte judges such a value. */
@@ -116,7 +117,7 @@ other_assays_list(const struct values *all, Hr__Answer__Lookup *answer)
             if (is_unread_assay(leaf, i)) {
                 Hr__Answer__Assay assay = HR__ANSWER__ASSAY__INIT;
                 assay.value = description_of_report(lookup, &leaf->c);
-                assay.asked = (char *)(uintptr_t)lookup->question.items[i];
+                assay.asked = text_lend(lookup->question.items[i]);
                 assay.examined_ms = (leaf->c.brief.day + INT64_C(1)) * DAY_MS - CHINA_OFFSET_MS;
                 append(lookup, assay, answer);
             }
@@ -129,7 +130,7 @@ other_assays_add_unread(struct lookup *lookup, const char *asked, int64_t examin
                         Hr__Answer__Lookup *answer)
 {
     Hr__Answer__Assay assay = HR__ANSWER__ASSAY__INIT;
-    assay.asked = (char *)(uintptr_t)asked;
+    assay.asked = text_lend(asked);
     assay.examined_ms = examined_ms;
     append(lookup, assay, answer);
 }

@@ -8,6 +8,7 @@
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/journal/rebuild.h"
 #include "node/results/source/daemon/sources.h"
+#include "proto/day.h"
 
 extern const struct part engine_blind_spots_part;
 
@@ -45,7 +46,7 @@ missing_epoch(const struct network *network, int64_t at_s)
     const Hr__NetworkEpoch *const *epochs;
     const size_t count = network->left ? 0 : charter_epochs(network->charter, &epochs);
     charter_settings(network->charter, &settings);
-    const int64_t since_s = at_s - (int64_t)settings.look_back_days * 86400;
+    const int64_t since_s = at_s - (int64_t)settings.look_back_days * DAY_S;
     for (size_t i = 0; i < count; i++) {
         const bool needed = epochs[i]->ended == 0 || (int64_t)epochs[i]->ended > since_s;
         if (needed && !has_key(network, epochs[i]->epoch)) {
@@ -240,7 +241,7 @@ blind_spots_describe(const struct network *network, const struct lookup *lookup,
     out->telephone = unseen->member->telephone;
     out->reports = unseen->reports;
     out->waiting = unseen->waiting;
-    out->newest = (int64_t)unseen->newest_day * 86400;
+    out->newest = (int64_t)unseen->newest_day * DAY_S;
     out->received = unseen->reports == 0 && unseen->received;
     out->heard = out->received ? unseen->heard_s : 0;
     out->cut_off = unseen->cut_off;

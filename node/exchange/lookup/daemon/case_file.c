@@ -128,7 +128,7 @@ set_fate(const struct lookup_run *run, struct store_txn *txn,
     to->new_value = arena_text(&run->lookup->memory,
                                text_view(recall_translated(correction.new_value).text));
     to->misfiled =
-        (char *)(uintptr_t)correction_misfiled_words(run->network, &correction, outcome->item);
+        text_lend(correction_misfiled_words(run->network, &correction, outcome->item));
 }
 
 static bool
@@ -151,7 +151,7 @@ shares_text_with_sensitive_test(const struct lookup *lookup,
     const Hr__Kept *kept = outcome->kept;
     OUTCOMES_EACH (other, &lookup->visit) {
         Hr__Answer__Acceptance test = HR__ANSWER__ACCEPTANCE__INIT;
-        test.item = (char *)(uintptr_t)other->item;
+        test.item = text_lend(other->item);
         if (strcmp(other->kept->paper, kept->paper) == 0 &&
             strcmp(other->kept->decided_value, kept->decided_value) == 0 &&
             names_sensitive_test(lookup, &test)) {
@@ -171,16 +171,16 @@ set_typed_fate(const struct lookup_run *run, const struct visit_outcome *outcome
     const char *printed = json_text(sheet, "printed");
     if (json_says(sheet, "printed", to->value) &&
         json_array_size(json_object_get(sheet, "items")) > 1) {
-        to->part = (char *)(uintptr_t)json_text(sheet, "name");
+        to->part = text_lend(json_text(sheet, "name"));
     }
     to->is_removed = outcome->is_removed;
     if (printed[0] != '\0' && strcmp(printed, to->value) != 0 &&
         to->fate == HR__ANSWER__ACCEPTANCE__FATE__stands) {
         to->fate = HR__ANSWER__ACCEPTANCE__FATE__corrected;
-        to->new_value = (char *)(uintptr_t)printed;
+        to->new_value = text_lend(printed);
     }
     if (to->value[0] != '\0' && shares_text_with_sensitive_test(run->lookup, outcome)) {
-        to->value = to->new_value = (char *)(uintptr_t)"";
+        to->value = to->new_value = text_lend("");
     }
 }
 
@@ -192,7 +192,7 @@ set_dispute(const struct lookup_run *run, struct store_txn *txn,
     THEN(run->lookup->memory.trouble,
          doubt_find_open(txn, run->network->name, run->network->engine->institution,
                          outcome->origin, outcome->leaf, &open));
-    to->doubted = (char *)(uintptr_t)doubt_reason_name(open.reason);
+    to->doubted = text_lend(doubt_reason_name(open.reason));
 }
 
 /* Whoever fetches the case file has not ordered the test, so a sensitive one is not named.
@@ -220,9 +220,9 @@ describe(const struct lookup_run *run, struct store_txn *txn,
          const struct visit_outcome *outcome, Hr__Answer__Acceptance *to)
 {
     const struct lookup *lookup = run->lookup;
-    to->item = (char *)(uintptr_t)outcome->item;
+    to->item = text_lend(outcome->item);
     to->value = outcome->kept->decided_value;
-    to->examined_at = (char *)(uintptr_t)outcome->examined_on;
+    to->examined_at = text_lend(outcome->examined_on);
     to->side = outcome->kept->side;
     to->precedes_admission = outcome->precedes_admission;
     to->person = outcome->kept->person;
@@ -238,7 +238,7 @@ describe(const struct lookup_run *run, struct store_txn *txn,
         char issuer[INSTITUTION_CHARS_MAX + 1];
         recall_issuer(txn, run->network->name, outcome->origin, outcome->leaf, issuer);
         const Hr__MemberRow *member = charter_member(lookup->place.charter, issuer);
-        to->issuer_name = member == NULL ? (char *)(uintptr_t)outcome->origin : member->name;
+        to->issuer_name = member == NULL ? text_lend(outcome->origin) : member->name;
         to->report_id = outcome->kept->report;
         set_fate(run, txn, outcome, to);
         set_lack(lookup, outcome, to);
@@ -310,7 +310,7 @@ case_file_answer(const struct lookup_run *run, Hr__Answer__Lookup *answer)
         }
         entry->at_ms = outcome->at_ms;
         entry->ended_ms = outcome->ended_ms;
-        entry->asked = (char *)(uintptr_t)outcome->asked;
+        entry->asked = text_lend(outcome->asked);
         entry->is_repeat = !outcome->is_accepted;
     }
 

@@ -112,7 +112,7 @@ describe(const struct lookup_run *run, struct store_txn *txn,
     const Hr__Kept *said = texts_of(run, txn, doubt);
     dispute->item = arena_text(
         &lookup->memory, (struct view){(const uint8_t *)said->note, strcspn(said->note, "\n")});
-    dispute->reason = (char *)(uintptr_t)doubt_reason_name(doubt->count);
+    dispute->reason = text_lend(doubt_reason_name(doubt->count));
     dispute->is_askers =
         said->person[0] != '\0' && staff_is_same(said->person, run->stated.person);
     dispute->arrived = has_arrived(run, txn, &leaf->c, doubt);
@@ -127,7 +127,7 @@ describe(const struct lookup_run *run, struct store_txn *txn,
 
     const bool is_own_test = result->item != NULL && strcmp(result->code, dispute->item) == 0;
     if (!is_own_test && !may_be_shown(lookup, leaf, dispute)) {
-        dispute->item = dispute->answer_note = (char *)(uintptr_t)"";
+        dispute->item = dispute->answer_note = text_lend("");
     }
     return dispute;
 }

@@ -269,7 +269,7 @@ has_sensitive_test(const struct lookup_run *run, const json_t *items, bool unles
     static const Hr__Report no_report = HR__REPORT__INIT;
     JSON_EACH (code, items) {
         Hr__Item item = HR__ITEM__INIT;
-        item.code = (char *)(uintptr_t)json_string_value(code);
+        item.code = text_lend(json_string_value(code));
         if (item.code != NULL && !(unless_ordered && is_ordered(run, item.code)) &&
             screen_is_sensitive(run->network, &no_report, &item)) {
             return true;
@@ -282,9 +282,9 @@ static bool
 is_sensitive(const struct lookup_run *run, const json_t *sheet)
 {
     Hr__Report report = HR__REPORT__INIT;
-    report.findings = (char *)(uintptr_t)json_text(sheet, "printed");
+    report.findings = text_lend(json_text(sheet, "printed"));
     Hr__Item named = HR__ITEM__INIT;
-    report.note = named.name = (char *)(uintptr_t)json_text(sheet, "name");
+    report.note = named.name = text_lend(json_text(sheet, "name"));
     const bool is_free = json_array_size(items_of(sheet)) == 0;
     return has_sensitive_test(run, json_object_get(sheet, "typed_for"), false) ||
            screen_is_sensitive(run->network, &report, NULL) ||
@@ -385,7 +385,7 @@ folder_sheets_offer(struct lookup_run *run)
 static char *
 text_of(const json_t *object, const char *name)
 {
-    return (char *)(uintptr_t)json_text(object, name);
+    return text_lend(json_text(object, name));
 }
 
 /* A part under a free name is never offered, but that name may say which tests it has. */
@@ -427,18 +427,18 @@ describe(struct lookup_run *run, const json_t *sheet, const json_t *acceptors,
     to->accepted_by = arena_text(&run->lookup->memory,
                                  text_view(json_text(acceptors, json_string_value(words))));
     to->ordered = ordered_count > 0;
-    to->mark = json_is_string(mark) ? (char *)(uintptr_t)json_string_value(mark) : to->mark;
+    to->mark = json_is_string(mark) ? text_lend(json_string_value(mark)) : to->mark;
     to->film = json_flag(paper, "film");
     to->critical = json_flag(paper, "critical");
-    to->printed = (char *)(uintptr_t)text_for_order(run, sheet, "printed");
-    to->name = (char *)(uintptr_t)text_for_order(run, sheet, "name");
+    to->printed = text_lend(text_for_order(run, sheet, "printed"));
+    to->name = text_lend(text_for_order(run, sheet, "name"));
 
     const size_t count = to->ordered ? ordered_count : json_array_size(items_of(sheet));
     to->items = pb_take(&run->lookup->memory, (count + 1) * sizeof *to->items);
     for (size_t i = 0; to->items != NULL && i < count; i++) {
         const char *code =
             to->ordered ? ordered[i] : code_here(run, json_array_get(items_of(sheet), i));
-        to->items[to->n_items++] = (char *)(uintptr_t)code;
+        to->items[to->n_items++] = text_lend(code);
     }
     return true;
 }

@@ -1,6 +1,7 @@
 #include "node/exchange/lookup/daemon/lookup_rate.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 #include <sodium.h>
 
 #include "node/core/charter/store.h"
@@ -26,7 +27,7 @@ enum {
     SLICE_SEARCHES = 16,
     SLICE_BYTES = 512 * 1024,
     EARLIER_ENTRIES_MAX = 4096,
-    TWO_QUARTERS_S = 184 * 86400
+    TWO_QUARTERS_S = 184 * DAY_S
 };
 
 /* ---- from when examinations count ---- */

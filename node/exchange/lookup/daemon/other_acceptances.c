@@ -114,7 +114,7 @@ static bool
 takes_back(const struct repeat *repeat, const struct visit_outcome *acceptance)
 {
     Hr__Kept kept = HR__KEPT__INIT;
-    kept.person = (char *)(uintptr_t)repeat->there->stated.person;
+    kept.person = text_lend(repeat->there->stated.person);
     struct visit_outcome both[] = {
         *acceptance,
         {.asked = acceptance->asked, .kept = &kept, .at_ms = (int64_t)repeat->there->at_ms}};
@@ -145,8 +145,8 @@ adapt_reason(const struct repeat *repeat, const Hr__Decided *decided, json_t *ar
     const char *note = json_text(repeat->args, "note");
     bool is_accepted = rules_accept(repeat, decided, NULL, false);
     JSON_EACH (code, json_object_get(repeat->args, "codes")) {
-        is_accepted |= rules_accept(repeat, decided, (char *)(uintptr_t)json_string_value(code),
-                                    note[0] != '\0');
+        is_accepted |=
+            rules_accept(repeat, decided, text_lend(json_string_value(code)), note[0] != '\0');
     }
 
     /* A repeat that was forced past its own rules stays unjustified. */

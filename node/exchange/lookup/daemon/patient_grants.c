@@ -37,13 +37,13 @@ patient_grants_log(struct network *network, struct store_txn *txn, const struct 
     }
 
     Hr__Kept kept = HR__KEPT__INIT;
-    kept.type = (char *)(uintptr_t)change->type;
-    kept.value = (char *)(uintptr_t)change->value;
-    kept.report = (char *)(uintptr_t)change->report_id;
-    kept.grantee = (char *)(uintptr_t)change->grantee;
+    kept.type = text_lend(change->type);
+    kept.value = text_lend(change->value);
+    kept.report = text_lend(change->report_id);
+    kept.grantee = text_lend(change->grantee);
     kept.granted_until = change->until_s;
-    kept.person = (char *)(uintptr_t)by->person;
-    kept.token = (char *)(uintptr_t)by->token;
+    kept.person = text_lend(by->person);
+    kept.token = text_lend(by->token);
 
     uint8_t salt[STORE_SALT_BYTES];
     uint64_t index;

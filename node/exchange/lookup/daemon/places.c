@@ -3,6 +3,7 @@
 #include "node/exchange/lookup/daemon/places.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 #include <sodium.h>
 
 #include "node/core/digest/shelf.h"
@@ -13,8 +14,7 @@ enum {
     ALL_MS = LOOKUP_SILENT_MS, /* timeout for all requests of one look-up together */
     FIRST_MS = ALL_MS / 2,     /* timeout for one holder, after which the next is asked */
     HEADS_MAX = 256,
-    HOLDERS_MAX = 3, /* the issuer and two witnesses */
-    DAY_S = 86400
+    HOLDERS_MAX = 3 /* the issuer and two witnesses */
 };
 
 /* These caches are shared by all look-ups in one network. */

@@ -62,10 +62,10 @@ log_access(const struct logging *logging, struct store_txn *txn, const char *nam
     uint64_t entry;
 
     Hr__Kept kept = HR__KEPT__INIT;
-    kept.type = (char *)(uintptr_t)json_text(patient, "type");
-    kept.value = (char *)(uintptr_t)json_text(patient, "value");
-    kept.person = (char *)(uintptr_t)json_text(logging->args, "person_id");
-    kept.token = (char *)(uintptr_t)json_text(logging->args, "token");
+    kept.type = text_lend(json_text(patient, "type"));
+    kept.value = text_lend(json_text(patient, "value"));
+    kept.person = text_lend(json_text(logging->args, "person_id"));
+    kept.token = text_lend(json_text(logging->args, "token"));
     randombytes_buf(salt, sizeof salt);
     kept_question(salt, kept.type, kept.value, NULL, 0, hash);
 

@@ -12,11 +12,12 @@
 #include "node/exchange/recall/phone_calls.h"
 #include "node/exchange/recall/proof.h"
 #include "node/exchange/recall/state_words.h"
+#include "proto/day.h"
 #include "proto/json/json_set.h"
 
 enum {
     USES_MAX = 256,
-    LETTER_ANSWER_MS = 14 * 24 * 3600 * 1000 /* how long a letter may go unanswered */
+    LETTER_ANSWER_MS = 14 * DAY_MS /* how long a letter may go unanswered */
 };
 
 /* An offline member is told by letter on a USB drive.  For it, only the time until it was last
@@ -31,7 +32,7 @@ recall_is_overdue(struct network *network, struct store_txn *txn, const struct r
     const struct coverage cover = engine_coverage(network, txn, row->who);
     uint64_t until = (uint64_t)place.now_ms, waits_since = 0;
     const bool gets_letters =
-        cover.by_drive && place.now_ms / 1000 - cover.known_s < (int64_t)LETTER_DAYS * 86400;
+        cover.by_drive && place.now_ms / 1000 - cover.known_s < (int64_t)LETTER_DAYS * DAY_S;
     if (gets_letters && mail_waits_since(txn, &place, row->who, &waits_since) == STATUS_OK) {
         until = (uint64_t)cover.known_s * 1000;
         bool travels =

@@ -24,6 +24,7 @@
 #include "node/results/publish/journal/journal.h"
 #include "node/results/publish/journal/settings.h"
 #include "node/results/source/profiles_io.h"
+#include "proto/day.h"
 #include "proto/timer.h"
 
 #define CODEMAP_FILE "codemap.csv"
@@ -32,8 +33,8 @@ enum {
     RETRY_MS = 5000,
     CODEMAP_BYTES_MAX = 64 << 20,
     WRITE_BYTES = 64 * 1024,
-    TOKENS_SHOWN_S = 7 * 86400,
-    DECISIONS_SHOWN_S = 30 * 86400 /* two rounds of a weekly drive, and time to act */
+    TOKENS_SHOWN_S = 7 * DAY_S,
+    DECISIONS_SHOWN_S = 30 * DAY_S /* two rounds of a weekly drive, and time to act */
 };
 static const char *const files[] = {PROFILES_FILE, CODEMAP_FILE, "tokens", ACCOUNTS_FILE};
 /* The name of the setting that records that a network gets no new results, so that a restore

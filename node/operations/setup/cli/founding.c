@@ -11,10 +11,11 @@
 #include "node/oversight/enrol/hospitals_io.h"
 #include "node/results/rules/jurisdiction.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 /* Quality is assessed every half-year, so the quality document goes stale sooner than the
  * others. */
-enum { DAY_S = 86400, VALID_DAYS = 365, QUALITY_VALID_DAYS = 190, WORD_CHARS = 24 };
+enum { VALID_DAYS = 365, QUALITY_VALID_DAYS = 190, WORD_CHARS = 24 };
 
 struct files {
     uint8_t *bytes[CHARTER_KIND_COUNT];

@@ -1,6 +1,7 @@
 /* status/daemon/certificates.c: reports when the HTTP and MLLP certificates expire, and warns
  * of unusable ones. */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "crypto/certificate.h"
 #include "node/core/engine/clock.h"
@@ -8,7 +9,7 @@
 #include "node/core/engine/warnings.h"
 #include "node/core/home/pages_root_io.h"
 
-enum { PEM_BYTES_MAX = 256 * 1024, URGENT_S = 7 * 86400, NOTICE_S = 30 * 86400 };
+enum { PEM_BYTES_MAX = 256 * 1024, URGENT_S = 7 * DAY_S, NOTICE_S = 30 * DAY_S };
 
 /* Return the expiry time of the certificate file `name` in Unix seconds, and write it to `out`
  * as text.  An unreadable file gives 0 and "". */

@@ -1,5 +1,6 @@
 /* status/daemon/upgrade_advice.c: the steps that remain after an update. */
 #include "proto/base.h"
+#include "proto/day.h"
 #include <time.h>
 #include <unistd.h>
 
@@ -11,7 +12,7 @@
 #include "store/kv.h"
 #include "store/log.h"
 
-enum { ADVICE_S = 30 * 86400, WHOLE_TEXTS_SINCE = 16, OWN_FINDINGS_SINCE = 17 };
+enum { ADVICE_S = 30 * DAY_S, WHOLE_TEXTS_SINCE = 16, OWN_FINDINGS_SINCE = 17 };
 
 static struct warning
 advice(const char *about, const char *command)

@@ -117,7 +117,7 @@ audit_export_by(struct cli *cli, const char *path, const struct charter *charter
                                               .threads = 1,
                                               .limits = trail_limits_default};
     const int code =
-        audit_logs(cli, TRAIL_VERIFY, &arguments, 2, (char *[]){NULL, (char *)(uintptr_t)path});
+        audit_logs(cli, TRAIL_VERIFY, &arguments, 2, (char *[]){NULL, text_lend(path)});
     if (limits != NULL && !cli->json) {
         fprintf(cli->out, "%s\n", json_text(limits, "text"));
     }

@@ -277,7 +277,7 @@ add_rules(const struct maker *maker, const Hr__Decided *decided, struct making *
                               (codes[2] != NULL && strcmp(item->code, codes[2]) == 0);
         for (size_t k = 1; is_named && k <= REPEAT_ITEM_FIELDS && file->n_items < fields_max;
              k++) {
-            file->items[file->n_items++] = (char *)(uintptr_t)network_item_get(item, k);
+            file->items[file->n_items++] = text_lend(network_item_get(item, k));
         }
     }
     if (decided->pack_hash.len != HASH_BYTES ||

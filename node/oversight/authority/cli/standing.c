@@ -2,6 +2,7 @@
  * action appends periods to the member's listings.  Where periods overlap, the last one
  * applies. */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/charter/listing.h"
 #include "node/oversight/authority/cli/propose.h"
@@ -51,7 +52,7 @@ readmit(struct new_periods *periods, const Hr__MemberRow *member, Hr__Listing pe
         /* Add an exit after the listing's last day, or the sanction would apply again from then
          * on. */
         const int64_t last = hr_date_parse((struct hr_text){period.to, strlen(period.to)}).day;
-        charter_date((last + 1) * 86400, exit_day);
+        charter_date((last + 1) * DAY_S, exit_day);
         Hr__Listing *gone = &periods->added[periods->count++];
         hr__listing__init(gone);
         gone->pack = period.pack;

@@ -2,6 +2,7 @@
  * connects to the members' port as a guest, and may send one request per session.  A stranger
  * without a known invitation is disconnected during the handshake. */
 #include "proto/base.h"
+#include "proto/day.h"
 #include <sodium.h>
 #include <sys/stat.h>
 
@@ -25,7 +26,7 @@ enum {
     RECOUNT_MS = 60 * 1000,
     CHUNK_BYTES = 256 * 1024,
     /* How long after its expiry the holder of an invitation can still ask for its state. */
-    KNOWN_S = 90 * 86400
+    KNOWN_S = 90 * DAY_S
 };
 
 struct listener {

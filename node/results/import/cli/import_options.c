@@ -18,6 +18,7 @@
 #include "node/results/import/import.h"
 #include "node/results/source/profiles_io.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -107,7 +108,7 @@ load_and_run(struct import *im, struct import_options *options, const struct cho
     options->now_s = (int64_t)time(NULL);
 
     /* Tomorrow is allowed: the date may already have changed in another time zone. */
-    options->today = (int32_t)(options->now_s / 86400) + 1;
+    options->today = (int32_t)(options->now_s / DAY_S) + 1;
     struct codemap *codemap = codemap_load(cli, choices->maps.at, choices->maps.count);
     if (codemap == NULL) {
         return CLI_TROUBLE;

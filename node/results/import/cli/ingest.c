@@ -1,6 +1,7 @@
 #include "node/results/import/cli/ingest.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 #include <time.h>
 
 #include "node/core/home/file_io.h"
@@ -9,8 +10,6 @@
 #include "node/results/import/review/files_io.h"
 #include "node/results/rules/cli/packs.h"
 #include "node/results/source/profiles_io.h"
-
-enum { DAY_S = 86400 };
 
 struct ingest_tables {
     struct codemap *map;

@@ -8,13 +8,14 @@
 #include "node/results/publish/identity.h"
 #include "node/results/publish/rereading.h"
 #include "node/results/source/sighting.h"
+#include "proto/day.h"
 #include "proto/list.h"
 #include "proto/pbcheck.h"
 #include "proto/report.h"
 
 enum {
     EARLIER_MAX = 4,
-    EARLIER_KEPT_S = 90 * 86400,
+    EARLIER_KEPT_S = 90 * DAY_S,
     CALL_REPORTS = 64,
     TRANSACTION_REPORTS = 1000,
     TRANSACTION_BYTES = 2 * 1024 * 1024,

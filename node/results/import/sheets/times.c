@@ -1,8 +1,9 @@
 #include "node/results/import/sheets/times.h"
 
 #include "node/core/table/spreadsheet.h"
+#include "proto/day.h"
 
-enum { PLACEHOLDER_YEAR_MAX = 1970, YEAR_MAX = 2100, DAY_S = 86400, CLOCK_CHARS = 32 };
+enum { PLACEHOLDER_YEAR_MAX = 1970, YEAR_MAX = 2100, CLOCK_CHARS = 32 };
 
 /* Read Unix seconds or milliseconds, also in the form /Date(...)/ of .NET. */
 static bool

@@ -11,10 +11,11 @@
 #include "node/results/publish/opt_out_act.h"
 #include "node/results/publish/readings.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/cursor.h"
 #include "store/kv.h"
 
-enum { TASK_S = 30 * 86400, TASKS_MAX = 20, ROW_CHARS = 180 };
+enum { TASK_S = 30 * DAY_S, TASKS_MAX = 20, ROW_CHARS = 180 };
 enum { WHY_OPTED_OUT = 8 }; /* the value of Opened.why (log.proto) for an opt-out */
 static const char documents[] = "FHIR|WST500";
 static const char *const upgrade_rows[] = {"FHIR", "WST500"};
@@ -77,7 +78,7 @@ follow_original(struct network *network, struct publisher *publisher,
     if (!is_hosts || is_clinics) {
         return STATUS_OK;
     }
-    report->institution = (char *)(uintptr_t)network->engine->institution;
+    report->institution = text_lend(network->engine->institution);
     TRY(engine_publisher(network, publisher->txn, &publisher));
     return apply_clinic_opt_outs(network, publisher, clinic, message, report);
 }

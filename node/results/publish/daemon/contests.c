@@ -3,9 +3,10 @@
 #include "node/core/engine/warnings.h"
 #include "node/core/ledger/continued.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
-enum { TASK_S = 30 * 86400, NAME_BYTES = 16, NAMED_MAX = 200 };
+enum { TASK_S = 30 * DAY_S, NAME_BYTES = 16, NAMED_MAX = 200 };
 
 enum status
 contests_note(const struct network *network, struct store_txn *txn, uint64_t leaf)

@@ -7,9 +7,10 @@
 #include "node/core/upgrade/copies.h"
 #include "node/results/publish/readings.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
-enum { EDITION_MIXED = 1, RESEND_S = 30 * 86400 };
+enum { EDITION_MIXED = 1, RESEND_S = 30 * DAY_S };
 static const char settled_name[] = "settled", mappings_name[] = "settled mappings",
                   resend_name[] = "resend";
 

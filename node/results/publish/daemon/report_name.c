@@ -1,6 +1,7 @@
 #include "node/results/publish/daemon/report_name.h"
 
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/engine/rpc.h"
 #include "node/core/ledger/ledger.h"
@@ -27,7 +28,7 @@ report_name_add(const struct network *network, struct store_txn *txn, const char
         return;
     }
 
-    charter_date((int64_t)label.day * 86400, day);
+    charter_date((int64_t)label.day * DAY_S, day);
     json_object_update_missing_new(
         row, json_pack("{s:s,s:s}", "report_id", label.number, "day", day));
 }

@@ -9,6 +9,7 @@
 #include "node/results/publish/returned.h"
 #include "node/results/publish/stand_in.h"
 #include "node/results/publish/steps.h"
+#include "proto/day.h"
 #include "proto/json/json_set.h"
 #include "store/log.h"
 
@@ -53,7 +54,7 @@ list_one(void *ctx, const struct ledger_entry *entry)
     snprintf(key, sizeof key, "%u %s %s", (unsigned)label.day, entry->member,
              report_number(&label));
     if (json_object_get(listing->listed, key) == NULL) {
-        charter_date((int64_t)label.day * 86400, day);
+        charter_date((int64_t)label.day * DAY_S, day);
         json_auto_t *json = json_pack("{s:s,s:s}", "report", report_number(&label), "day", day);
         json_set_stated(json, "member", entry->member);
         engine_json(listing->sink, json);
@@ -102,7 +103,7 @@ is_requested_entry(const struct rpc *rpc, struct publisher *publisher, uint64_t 
         return STATUS_OK;
     }
 
-    charter_date((int64_t)label.day * 86400, day);
+    charter_date((int64_t)label.day * DAY_S, day);
     *named = json_says(rpc->args, "day", day) &&
              json_says(rpc->args, "report", report_number(&label));
     return *named ? returned_is_live(publisher->txn, publisher->log, leaf, named) : STATUS_OK;

@@ -3,9 +3,10 @@
 #include "node/core/engine/warnings.h"
 #include "node/results/publish/unsettled.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/kv.h"
 
-enum { TASK_S = 30 * 86400, NAMED_MAX = 200 };
+enum { TASK_S = 30 * DAY_S, NAMED_MAX = 200 };
 
 static bool
 is_current(const struct network *network, struct store_txn *txn, uint64_t leaf)

@@ -171,7 +171,7 @@ deduce_returned_erasure(struct publisher *publisher, const Hr__Report *report,
     *at_s = erasure.at_s;
     hr__erased_person__init(&said);
     said.at = erasure.at_s;
-    said.member = (char *)(uintptr_t)context->member;
+    said.member = text_lend(context->member);
     said.why = ERASED_WHY_OTHER;
     said.open = true;
     return erasure.status == STATUS_OK && erasure.at_s != 0

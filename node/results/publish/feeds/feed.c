@@ -5,10 +5,10 @@
 
 #include "node/results/publish/feeds/holidays.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 
 enum {
     WEEK = 7,
-    DAY_S = 24 * 60 * 60,
     LATE_STEPS = 4,      /* a sender may be an hour late without counting as stopped */
     SAME_FILE_STEPS = 8, /* arrivals up to two hours apart count as one delivery */
     PAUSES_LEAST = 4     /* the fewest pauses that establish a regular schedule */

@@ -40,7 +40,7 @@ journal_add(struct publisher *publisher, Hr__JournalItem__WhatCase what, const v
         return; /* This node is no hospital, and has no publications to restore. */
     }
     item.what_case = what;
-    item.member = (char *)(uintptr_t)publisher->context->member;
+    item.member = text_lend(publisher->context->member);
     /* All members of the union are pointers, so any of them can be set. */
     item.withdrawal = (void *)(uintptr_t)body;
     one.items = &items;
@@ -66,7 +66,7 @@ journal_add_setting(struct publisher *publisher, const char *name, uint64_t dige
 {
     Hr__SharingSetting setting = HR__SHARING_SETTING__INIT, *settings = &setting;
     Hr__Journal one = HR__JOURNAL__INIT;
-    setting.name = (char *)(uintptr_t)name;
+    setting.name = text_lend(name);
     setting.digest = digest;
     one.settings = &settings;
     one.n_settings = 1;

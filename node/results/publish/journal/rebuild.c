@@ -17,7 +17,7 @@ apply_erasure(struct publisher *publisher, const Hr__ErasureChanged *item)
         return STATUS_CORRUPT;
     }
     Hr__ErasedPerson now = *item->now;
-    now.member = (char *)(uintptr_t)publisher->context->member;
+    now.member = text_lend(publisher->context->member);
     /* Reopen the erasure, because the backup may have brought back the person's texts and
      * numbers. */
     now.open = !now.bars_only;
@@ -81,7 +81,7 @@ deduce_erasure(struct publisher *publisher, const struct ledger_entry *entry)
 
     said.at = entry->at_s != 0 ? entry->at_s : publisher->context->now_s;
     said.why = ERASED_WHY_OTHER;
-    said.member = (char *)(uintptr_t)entry->member;
+    said.member = text_lend(entry->member);
     said.open = true;
     st = erased_get(publisher->txn, publisher->context->network, row.person, &publisher->opened,
                     &before);

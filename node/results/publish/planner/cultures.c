@@ -66,10 +66,10 @@ carried_item(const struct planner *planner, const struct row *row)
         copy.service_code = from->service_code[0] != '\0' ? from->service_code : from->service;
     }
     if (strcmp(planner->report->specimen, from->specimen) != 0) {
-        copy.specimen = (char *)(uintptr_t)identity_specimen(&row->r);
+        copy.specimen = text_lend(identity_specimen(&row->r));
     }
     if (strcmp(planner->report->examined_at, from->examined_at) != 0) {
-        copy.collected_at = (char *)(uintptr_t)identity_collected_at(&row->r);
+        copy.collected_at = text_lend(identity_collected_at(&row->r));
     }
     return copy;
 }
@@ -331,7 +331,7 @@ follow_isolate(const struct planner *planner, const struct culture_row *isolate,
     if (row->fate == NEWS || row->fate == CHANGED) {
         const Hr__Item *now = planner->report->items[row->said_by];
         if (drug->organism[0] != '\0' && clinical_is_growth(now->value)) {
-            drug->organism = (char *)(uintptr_t)culture_organism(now);
+            drug->organism = text_lend(culture_organism(now));
         }
         if (row->r.item->doubtful && !drug->being_corrected) {
             drug->doubtful = now->doubtful;

@@ -85,7 +85,7 @@ is_candidate(const struct planner *planner, const struct result *said, const str
         return false;
     }
     Hr__Item own = *row->r.item;
-    own.service_code = (char *)(uintptr_t)title_of(said);
+    own.service_code = text_lend(title_of(said));
     if (has_wrong_moment(said, &row->r)) {
         own.moment = said->item->moment;
     }

@@ -7,11 +7,12 @@
 #include "node/results/rules/mark_cause.h"
 #include "node/results/rules/partners.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "store/cursor.h"
 #include "store/kv.h"
 
 #define ROW_PREFIX "outside:"
-enum { DAY_MS = 86400 * 1000, TASK_DAYS = 30, TASKS_MAX = 20, ROW_CHARS = 180 };
+enum { TASK_DAYS = 30, TASKS_MAX = 20, ROW_CHARS = 180 };
 
 /* The cells of the code map's OBX-15 rows, which are read again when the file changes. */
 struct answers {

@@ -13,12 +13,12 @@
 #include "node/results/rules/prospect.h"
 #include "node/results/rules/reminders.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "proto/list.h"
 #include "store/cursor.h"
 #include "store/kv.h"
 
 enum {
-    DAY_S = 86400,
     /* An item counts as discontinued if the issuer has published only other items for this many
      * days. */
     GIVEN_UP_DAYS = 120,

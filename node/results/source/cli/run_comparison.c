@@ -5,11 +5,11 @@
 #include "node/core/home/config.h"
 #include "node/results/source/database/windows.h"
 #include "proto/bigend.h"
+#include "proto/day.h"
 #include "proto/list.h"
 #include "proto/memory.h"
 
 enum {
-    DAY_S = 86400,
     VIEW_DAYS_MIN = 2, /* A database view is assumed to keep reports at least this long. */
     VIEW_DAYS_SHORT = 6,
     VIEW_DAYS_USUAL = 13, /* The manual asks for views that keep two weeks of reports. */

@@ -12,6 +12,7 @@
 #include "node/results/publish/journal/settings.h"
 #include "node/results/publish/returned.h"
 #include "node/results/source/daemon/sources.h"
+#include "proto/day.h"
 #include "proto/timer.h"
 #include "proto/wire.pb-c.h"
 
@@ -75,7 +76,7 @@ note_recent(void *ctx, const struct ledger_entry *entry)
     struct label label;
     search->found = label_open(search->network->ledger_key, &entry->sealed,
                                (struct view){entry->label, entry->label_count}, &label) &&
-                    (int64_t)label.day + RESEND_DAYS >= engine_now_ms() / 1000 / 86400;
+                    (int64_t)label.day + RESEND_DAYS >= engine_now_ms() / 1000 / DAY_S;
     return !search->found;
 }
 

@@ -14,6 +14,7 @@
  *   source-orphans  names none; answers with {NAME: the end of its last counted day} for the
  *                   sources without a profile, because release 0.6.0 did not note a removal */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "node/core/engine/rpc.h"
 #include "node/results/publish/claims.h"
@@ -27,7 +28,7 @@
 #include "store/cursor.h"
 #include "store/index.h"
 
-enum { RECENT_AT_ONCE = 2000, DAY_S = 86400 };
+enum { RECENT_AT_ONCE = 2000 };
 
 struct source_job {
     struct job job;

@@ -4,9 +4,8 @@
 
 #include "node/results/import/attachments.h"
 #include "proto/civil.h"
+#include "proto/day.h"
 #include "proto/page.h"
-
-enum { DAY_S = 86400 };
 
 /* ---- connection strings ---- */
 

@@ -7,9 +7,10 @@
 #include "node/results/worklist/logged.h"
 #include "node/results/worklist/review.h"
 #include "node/results/worklist/services.h"
+#include "proto/day.h"
 #include "proto/json/json_set.h"
 
-enum { MINUTE_MS = 60000, DAY_MIN = 24 * 60, DAY_S = 86400 };
+enum { MINUTE_MS = 60000, DAY_MIN = 24 * 60 };
 
 /* ---- which entries ---- */
 

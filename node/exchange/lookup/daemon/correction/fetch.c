@@ -4,6 +4,7 @@
  * request is logged by both sides like any other, or travels with the next bundle; nothing is
  * decided. */
 #include "proto/base.h"
+#include "proto/day.h"
 
 #include "crypto/tlog/origin.h"
 #include "node/core/digest/collection.h"
@@ -23,7 +24,7 @@ enum {
 };
 /* Stop fetching a correction this long after its notice arrived.  A physician's look-up can
  * still get the new value. */
-static const uint64_t GIVE_UP_MS = UINT64_C(90) * 24 * 3600 * 1000;
+static const uint64_t GIVE_UP_MS = UINT64_C(90) * DAY_MS;
 
 struct correction_fetch {
     struct network *network; /* NULL until the store has been read */

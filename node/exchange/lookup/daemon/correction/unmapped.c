@@ -115,7 +115,7 @@ unmapped_keep(const struct lookup *lookup, struct pb_arena *memory, Hr__Kept *ke
             continue;
         }
 
-        older->origin = (char *)(uintptr_t)leaf->c.origin;
+        older->origin = text_lend(leaf->c.origin);
         older->leaf = leaf->c.leaf;
         older->texts = texts;
         bytes += hr__older__get_packed_size(older);
