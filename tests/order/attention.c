@@ -147,8 +147,8 @@ add_row(char *phrase)
     r->in_words = (r->causes & CAUSE_IN_WORDS) != 0;
     r->issuer = "h0";
     r->alarm = phrase_take(phrase, "alarm");
-    r->of_own_ward = phrase_take(phrase, "own-ward");
-    r->known = r->of_own_ward || phrase_take(phrase, "known");
+    r->source = phrase_take(phrase, "own-ward") ? ROW_OF_WARD : ROW_OF_OTHER;
+    r->known = r->source == ROW_OF_WARD || phrase_take(phrase, "known");
     r->void_value = phrase_take(phrase, "cancelled");
     r->carried = phrase_take(phrase, "carried");
     if (phrase_take(phrase, "accepted")) {

@@ -116,7 +116,7 @@ danger_of_line(const struct order_values *values, const struct line *line,
                enum danger_scope scope)
 {
     ROWS_EACH (row, values->unresolved) {
-        if (!row->of_own_ward && is_in_scope(row, scope) &&
+        if (row->source != ROW_OF_WARD && is_in_scope(row, scope) &&
             danger_is_beside(values, line, row)) {
             return DANGER_GRAVE;
         }

@@ -67,7 +67,8 @@ is_laboratory_value(const struct order_row *row)
 static bool
 is_redone_here(const struct line_entry *entries, size_t count, const struct order_row *row)
 {
-    if (!row->too_old || row->outcome != ROW_UNDECIDED || !row->laboratory || !row->in_words) {
+    if (!row_is_too_old(row) || row->outcome != ROW_UNDECIDED || !row->laboratory ||
+        !row->in_words) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
@@ -117,7 +118,7 @@ paper_leads(const struct order_values *values, const struct order_row *paper,
 
     const bool is_newer =
         lookup_day(paper->at_ms / 1000) > lookup_day(signed_result->at_ms / 1000);
-    return is_newer && (!paper->too_old || signed_result->too_old);
+    return is_newer && (!row_is_too_old(paper) || row_is_too_old(signed_result));
 }
 
 /* Return the result whose report answers the part, or NULL.  The part's `count` candidates
@@ -230,7 +231,7 @@ goes_with_lead(const struct line_part *part, const struct order_row *lead,
     const bool is_accepted_alone = lead->decided_alone && lead->outcome == ROW_ACCEPTED;
     const bool is_further_diagnosis =
         part->tissue && is_certain && !is_accepted_alone && row->succession != ROW_SUPERSEDED &&
-        !row->result->older && !row->in_doubt && row->too_old == lead->too_old;
+        !row->result->older && !row->in_doubt && row_is_too_old(row) == row_is_too_old(lead);
     return row_is_acceptable(row) && (rows_same_report(row, lead) || is_further_diagnosis);
 }
 

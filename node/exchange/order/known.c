@@ -54,9 +54,9 @@ is_known(const struct order_values *answer, const struct order_row *row, const j
     }
 
     /* The hospital's own laboratory telephones a critical value. */
-    if (row->own) {
+    if (row->source != ROW_OF_OTHER) {
         const bool is_fresh = llabs(answer->lookup->at * 1000 - row->at_ms) <= OWN_DRAW_MS;
-        return row->of_own_ward || (is_emergency && is_fresh);
+        return row->source == ROW_OF_WARD || (is_emergency && is_fresh);
     }
     return json_object_size(noted) > 0 &&
            json_object_get(noted, known_key_of_row(row).text) != NULL;

@@ -9,11 +9,11 @@ set_stale_aside(struct line *line)
 {
     bool any_recent = false;
     LINE_ENTRIES (entry, line) {
-        any_recent |= entry->role == ROLE_OFFERED && !entry->row->too_old;
+        any_recent |= entry->role == ROLE_OFFERED && !row_is_too_old(entry->row);
     }
     LINE_ENTRIES (entry, line) {
         bool chosen = entry->row->decided_alone && entry->row->outcome == ROW_ACCEPTED;
-        if (entry->role == ROLE_OFFERED && entry->row->too_old && !chosen) {
+        if (entry->role == ROLE_OFFERED && row_is_too_old(entry->row) && !chosen) {
             bool shorter = line->expired == NULL || entry->row->details->own_limit_days <
                                                         line->expired->details->own_limit_days;
             line->expired = shorter ? entry->row : line->expired;

@@ -311,7 +311,8 @@ order_objection_to(const struct order_model *seen, const struct line *was,
 static bool
 is_current_result(const struct line_entry *entry)
 {
-    return entry->row->opened && entry->role != ROLE_HISTORY && !entry->row->own;
+    return entry->row->opened && entry->role != ROLE_HISTORY &&
+           entry->row->source == ROW_OF_OTHER;
 }
 
 struct objection

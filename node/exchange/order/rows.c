@@ -156,7 +156,6 @@ read_report(const Hr__Answer__Result *other, struct order_row *row)
     row->report = row->opened ? other->row->report : &no_report;
     row->measured = row->opened ? row->report->items[0] : &no_item;
 
-    row->own = other->own;
     row->issuer = other->issuer;
     row->issuer_name = other->issuer_name;
     row->telephone = other->issuer_telephone;
@@ -237,7 +236,7 @@ read_decision(struct order_row *row)
     row->rules = row->verdicts->decisions;
     row->verdict = row->rules->shown;
     row->unlisted = row->rules->checks[HR_ITEM_LISTED] == HR_FALSE;
-    row->past_regulation = row->rules->checks[HR_WINDOW] == HR_FALSE;
+    row->age = row->rules->checks[HR_WINDOW] == HR_FALSE ? ROW_PAST_REGULATION : ROW_FRESH;
     row->needs_reason = row->rules->repeat != HR_FREE;
     row->needs_signature = row_has_duty(row, false, "sign_off");
     row->needs_explanation = row_has_duty(row, false, "inform_");
@@ -323,7 +322,7 @@ find_causes(struct order_row *row)
     const struct {
         bool holds;
         enum cause cause;
-    } facts[] = {{row->past_regulation, CAUSE_TOO_OLD},
+    } facts[] = {{row->age == ROW_PAST_REGULATION, CAUSE_TOO_OLD},
                  {row->critical, CAUSE_CRITICAL},
                  {!row->result->preselected, CAUSE_RULES},
                  {row->details->failure != NULL, CAUSE_FAILURE},
@@ -342,7 +341,9 @@ find_causes(struct order_row *row)
     }
 
     row->succession = row->caveats->superseded ? ROW_SUPERSEDED : ROW_LATEST;
-    row->too_old = (row->causes & CAUSE_TOO_OLD) != 0;
+    if (row->age == ROW_FRESH && (row->causes & CAUSE_TOO_OLD) != 0) {
+        row->age = ROW_PAST_ADVICE;
+    }
 }
 
 static void
@@ -376,6 +377,15 @@ read_row(const Hr__Answer__Result *other, const struct lookup_again *verdicts,
     read_outcome(choices_find(choices, row->decision), row);
 }
 
+static enum row_source
+source_of(const Hr__Answer__Lookup *answer, bool is_own)
+{
+    if (!is_own) {
+        return ROW_OF_OTHER;
+    }
+    return answer->inpatient ? ROW_OF_WARD : ROW_OF_HOSPITAL;
+}
+
 static void
 read_values_outside_order(const Hr__Answer__Lookup *answer, Hr__Answer__Critical *const *list,
                           struct order_rows rows)
@@ -403,8 +413,7 @@ read_values_outside_order(const Hr__Answer__Lookup *answer, Hr__Answer__Critical
         row->in_doubt = value->in_doubt;
         row->critical = value->critical;
         row->unclear = value->unclear;
-        row->own = value->own;
-        row->of_own_ward = answer->inpatient && value->own;
+        row->source = source_of(answer, value->own);
         row->later = value->n_later_reports > 0 ? value->later_reports[0] : NULL;
         row->abnormal = true;
     }
@@ -433,7 +442,7 @@ order_values_read(struct order_answer *answer, const struct order_choices *choic
     out->results.count = lookup->n_results;
     for (size_t i = 0; i < lookup->n_results; i++) {
         rows[i].index = i;
-        rows[i].of_own_ward = lookup->inpatient && lookup->results[i]->own;
+        rows[i].source = source_of(lookup, lookup->results[i]->own);
         rows[i].held = policy_set_item(answer->told.policy, lookup->results[i]->item);
         read_row(lookup->results[i], &answer->told.results[i], &out->choices, &rows[i]);
         if (out->reported_name[0] == '\0' && !rows[i].in_doubt) {

@@ -18,6 +18,18 @@ enum row_succession {
     /* It is an offered value that a later, unreliable value follows, or is that later value. */
     ROW_CONTESTED
 };
+enum row_age {
+    ROW_FRESH,
+    ROW_PAST_ADVICE,    /* It is past the limit of the clinical table or of this hospital. */
+    ROW_PAST_REGULATION /* It is past the regulation's own time limit. */
+};
+enum row_source {
+    ROW_OF_OTHER,
+    ROW_OF_HOSPITAL, /* This hospital issued it. */
+    /* It did so, and the patient is an inpatient.  The laboratory telephones a critical value
+     * to the ward. */
+    ROW_OF_WARD
+};
 
 /* One result, with the facts that bear on its acceptance.  None of its strings is NULL. */
 struct order_row {
@@ -48,6 +60,8 @@ struct order_row {
     int64_t at_ms; /* 0 if the time of the examination is unknown */
     enum row_standing standing;
     enum row_succession succession;
+    enum row_age age;
+    enum row_source source;
     enum value_side side;
     enum hr_verdict verdict;
     const struct hr_item *held; /* the result's item in the catalog, or NULL */
@@ -65,14 +79,9 @@ struct order_row {
     enum row_outcome outcome;
     struct repeat_reason reason;
     bool opened, laboratory, in_words, abnormal, critical, alarm, corrected, void_value;
-    bool too_old, family_abnormal, in_doubt, brought;
+    bool family_abnormal, in_doubt, brought;
     bool unclear; /* The value is critical only because it is not plainly negative. */
-    /* It is an inpatient's value that her own hospital measured.  The laboratory telephones a
-     * critical one to the ward. */
-    bool of_own_ward;
-    bool own;             /* This hospital issued it. */
-    bool known;           /* The physician knows of its danger (known.h). */
-    bool past_regulation; /* The result is older than the regulation's own time limit. */
+    bool known;   /* The physician knows of its danger (known.h). */
     /* The issuer did not deliver the report, and it has no critical caveat. */
     bool silent;
     bool unlisted; /* The item is not on the list of the rules. */
@@ -89,6 +98,12 @@ static inline const char *
 row_alarm_label(const struct order_row *row)
 {
     return row->unclear ? _("Not plainly negative") : _("Critical value");
+}
+
+static inline bool
+row_is_too_old(const struct order_row *row)
+{
+    return row->age != ROW_FRESH;
 }
 
 static inline bool

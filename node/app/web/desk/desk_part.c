@@ -107,7 +107,7 @@ desk_why_beside(const struct line *line, const struct line_entry *entry)
     if (row->result->monitoring && !row->details->remeasured) {
         return _("monitoring");
     }
-    if (row->too_old) {
+    if (row_is_too_old(row)) {
         return phrase_too_old(row);
     }
     if (!row->opened || row->result->paper) {
@@ -141,7 +141,7 @@ void
 desk_unordered_verdict(const struct desk *desk, const struct order_row *row)
 {
     bool due = row->standing == ROW_OPEN && row->verdict > HR_MAY;
-    if (due && row->too_old) {
+    if (due && row_is_too_old(row)) {
         page_html(desk->p, "<span class=s>%s</span>", phrase_too_old(row));
     } else if (due && row_is_warned(row)) {
         page_html(desk->p, "<span class=ask>%s</span>", _("for you to judge"));

@@ -224,7 +224,7 @@ urgency_of(const struct order_values *answer, const struct flow_run *test)
             return URGENT;
         }
     }
-    for (size_t i = 1; i < test->count && !latest->too_old; i++) {
+    for (size_t i = 1; i < test->count && !row_is_too_old(latest); i++) {
         /* The physician must see that a formerly critical value has recovered. */
         if (test->at[i].order_row->critical) {
             return RECENT_ABNORMAL;
@@ -233,7 +233,7 @@ urgency_of(const struct order_values *answer, const struct flow_run *test)
     if (!latest->abnormal) {
         return ORDINARY;
     }
-    return latest->too_old ? ABNORMAL : RECENT_ABNORMAL;
+    return row_is_too_old(latest) ? ABNORMAL : RECENT_ABNORMAL;
 }
 
 /* A long flowsheet keeps its most urgent tests open, and folds those for which no room is left.

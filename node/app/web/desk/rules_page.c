@@ -142,7 +142,7 @@ ground_of(const struct line *line, const struct line_entry *entry)
     struct page heading = {0}, clauses = {0};
     int rank = RANK_UNDECIDED;
 
-    if (row->standing == ROW_OPEN && !is_past && row->too_old && !row->past_regulation) {
+    if (row->standing == ROW_OPEN && !is_past && row->age == ROW_PAST_ADVICE) {
         const bool stays_ordered = !line_has_choice(line) && line->choice != LINE_ACCEPT;
         rank = RANK_TOO_OLD;
         page_html(&heading, "<h2 class=tag>%s</h2><p>%s</p>", phrase_too_old(row),
