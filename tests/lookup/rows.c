@@ -1,6 +1,7 @@
 /* Goal: a row is marked as a misfit only if its result contradicts every line that orders its
- * item.  Method: a table in the words of staged.h, in which "GLU:空腹血糖" is a line with its
- * own name.  The clinical expectations are model-labelled. */
+ * item, and a page keeps the month's reliable draws as history.  Method: tables in the words of
+ * staged.h, in which "GLU:空腹血糖" is a line with its own name.  The clinical expectations are
+ * model-labelled. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -113,12 +114,50 @@ a_value_that_no_line_orders_is_no_misfit(void **state)
     assert_phrases(rows, rows_of_full_order);
 }
 
+/* The last report is read only for the month.  See whether each row is current (c) or history
+ * (h). */
+static void
+rows_of_month(const char *given)
+{
+    struct lookup *l = stage(given, STAGE_ROWS);
+    for (size_t i = 0; i < l->leaf_count; i++) {
+        item_set_add(&l->leaves[i].use.items, 0);
+    }
+    item_set_add(&l->leaves[l->leaf_count - 1].use.month, 0);
+
+    l->result_count = 0;
+    OK(rows_make(l));
+    for (const struct lookup_result *r = l->results; r < l->results + l->result_count; r++) {
+        SEE("%c", r->older ? 'h' : 'c');
+    }
+    SEE("%s", l->cut[0].of_month ? ", month cut" : "");
+    assert_int_equal(l->cut[0].unread, 0);
+    free(l->results);
+}
+
+static void
+a_draw_of_the_month_is_history_or_is_counted(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"a page keeps every draw", "page K | K=4 8daily; K=3 30d", "chhhhhhhh"},
+        {"a command keeps five", "K | K=4 8daily; K=3 30d", "chhhhh"},
+        {"a draw of 31 days", "page K | K=4 6daily; K=3 31d", "chhhhh"},
+        {"it may be another patient's", "page K | K=4; K=3 20d other-name", "c, month cut"},
+        {"it is cancelled", "page K | K=4; K=3 20d cancelled", "c"},
+        {"its issuer does not give it", "page K | K=4; K=3 20d silent", "c, month cut"},
+        {"it is more reliable than the newest", "page K | K=4 preliminary; K=3 20d", "hc"},
+    };
+    assert_phrases(rows, rows_of_month);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_misfit_contradicts_each_line_that_orders_its_item),
         cmocka_unit_test(a_value_that_no_line_orders_is_no_misfit),
+        cmocka_unit_test(a_draw_of_the_month_is_history_or_is_counted),
     };
     return cmocka_run_group_tests(tests, NULL, staged_close);
 }

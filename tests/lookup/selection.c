@@ -30,8 +30,8 @@ select_among(const char *given)
     return uses;
 }
 
-/* A report is needed for an item (n), is its history (h), is wanted whole (w), is opened for
- * another reason (o), or stays closed (.). */
+/* A report is needed for an item (n), is its history (h), is wanted whole (w), is only
+ * displayed (d), is opened for another reason (o), or stays closed (.). */
 static char
 letter_of(const struct lookup_use *use)
 {
@@ -40,6 +40,9 @@ letter_of(const struct lookup_use *use)
     }
     if (use->every_item) {
         return 'w';
+    }
+    if (use->only_displayed) {
+        return 'd';
     }
     if (!item_set_is_empty(&use->needed)) {
         return 'n';
@@ -81,6 +84,7 @@ selected(const char *given)
     see_count("unread", l->cut[0].unread);
     see_count("left out", l->left_out);
     see_count("critical", l->critical_unread);
+    SEE("%s", l->cut[0].of_month ? ", month cut" : "");
 }
 
 static void
@@ -141,11 +145,32 @@ five_older_reports_are_history_and_the_rest_is_counted(void **state)
         {"a page recalls a critical value of 30 days", "page K | K 6daily; K 30d marked",
          "nhhhhhh"},
         {"one of 31 days", "page K | K 6daily; K 31d marked", "nhhhhh., 1 older"},
-        {"one that is not critical", "page K | K 6daily; K 30d", "nhhhhh., 1 older"},
+        {"one that is not critical is only displayed", "page K | K 6daily; K 30d", "nhhhhhd"},
         {"one that was replaced", "page K | K 6daily; K 30d marked replaced", "nhhhhh."},
         {"one that was withdrawn long ago",
          "page K | K withdrawn 8daily; K 30d marked withdrawn", "nnnnnnnn., 1 older"},
         {"a command does not", "K | K 6daily; K 30d marked", "nhhhhh., 1 older"},
+    };
+    assert_phrases(rows, selected);
+}
+
+static void
+a_page_reads_the_months_reliable_draws_up_to_a_bound(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"a draw of 31 days", "page K | K 6daily; K 31d", "nhhhhh., 1 older"},
+        {"64 further reports", "page K | K 6daily; K 20d 64x", "nhhhhh(64d)"},
+        {"the oldest is one too many", "page K | K 6daily; K 21d; K 20d 64x",
+         "nhhhhh.(64d), 1 older, month cut"},
+        {"a report that is read anyway does not count",
+         "page K NA | K 6daily; K NA 21d; K 20d 64x", "nhhhhhn(64d)"},
+        {"a preliminary draw", "page K | K 6daily; K 20d preliminary",
+         "nhhhhh., 1 older, month cut"},
+        {"a disputed one", "page K | K 6daily; K 20d queried", "nhhhhh., 1 older, month cut"},
+        {"one that was corrected away", "page K | K 6daily; K 20d replaced", "nhhhhh."},
+        {"another test", "page K | K 6daily; NA 20d", "nhhhhh."},
+        {"a command reads none", "K | K 6daily; K 20d", "nhhhhh., 1 older"},
     };
     assert_phrases(rows, selected);
 }
@@ -279,7 +304,7 @@ unordered_critical_values_of_seven_days_are_opened(void **state)
         {"258 reports", "page TSH | K marked 258x", "..(256o), 2 critical"},
         {"ordered reports leave room", "page K | K marked 256x; NA marked 2d", "(256n)o"},
         {"a hospital's limit cuts one", "page K | K 512x; NA marked 2d", "(512n)., 1 critical"},
-        {"it cuts an ordinary one", "page K | K 513x", ".(512n), 1 unread"},
+        {"it cuts an ordinary one", "page K | K 513x", ".(512n), 1 unread, month cut"},
         {"it cuts an older one", "page PT | PT 512x; INR marked 20d", "(512n)."},
         {"recent ones leave room for older ones", "page PT | K marked 8x; INR marked 20d",
          "ooooooooo"},
@@ -602,6 +627,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_hospitals_newest_final_report_is_needed_with_all_newer_ones),
         cmocka_unit_test(five_older_reports_are_history_and_the_rest_is_counted),
+        cmocka_unit_test(a_page_reads_the_months_reliable_draws_up_to_a_bound),
         cmocka_unit_test(a_full_summary_may_hide_items_behind_its_last_one),
         cmocka_unit_test(a_result_that_was_published_again_is_not_shown_as_withdrawn),
         cmocka_unit_test(some_reports_are_selected_whatever_their_items_are),

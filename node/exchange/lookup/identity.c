@@ -197,7 +197,7 @@ identity_compare_with(const struct lookup *lookup, struct lookup_leaf *leaf)
                                                                      : reported.birth_date};
     for (size_t i = 0; i < lookup->leaf_count; i++) {
         const Hr__Report *other = lookup->leaves[i].report;
-        if (other != NULL && other != leaf->report) {
+        if (other != NULL && other != leaf->report && !lookup->leaves[i].use.only_displayed) {
             flag_differences(description_of(other->patient), unstated, &between_reports, leaf);
         }
     }

@@ -6,6 +6,7 @@
 #include "node/exchange/lookup/assays.h"
 #include "node/exchange/lookup/cautions.h"
 #include "node/exchange/lookup/later_reports.h"
+#include "node/exchange/lookup/month.h"
 #include "node/exchange/lookup/twins.h"
 #include "node/exchange/lookup/unjudged.h"
 
@@ -569,8 +570,10 @@ selection_run_passes(struct selection *selection)
         add_sequels,
         /* It has no limit of its own, so it takes only what no pass above wanted. */
         add_possibly_unmarked,
-        /* These only refine what is said of other values, and so come last. */
-        add_rests_of_corrections, add_same_day};
+        /* These only refine what is said of other values, and so come late. */
+        add_rests_of_corrections, add_same_day,
+        /* No other pass may follow the reports that are only displayed. */
+        month_select};
     for (size_t i = 0; i < sizeof passes / sizeof *passes; i++) {
         passes[i](selection);
     }

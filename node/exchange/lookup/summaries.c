@@ -106,13 +106,6 @@ choose_may_be_critical(const struct candidate *candidate)
 }
 
 bool
-choose_recalls_critical(const struct lookup *lookup, int64_t day)
-{
-    return lookup_is_for_page(&lookup->question) &&
-           lookup_day(lookup->question.at_s) - day <= LOOKUP_LISTED_DAYS;
-}
-
-bool
 choose_may_lack_mark(const struct lookup *lookup, const struct candidate *candidate)
 {
     enum { SPREADING_DAYS = 7 };

@@ -23,8 +23,6 @@ bool choose_is_whole(const struct lookup *lookup, const struct candidate *candid
 /* Return whether the summary marks a critical value, or may be unable to carry the mark because
  * it is of a corrected report that replaces no entry (crypto/brief.h). */
 bool choose_may_be_critical(const struct candidate *candidate);
-/* Return whether a page would print a critical value of this day, even after its recheck. */
-bool choose_recalls_critical(const struct lookup *lookup, int64_t day);
 /* Return whether the question wants this report's critical values: it has an order and
  * `critical`, and the report is recent, current, unrestricted and has a readable summary. */
 bool choose_is_recent(const struct lookup *lookup, const struct candidate *candidate);
