@@ -146,7 +146,7 @@ govern_revision(const struct govern_view *view, const char *subject)
                                          {"host", member->host},
                                          {"addresses", member->addresses},
                                          {"witness", yes_or_no(member->is_witness)},
-                                         {"standing", member->standing.status},
+                                         {"standing", member->listing.status},
                                          {"left", member->left},
                                          {NULL}});
         }

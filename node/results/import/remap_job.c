@@ -7,13 +7,13 @@
 bool
 remap_job_is_running(const struct remap_job *job)
 {
-    return job->stage > REMAP_NONE && job->stage < REMAP_HELD;
+    return job->stage > REMAP_NONE && job->stage < REMAP_UNCONFIRMED;
 }
 
 static bool
 is_holding(const struct remap_job *job, const struct remap_facts *facts)
 {
-    return job->stage == REMAP_HELD && job->mappings == facts->mappings;
+    return job->stage == REMAP_UNCONFIRMED && job->mappings == facts->mappings;
 }
 
 bool
@@ -99,7 +99,7 @@ remap_job_end_stage(struct remap_job *job, const struct remap_facts *facts, int6
         job->has_appended = false;
     } else {
         const bool waits = job->held > 0 || (job->only_adds && facts->is_remapped);
-        job->stage = waits ? REMAP_HELD : REMAP_DONE;
+        job->stage = waits ? REMAP_UNCONFIRMED : REMAP_DONE;
     }
 }
 
@@ -186,7 +186,7 @@ remap_job_put_counts(struct page *page, const struct remap_job *job)
 }
 
 void
-remap_job_put_held(struct page *page, const struct remap_job *job)
+remap_job_put_unconfirmed(struct page *page, const struct remap_job *job)
 {
     if (job->only_adds) {
         page_put(page, "%s",

@@ -18,7 +18,7 @@ enum remap_stage {
     REMAP_COMPARING,
     REMAP_RELEASING,
     REMAP_FOLLOWING,
-    REMAP_HELD,
+    REMAP_UNCONFIRMED,
     REMAP_DONE
 };
 
@@ -89,6 +89,6 @@ struct remap_job remap_job_decode(const json_t *stored);
 
 /* Write what the job has changed and how far it has come, and why a held one waits. */
 void remap_job_put_counts(struct page *page, const struct remap_job *job);
-void remap_job_put_held(struct page *page, const struct remap_job *job);
+void remap_job_put_unconfirmed(struct page *page, const struct remap_job *job);
 
 #endif

@@ -669,7 +669,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
     const bool unfinished =
         old.counted.fate == FATE_IN_TRANSIT ||
         (retry && next.counted.fate == FATE_IN_TRANSIT && old.counted.fate != FATE_PUBLISHED);
-    out->sent_s = out->held = 0;
+    out->sent_s = out->kept_back = 0;
     out->earlier = 0;
     out->fate = old.counted.fate;
     if (old.digest == next.digest && !unfinished) {
@@ -688,7 +688,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
     }
     if (is_withdrawn_by_profile(sources, &old, &next) &&
         (next.last < sources->hold_below || sources->keeps_lost_rows)) {
-        out->held = !sources->keeps_lost_rows;
+        out->kept_back = !sources->keeps_lost_rows;
         old.digest = sources->keeps_lost_rows ? next.digest : 0;
         return put_sighting(sources, key, &old);
     }
@@ -696,7 +696,7 @@ register_compare(struct source_register *sources, struct sighting next, bool ret
     const bool lost_rows = next.shape.count > 0 && sighting_size(&next) < sighting_size(&old) &&
                            sighting_drops_results(&old, &next);
     if (lost_rows && next.last < sources->hold_below) {
-        out->held = 1;
+        out->kept_back = 1;
         /* If the old version reappears, it must be sent again to clear the mark "being
          * corrected". */
         old.digest = 0;

@@ -55,7 +55,7 @@ struct compared {
     int64_t fate;
     /* 1 if the change was held back, because the report lost rows or a new profile would
      * withdraw it */
-    int64_t held;
+    int64_t kept_back;
     /* If `earlier` is not 0, the report is deferred until a comparison shows whether an earlier
      * report has vanished.  `earlier` is the last 8 bytes of that report's key, and
      * `earlier_at` its position. */

@@ -71,7 +71,7 @@ obstacle_of(const json_t *entry)
             N_("Another unpublished report has this number, day and test. It may be another "
                "sample, or another version of this report. Delete the wrong one. If both are "
                "right, press Save for each."),
-        [ENTRY_HELD] =
+        [ENTRY_BEFORE_RESTORE] =
             N_("This draft is older than the restore, and you may have changed or published "
                "it since. Check it, and then save or delete it."),
         [ENTRY_CLEAR] =

@@ -25,7 +25,7 @@ static const struct {
     {"remove", GOVERN_REMOVE, drafted},
     {"edit", GOVERN_EDIT, drafted},
     {"add", GOVERN_ADD, drafted},
-    {"standing", GOVERN_STANDING, drafted},
+    {"standing", GOVERN_LISTING, drafted},
     {"link", GOVERN_LINK, drafted},
     {"access", GOVERN_ACCESS, drafted},
     {"signers", GOVERN_SIGNERS, drafted},
@@ -170,9 +170,9 @@ read_change(const struct turn *turn, struct change_fields *fields,
 
     request->edit.witness =
         turn_field(turn, "witness", fields->witness, sizeof fields->witness);
-    turn_field(turn, "status", request->standing.status, sizeof request->standing.status);
-    turn_field(turn, "deadline", request->standing.deadline, sizeof request->standing.deadline);
-    turn_field(turn, "reason", request->standing.reason, sizeof request->standing.reason);
+    turn_field(turn, "status", request->listing.status, sizeof request->listing.status);
+    turn_field(turn, "deadline", request->listing.deadline, sizeof request->listing.deadline);
+    turn_field(turn, "reason", request->listing.reason, sizeof request->listing.reason);
     request->successor =
         turn_field(turn, "successor", fields->successor, sizeof fields->successor);
     request->threshold =

@@ -183,7 +183,7 @@ office_fetch_figures(struct office *office, unsigned parts, const char *title)
         office_begin(office, title);
         office_headline(office, TEXT(title), NULL, NOTHING);
         draft_tasks(office);
-        office_put_standing(office);
+        office_put_unmarked(office);
         office_end(office);
     }
     return office->view.updated_s != 0;

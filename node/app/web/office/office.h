@@ -160,6 +160,6 @@ struct markup office_details(struct office *office, struct markup url);
 /* Add a clause to the sentence that says what is well. */
 void office_all_clear(struct office *office, struct markup clause);
 /* For medical affairs: the items that get no recognition mark, why, and who must act. */
-void office_put_standing(struct office *office);
+void office_put_unmarked(struct office *office);
 
 #endif

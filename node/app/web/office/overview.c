@@ -52,7 +52,7 @@ static office_page *const commission_subjects[] = {
     draft_tasks,  reach_task, silent_tasks, document_tasks, mark_tasks, quality_tasks,
     answers_task, audit_task, ledger_task,  duty_tasks,     forms_task, NULL};
 static office_page *const affairs_subjects[] = {
-    reach_task,  office_put_standing, form_tasks,  mark_tasks,
+    reach_task,  office_put_unmarked, form_tasks,  mark_tasks,
     notice_task, duty_tasks,          ledger_task, NULL};
 
 /* The heading counts the tasks, so they are first written to a page of their own. */

@@ -102,7 +102,7 @@ put_reminders(struct office *office, const json_t *reminders, const char *level,
 }
 
 void
-office_put_standing(struct office *office)
+office_put_unmarked(struct office *office)
 {
     if (office->query.commission) {
         return;

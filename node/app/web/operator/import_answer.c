@@ -86,9 +86,9 @@ import_answer_put_job(const struct turn *turn, struct page *page, const struct r
     remap_job_put_counts(&words, job);
     page_html(page, "<p class=\"tell act\">%s</p>", page_take(&words));
     free(words.bytes);
-    if (job->stage == REMAP_HELD) {
+    if (job->stage == REMAP_UNCONFIRMED) {
         struct page held = {0};
-        remap_job_put_held(&held, job);
+        remap_job_put_unconfirmed(&held, job);
         page_html(page, "<p class=\"tell stop\">%s</p>", page_take(&held));
         free(held.bytes);
     }

@@ -24,11 +24,11 @@ MUST_USE int propose_edit(struct drafts *drafts, const char *member,
                           const struct member_edit *edit);
 /* Suspend the member with this code, order it to rectify, or list it again.  The change applies
  * from today, under each rule pack that lists the member. */
-MUST_USE int propose_standing(struct drafts *drafts, const char *member,
-                              struct govern_standing standing);
-/* Like propose_standing, but `given` may be the member's code or its name. */
-MUST_USE int propose_standing_of(struct drafts *drafts, const char *given,
-                                 struct govern_standing standing);
+MUST_USE int propose_listing(struct drafts *drafts, const char *member,
+                             struct govern_listing listing);
+/* Like propose_listing, but `given` may be the member's code or its name. */
+MUST_USE int propose_listing_of(struct drafts *drafts, const char *given,
+                                struct govern_listing listing);
 /* Make exactly these members the witnesses. */
 MUST_USE int propose_witnesses(struct drafts *drafts, const char *const *members, size_t count);
 /* Apply a workbook or CSV file to the member list.  Members and cells that the file omits stay

@@ -118,7 +118,7 @@ add_periods(ProtobufCMessage *row, void *user)
 }
 
 int
-propose_standing(struct drafts *drafts, const char *member, struct govern_standing standing)
+propose_listing(struct drafts *drafts, const char *member, struct govern_listing listing)
 {
     char today[CHARTER_DATE_CHARS];
     struct new_periods periods = {
@@ -126,18 +126,18 @@ propose_standing(struct drafts *drafts, const char *member, struct govern_standi
     struct charter_next next = {0};
     int code = draft_begin(drafts, CHARTER_MEMBERS, &next);
     charter_date(next.header.issued_at_s, today);
-    periods.period.status = standing.status;
-    periods.period.reason = standing.reason;
+    periods.period.status = listing.status;
+    periods.period.reason = listing.reason;
     periods.period.from = today;
-    if (code == CLI_YES && strcmp(standing.status, "rectifying") == 0) {
-        periods.period.to = standing.deadline;
-        if (strcmp(standing.deadline, today) < 0) {
+    if (code == CLI_YES && strcmp(listing.status, "rectifying") == 0) {
+        periods.period.to = listing.deadline;
+        if (strcmp(listing.deadline, today) < 0) {
             code = cli_error(drafts->cli, CLI_NO,
                              "a rectification needs a deadline that has not passed");
         }
     }
-    const bool has_deadline = standing.deadline[0] != '\0';
-    if (code == CLI_YES && strcmp(standing.status, "suspended") == 0 && has_deadline) {
+    const bool has_deadline = listing.deadline[0] != '\0';
+    if (code == CLI_YES && strcmp(listing.status, "suspended") == 0 && has_deadline) {
         code = cli_error(drafts->cli, CLI_NO,
                          "a suspension lasts until readmission. Clear the deadline, or order "
                          "rectification");

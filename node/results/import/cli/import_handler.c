@@ -94,7 +94,7 @@ take_report(void *user, const struct imported *imported)
                              : STATUS_OK;
         return st == STATUS_OK ? importer_report(im->importer, imported) : st;
     }
-    im->held += imported->action == IMPORT_HOLD;
+    im->kept_back += imported->action == IMPORT_HOLD;
     if (!im->cli->json) {
         imported_lines(imported, print_line, im->cli->out);
         return ferror(im->cli->out) ? STATUS_IO : STATUS_OK;

@@ -150,7 +150,7 @@ retry_published(struct import *im)
     const bool ok = remap_published(im->importer, im->options, wish, REMAP_FOR_COMMAND, &job);
     im->results += job.results;
     im->unmapped += job.unmapped;
-    im->refused += job.stage == REMAP_HELD;
+    im->refused += job.stage == REMAP_UNCONFIRMED;
     return ok;
 }
 

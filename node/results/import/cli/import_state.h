@@ -49,9 +49,9 @@ struct import {
     bool withdraws;    /* --withdraw was given */
     /* Some documents or results of the current file were refused. */
     bool partly;
-    bool unkept;   /* A refused record of the current file is too large for the quarantine. */
-    uint32_t held; /* the number of reports that a dry run lists as "hold" */
-    uint32_t open; /* counts imaging reports that lack facts needed by the rules */
+    bool unkept; /* A refused record of the current file is too large for the quarantine. */
+    uint32_t kept_back; /* reports that a dry run lists as "hold" */
+    uint32_t open;      /* counts imaging reports that lack facts needed by the rules */
 };
 
 const struct profile *import_profile_of(const struct import_options *options);

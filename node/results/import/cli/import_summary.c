@@ -65,11 +65,11 @@ import_conclude(const struct import *im, bool ok)
         import_print_counts(im->cli, counts, !im->importer->is_short);
         kept_out = counts->kept_out > 0 || counts->incomplete > 0;
     }
-    if (im->held > 0 && !im->cli->json) {
+    if (im->kept_back > 0 && !im->cli->json) {
         cli_print(im->cli,
                   "%u of %u reports would wait or not be published. A dry run does not check "
                   "them against this node's patients and earlier versions.\n",
-                  (unsigned)im->held, (unsigned)im->reports);
+                  (unsigned)im->kept_back, (unsigned)im->reports);
     }
     if (im->unmapped > 0 && !im->cli->json) {
         cli_print(im->cli,

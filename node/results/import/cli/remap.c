@@ -278,7 +278,7 @@ tell_command(struct cli *cli, struct remap_job job, const struct remap_job *befo
     job.corrected -= MIN(before->corrected, job.corrected);
     job.withdrawn -= MIN(before->withdrawn, job.withdrawn);
     print_changes(cli, &job);
-    if (job.stage == REMAP_HELD) {
+    if (job.stage == REMAP_UNCONFIRMED) {
         (void)cli_error(cli, CLI_NO,
                         "%zu reports would lose an item or be withdrawn, which needs a "
                         "confirmation; undo the change, or run "

@@ -120,9 +120,9 @@ warn_of_job(const struct remap_job *job, json_t *status)
         warning.advice = !job->compares_all;
         remap_job_put_counts(&text, job);
     } else {
-        remap_job_put_held(&text, job);
+        remap_job_put_unconfirmed(&text, job);
     }
-    if (job->stage == REMAP_HELD && !job->only_adds) {
+    if (job->stage == REMAP_UNCONFIRMED && !job->only_adds) {
         snprintf(edition, sizeof edition, "%" PRId64, job->edition);
         warning.about = edition;
         warning.command = "huren import --retry --withdraw";
@@ -156,8 +156,9 @@ inspect(struct network *network, struct store_txn *txn, json_t *status)
 
     json_auto_t *jobs = remap_file_read(network->engine->path, REMAP_JOBS);
     const struct remap_job job = remap_job_of(jobs, network->name);
-    const bool is_open = remap_job_is_running(&job) || job.stage == REMAP_HELD;
-    const bool is_undone = job.compares_all && job.stage == REMAP_HELD && !meanings.is_changed;
+    const bool is_open = remap_job_is_running(&job) || job.stage == REMAP_UNCONFIRMED;
+    const bool is_undone =
+        job.compares_all && job.stage == REMAP_UNCONFIRMED && !meanings.is_changed;
     if (is_open && !is_undone && job.mappings == (int64_t)meanings.mappings) {
         warn_of_job(&job, status);
     } else if (meanings.is_changed) {

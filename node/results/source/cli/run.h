@@ -42,8 +42,8 @@ struct run {
      * if there is none. */
     int64_t waiting_from;
     /* Hashes of what was read: the last 8 key bytes of each report, and the hash of each row
-     * group that awaits a confirmation.  A report that was held back (compared.held) is listed
-     * a second time with its bits inverted. */
+     * group that awaits a confirmation.  A report that was held back (compared.kept_back) is
+     * listed a second time with its bits inverted. */
     uint64_t *seen;
     size_t seen_count, seen_room;
     /* The reports that are too large to read.  Only their keys and change column are filled
