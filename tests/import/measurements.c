@@ -125,7 +125,8 @@ an_examinations_time_is_a_substitute_only_if_its_note_says_so(void **)
         bool is_substitute, is_refused;
     } rows[] = {
         {"its own time", "", 1, false, false},
-        {"another event's", "来源未提供采样时间", 1, true, false},
+        {"another event's", "来源未提供采样时间，所示为接收时间", 1, true, false},
+        {"the laboratory's words", "标本来源未提供", 1, false, false},
         {"no room is left for its own row", "", REPORT_ITEMS_MAX, false, true},
         {"a report without rows stays as it is", "", 0, true, false},
     };

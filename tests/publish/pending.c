@@ -184,7 +184,7 @@ the_sentence_is_the_last_line_of_the_senders_note(void **)
     awaiting_set(phrase_memory, item, AWAITING_VALUE);
     awaiting_set(phrase_memory, item, AWAITING_CRITICAL);
     assert_string_equal(item->note, "溶血\n更正待发布：新结果可能危急，请立即联系出具机构");
-    assert_true(text_is(awaiting_cut("溶血" AWAITING_PREFIX), "溶血"));
+    assert_true(text_is(awaiting_cut("溶血，更正待发布：明日"), "溶血，更正待发布：明日"));
     assert_int_equal(awaiting_cut(strchr(item->note, '\n') + 1).count, 0);
 
     /* A sender may quote the sentence. */

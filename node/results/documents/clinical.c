@@ -3,7 +3,7 @@
 #include "proto/base.h"
 
 #include "node/core/attachments/attachment.h"
-#include "node/core/vocabulary/unread_report.h"
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/documents/clinical_body.h"
 #include "node/results/documents/clinical_result.h"
 #include "node/results/documents/clinical_terms.h"
@@ -221,9 +221,10 @@ clinical_write_unread(const struct tree *document, struct message_writer *writer
     (void)read_header(&clinical);
     clinical.outline.confidential = true;
     clinical.outline.examination = false;
-    outline_add(&clinical.outline, &(struct outline_result){.test.name = UNREAD_REPORT_NAME,
-                                                            .value = "?",
-                                                            .status = clinical.outline.status});
+    outline_add(&clinical.outline,
+                &(struct outline_result){.test.name = own_line(OWN_UNREAD_REPORT),
+                                         .value = "?",
+                                         .status = clinical.outline.status});
     if (clinical.refusal == NULL) {
         write_message(&clinical,
                       node_time(&clinical, tree_child(document, "effectiveTime", NULL)),

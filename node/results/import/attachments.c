@@ -6,26 +6,6 @@
 #include "node/results/clinical/span.h"
 #include "proto/memory.h"
 
-enum { TOO_LARGE, INCOMPLETE, TOO_MANY, NOT_FETCHED, LOSSES };
-
-static const char *const losses[LOSSES] = {
-    [TOO_LARGE] = N_("an attachment is larger than 10 MiB and is left out"),
-    [INCOMPLETE] = N_("an attachment is not a complete PDF, JPEG or PNG file and is left out"),
-    [NOT_FETCHED] =
-        N_("attachments are left out, because one may have 10 MiB and all together 24 MiB"),
-    [TOO_MANY] = N_("a report keeps 32 attachments; the others are left out")};
-
-bool
-attachments_is_loss(const struct problem *warning)
-{
-    for (size_t i = 0; i < LOSSES; i++) {
-        if (strcmp(warning->reason, _(losses[i])) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Return the offset behind the last `marker`, or 0 if there is none. */
 static size_t
 end_of_last(struct view content, const char *marker)
@@ -94,10 +74,10 @@ keep(struct report_arena *arena, struct draft *draft, struct view content)
     const struct attachment_type *type = attachment_type_of(content);
     char sha256[ATTACHMENT_HASH_CHARS];
     if (content.count > ATTACHMENT_BYTES_MAX) {
-        return _(losses[TOO_LARGE]);
+        return _("an attachment is larger than 10 MiB and is left out");
     }
     if (type == NULL || !is_complete(content, type)) {
-        return _(losses[INCOMPLETE]);
+        return _("an attachment is not a complete PDF, JPEG or PNG file and is left out");
     }
 
     attachment_hash(content, sha256);
@@ -105,7 +85,7 @@ keep(struct report_arena *arena, struct draft *draft, struct view content)
         return NULL;
     }
     if (draft->report->n_attachments == ATTACHMENTS_MAX) {
-        return _(losses[TOO_MANY]);
+        return _("a report keeps 32 attachments; the others are left out");
     }
 
     Hr__Attachment attachment = HR__ATTACHMENT__INIT;
@@ -123,7 +103,10 @@ attachments_take(struct import_run *run, struct draft *draft, struct place at, s
         return;
     }
     if (text_is(text, ATTACHMENTS_TOO_LARGE)) {
-        import_warn(run, at, _(losses[NOT_FETCHED]), text_view(""));
+        import_warn_for(
+            run, at,
+            _("attachments are left out, because one may have 10 MiB and all together 24 MiB"),
+            PROBLEM_LOST_FILE);
         return;
     }
     /* Decode outside the arena, because each row of a table may repeat the file. */
@@ -131,7 +114,7 @@ attachments_take(struct import_run *run, struct draft *draft, struct place at, s
     const char *why = keep(run->arena, draft, attachment_decode(text, room));
     free(room);
     if (why != NULL) {
-        import_warn(run, at, why, text_view(""));
+        import_warn_for(run, at, why, PROBLEM_LOST_FILE);
     }
 }
 
@@ -313,7 +296,7 @@ attachments_take_observation(struct message *message, struct draft *draft, uint3
     const struct view content = join_pieces(message, data, &at);
     const char *why = is_void ? NULL : keep(message->run->arena, draft, content);
     if (why != NULL) {
-        import_warn(message->run, place, why, text_view(""));
+        import_warn_for(message->run, place, why, PROBLEM_LOST_FILE);
     }
 
     leave_notice(message, observation, content);

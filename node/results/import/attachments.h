@@ -19,7 +19,5 @@ uint32_t attachments_take_observation(struct message *message, struct draft *dra
 void attachments_take_document(struct message *message, struct draft *draft);
 /* Leave the files of an open report out, because they may show something restricted. */
 void attachments_withhold(struct import_run *run, struct draft *draft);
-/* Whether a warning says that a file was damaged or over a limit. */
-bool attachments_is_loss(const struct problem *warning);
 
 #endif

@@ -1,6 +1,6 @@
 #include "node/results/import/conflicts.h"
 
-#include "node/results/clinical/code_conflict.h"
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/import/isolates.h"
 #include "node/results/publish/assessment.h"
@@ -56,8 +56,8 @@ conflicts_flag(struct import_run *run, const struct draft *draft)
             is_critical_as(run, report, *result, conflict->coded)) {
             result->critical = true;
             result->note =
-                report_join(run->arena, report_text(run->arena, text_view(CODE_CONFLICT_NOTE)),
-                            "\n", result->note);
+                report_join(run->arena, own_line_with(run->arena, OWN_CODE_CONFLICT, ""), "\n",
+                            result->note);
         }
     }
 }
@@ -65,10 +65,8 @@ conflicts_flag(struct import_run *run, const struct draft *draft)
 void
 conflicts_unflag(struct import_run *run, Hr__Item *result)
 {
-    const struct view note = text_view(result->note);
-    const size_t bytes = text_begins_any(note, CODE_CONFLICT_NOTE "\n|" CODE_CONFLICT_NOTE);
-    if (result->code[0] != '\0' && bytes > 0) {
+    if (result->code[0] != '\0' && own_note_says(result->note, OWN_CODE_CONFLICT)) {
         result->critical = false;
-        result->note = report_text(run->arena, view_from(note, bytes));
+        result->note = own_note_without(run->arena, result->note, OWN_CODE_CONFLICT);
     }
 }

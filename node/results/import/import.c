@@ -53,7 +53,7 @@ import_wait_word(enum import_wait wait)
 /* ---- which form a file has ---- */
 
 static const char *
-wrong_form(struct view v)
+wrong_form(struct view v, enum problem_cause *cause)
 {
     if (v.count > IMPORT_FILE_BYTES_MAX) {
         return _("exceeds the size limit for a file");
@@ -86,6 +86,7 @@ wrong_form(struct view v)
                  "UTF-8\"");
     }
     if (text_begins(text_trim(view_from(text, text.bytes[0] == '[')), "{")) {
+        *cause = PROBLEM_NEEDS_SOURCE;
         return _(
             "is JSON, but not valid FHIR; for a vendor's own format, run huren source add");
     }
@@ -113,7 +114,8 @@ overlong_line(struct view text)
 static enum status
 read_form(struct import_run *r, struct view bytes)
 {
-    const char *why = wrong_form(bytes);
+    enum problem_cause cause = PROBLEM_OTHER;
+    const char *why = wrong_form(bytes, &cause);
     r->raw = bytes;
     /* Decoding a table takes several times its size, so this limit is checked first. */
     const uint32_t overlong = why != NULL || hl7_is_likely(bytes) ? 0 : overlong_line(bytes);
@@ -123,7 +125,7 @@ read_form(struct import_run *r, struct view bytes)
                 "have 10 MiB");
     }
     if (why != NULL) {
-        return import_refuse(r, (struct place){0}, why);
+        return import_refuse_for(r, (struct place){0}, why, cause);
     }
     return hl7_is_likely(bytes) ? import_hl7(r, bytes) : import_csv(r, bytes);
 }

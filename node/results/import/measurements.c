@@ -1,5 +1,6 @@
 #include "node/results/import/measurements.h"
 
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/import/codes/suggest.h"
 #include "node/results/import/specimen.h"
 #include "node/results/publish/identity.h"
@@ -125,7 +126,7 @@ measurements_take_table(struct import_run *run, struct draft *draft)
         report->kind = report_text(run->arena, text_view("imaging"));
         /* An examination has no collection, so only a time that the note names is a substitute.
          */
-        draft->substitute_time = strstr(report->note, "来源未提供") != NULL;
+        draft->substitute_time = own_note_says(report->note, OWN_TIME);
         measurements_unmap(run, draft, 0);
     }
 

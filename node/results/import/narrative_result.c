@@ -2,6 +2,7 @@
 
 #include "node/core/attachments/attachment.h"
 #include "node/core/home/embedded.h"
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/clinical/limits.h"
 #include "node/results/import/codes/suggest.h"
 #include "node/results/import/hold.h"
@@ -280,8 +281,9 @@ narrative_take(struct import_run *run, struct draft *draft)
             draft->row_texts != NULL && report->n_items > 1 ? draft->row_texts[i] : texts);
         const bool is_blank = text[0] == '\0' || is_placeholder(text_view(text));
         if (is_blank && has_file) {
-            const char *notice =
-                narrative_is_file(row) ? row->value : ATTACHMENT "报告，未随结果传送]";
+            const char *notice = narrative_is_file(row)
+                                     ? row->value
+                                     : own_line_with(run->arena, OWN_FILE_NOT_SENT, "报告");
             text = report->n_attachments > 0 ? "见附件" : notice;
         } else if (is_blank || text_says(text) == SAID_NOT_YET ||
                    strcmp(row->status, "registered") == 0) {

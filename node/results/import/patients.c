@@ -88,7 +88,8 @@ is_vouched(const struct table_run *run, enum csv_column csv_column)
 /* Return how a spreadsheet damaged an identifier in the row, with its column in *at, or NULL if
  * all are intact. */
 static const char *
-damage_of(const struct table_run *run, const struct csv_row *row, struct place *at)
+damage_of(const struct table_run *run, const struct csv_row *row, struct place *at,
+          enum problem_cause *cause)
 {
     static const enum csv_column numbers[] = {COLUMN_PATIENT_ID, COLUMN_RESIDENT_CARD,
                                               COLUMN_IDENTIFIER};
@@ -99,6 +100,7 @@ damage_of(const struct table_run *run, const struct csv_row *row, struct place *
         if (why == NULL && run->may_be_rounded && spreadsheet_is_rounded(number) &&
             !is_vouched(run, numbers[i])) {
             why = spreadsheet_rounded();
+            *cause = PROBLEM_ROUNDED;
         }
         at->field = why == NULL ? 0 : (uint32_t)run->header.at[numbers[i]] + 1;
     }
@@ -113,13 +115,14 @@ take_row(struct table_run *table_run, const struct csv_row *row)
     const struct columns *header = &table_run->header;
     struct view type = patient_cell(header, row, COLUMN_IDENTIFIER_TYPE);
     struct place at = {0};
+    enum problem_cause cause = PROBLEM_OTHER;
     run->record = row->line;
     run->counts->records++;
     run->warning_count = 0;
-    const char *damage =
-        run->issuer.doubt[0] != '\0' ? run->issuer.doubt : damage_of(table_run, row, &at);
+    const char *damage = run->issuer.doubt[0] != '\0' ? run->issuer.doubt
+                                                      : damage_of(table_run, row, &at, &cause);
     if (damage != NULL) {
-        return import_refuse(run, at, damage);
+        return import_refuse_for(run, at, damage, cause);
     }
 
     struct draft draft = {.report = report_new(run->arena)};

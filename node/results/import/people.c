@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/import/run.h"
 #include "proto/civil.h"
 #include "proto/patient/identifier.h"
@@ -365,15 +366,13 @@ time_text(struct import_run *r, struct place at, struct view v, int32_t offset_m
 void
 draft_name_time(struct import_run *r, struct draft *d, enum time_event event)
 {
-    static const char *const events[TIME_EVENTS] = {NULL, "接收", "检验", "申请", "报告"};
-    char line[100];
+    static const unsigned facts[TIME_EVENTS] = {0, OWN_TIME_RECEIVED, OWN_TIME_ANALYSED,
+                                                OWN_TIME_REQUESTED, OWN_TIME_REPORTED};
     const bool imaging = strcmp(d->report->kind, "imaging") == 0;
     if (event == TIME_COLLECTED || (imaging && event == TIME_ANALYSED)) {
         return;
     }
     d->substitute_time = true;
-    snprintf(line, sizeof line, "来源未提供%s时间，所示为%s时间", imaging ? "检查" : "采样",
-             events[event]);
-    d->report->note =
-        report_join(r->arena, report_text(r->arena, text_view(line)), "\n", d->report->note);
+    char *line = own_line_with(r->arena, facts[event] | (imaging ? OWN_OF_EXAMINATION : 0), "");
+    d->report->note = report_join(r->arena, line, "\n", d->report->note);
 }

@@ -1,6 +1,7 @@
 /* import/texts.c: texts that are no results: of examinations, and remarks on numbers. */
 #include <string.h>
 
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/clinical/referral.h"
 #include "node/results/import/hl7.h"
 #include "node/results/import/sections.h"
@@ -127,7 +128,8 @@ take_text(struct message *m, struct draft *d, const struct observation *o, struc
     }
     enum text_part part = part_of(o);
     char *text = observation_value(m, o, "\n", &doubtful);
-    const bool is_file = text_begins(text_view(text), ATTACHMENT);
+    const struct view first_line = {(const uint8_t *)text, strcspn(text, "\n")};
+    const bool is_file = own_line_says(first_line, OWN_FILE_NOT_SENT);
     if (!is_file && part == PART_NONE && !is_about_service(o, service, text_view(text))) {
         return false;
     }

@@ -15,6 +15,7 @@ struct import_totals {
     uint32_t unmapped;    /* results without an item, which no order finds */
     uint32_t patients;    /* local numbers that were linked to a person */
     bool has_faults;      /* Something was refused, or could not be read or stored. */
+    bool needs_source;    /* Setting up or answering a source would settle a message. */
     bool has_notes;       /* Warnings follow the verdict. */
     /* The file was a patient table, and the reports that it changed had waited for it. */
     bool is_release;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/import/hl7.h"
 #include "node/results/import/markup.h"
 #include "node/results/import/quantity.h"
@@ -172,7 +173,7 @@ text_of_bytes(struct message *m, struct view bytes)
 static char *
 attachment(struct message *m, struct view rep)
 {
-    char line[100], type[40], subtype[40], encoding[40];
+    char type[40], subtype[40], encoding[40];
     struct view data = hl7_component(&m->d, rep, 5);
     text_show(hl7_component(&m->d, rep, 2), type, sizeof type);
     text_show(hl7_component(&m->d, rep, 3), subtype, sizeof subtype);
@@ -193,9 +194,7 @@ attachment(struct message *m, struct view rep)
     for (char *c = subtype; *c != '\0'; c++) {
         *c = (char)(*c >= 'a' && *c <= 'z' ? *c - 32 : *c);
     }
-    snprintf(line, sizeof line, ATTACHMENT "%s，未随结果传送]",
-             subtype[0] != '\0' ? subtype : type);
-    return report_text(m->run->arena, text_view(line));
+    return own_line_with(m->run->arena, OWN_FILE_NOT_SENT, subtype[0] != '\0' ? subtype : type);
 }
 
 /* ---- one repetition ---- */

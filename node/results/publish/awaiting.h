@@ -10,9 +10,6 @@
 #include "proto/report.h"
 #include "proto/view.h"
 
-/* Each sentence begins with this ("correction to be published").  It must not change. */
-#define AWAITING_PREFIX "更正待发布："
-
 enum awaiting {
     AWAITING_NOTHING,
     AWAITING_VALUE,

@@ -1,12 +1,10 @@
 #include "node/results/publish/paraffin.h"
 
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/clinical/subject.h"
 #include "node/results/publish/stand_in.h"
 #include "node/results/publish/steps.h"
 #include "proto/day.h"
-
-/* The note's line begins so, and ends with the time of the later report.  It is published. */
-#define ANNOUNCEMENT "此冰冻切片已有后续病理报告，最终诊断以石蜡报告为准："
 
 enum {
     PARAFFIN_DAYS = 14 /* how long after a frozen section its paraffin report may be dated */
@@ -36,7 +34,7 @@ paraffin_may_follow(struct result later, struct result frozen)
 bool
 paraffin_is_announced(const Hr__Report *report)
 {
-    return strstr(report->note, ANNOUNCEMENT) != NULL;
+    return own_note_says(report->note, OWN_PARAFFIN);
 }
 
 static bool
@@ -68,16 +66,27 @@ brings_diagnosis(const struct plan_step *step)
     return subject_is_tissue(first.report, first.item) && !paraffin_is_frozen(first);
 }
 
+static bool
+has_line(const char *note, const char *wanted)
+{
+    for (struct view rest = text_view(note), line; text_next_line(&rest, &line);) {
+        if (text_is(line, wanted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Add the step that gives a frozen section the note on `later`, unless it has that note. */
 static enum status
 add_note(struct publisher *publisher, const struct ledger_row *row, const Hr__Report *frozen,
          const Hr__Report *later, const Hr__Identifier *id)
 {
-    char line[sizeof ANNOUNCEMENT + 16];
+    char shown[sizeof "YYYY-MM-DD HH:MM"];
     const char *time = later->reported_at[0] != '\0' ? later->reported_at : later->examined_at;
-    snprintf(line, sizeof line, ANNOUNCEMENT "%.10s %.5s", time,
-             strlen(time) > 10 ? time + 11 : "");
-    if (strstr(frozen->note, line) != NULL) {
+    snprintf(shown, sizeof shown, "%.10s %.5s", time, strlen(time) > 10 ? time + 11 : "");
+    char *line = own_line_with(publisher->arena, OWN_PARAFFIN, shown);
+    if (has_line(frozen->note, line)) {
         return STATUS_OK;
     }
 
@@ -86,8 +95,7 @@ add_note(struct publisher *publisher, const struct ledger_row *row, const Hr__Re
         return STATUS_NO_MEMORY;
     }
     *noted = *frozen;
-    noted->note = report_join(publisher->arena, frozen->note, "\n",
-                              report_text(publisher->arena, text_view(line)));
+    noted->note = report_join(publisher->arena, frozen->note, "\n", line);
     noted->routine_remarks = false;
 
     struct plan_step step = standing_confirmation(standing_of(row, noted));

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "node/core/vocabulary/own_lines.h"
+
 Hr__Report *
 part_of(struct report_arena *arena, const Hr__Report *report, const bool *take)
 {
@@ -144,7 +146,5 @@ part_with_texts(struct report_arena *arena, const Hr__Report *said, const Hr__Re
 bool
 part_is_contested(const Hr__Item *item)
 {
-    /* Signed logs keep the note that releases up to 0.15.0 wrote. */
-    static const char earlier_note[] = "同一报告先前的数值再次传来，无法判断哪个正确";
-    return strstr(item->note, CONTEST_NOTE) != NULL || strstr(item->note, earlier_note) != NULL;
+    return own_note_says(item->note, OWN_CONTESTED);
 }

@@ -38,7 +38,6 @@ const Hr__Report *part_restricted(struct report_arena *arena, const Hr__Report *
 bool part_is_marked(const Hr__Report *report);
 
 /* Does the result's note say that another value stands beside it? */
-#define CONTEST_NOTE "同一报告有两个不同的数值，无法判断哪个正确"
 bool part_is_contested(const Hr__Item *item);
 
 #endif

@@ -1,11 +1,10 @@
 #include "node/results/publish/report_time.h"
 
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/publish/critical.h"
 #include "node/results/publish/part.h"
 #include "node/results/publish/steps.h"
 #include "node/results/publish/whose.h"
-
-static char doubt_note[] = "同一报告单号后来另有结果，本结果可能已被更正";
 
 /* The patient's entries under the message's number.  Those that were replaced or withdrawn
  * count too, because an old file could bring them back. */
@@ -25,7 +24,7 @@ struct namesakes {
 static bool
 has_only_report_time(const Hr__Report *report)
 {
-    return strstr(report->note, "所示为报告时间") != NULL;
+    return own_note_says(report->note, OWN_TIME_REPORTED);
 }
 
 static bool
@@ -197,7 +196,7 @@ casts_doubt(const Hr__Report *other, const struct result *result)
         return false;
     }
 
-    const bool has_note = later_s == 0 && strstr(same.item->note, doubt_note) != NULL;
+    const bool has_note = later_s == 0 && own_note_says(same.item->note, OWN_NUMBER_REUSED);
     if (!may_be_versions(other, result->report)) {
         return has_note && identity_same_moment(result, &same) &&
                identity_values_agree(result, &same);
@@ -266,7 +265,7 @@ with_doubts(const struct namesakes *all, const Hr__Report *report, const Hr__Ide
     bool *marks = report_alloc(arena, report->n_items + 1), any = false;
     for (size_t i = 0; marks != NULL && i < report->n_items; i++) {
         const struct result result = {report, report->items[i]};
-        if (strstr(result.item->note, doubt_note) != NULL) {
+        if (own_note_says(result.item->note, OWN_NUMBER_REUSED)) {
             continue;
         }
         marks[i] = casts_doubt(all->message->report, &result) ||
@@ -280,7 +279,8 @@ with_doubts(const struct namesakes *all, const Hr__Report *report, const Hr__Ide
     const Hr__Report *copy = any ? part_with_doubts(arena, report, marks) : report;
     for (size_t i = 0; any && !report_arena_failed(arena) && i < copy->n_items; i++) {
         if (marks[i]) {
-            copy->items[i]->note = report_join(arena, copy->items[i]->note, "\n", doubt_note);
+            copy->items[i]->note = report_join(arena, copy->items[i]->note, "\n",
+                                               own_line_with(arena, OWN_NUMBER_REUSED, ""));
         }
     }
     return copy;
@@ -342,10 +342,8 @@ report_time_settle(struct publisher *publisher, const struct publish_message *me
 
     const Hr__Report *original = is_undated ? find_original(&all) : NULL;
     if (original != NULL && !has_only_report_time(original)) {
-        /* The original has the collection time, so drop the note's first line, which says that
-         * only the report time is known. */
-        report->note += strcspn(report->note, "\n");
-        report->note += report->note[0] == '\n';
+        /* The original has the collection time. */
+        report->note = own_note_without(arena, report->note, OWN_TIME_REPORTED);
     }
     if (original != NULL) {
         report->reported_at = report->examined_at;

@@ -2,11 +2,10 @@
 
 #include "proto/base.h"
 
-#include "node/core/vocabulary/unread_report.h"
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/clinical/culture.h"
 #include "node/results/clinical/limits.h"
 #include "node/results/clinical/reading.h"
-#include "node/results/publish/awaiting.h"
 #include "node/results/publish/narrative.h"
 
 bool
@@ -19,12 +18,7 @@ rereading_adds_condition(const struct result *said, const struct result *stands)
 struct view
 rereading_senders_note(const char *note)
 {
-    struct view own = awaiting_cut(note);
-    const char *remarks = strstr(note, UNREAD_COLUMN_REMARK);
-    if (remarks != NULL && (size_t)(remarks - note) < own.count) {
-        own.count = (size_t)(remarks - note);
-    }
-    return text_trim(own);
+    return text_trim(own_note_before(note, OWN_AWAITS | OWN_UNREAD_COLUMN));
 }
 
 /* Whether `now` equals `then` but for column headings.  Until 0.8.0, a warning from an unread
@@ -101,9 +95,8 @@ keeps_result(const struct result *said, const struct result *stands)
 static bool
 gains_text(const struct result *said, const struct result *stands)
 {
-    static const char unread_form[] = "报告另有附件，未随结果传送";
-    return strstr(stands->report->note, unread_form) != NULL &&
-           strstr(said->report->note, unread_form) == NULL &&
+    return own_note_says(stands->report->note, OWN_FORM_NOT_SENT) &&
+           !own_note_says(said->report->note, OWN_FORM_NOT_SENT) &&
            said->report->n_attachments == 0 && said->report->held == stands->report->held &&
            keeps_result(said, stands);
 }

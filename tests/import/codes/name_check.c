@@ -3,7 +3,7 @@
  * name_check itself. */
 #include "tests/import/fixture.h"
 
-#include "node/results/clinical/code_conflict.h"
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/import/codes/name_check.h"
 #include "node/results/import/review/list.h"
 #include "node/results/import/specimen.h"
@@ -166,7 +166,7 @@ test_the_issuer_flags_only_a_value_whose_alarm_would_be_lost(void **state)
         struct outcome outcome = import_view(text_view(text), map);
         assert_row_text(text_of(&outcome, "0.items.0.value"), row->value);
         assert_row_text(text_of(&outcome, "0.items.0.code"), "");
-        assert_row(strstr(text_of(&outcome, "0.items.0.note"), CODE_CONFLICT_NOTE) != NULL,
+        assert_row(own_note_says(text_of(&outcome, "0.items.0.note"), OWN_CODE_CONFLICT),
                    row->has_note);
         outcome_free(&outcome);
     }

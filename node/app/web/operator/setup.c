@@ -122,12 +122,6 @@ put_report(const struct turn *turn, struct page *page, const struct site_reply *
     page_html(page, "<a class=btn href=%s>%s</a>", path_of(turn), _("Back"));
 }
 
-static bool
-advises_source(const char *text)
-{
-    return text != NULL && strstr(text, "huren source add") != NULL;
-}
-
 static void
 upload_post(struct turn *turn)
 {
@@ -149,7 +143,6 @@ upload_post(struct turn *turn)
     struct import_totals totals = {0};
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT, import_by_hand(turn->cli, &upload, &totals));
-    const bool needs_source = advises_source(reply.text) || advises_source(reply.why);
     advice_drop_commands(reply.text);
     advice_drop_commands(reply.why);
 
@@ -157,7 +150,7 @@ upload_post(struct turn *turn)
     import_answer_put(turn, &page, totals, &reply);
     put_first_lines(&page, reply.why);
     put_report(turn, &page, &reply, true);
-    if (needs_source) {
+    if (totals.needs_source) {
         page_html(&page, "<a class=btn href=/sources>%s</a>", _("Sources"));
     }
     import_answer_put_links(&page, &totals);

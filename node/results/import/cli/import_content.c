@@ -66,6 +66,7 @@ repair_first(struct import *im, const struct import_options *options, const char
         return false;
     }
     if (counts.are_many) {
+        im->needs_source = true;
         (void)cli_error(
             im->cli, CLI_TROUBLE,
             "%s: not imported, because the changed profile would withdraw %zu of its reports; "

@@ -2,7 +2,6 @@
  * tells the user about it. */
 #include "node/results/import/cli/import_state.h"
 
-#include "node/results/import/attachments.h"
 #include "node/results/import/cli/first_table.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/pending_parts.h"
@@ -27,7 +26,7 @@ print_lost_attachments(const struct import *im, const struct imported *imported)
     }
     for (size_t i = 0; i < imported->warning_count; i++) {
         char line[1200], file[400];
-        if (attachments_is_loss(&imported->warnings[i])) {
+        if (imported->warnings[i].cause == PROBLEM_LOST_FILE) {
             problem_describe(&imported->warnings[i], line, sizeof line);
             text_show(text_view(imported->warnings[i].file), file, sizeof file);
             (void)cli_error(im->cli, CLI_NO, "%s: %s", file, line);
@@ -77,8 +76,8 @@ take_report(void *user, const struct imported *imported)
     im->open += imported->action == IMPORT_PUBLISH && imaging_is_open(imported->report);
     const bool names_nobody =
         imported->lacking && imported->report->patient->n_identifiers == 0;
-    const bool awaits_source =
-        imported->waits && strstr(imported->action_reason, "huren source add") != NULL;
+    const bool awaits_source = imported->waits && imported->needs_source;
+    im->needs_source |= imported->needs_source;
     if ((names_nobody || awaits_source) && may_advise(im) &&
         import_profile_of(im->options) == NULL) {
         if (awaits_source ||
@@ -147,6 +146,7 @@ import_take_problem(void *user, const struct problem *problem)
     if (im->due || im->quiet) {
         return STATUS_OK; /* nobody asked: `huren quarantine list` says it */
     }
+    im->needs_source |= problem->cause == PROBLEM_NEEDS_SOURCE;
     im->uncovered += problem->waits_for == IMPORT_WAIT_ROW;
     char line[1200], file[400];
     problem_describe(problem, line, sizeof line);

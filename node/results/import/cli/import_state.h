@@ -47,6 +47,7 @@ struct import {
     bool quiet;
     bool has_bad_file; /* A file was refused as a whole, or stays in its folder. */
     bool withdraws;    /* --withdraw was given */
+    bool needs_source; /* A problem or a report had the cause PROBLEM_NEEDS_SOURCE. */
     /* Some documents or results of the current file were refused. */
     bool partly;
     bool unkept; /* A refused record of the current file is too large for the quarantine. */

@@ -108,5 +108,6 @@ import_totals_of(const struct import *im, int exit_code)
                                   .quarantined = counts->quarantined,
                                   .unmapped = im->unmapped,
                                   .patients = counts->noted,
+                                  .needs_source = im->needs_source,
                                   .has_faults = exit_code != CLI_YES};
 }

@@ -1,7 +1,6 @@
 #include "node/results/import/cli/repair.h"
 
 #include "crypto/sha256.h"
-#include "node/core/table/spreadsheet.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/outcome.h"
 #include "node/results/import/specimen.h"
@@ -280,8 +279,7 @@ static enum status
 note_problem(void *user, const struct problem *problem)
 {
     struct repair *repair = user;
-    repair->has_rounded =
-        repair->has_rounded || strcmp(problem->reason, spreadsheet_rounded()) == 0;
+    repair->has_rounded = repair->has_rounded || problem->cause == PROBLEM_ROUNDED;
     if (repair->current != NULL && problem->kind == PROBLEM_REFUSED &&
         problem->waits_for == IMPORT_WAIT_ROW) {
         repair->current->verdict = VERDICT_KEEP;

@@ -13,6 +13,7 @@ struct making {
     struct place bad;
     const char *why;   /* why the report is refused, or NULL */
     bool uncovered;    /* The report merely waits until its source's profile covers it. */
+    bool is_rounded;   /* It is refused for a number that a spreadsheet has rounded. */
     bool more_merged;  /* the report has rows with merged cells */
     char *panel;       /* The title of the current row, or else the last one above it. */
     char order_status; /* of the current row */

@@ -17,10 +17,10 @@
 #include "proto/words.h"
 
 enum status
-table_warn(struct table *table, const char *reason)
+table_warn(struct table *table, const char *reason, enum problem_cause cause)
 {
     struct problem problem = {
-        .kind = PROBLEM_WARNING, .file = table->run->file, .reason = reason};
+        .kind = PROBLEM_WARNING, .cause = cause, .file = table->run->file, .reason = reason};
     table->run->counts->warnings++;
     return table->run->handler->problem(table->run->handler->user, &problem);
 }
@@ -40,6 +40,7 @@ is_wide(struct table *table, uint32_t line, struct table_part *part)
     size_t count = wide_tests(run, &headings, part->is_test, unclear, sizeof unclear);
     if (count > 0 && unclear[0] != '\0') {
         table->missing = NULL;
+        table->cause = PROBLEM_OTHER;
         snprintf(table->error, sizeof table->error,
                  _("line %u has a column for each test, but these columns are not known: %s; "
                    "delete those that are not tests, or write the table with one row for each "
@@ -136,20 +137,20 @@ table_tell_header(struct table *table)
                  _("the meaning of these headings was inferred; confirm it with huren source "
                    "add: %s"),
                  guessed);
-        TRY(table_warn(table, line));
+        TRY(table_warn(table, line, PROBLEM_NEEDS_SOURCE));
     }
     if (unread[0] != '\0') {
         snprintf(line, sizeof line, _("columns that are not read: %s"), unread);
-        st = table_warn(table, line);
+        st = table_warn(table, line, PROBLEM_OTHER);
     }
     if (st == STATUS_OK && doubled[0] != '\0') {
         snprintf(line, sizeof line, _("several columns have the same meaning: %s"), doubled);
-        st = table_warn(table, line);
+        st = table_warn(table, line, PROBLEM_OTHER);
     }
     if (st == STATUS_OK && table->part->remark[0] != '\0') {
         text_show(text_view(table->part->remark), unread, sizeof unread);
         snprintf(line, sizeof line, _("the headings have a comment: %s"), unread);
-        st = table_warn(table, line);
+        st = table_warn(table, line, PROBLEM_OTHER);
     }
 
     table->part->told = true;
@@ -336,6 +337,7 @@ refuse_doubling(struct table *table, const struct table_part *part)
 
     table->known = SIZE_MAX; /* Keep this error: no later line may replace it. */
     table->missing = NULL;
+    table->cause = PROBLEM_NEEDS_SOURCE;
     snprintf(
         table->error, sizeof table->error,
         source->kind == PROFILE_DATABASE
@@ -391,6 +393,7 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
     if (table->part == NULL && part->fitting_source != NULL) {
         table->known = SIZE_MAX; /* Keep this error: no later line may replace it. */
         table->missing = report_text(table->texts, text_view(missing));
+        table->cause = PROBLEM_NEEDS_SOURCE;
         snprintf(
             table->error, sizeof table->error,
             _("has the columns of a saved source; read it with: huren source add %.200s FILE"),
@@ -399,6 +402,7 @@ read_header(struct table *table, const struct csv_row *row, bool joins, struct t
                ((table->missing == NULL && table->known == 0) || known > table->known)) {
         table->known = known;
         table->missing = report_text(table->texts, text_view(missing));
+        table->cause = PROBLEM_NEEDS_SOURCE;
         snprintf(table->error, sizeof table->error,
                  _("line %u is not a recognized header; missing: %s (huren help import lists "
                    "the column names, and huren source add sets up any other layout)"),

@@ -4,7 +4,7 @@
 
 #include "node/results/import/sheets/table.h"
 
-enum status table_warn(struct table *table, const char *reason);
+enum status table_warn(struct table *table, const char *reason, enum problem_cause cause);
 /* Warn about the current table's columns that are inferred, unread or duplicates. */
 enum status table_tell_header(struct table *table);
 /* Is this row a header, alone or together with the row above?  If not, remember what it lacks,

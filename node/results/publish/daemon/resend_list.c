@@ -5,6 +5,7 @@
 
 #include "node/core/engine/engine.h"
 #include "node/core/engine/rpc.h"
+#include "node/core/vocabulary/own_lines.h"
 #include "node/results/publish/daemon/publishing.h"
 #include "node/results/publish/returned.h"
 #include "node/results/publish/stand_in.h"
@@ -29,7 +30,7 @@ struct listing {
 static const char *
 report_number(const struct label *label)
 {
-    return label->number + (stand_in_is(label->number) ? strlen(STAND_IN_PREFIX) : 0);
+    return label->number + (stand_in_is(label->number) ? strlen(own_line(OWN_STAND_IN)) : 0);
 }
 
 static bool
