@@ -1,5 +1,7 @@
 #include "node/app/web/advice.h"
 
+#include <ctype.h>
+
 #include "proto/base.h"
 #include "proto/layout.h"
 
@@ -47,6 +49,49 @@ advice_drop_commands(char *text)
         if (*line == '\n') {
             *end++ = *line++;
         }
+    }
+    *end = '\0';
+    return text;
+}
+
+static bool
+begins_option(const char *text, size_t at)
+{
+    const bool begins_word =
+        (uint8_t)text[at - 1] >= 0x80 || strchr(" (", text[at - 1]) != NULL;
+    return begins_word && strncmp(text + at, "--", 2) == 0 && islower((uint8_t)text[at + 2]);
+}
+
+/* Return the length of the bracket that begins `whole`, if it names a command or an option and
+ * contains no other bracket.  Otherwise return 0. */
+static size_t
+advising_bracket_bytes(struct view whole)
+{
+    const char *text = (const char *)whole.bytes;
+    bool advises = false;
+    for (size_t at = text_begins_any(whole, " (|（"); at > 0 && at < whole.count; at++) {
+        const size_t closing = text_begins_any(view_from(whole, at), ")|）");
+        if (closing > 0) {
+            return advises ? at + closing : 0;
+        }
+        if (text_begins_any(view_from(whole, at), "(|（|\n") > 0) {
+            return 0;
+        }
+        advises = advises || begins_option(text, at) || layout_command_bytes(text, at) > 0;
+    }
+    return 0;
+}
+
+char *
+advice_drop_brackets(char *text)
+{
+    char *end = text;
+    for (struct view rest = text_view(text); rest.count > 0;) {
+        const size_t dropped = advising_bracket_bytes(rest);
+        if (dropped == 0) {
+            *end++ = (char)rest.bytes[0];
+        }
+        rest = view_from(rest, dropped == 0 ? 1 : dropped);
     }
     *end = '\0';
     return text;

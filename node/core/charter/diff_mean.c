@@ -253,9 +253,8 @@ mean_rounds(struct diff *d, const char *name, const Hr__QualityRow *a, const Hr_
         if (!r->passed && past) {
             say(d, "retroactive", name, true,
                 _("%s FAILED the %s round of %s, before version %" PRIu64
-                  " was issued: recognitions since then leaned on it; huren charter impact "
-                  "lists "
-                  "them"),
+                  " was issued: recognitions since then leaned on it (huren charter impact "
+                  "lists them)"),
                 name, r->organiser, r->date, d->a->header.version);
         } else {
             say(d, r->passed ? "round_passed" : "round_failed", name, !r->passed,

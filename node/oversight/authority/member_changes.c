@@ -118,8 +118,8 @@ compare_keys(struct comparing *comparing, const Hr__MemberRow *was, const Hr__Me
 
     if (revokes && charter_keys_newest(member)->revoked) {
         say(comparing->out, CHANGE_WARNING,
-            _("%s is cut off, with any clinics that it hosts, until it runs huren keys rotate "
-              "and you enter its new join file."),
+            _("%s is cut off, with any clinics that it hosts, until it makes new keys (huren "
+              "keys rotate) and you enter its new join file."),
             member->name);
     }
 }
@@ -174,11 +174,13 @@ compare_member(struct comparing *comparing, const Hr__MemberRow *was,
         say(comparing->out, CHANGE_WARNING,
             settings.private_summaries
                 ? _("%s has no address. By USB drive it gets no values at all, because "
-                    "summaries are private. Run huren network format 5 --replication full, or "
-                    "at least --open-summaries.")
+                    "summaries are private. The node's administrator must let every hospital "
+                    "store all reports (huren network format 5 --replication full), or at "
+                    "least open the summaries (--open-summaries).")
                 : _("%s has no address. By USB drive its first look-up of a patient shows no "
-                    "values; they come with a later drive. To show them at once, run huren "
-                    "network format 5 --replication full."),
+                    "values; they come with a later drive. To show them at once, the node's "
+                    "administrator must let every hospital store all reports (huren network "
+                    "format 5 --replication full)."),
             name);
     }
     if (!is_member(comparing, was) && is_member(comparing, member)) {

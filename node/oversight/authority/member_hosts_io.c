@@ -34,7 +34,8 @@ check_format(struct charter_source *source)
     pb_close(&box);
     if (!permitted) {
         return source_fail(source, STATUS_REFUSED, NULL, NULL,
-                           _("hosted members need format 5: run huren network format 5 first"));
+                           _("hosted members need format 5: first switch to it, under Access "
+                             "rules (huren network format 5)"));
     }
     return STATUS_OK;
 }

@@ -524,10 +524,11 @@ advance_epoch(struct member_build *b)
     if (published > highest) {
         highest = published;
         if (!s->o->new_epoch) {
-            snprintf(s->error, CHARTER_SOURCE_ERROR_CHARS,
-                     _("%.300s lacks the key of epoch %" PRIu32
-                       ": bring back the file, or begin a new epoch with --new-epoch"),
-                     b->file->path, highest);
+            snprintf(
+                s->error, CHARTER_SOURCE_ERROR_CHARS,
+                _("%.300s lacks the key of epoch %" PRIu32
+                  ": bring back the file, or replace the network's shared key (--new-epoch)"),
+                b->file->path, highest);
             return STATUS_NOT_FOUND;
         }
         last = NULL;
@@ -548,8 +549,8 @@ advance_epoch(struct member_build *b)
     }
     if (is_full || highest == UINT32_MAX) {
         snprintf(s->error, CHARTER_SOURCE_ERROR_CHARS,
-                 _("all %d network keys are used, so no new one can begin; run the command "
-                   "again without --new-epoch"),
+                 _("all %d network keys are used, so no new one can begin; keep the present "
+                   "one (leave out --new-epoch)"),
                  NETWORK_KEY_EPOCHS_MAX);
         return STATUS_TOO_BIG;
     }

@@ -51,7 +51,7 @@ def test_the_last_network_key(net):
     for change in ("remove", "h4"), ("edit", "h3", "--revoked", BEGUN.isoformat(timespec="seconds")):
         said = net.official(*change)
         assert said.count(WARNING) == said.count(f"{change[1]}院 {WARNING}") > 0 and "A new network key begins" not in said, said
-    assert "all 64 network keys are used, so no new one can begin; run the command again without --new-epoch" in net.official("renew", "members", "--new-epoch", codes=(2,))
+    assert "all 64 network keys are used, so no new one can begin; keep the present one (leave out --new-epoch)" in net.official("renew", "members", "--new-epoch", codes=(2,))
 
     net.start("h1", "h2")
     net.settle()

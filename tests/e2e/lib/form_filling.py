@@ -110,5 +110,10 @@ class Page(html.parser.HTMLParser):
         assert found, (action, having, self.text)
         return found[0]
 
+    def commands(self):
+        """The commands and options that the page shows, with their context.  Signing offline needs a shell."""
+        text = re.sub("huren charter sign (FILE --key KEYFILE|文件 --key 密钥文件)", "", self.text)
+        return re.findall(r".{0,60}(?:huren [a-z-]|(?<![A-Za-z0-9-])--[a-z]).{0,40}", text)
+
     def links(self, pattern):
         return list(dict.fromkeys(re.findall(rf'href="?({pattern})[" >]', self.html)))

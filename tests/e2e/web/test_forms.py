@@ -5,7 +5,7 @@
 # Method: every POST route in the sources, and every button on the pages that the users reach, needs a story, or a reason here.
 # A story (form_stories.py) fills in the same form for two users, from the served pages.
 # A reversal (form_reversals.py) names a button and the way back.  The law itself checks that this way restores what the page showed.
-# test_effects.py holds the answers of the buttons that import against what a physician is then offered.
+# test_effects.py holds the answers of the buttons that import against what a physician is then offered, and test_forms_drafts.py those that sign.
 import html
 import pathlib
 import re
@@ -173,5 +173,11 @@ def test_no_operator_is_shown_a_command(staff):
     may_name_one = re.compile(r"<title>(To do|Setup|Full status)|lang=.?zh")
     pages = [page for user in staff.operators for page in user.pages if not may_name_one.search(page.html[:1000])]
     assert len(pages) > 10
-    found = {(page.path, text) for page in pages for text in re.findall(r".{0,60}(?:huren [a-z-]| --[a-z]).{0,40}", page.text)}
+    found = {(page.path, text) for page in pages for text in page.commands()}
     assert not found, "\n".join(map(str, found))
+
+
+def test_no_official_is_shown_a_command(staff):
+    pages = [page for user in staff.officials for page in user.pages]
+    assert len(pages) > 100
+    assert not [found for page in pages for found in page.commands()]

@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: the law of forms for drafts.  No test that a draft calls failed or not recognized is preselected,
 # unless the draft names the rule that prevails; and then it is preselected.
+# A page says "published" if and only if the press has changed what the physician is offered, and no page shows a command.
 # Method: an official of a county in Hubei uploads tables, and signs.  The oracle is the page of a physician at the other hospital.
 import html
 import io
@@ -9,6 +10,7 @@ import re
 
 import openpyxl
 import pytest
+import urllib3
 
 from form_filling import Page
 from founded import Founded
@@ -19,7 +21,8 @@ from session import Session
 
 TESTS = {"Potassium": ("钾", "LAB.K", "4.2", "mmol/L", "3.5-5.3"), "Sodium": ("钠", "LAB.NA", "140", "mmol/L", "137-147"),
          "Chloride": ("氯", "LAB.CL", "103", "mmol/L", "99-110"), "Uric acid": ("尿酸", "LAB.UA", "300", "umol/L", "155-357"),
-         "Cystatin C": ("胱抑素C", "LAB.CYSC", "0.8", "mg/L", "0.6-1.0"), "Creatinine": ("肌酐", "LAB.CREA", "70", "umol/L", "41-81")}
+         "Cystatin C": ("胱抑素C", "LAB.CYSC", "0.8", "mg/L", "0.6-1.0"), "Creatinine": ("肌酐", "LAB.CREA", "70", "umol/L", "41-81"),
+         "Albumin": ("白蛋白", "LAB.ALB", "45", "g/L", "40-55"), "Total protein": ("总蛋白", "LAB.TP", "70", "g/L", "65-85")}
 LIST = [("项目名称", "互认时限"), ("钾", "3天")]
 
 
@@ -35,7 +38,9 @@ def net(work):
 
 @pytest.fixture(scope="module")
 def official(net):
-    return Session.of_new_token(Node(net.home("authority")), "official,commission")
+    session = Session.of_new_token(Node(net.home("authority")), "official,commission")
+    session.pages = []
+    return session
 
 
 def workbook(**sheets):
@@ -77,20 +82,35 @@ def lines_of(draft):
     return [html.unescape(line) for line in re.findall(r"<li><span class=\"tag.*?</span><span>(.*?)</span>", draft.html)]
 
 
+def key_of(net):
+    return pathlib.Path(net.work, "official.key").read_bytes()
+
+
+def button(page, action, **fields):
+    return page.form("/govern/do", action).fill(do=action, **fields)
+
+
 def sign(net, draft):
-    signed = draft.form("/govern/do", "sign").fill(do="sign", key=pathlib.Path(net.work, "official.key").read_bytes()).send()
+    signed = button(draft, "sign", key=key_of(net)).send()
     assert signed.status == 200, signed.text
     net.settle()
     until("all hold the rules", lambda: net.network("h2")["packs"] == net.network("h1")["packs"] == net.network("authority")["packs"])
 
 
-def preselections(net, tests):
-    """Publish a result of each test at h1, and order it at h2."""
+def publish(net, tests):
+    """Publish a result of each test at h1, and return their patients."""
     patients = {test: net.patient() for test in tests}
     net.publish("h1", [patients[test].row(name, value, 0.2, 互认项目代码=code, 单位=unit, 参考区间=interval, 标本类型="血清")
                        for test, (name, code, value, unit, interval) in TESTS.items() if test in tests])
-    return {test: bool(net.order("h2", patient, [TESTS[test][0]], encounter_id="V1", encounter="outpatient").preselected())
-            for test, patient in patients.items()}
+    return patients
+
+
+def is_preselected(net, patient, test):
+    return bool(net.order("h2", patient, [TESTS[test][0]], encounter_id="V1", encounter="outpatient").preselected())
+
+
+def preselections(net, tests):
+    return {test: is_preselected(net, patient, test) for test, patient in publish(net, tests).items()}
 
 
 def obeys_the_law(net, draft):
@@ -136,6 +156,60 @@ def test_the_draft_repeats_the_words_of_a_choice(net, official):
     assert "a draft waits" not in Page(Session.of_new_token(Node(net.home("authority")), "commission"), "/commission").text
     assert obeys_the_law(net, draft) == {"Potassium": False, "Creatinine": False}
     assert "a draft waits" not in Page(official, "/commission").text
+
+
+def oracle(net, test):
+    """Return a function that sends a form, and holds its answer against the physician's offer of one result of `test`.
+    It returns the answer's status, and whether the result is preselected now."""
+    patient = publish(net, [test])[test]
+
+    def versions(name):
+        return [document["version"] for document in net.network(name)["charter"].values()]
+
+    def press(form):
+        before = is_preselected(net, patient, test)
+        page = form.send()
+        until("h2 has the authority's charter", lambda: versions("h2") == versions("authority"))
+        after = is_preselected(net, patient, test)
+        assert ("It is published" in page.text) == (after != before), page.text
+        assert (page.status == 200) == ('lines done"' in page.html), page.text
+        return page.status, after
+    return press
+
+
+def failure_of(official, test):
+    return send_round(official, days=1, Sheet1=[("医院名称", "不合格项目"), ("h1院", TESTS[test][0])])
+
+
+def test_only_a_signature_that_takes_effect_is_called_published(net, official, folder):
+    press, stranger = oracle(net, "Albumin"), pathlib.Path(folder, "stranger.key")
+    net.run("authority", "charter", "keygen", "stranger", "-o", stranger)
+    discarded = failure_of(official, "Albumin")
+    assert press(button(discarded, "discard")) == (200, True)
+    assert press(button(discarded, "sign", key=key_of(net))) == (422, True)
+
+    draft = failure_of(official, "Albumin")
+    assert press(button(draft, "sign", key=stranger.read_bytes())) == (422, True)
+    assert press(button(draft, "sign", key=key_of(net))) == (200, False)
+    assert press(button(draft, "sign", key=key_of(net))) == (422, False)
+
+
+def test_so_is_a_signature_that_was_made_offline(net, official):
+    press, file = oracle(net, "Total protein"), pathlib.Path(net.work, "draft.charter")
+    draft = failure_of(official, "Total protein")
+    file.write_bytes(urllib3.PoolManager().request("GET", official.node.url + "/govern/draft/quality", headers={"Cookie": official.cookie}).data)
+    assert press(button(draft, "merge", file=file.read_bytes())) == (422, True)
+
+    net.run("authority", "charter", "sign", file, "--key", f"{net.work}/official.key")
+    assert press(button(draft, "merge", file=file.read_bytes())) == (200, False)
+    assert press(button(draft, "merge", file=file.read_bytes())) == (422, False)
+
+
+def test_so_are_a_suspension_and_its_end(net, official):
+    press = oracle(net, "Sodium")
+    for status, preselects in ("suspended", False), ("listed", True):
+        draft = button(Page(official, "/govern/member/h1"), "standing", status=status, reason="质控").send()
+        assert press(button(draft, "sign", key=key_of(net))) == (200, preselects)
 
 
 def test_a_note_that_changes_rows_ends_the_upload(official):
@@ -213,3 +287,20 @@ def test_a_list_begins_on_its_own_day_or_the_draft_says_so(official):
         assert said in draft.text and "Answered as the column of remarks" in draft.text, draft.text
         assert "葡萄糖（餐后2小时） = Glucose 2 hours" in draft.text and "1 hour post" not in draft.text, draft.text
         draft.form("/govern/do", "discard").fill(do="discard").send()
+
+
+def test_no_official_is_shown_a_command(net, official):
+    """This story comes last.  It reads all pages so far, and those whose messages name a command at a terminal."""
+    net.invite("h3", "420581")
+    request = pathlib.Path(net.work, "h3.request")
+    joined = net.run("h3", "join", f"{net.work}/invitations/h3.invitation", "--offline", "--no-service", "--request", request, codes=(0, 1))[0]
+    assert "not a hospital's request to join" in button(Page(official, "/govern"), "receive", file=b"{}").send().text
+    button(Page(official, "/govern"), "receive", file=request.read_bytes()).send()
+    button(Page(official, "/govern"), "approve", heard=joined["fingerprint"][-4:], note="已电话核对").send()
+    net.run("authority", "network", "approve", "--draft", "--key", f"{net.work}/official.key", codes=(0, 1))
+    assert "has no address. By USB drive" in Page(official, "/govern/members").text
+
+    revoking = Page(official, "/govern/member/h2").form("/govern/do", "revoked").fill(do="edit", revoked=ago(0)[:10], key=key_of(net))
+    assert "until it makes new keys and you enter its new join file" in revoking.send().text
+    assert "须由本节点的管理员" in Page(official, official.node.send("GET", "/govern/members", Cookie=official.cookie + "; lang=zh")).text
+    assert not [found for page in official.pages for found in page.commands()]

@@ -86,10 +86,10 @@ put_reachability(struct page *page, const json_t *status)
     json_auto_t *tasks = todo_list(status);
     JSON_EACH (task, tasks) {
         if (json_says(task, "kind", "reachability")) {
-            page_html(page,
-                      "<p class=\"tell stop\"><span>%s</span><a class=btn "
-                      "href=\"/help/ports\">%s</a></p>",
-                      json_text(task, "text"), _("How to do it"));
+            page_html(page, "<p class=\"tell stop\"><span>");
+            screen_message(page, text_view(json_text(task, "text")));
+            page_html(page, "</span><a class=btn href=\"/help/ports\">%s</a></p>",
+                      _("How to do it"));
         }
     }
 }

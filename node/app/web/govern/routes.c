@@ -4,6 +4,7 @@
 
 #include "proto/base.h"
 
+#include "node/app/web/advice.h"
 #include "node/app/web/govern/first_steps.h"
 #include "node/app/web/govern/shared_forms.h"
 #include "node/app/web/steps.h"
@@ -280,7 +281,7 @@ download(struct turn *turn, const struct govern_request *request, const char *en
         turn_download(turn, "application/octet-stream", name, reply.text, reply.size);
         reply.text = NULL;
     } else {
-        turn_say(turn, 404, turn_reason(reply.why));
+        turn_say(turn, 404, turn_reason(advice_drop_commands(reply.why)));
     }
     site_reply_free(&reply);
 }

@@ -55,7 +55,7 @@ void screen_end(struct screen *screen);
 /* Write screen->notice, and name the drafts of other pages.  Call this after the page's
  * headline. */
 void screen_notice(struct screen *screen);
-/* Write a command's message on a page, without its hints at options such as "(--mark)". */
+/* Write a command's message on a page, without the commands and options that it advises. */
 void screen_message(struct page *page, struct view message);
 
 /* Begin a form that posts to `path`.  Its buttons name the action in the field `do`. */

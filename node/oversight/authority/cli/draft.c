@@ -79,9 +79,10 @@ check_none_waits(struct drafts *drafts, enum charter_kind kind)
     if (code == CLI_YES && waiting.version != 0 && kind == CHARTER_MEMBERS) {
         return cli_error(
             drafts->cli, CLI_NO,
-            "%s: version %" PRIu64 " is published and takes effect on %s. Until then you "
-            "can only revoke keys, which cancels that version: discard any draft, and "
-            "run huren network edit MEMBER --revoked TIME",
+            "%s: version %" PRIu64
+            " is published and takes effect on %s. Until then you can only revoke keys, which "
+            "cancels that version: discard any draft, and enter when the member's keys were "
+            "exposed (huren network edit MEMBER --revoked TIME)",
             document_title(kind), waiting.version, day);
     }
 

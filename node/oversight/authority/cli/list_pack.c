@@ -142,7 +142,8 @@ check_new(const struct search *search, const struct derivation *derivation)
             hr_pack_territory_count(pack->rules) == 1;
         if (pack->rules == NULL) {
             return cli_error(search->cli, CLI_TROUBLE,
-                             "this node lacks the rules %s: store them with huren policy adopt",
+                             "this node lacks the rules %s: its administrator must store them "
+                             "(huren policy adopt)",
                              pack->row->pack);
         }
         if (!is_same_territory && jurisdiction_overlaps(pack->rules, derivation->territory) &&

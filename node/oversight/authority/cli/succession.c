@@ -346,7 +346,8 @@ encrypt_keys(struct succession *succession, bool is_final)
         if (st == STATUS_OK && is_final && !network_keys_follow(file, &succession->after)) {
             cli_error(drafts->cli, CLI_YES,
                       "some network keys were not handed over, because no key that decrypts "
-                      "them was used here: run huren network keys --encrypt with such a key");
+                      "them was used here: the node's administrator must encrypt them again "
+                      "with such a key (huren network keys --encrypt)");
         }
     }
 
