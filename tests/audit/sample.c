@@ -314,8 +314,8 @@ test_an_auditor_gets_no_person_and_no_value(void **state)
     texts.decided_value = earlier.decided_value = secret;
     older.texts = &earlier;
     texts.access = &access;
-    texts.older = &list;
-    texts.n_older = 1;
+    texts.older = texts.twins = &list;
+    texts.n_older = texts.n_twins = 1;
     sample_redact(&texts);
     assert_int_equal(hr__kept__get_packed_size(&texts), hr__kept__get_packed_size(&allowed));
 }

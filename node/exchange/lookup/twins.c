@@ -128,6 +128,27 @@ are_twins(const struct lookup_leaf *one, const struct lookup_leaf *other)
            (!have_one_issuer || may_be_repeated_by_issuer(one->report, other->report));
 }
 
+static bool
+may_have_twin(const struct lookup_leaf *leaf)
+{
+    return relation_may_have(leaf) && !leaf->c.held && !leaf->in_doubt;
+}
+
+const Hr__Item *
+twins_find_equal(const struct lookup_leaf *leaf, const Hr__Item *item,
+                 const struct lookup_leaf *other)
+{
+    if (abs(leaf->c.brief.day - other->c.brief.day) > 1 || !may_have_twin(leaf) ||
+        !may_have_twin(other) || strcmp(leaf->c.institution, other->c.institution) == 0) {
+        return NULL;
+    }
+
+    bool is_shared;
+    const Hr__Item *equal =
+        find_equal(other->report, (struct result){leaf->report, item}, &is_shared);
+    return equal != NULL && stated_alike(equal->code, item->code) ? equal : NULL;
+}
+
 /* ---- what a copy adds ---- */
 
 static bool
@@ -305,7 +326,7 @@ twins_find(struct lookup *lookup)
     size_t count = 0;
     for (struct lookup_leaf *leaf = lookup->leaves; leaf < lookup->leaves + lookup->leaf_count;
          leaf++) {
-        if (relation_may_have(leaf) && !leaf->c.held && !leaf->in_doubt) {
+        if (may_have_twin(leaf)) {
             all[count++] = (struct contender){leaf, merits_of(lookup, leaf),
                                               rows_collected_ms(leaf, leaf->report->items[0])};
         }

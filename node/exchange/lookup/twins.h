@@ -17,6 +17,12 @@
 /* Return whether, by their summaries, two current laboratory reports may be twins. */
 bool twins_may_be(const struct candidate *one, const struct candidate *other);
 
+/* Return the value with which `other`, another member's report, may repeat the value `item` of
+ * `leaf`, or NULL.  One equal value is enough here, because it only decides who is told of a
+ * correction. */
+const Hr__Item *twins_find_equal(const struct lookup_leaf *leaf, const Hr__Item *item,
+                                 const struct lookup_leaf *other);
+
 /* Note the copies among the values of the opened reports.  Call this after
  * changes_elsewhere_find. */
 void twins_find(struct lookup *lookup);

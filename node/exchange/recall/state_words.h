@@ -32,6 +32,11 @@ const char *recall_state_words(const json_t *use);
  * gives "", because its issuer may have published the right value as another result. */
 const char *recall_new_value(const json_t *use);
 
+/* Write the sentence that names the member from whose report of the same value a physician
+ * accepted it.  Without a name, the sentence is empty.  Return `out`. */
+enum { RECALL_USED_FROM_CHARS = 400 };
+const char *recall_used_from_words(const char *name, char out[RECALL_USED_FROM_CHARS]);
+
 /* recall_seen_add appends a correction state to the list of states that a page shows.  The page
  * sends that list with its acknowledgement, which therefore cannot cover a value that arrived
  * meanwhile. */

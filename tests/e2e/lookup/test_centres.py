@@ -8,6 +8,7 @@ import pytest
 
 from advice_readers import Asker
 from network import Network, ago
+from nodes import until
 
 TESTS = {"K": ("钾", "4.2", "3.5-5.3"), "NA": ("钠", "140", "137-147"), "CL": ("氯", "103", "99-110")}
 CENTRE, TOWNSHIP = "Hospital 1", "Hospital 2"
@@ -188,6 +189,58 @@ def test_an_ecg_is_one_result_and_its_correction_counts_against_the_copy(net):
 
     send(net, h1=[ecg | {"状态": "已更正", "报告时间": ago(0), "检查结论": "急性下壁心肌梗死"}])
     assert [(result["issuer"], "changed_elsewhere" in result) for result in results(net, patient, ["EP.ECG"])] == [("h1", False), ("h2", True)]
+
+
+# ---- notices ----
+
+def accept_from(net, patient, issuer, item="LAB.K"):
+    answer = net.ask("h3", "lookup", patient, [item], encounter_id=f"V{patient.serial}")
+    [decision] = [result["decisions"][0]["decided"] for result in answer["results"] if result["issuer"] == issuer and result["item"] == item]
+    net.call("h3", "outcome", decision=decision, what="recognized", person="D1")
+    return decision
+
+
+def polled(net, decisions):
+    """Return what the HIS is told of each of these decisions, once all new values are compared."""
+    def compared():
+        uses = [use | {"from": one["name"]} for one in net.run("h3", "recall", "list", "--cursor", "start") for use in one.get("uses", ()) if use.get("decided") in decisions]
+        return all(use["state"] != "awaited" for use in uses) and [uses]
+
+    uses = until("the new values are compared", compared)[0]
+    return [[(use["from"], use.get("used_from"), use["outcome"], use.get("new_value", use["state"])) for use in uses if use["decided"] == one] for one in decisions]
+
+
+def test_whoever_accepted_only_the_copy_hears_of_the_centres_change(net):
+    corrected, withdrawn, single, other_test, other_value, other_day = patients = [net.patient() for _ in range(6)]
+    rows = {patient: draw(patient, 1.7, "K" if patient is single else "K NA CL") for patient in patients}
+    send(net, h1=sum(rows.values(), []), h2=draw(corrected) + draw(withdrawn) + draw(single, tests="K") + draw(other_test) + draw(other_value, values=RECHECK) + draw(other_day, 4))
+    decisions = [accept_from(net, patient, "h2") for patient in patients]
+
+    send(net, h1=changed(rows[corrected] + rows[single] + rows[other_value] + rows[other_day], K="6.9") + changed(rows[withdrawn], "作废") + changed(rows[other_test], NA="120"))
+    to_high = [(CENTRE, TOWNSHIP, "recognized", "6.9 mmol/L")]
+    assert polled(net, decisions) == [to_high, [(CENTRE, TOWNSHIP, "recognized", "withdrawn")], to_high, [], [], []]
+
+    [notice] = net.ask("h3", "lookup", corrected, ["LAB.CREA"])["corrections"]
+    assert (notice["decision"], notice["issuer"], notice["used_from"], notice["critical"]) == (decisions[0], "h1", TOWNSHIP, True)
+    assert f"所采用的是{TOWNSHIP}的报告" in net.order("h3", corrected, ["肌酐"]).text
+    assert f"The accepted report is from {TOWNSHIP}" in net.text("h3", "--lang", "en", "recall", "list")
+
+    net.call("h3", "outcome", decision=decisions[0], what="read", person="D1")
+    assert polled(net, decisions[:3:2]) == [[], to_high] and not net.ask("h3", "lookup", corrected, ["LAB.CREA"])["corrections"]
+
+
+def test_a_correction_that_both_make_is_told_once(net):
+    patient = net.patient()
+    send(net, h1=(rows := draw(patient, 1.7)), h2=(copy := draw(patient)))
+    decision = accept_from(net, patient, "h2")
+    send(net, h1=changed(rows, K="5.9"))
+    assert polled(net, [decision]) == [[(CENTRE, TOWNSHIP, "recognized", "5.9 mmol/L")]]
+    net.call("h3", "outcome", decision=decision, what="read", person="D1")
+
+    send(net, h2=changed(copy, K="5.9"))
+    assert polled(net, [decision]) == [[]]
+    send(net, h2=changed(copy, at=ago(-0.001), K="6.9"))
+    until("another value is told", lambda: (TOWNSHIP, None, "recognized", "6.9 mmol/L") in polled(net, [decision])[0])
 
 
 def test_so_it_is_by_usb_drive(county):

@@ -271,6 +271,8 @@ static const struct answer_member correction[] = {
      "The new value is critical. While it is awaited: its report has a critical value.",
      ALWAYS},
     {"misfiled", "What to check, if the report was filed under another patient.", IF_ANY},
+    {"used_from", "The name of another member, if its report of this value was accepted.",
+     IF_ANY},
     {"issuer_telephone", "The telephone of its issuer, if the charter has one.", IF_ANY},
     {"decision",
      "A decision that used it. The outcome `read` acknowledges the correction for the person "

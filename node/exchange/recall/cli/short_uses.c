@@ -44,6 +44,9 @@ put_state(struct page *page, const json_t *recall, const json_t *use)
              text_or(recall, "name", json_text(recall, "institution")),
              _(text_or(use, "outcome", N_("shown"))), json_text(use, "at"),
              recall_state_words(use));
+    page_put(
+        page, "%s",
+        recall_used_from_words(json_text(use, "used_from"), (char[RECALL_USED_FROM_CHARS]){0}));
     if (json_has_text(use, "contact")) {
         json_auto_t *contacts = json_pack("{s:b}", json_text(use, "contact"), true);
         page_put(page, "%s%s",

@@ -47,13 +47,19 @@ hash_texts(const struct network *network, const char *const *texts, size_t count
 }
 
 /* Return a hash that identifies a used value across networks.  The code of a network-defined
- * item is left out, because it differs between networks. */
+ * item is left out, because it differs between networks.  A twin counts as the accepted value.
+ */
 static struct name
 value_hash(const struct network *network, struct store_txn *txn, const struct recall_row *use,
-           const Hr__Kept *kept)
+           const struct correction *correction)
 {
+    const Hr__Kept *kept = correction->accepted;
     char issuer[INSTITUTION_CHARS_MAX + 1];
-    recall_issuer(txn, network->name, use->origin, use->leaf, issuer);
+    snprintf(issuer, sizeof issuer, "%s", correction->accepted_issuer);
+    if (issuer[0] == '\0') {
+        recall_issuer(txn, network->name, use->origin, use->leaf, issuer);
+    }
+
     const char *item = network_item_is_code(use->item) ? "" : use->item;
     const struct staff_key physician = staff_key_of(kept->person);
     const char *const texts[] = {use->who,     physician.text, kept->encounter,
@@ -101,7 +107,7 @@ state_of(const struct network *network, struct store_txn *txn, const struct reca
     const bool tells = correction_is_news(network, txn, use, correction) &&
                        (is_read || what != OUTCOME_REPEATED || correction->critical);
     return json_pack("{s:s,s:b,s:s,s:I,s:s,s:b,s:b,s:i,s:I}", "row",
-                     report_row_hash(network, use, correction->kept).text, "tells", tells,
+                     report_row_hash(network, use, correction->accepted).text, "tells", tells,
                      "origin", use->origin, "leaf", (json_int_t)use->leaf, "fate",
                      hash_texts(network, fate, sizeof fate / sizeof *fate).text, "critical",
                      correction->critical, "matters", correction_matters(correction), "rank",
@@ -133,7 +139,7 @@ duplicates_note(const struct network *network, struct store_txn *txn,
         return;
     }
 
-    const struct name value = value_hash(network, txn, use, correction->kept);
+    const struct name value = value_hash(network, txn, use, correction);
     json_object_update_missing_new(
         duplicates_table(network),
         json_pack("{s:{s:I,s:{}}}", value.text, "heard", (json_int_t)heard_ms, "uses"));
@@ -203,7 +209,7 @@ find_notifying_use(const struct network *network, struct store_txn *txn,
         return NULL;
     }
 
-    const struct name value = value_hash(network, txn, use, correction->kept);
+    const struct name value = value_hash(network, txn, use, correction);
     const json_int_t heard =
         json_number(json_object_get(duplicates_table(network), value.text), "heard");
     json_auto_t *id = id_of(use), *own = state_of(network, txn, use, correction);

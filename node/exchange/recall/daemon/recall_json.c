@@ -12,6 +12,7 @@
 #include "node/exchange/recall/phone_calls.h"
 #include "node/exchange/recall/proof.h"
 #include "node/exchange/recall/state_words.h"
+#include "node/exchange/recall/use.h"
 #include "proto/day.h"
 #include "proto/json/json_set.h"
 
@@ -126,16 +127,17 @@ recall_told_json(struct network *network, struct store_txn *txn, const struct re
 static void
 add_question(struct store_txn *txn, const struct recall_row *use, json_t *json)
 {
+    const struct recall_row first = recall_use_decided(use);
     struct pb_box box;
     struct view bytes;
     char name[ENGINE_ENTRY_CHARS];
     char hex[2 * SHORT_HASH_BYTES + 1] = "";
-    if (use->exch == UINT64_MAX ||
-        store_entry_get(txn, use->exch_log, use->exch, &bytes) != STATUS_OK) {
+    if (first.exch == UINT64_MAX ||
+        store_entry_get(txn, first.exch_log, first.exch, &bytes) != STATUS_OK) {
         return;
     }
 
-    engine_entry_name(txn, use->exch_log, use->exch, name);
+    engine_entry_name(txn, first.exch_log, first.exch, name);
     json_object_set_new(json, "decided", json_string(name));
     if (exch_open(&box, bytes) == STATUS_OK) {
         const Hr__ExchEntry *entry = box.message;
@@ -172,6 +174,7 @@ add_outcome(const struct network *network, struct store_txn *txn, const struct r
     json_set_flag(json, "reissued", correction->reissued);
     json_set_stated(json, "misfiled",
                     correction_misfiled_words(network, correction, use->item));
+    json_set_stated(json, "used_from", correction_used_from(network, correction));
     json_set_number(json, "by", correction->by);
     json_set_number(json, "version", correction->version);
     struct page seen = {0};

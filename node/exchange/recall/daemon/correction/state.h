@@ -21,8 +21,12 @@ enum correction_state {
 
 struct correction {
     enum correction_state state;
-    bool open;             /* whether another look-up may reveal more about the correction */
-    const Hr__Kept *kept;  /* the decision's kept texts; all empty if there are none */
+    bool open;            /* whether another look-up may reveal more about the correction */
+    const Hr__Kept *kept; /* the decision's kept texts; all empty if there are none */
+    /* For the use of a twin (twin_uses.h), the texts and the issuer of the value that was
+     * accepted.  Otherwise they are `kept` and "". */
+    const Hr__Kept *accepted;
+    const char *accepted_issuer;
     const char *new_value; /* the new value and its unit; "" if unknown or too long */
     /* whether the new value, a row of a revised culture's report, or an awaited report's
      * summary is critical */
@@ -91,6 +95,10 @@ const char *correction_misfiled_words(const struct network *network,
 MUST_USE json_t *correction_contact(const struct network *network, struct store_txn *txn,
                                     const struct recall_row *use);
 
+/* Return the name of correction->accepted_issuer, or "". */
+const char *correction_used_from(const struct network *network,
+                                 const struct correction *correction);
+
 /* Write an item's value with its unit, or "" if that does not fit into `out`. */
 void correction_value(const Hr__Item *item, char out[CORRECTION_VALUE_CHARS]);
 
@@ -113,6 +121,13 @@ bool correction_was_told(const struct network *network, struct store_txn *txn,
 enum status correction_note_told(const struct network *network, struct store_txn *txn,
                                  const struct recall_row *use,
                                  const struct correction *correction, const char *teller);
+
+/* Record that `person` acknowledges the correction of this use, unless `seen` lacks its state
+ * (correction_is_seen). */
+MUST_USE enum status correction_note_use_read(const struct network *network,
+                                              struct store_txn *txn,
+                                              const struct recall_row *use, const char *person,
+                                              const char *seen);
 
 /* In the next three functions, the recall_row identifies a decision by its `exch_log` and
  * `exch`, and `origin` and `leaf` identify the report that the decision used. */
