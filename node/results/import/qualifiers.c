@@ -4,6 +4,7 @@
 
 #include "node/core/vocabulary/clinical_words.h"
 #include "node/results/clinical/limits.h"
+#include "node/results/clinical/time_points.h"
 #include "node/results/import/isolates.h"
 #include "node/results/import/obr.h"
 #include "node/results/import/sheets/annotations.h"
@@ -264,11 +265,25 @@ organism_of_group(struct report_arena *arena, struct view service)
 
 /* ---- the moment of a series ---- */
 
+/* Return the time point that a title names, or the list of them all (time_points.h). */
+static char *
+moment_of_title(struct report_arena *arena, struct view title)
+{
+    char *list = report_text(arena, text_view(""));
+    for (struct view found; (found = moment_of_event(title)).count > 0;) {
+        char *one = report_text(arena, found);
+        if (strstr(list, one) == NULL) {
+            list = report_join(arena, list, TIME_POINTS_OR, one);
+        }
+        title = view_from(title, (size_t)(found.bytes - title.bytes) + found.count);
+    }
+    return list;
+}
+
 /* Return a result's time point from its sub-ID, its name or its order.  In a tolerance test, a
  * numeric sub-ID often gives the minutes. */
 static char *
-moment(struct report_arena *arena, const Hr__Item *item, struct view service,
-       struct view of_service)
+moment(struct report_arena *arena, const Hr__Item *item, struct view service, char *of_service)
 {
     static const char series[] = "耐量|释放试验|OGTT|tolerance";
     uint32_t number;
@@ -279,7 +294,7 @@ moment(struct report_arena *arena, const Hr__Item *item, struct view service,
         return report_join(arena, item->sub_id, "", report_text(arena, text_view("min")));
     }
     found = found.count > 0 ? found : moment_of_text(text_view(item->name));
-    return report_text(arena, found.count > 0 ? found : of_service);
+    return found.count > 0 ? report_text(arena, found) : of_service;
 }
 
 /* Return the time point of a note that says nothing else.  In a longer note, such as
@@ -437,7 +452,7 @@ void
 qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct view service,
               char *organism)
 {
-    struct view of_service = moment_of_event(service);
+    char *of_service = moment_of_title(run->arena, service);
     struct view outside = outside_by_note(text_view(report->note));
     for (size_t i = report->n_items;
          i > first && narrative_is_of_document(report->items[i - 1]); i--) {
@@ -449,10 +464,11 @@ qualify_items(struct import_run *run, Hr__Report *report, size_t first, struct v
         if (item->moment[0] == '\0') {
             const struct view own = text_view(item->service_code);
             item->moment = report->from_table && own.count > 0
-                               ? moment(run->arena, item, own, moment_of_event(own))
+                               ? moment(run->arena, item, own, moment_of_title(run->arena, own))
                                : moment(run->arena, item, service, of_service);
         }
-        if (item->moment[0] == '\0' && report->from_table) {
+        const bool is_open = item->moment[0] == '\0' || time_points_are_several(item->moment);
+        if (is_open && report->from_table && moment_of_note(item->note).count > 0) {
             item->moment = report_text(run->arena, moment_of_note(item->note));
         }
         if (item->organism[0] == '\0' && needs_organism(item)) {

@@ -25,7 +25,8 @@ struct fingerprint fingerprint_of(const struct result *result);
 bool fingerprint_equal(const struct fingerprint *a, const struct fingerprint *b);
 
 /* Whether `result` is the one whose fingerprint was stored.  Until 0.16.0, a fingerprint
- * included the remark on an unread column, which the result may have lost since. */
+ * included the remark on an unread column, which the result may have lost since.  A
+ * result that has left a pooled entry also fits the fingerprint that it had there. */
 bool fingerprint_fits(const struct fingerprint *stored, const struct result *result);
 
 /* Are these the same text, but for zeros at the end of decimals?  "4.10 g" is "4.1 g". */

@@ -232,9 +232,12 @@ static bool
 moves_result(const struct namesakes *all, const Hr__Identifier *id, const struct result *result)
 {
     const struct publish_message *message = all->message;
-    const bool is_outdated = message->report->reported_at[0] != '\0' &&
-                             result->report->reported_at[0] != '\0' &&
-                             reported_s(message->report) < reported_s(result->report);
+    const bool is_earlier = message->report->reported_at[0] != '\0' &&
+                            result->report->reported_at[0] != '\0' &&
+                            reported_s(message->report) < reported_s(result->report);
+
+    /* A correction of the times may date itself before its original. */
+    const bool is_outdated = is_earlier && identity_rank(result) == RANK_CORRECTED;
     if (is_outdated || identity_is_replacement(message->report) ||
         may_be_versions(message->report, result->report)) {
         return false;

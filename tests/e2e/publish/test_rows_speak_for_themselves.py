@@ -4,9 +4,11 @@
 import dataclasses
 import itertools
 import os
+import types
 
 import pytest
 
+from clerk import Clerk
 from export_law import Hospitals, is_warned
 from exports import EXPORTS, at, card, groups, table
 from harness import needs_odbc
@@ -31,7 +33,7 @@ def scan(name, impression, reported=9, **columns):
 class Case:
     """`sees` lists the values or impressions at the end, each with its time point, accession number and any doubt.
     A look-up ignores titles, so it doubts two values that nothing else tells apart.
-    `told` has a part of each value whose user gets a notice, if she accepted all that the first table showed."""
+    `told` has a part of each test's name or value whose user gets a notice, if she accepted all that the first table showed."""
     tables: list
     sees: list
     told: tuple = ()
@@ -48,6 +50,8 @@ JOINT = [scan(name, "均未见异常。") for name in ("胸部CT平扫", "头颅
 ECG = [row("心电图", "心率", "48", 单位="次/分"), row("心电图", "小结", "窦性心动过缓")]
 SALTS = [mmol("电解质", "钾", "4.0"), mmol("电解质", "钠", "140")]
 NOTED = [one | dict(组合名称="血糖", 备注=note) for one, note in ((FASTING, "空腹"), (FED, "餐后2小时"))]
+BOTH_TIMES = dict(组合名称="空腹血糖+餐后2小时血糖")
+BLEEDING = HEAD | CORRECTED | dict(诊断意见="脑出血。", 报告时间=at(12 * 60))
 BOTH_SCANS = ["两肺未见异常。 A1", "左侧腔隙灶。 A2"]
 
 CASES = {
@@ -69,6 +73,8 @@ CASES = {
     "one of two summaries is void": Case([SUMMARIES, [SUMMARIES[1] | VOID]], ["电解质正常"]),
     "one of two panels with one test is void": Case([[K, other := mmol("生化", "钾", "4.1", 10)], [other | VOID]], ["4.1?"]),
     "examinations keep their texts and images": Case([[CHEST, HEAD], [HEAD, CHEST]], BOTH_SCANS),
+    "one of two examinations is corrected": Case([[CHEST, HEAD], [CHEST, BLEEDING], [CHEST, BLEEDING]], [BOTH_SCANS[0], "脑出血。 A2"], ["腔隙灶"]),
+    "a second examination comes later": Case([[CHEST], [HEAD], [CHEST, HEAD]], BOTH_SCANS),
     "a joint text is kept once": Case([JOINT], ["均未见异常。"] * 2),
     "one knee is corrected": Case([[LEFT, RIGHT], [RIGHT | CORRECTED | dict(诊断意见="积液。")]], ["半月板撕裂。", "积液。"], ["未见异常"]),
     "one knee is void, twice": Case([[LEFT, RIGHT], [RIGHT | VOID], [RIGHT | VOID]], ["半月板撕裂。"], ["未见异常"]),
@@ -85,6 +91,11 @@ CASES = {
     "a value loses its time point": Case([[FED], *[[mmol("血糖", "葡萄糖", "5.6", 12)]] * 2], ["5.6?", "5.9 餐后2小时?"]),
     "another value is drawn within minutes": Case([[K], *[[mmol("电解质", "钾", "5.0", 12, 7.4)]] * 2], ["4.1?", "5.0?"], ["4.1"]),
     "but half an hour makes a second draw": Case([[K], [mmol("电解质", "钾", "5.0", 12, 8)]], ["4.1", "5.0"]),
+    "a correction moves both times back": Case([[K], *[[mmol("电解质", "钾", "6.9", 9, 6, **CORRECTED)]] * 2], ["4.1?", "6.9"], ["4.1"]),
+    "an earlier correction comes late": Case([[K | CORRECTED], [mmol("电解质", "钾", "4.6", 9, 6, **CORRECTED)]], ["4.1", "4.6?"]),
+    "a title joins two time points": Case([[FASTING | BOTH_TIMES, mmol("", "葡萄糖", "5.9", 10, 9.5) | BOTH_TIMES]], ["5.0 空腹或餐后2小时", "5.9 空腹或餐后2小时"]),
+    "and the notes tell them apart": Case([[one | BOTH_TIMES for one in NOTED]], ["5.0 空腹", "5.9 餐后2小时"]),
+    "a title gains a second time point": Case([[FASTING], [FASTING | BOTH_TIMES]], ["5.0 空腹"]),
     "a label covers an examination that comes later": Case([[LATER_HEAD | SECRET], [CHEST]], []),
 }
 
@@ -94,6 +105,13 @@ MENDED = {
     "so is a missing one": Case([[UREA, FED], [UREA, FED]], ["5.2", "5.9 餐后2小时"], ["5.9"]),
     "also with another value": Case([[UREA, FED], [FED | CORRECTED | dict(结果="6.0")]], ["5.2", "6.0 餐后2小时"], ["5.9"]),
     "examinations are separated": Case([[CHEST, HEAD], [HEAD, CHEST], [CHEST, HEAD]], BOTH_SCANS),
+    "while the last is corrected": Case([[CHEST, HEAD], [CHEST, BLEEDING]], [BOTH_SCANS[0], "脑出血。 A2"], ["头颅"]),
+    "while the first is corrected": Case([[CHEST, HEAD], [BLEEDING, CHEST]], [BOTH_SCANS[0], "脑出血。 A2"], ["头颅"]),
+    "while one is void": Case([[CHEST, HEAD], [CHEST, HEAD | VOID]], BOTH_SCANS[:1], ["头颅"]),
+    "and one is corrected later": Case([[CHEST, HEAD], [CHEST, HEAD], [BLEEDING]], [BOTH_SCANS[0], "脑出血。 A2"], ["头颅"]),
+    "a fasting tube's other panel is unchanged": Case([[FASTING, UREA], [FASTING, UREA], [FASTING | CORRECTED | dict(结果="5.4"), UREA]], ["5.4 空腹", "5.2"], ["5.0"]),
+    "a random glucose was not fasting": Case([both := [mmol("空腹胰岛素", "胰岛素", "9"), mmol("随机血糖", "葡萄糖", "5.9")], both], ["9 空腹", "5.9"], ["5.9"]),
+    "a guessed time point is given up": Case([[FED | BOTH_TIMES]] * 3, ["5.9 空腹或餐后2小时"]),
     "so are two knees": Case([[LEFT, RIGHT], [RIGHT, LEFT]], ["半月板撕裂。", "未见异常。"]),
     "and a check-up": Case([[K, *ECG], [K, *ECG]], ["4.1", "48", "窦性心动过缓"]),
     "summaries are not doubled": Case([[K, *SUMMARIES], [*SUMMARIES[::-1], K]], ["4.1", "电解质正常", "肾功能正常"]),
@@ -105,6 +123,8 @@ MENDED = {
     "a label that missed its panel": Case([[UREA, K], [UREA, K], [K | SECRET]], [], missed=[K | SECRET]),
     "a remembered void holds": Case([[UREA | VOID | dict(报告时间=at(11 * 60)), K | VOID], [K, UREA]], []),
 }
+ON_A_PAGE = ["examinations keep their texts and images", "a joint text is kept once", "one knee is corrected", "one knee is void, twice",
+             "one examination's order is void", "one of two examinations is corrected", "a second examination comes later"]
 IN_A_DATABASE = ["a wrong time point is corrected", "examinations are separated", "so are two knees", "and a check-up", "summaries are not doubled"]
 
 
@@ -132,7 +152,7 @@ def play(net, cases, send, after_first=lambda: None):
             net.settle()
 
     take(lambda case: case.tables[0])
-    accepted = {name: [(result["shown"], net.accept(result, patient)) for result in net.results(patient)] for name, patient in patients.items()}
+    accepted = {name: [(f"{result['name']} {result['shown']}", net.accept(result, patient)) for result in net.results(patient)] for name, patient in patients.items()}
     take(lambda case: case.missed)
     after_first()
     for step in 1, 2:
@@ -157,6 +177,18 @@ def test_tables(folder):
     net.take("", table([of_patient(patient, one) for one in (UREA, K)]))
     net.settle()
     assert {result["reported_at"][11:16] for result in net.results(patient)} == {"10:00"}, "a report has the time of its latest row"
+
+    for serial, title, preselected in (patient + 1, {}, True), (patient + 2, BOTH_TIMES, False):
+        net.take("", table([of_patient(serial, FASTING | title | dict(标本类型="血清", 参考区间="3.9-6.1"))]))
+        net.settle()
+        page = net.order("h2", types.SimpleNamespace(card=card(serial), name="林小禾"), ["空腹血糖"])
+        assert (bool(page.preselected()), "时间点未确认" in page.text) == (preselected, not preselected), page.text
+
+
+def test_examinations_on_a_clinics_page(folder):
+    net = Hospitals(folder, HR_HOSTED="h1")
+    net.clerk = Clerk(net)
+    assert play(net, {name: CASES[name] for name in ON_A_PAGE}, lambda rows: net.upload(table(rows))) == {}
 
 
 def test_tables_of_the_last_release(folder, old):

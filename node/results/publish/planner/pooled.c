@@ -3,7 +3,9 @@
  * all its examinations. */
 #include "node/results/publish/planner/state.h"
 
+#include "node/core/vocabulary/clinical_words.h"
 #include "node/results/clinical/stated.h"
+#include "node/results/publish/fingerprint.h"
 #include "node/results/publish/narrative.h"
 #include "node/results/publish/title.h"
 
@@ -223,6 +225,19 @@ is_separated(const struct planner *planner, const struct result *said,
            (lost_repeats || held_others(planner, then));
 }
 
+/* Whether the row only loses the time point of another test of its own draw.  That was true of
+ * it too, unless its own title speaks of a meal. */
+static bool
+loses_true_moment(const struct result *said, const struct result *stands)
+{
+    const struct result first = {stands->report, stands->report->items[0]};
+    return said->item->moment[0] == '\0' && identity_same_moment(&first, stands) &&
+           strcmp(first.item->name, stands->item->name) != 0 &&
+           !stated_alike(first.item->code, stands->item->code) &&
+           !text_has_any(text_view(title_of(said)), vocabulary_fed) &&
+           identity_same_value(said, stands);
+}
+
 enum fate
 pooled_judge(const struct planner *planner, const struct result *said, struct row *row)
 {
@@ -231,11 +246,45 @@ pooled_judge(const struct planner *planner, const struct result *said, struct ro
     }
     if (has_borrowed_title(planner, said, row) && has_wrong_moment(said, &row->r) &&
         strcmp(said->item->value, row->r.item->value) == 0) {
-        return CHANGED;
+        row->is_separated = loses_true_moment(said, &row->r);
+        return row->is_separated ? NEWS : CHANGED;
     }
     if (!is_separated(planner, said, &row->r)) {
         return LEFT;
     }
-    row->leaf->is_divided = true;
+    row->is_separated = row->leaf->is_divided = true;
     return NEWS;
+}
+
+static ProtobufCBinaryData
+pooled_print_of(const struct planner *planner, const struct row *row)
+{
+    if (!row->is_separated) {
+        return row->r.item->pooled_print;
+    }
+
+    struct fingerprint *print = report_alloc(planner->arena, sizeof *print);
+    if (print == NULL) {
+        return (ProtobufCBinaryData){0};
+    }
+    *print = fingerprint_of(&row->r);
+    return (ProtobufCBinaryData){sizeof print->content, print->content};
+}
+
+void
+pooled_keep_prints(struct planner *planner)
+{
+    Hr__Report *copy = NULL;
+    for (struct row *row = planner->rows; row < planner->rows + planner->meant; row++) {
+        const ProtobufCBinaryData print = pooled_print_of(planner, row);
+        if ((row->fate != SAME && row->fate != NEWS) || print.len == 0) {
+            continue;
+        }
+
+        copy = copy != NULL ? copy : report_editable(planner->arena, planner->report);
+        if (copy != NULL) {
+            copy->items[row->said_by]->pooled_print = print;
+            planner->report = copy;
+        }
+    }
 }

@@ -32,6 +32,7 @@ struct row {
     enum fate fate;
     uint32_t said_by;
     bool is_vacant;    /* whether neither the row nor another version of it has a result */
+    bool is_separated; /* whether the message's version only lacks what was another row's */
     bool doubted;      /* whether the result is to be marked as doubtful */
     bool is_contested; /* whether it also gets the note that another value stands beside it */
 };
@@ -201,10 +202,14 @@ void pooled_match(struct planner *planner);
 bool pooled_hides_time(const struct planner *planner, const struct result *said,
                        const struct row *row);
 
-/* Return CHANGED if `said` mends a wrong time point, and NEWS if it only separates an
- * examination from the others.  Otherwise return LEFT. */
+/* Return CHANGED if `said` mends a wrong time point, and NEWS if it only separates a
+ * result from the other rows.  Otherwise return LEFT. */
 enum fate pooled_judge(const struct planner *planner, const struct result *said,
                        struct row *row);
+
+/* Let each unchanged result of the message name the fingerprint that it had in a pooled entry.
+ * A later recall of that entry, for another result, then finds this one unchanged. */
+void pooled_keep_prints(struct planner *planner);
 
 /* ---- vacancies.c ---- */
 
