@@ -7,7 +7,9 @@ import random
 
 import pytest
 
+from clerk import HEADINGS
 from harness import HUREN, SEED, needs_odbc
+from network import ago
 from report_versions import CANCELLED, SOURCES, VOID, WAITS, Laboratories, Report, is_number
 
 pytestmark = needs_odbc("SQLite3")
@@ -101,6 +103,14 @@ def test_only_real_values_are_corrected_or_withdrawn(net):
         net.deliver()
         for story in stories:
             story.check()
+
+
+def test_a_file_without_any_result_does_not_claim_to_publish_one(net):
+    patient = net.patient()
+    lines = [f"{number},{patient.card},{patient.name},{ago(1)},钾,LAB.K,{value},mmol/L" for number, value in (("N1", "未做"), ("N2", ""), ("N3", "4.1"))]
+    said = net.text("h1", "--lang", "en", "import", net.file("none.csv", "\n".join([HEADINGS, *lines])), codes=(1,))
+    assert "1 published" in said and "1 not published" in said and "1 report has no result" in said, said
+    assert "N1: published: none of its tests has a result" in said, said
 
 
 def test_only_a_test_that_is_awaited_or_repeated_ends_an_older_preselection(net):

@@ -25,9 +25,15 @@ import_print_counts(struct cli *cli, const struct importer_counts *counts, bool 
             cli,
             "%u published, %u corrected, %u withdrawn, %u unchanged, %u not published, %u "
             "records in quarantine\n",
-            (unsigned)counts->published, (unsigned)counts->corrected,
-            (unsigned)counts->withdrawn, (unsigned)counts->repeats,
+            (unsigned)(counts->published - counts->without_results),
+            (unsigned)counts->corrected, (unsigned)counts->withdrawn, (unsigned)counts->repeats,
             (unsigned)(counts->kept_out + counts->barred), (unsigned)counts->quarantined);
+    }
+    if (counts->without_results > 0) {
+        cli_print(cli,
+                  "%u reports have no result. Only the names of the tests are listed, until a "
+                  "later file has the values.\n",
+                  (unsigned)counts->without_results);
     }
     if (counts->noted > 0) {
         cli_print(cli, "%u patients: local numbers are now linked to ID numbers\n",

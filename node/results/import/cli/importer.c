@@ -8,6 +8,7 @@
 
 #include "node/core/home/config.h"
 #include "node/core/home/home_io.h"
+#include "node/results/clinical/presence.h"
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/meta.h"
 #include "node/results/import/cli/outcome.h"
@@ -52,8 +53,9 @@ struct waiting_report {
     char clinic[INSTITUTION_CHARS_MAX + 1];
     json_int_t obstacle; /* publish/obstacle.h */
     bool undecided, unnamed, restricted;
-    bool open_case; /* it is a merge or has no patient, so only its outcome can settle it */
-    bool kept;      /* its message waits in the quarantine */
+    bool lacks_results; /* It only lists tests that are awaited or were not done. */
+    bool open_case;     /* it is a merge or has no patient, so only its outcome can settle it */
+    bool kept;          /* its message waits in the quarantine */
     /* the source whose answer may repair it, or "" if it has no remark on an unread column */
     char remarked_by[PROFILE_NAME_BYTES_MAX + 1];
     outcome_told *told; /* NULL: the outcome is printed */
@@ -327,6 +329,8 @@ explain_effects(struct importer *im, const struct waiting_report *report, const 
     } else if (json_flag(answer, "keeps_values") && report->remarked_by[0] != '\0') {
         *outcome = RECORD_PUBLISHED;
         effect = _("its values were published before, and now have a remark");
+    } else if (*outcome == RECORD_PUBLISHED && report->lacks_results) {
+        effect = _("none of its tests has a result, so other hospitals can use nothing of it");
     }
 
     /* A clinic's page or a sender would take the sentence for a warning. */
@@ -404,6 +408,7 @@ read_answer(struct importer *im)
         explain_effects(im, w, o, &outcome, &reason);
         if (!(im->cli->bare && outcome == last_outcome && is_second_part(w, last))) {
             count_outcome(im, outcome, reason);
+            im->counts.without_results += outcome == RECORD_PUBLISHED && w->lacks_results;
         }
         last = w;
         last_outcome = outcome;
@@ -578,6 +583,17 @@ why_never(const struct imported *n, size_t count)
                                       : NULL;
 }
 
+static bool
+lacks_results(const Hr__Report *report)
+{
+    for (size_t i = 0; i < report->n_items; i++) {
+        if (presence_has_result(report, report->items[i])) {
+            return false;
+        }
+    }
+    return report->n_items > 0;
+}
+
 /* Fill `w` from a report that has only usable identifiers. */
 static void
 fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *report,
@@ -593,6 +609,7 @@ fill_waiting(struct importer *im, const struct imported *n, const Hr__Report *re
     w->user = im->user;
     w->unnamed = n->unnamed;
     w->restricted = report->held;
+    w->lacks_results = lacks_results(report);
     w->open_case = n->action == IMPORT_MERGE || n->unnamed;
     w->kept = n->waits || n->lacking;
     w->why = copy_text(n->unnamed || n->unsays ? n->action_reason : why);

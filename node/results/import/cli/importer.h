@@ -32,9 +32,10 @@ struct importer; /* importer_state.h */
 struct importer_counts {
     uint32_t published, corrected, withdrawn, repeats; /* reports */
     uint32_t refilled;                                 /* reports that a restore had lost */
-    uint32_t merged;  /* merges of patients that were carried out */
-    uint32_t noted;   /* patients of whom it is known now which numbers they have */
-    uint32_t waiting; /* withdrawals of reports that are not here yet; kept */
+    uint32_t without_results; /* those of `published` that only list their tests */
+    uint32_t merged;          /* merges of patients that were carried out */
+    uint32_t noted;           /* patients of whom it is known now which numbers they have */
+    uint32_t waiting;         /* withdrawals of reports that are not here yet; kept */
     /* Understood but not published: no identifier, held back, stale ... */
     uint32_t kept_out;
     uint32_t incomplete;  /* They are published, but a withdrawal has kept out a value. */
