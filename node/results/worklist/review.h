@@ -9,6 +9,7 @@
  *   heading              its `report_id`, `service` or `program`, in place of its tables' own
  *   former, returned     its replaced values, and those that a table has brought back (merge.h)
  *   published, issued    this version is published; some version has been
+ *   unpooled             a release after 0.17.0 has sent it
  *   confirmed            the doctor has confirmed its unlikely values, or its reused number
  *   revived              she has saved it after the withdrawal of its report
  *   sent                 the time of its last correction

@@ -110,6 +110,7 @@ MENDED = {
     "while one is void": Case([[CHEST, HEAD], [CHEST, HEAD | VOID]], BOTH_SCANS[:1], ["头颅"]),
     "and one is corrected later": Case([[CHEST, HEAD], [CHEST, HEAD], [BLEEDING]], [BOTH_SCANS[0], "脑出血。 A2"], ["头颅"]),
     "a fasting tube's other panel is unchanged": Case([[FASTING, UREA], [FASTING, UREA], [FASTING | CORRECTED | dict(结果="5.4"), UREA]], ["5.4 空腹", "5.2"], ["5.0"]),
+    "a glucose turns out to be fasting": Case([[UREA, FASTING]] * 2, ["5.2", "5.0 空腹"]),
     "a random glucose was not fasting": Case([both := [mmol("空腹胰岛素", "胰岛素", "9"), mmol("随机血糖", "葡萄糖", "5.9")], both], ["9 空腹", "5.9"], ["5.9"]),
     "a guessed time point is given up": Case([[FED | BOTH_TIMES]] * 3, ["5.9 空腹或餐后2小时"]),
     "so are two knees": Case([[LEFT, RIGHT], [RIGHT, LEFT]], ["半月板撕裂。", "未见异常。"]),
@@ -125,6 +126,8 @@ MENDED = {
 }
 ON_A_PAGE = ["examinations keep their texts and images", "a joint text is kept once", "one knee is corrected", "one knee is void, twice",
              "one examination's order is void", "one of two examinations is corrected", "a second examination comes later"]
+MENDED_ON_A_PAGE = ["examinations are separated", "so are two knees", "while the last is corrected", "while the first is corrected", "while one is void",
+                    "and one is corrected later", "so is a missing one", "the earlier panel is corrected"]
 IN_A_DATABASE = ["a wrong time point is corrected", "examinations are separated", "so are two knees", "and a check-up", "summaries are not doubled"]
 
 
@@ -195,6 +198,18 @@ def test_tables_of_the_last_release(folder, old):
     os.environ["HUREN"] = old
     net = Hospitals(folder)
     assert play(net, MENDED, lambda rows: net.take("", table(rows)), net.update) == {}
+
+
+def test_a_clinics_page_of_the_last_release(folder, old):
+    os.environ["HUREN"] = old
+    net = Hospitals(folder, HR_HOSTED="h1")
+    net.clerk = Clerk(net)
+
+    def update():
+        net.update()
+        net.clerk = Clerk(net)
+
+    assert play(net, {name: MENDED[name] for name in MENDED_ON_A_PAGE}, lambda rows: net.upload(table(rows)), update) == {}
 
 
 @needs_odbc("SQLite3")

@@ -225,17 +225,31 @@ is_separated(const struct planner *planner, const struct result *said,
            (lost_repeats || held_others(planner, then));
 }
 
-/* Whether the row only loses the time point of another test of its own draw.  That was true of
- * it too, unless its own title speaks of a meal. */
+/* Whether the row has the time point of another test of its own draw.  That is true of it too,
+ * unless its own title speaks of a meal. */
 static bool
-loses_true_moment(const struct result *said, const struct result *stands)
+had_true_moment(const struct result *said, const struct result *stands)
 {
     const struct result first = {stands->report, stands->report->items[0]};
-    return said->item->moment[0] == '\0' && identity_same_moment(&first, stands) &&
-           strcmp(first.item->name, stands->item->name) != 0 &&
-           !stated_alike(first.item->code, stands->item->code) &&
-           !text_has_any(text_view(title_of(said)), vocabulary_fed) &&
-           identity_same_value(said, stands);
+    const bool is_other_test = strcmp(first.item->name, stands->item->name) != 0 &&
+                               !stated_alike(first.item->code, stands->item->code);
+    return is_other_test && identity_same_moment(&first, stands) &&
+           !text_has_any(text_view(title_of(said)), vocabulary_fed);
+}
+
+/* Whether the earlier time point has misled nobody.  A value without one is taken as fasting.
+ */
+static bool
+is_harmless_moment(const struct result *said, const struct result *stands)
+{
+    if (!identity_same_value(said, stands) ||
+        stated_differently(said->item->code, stands->item->code)) {
+        return false;
+    }
+    if (stands->item->moment[0] == '\0') {
+        return text_is_any(text_view(said->item->moment), vocabulary_fasting);
+    }
+    return said->item->moment[0] == '\0' && had_true_moment(said, stands);
 }
 
 enum fate
@@ -246,7 +260,7 @@ pooled_judge(const struct planner *planner, const struct result *said, struct ro
     }
     if (has_borrowed_title(planner, said, row) && has_wrong_moment(said, &row->r) &&
         strcmp(said->item->value, row->r.item->value) == 0) {
-        row->is_separated = loses_true_moment(said, &row->r);
+        row->is_separated = is_harmless_moment(said, &row->r);
         return row->is_separated ? NEWS : CHANGED;
     }
     if (!is_separated(planner, said, &row->r)) {

@@ -490,6 +490,7 @@ add_tables(struct docket *docket, const json_t *found)
     json_object_foreach(unchanged, id, entry)
     {
         TRY(docket_refill(docket, entry));
+        TRY(docket_unpool(docket, entry));
     }
     json_object_foreach(changed, id, entry)
     {

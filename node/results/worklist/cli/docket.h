@@ -62,6 +62,10 @@ enum status docket_send_again(struct docket *docket, json_t *version);
  * report, which the node had published again to mark a dispute.  Else nothing changes. */
 enum status docket_refill(struct docket *docket, json_t *entry);
 
+/* Resend, once, an entry that a release up to 0.17.0 has published, which gave all rows the
+ * time point of the first and joined their texts (publish/planner/pooled.c). */
+enum status docket_unpool(struct docket *docket, json_t *entry);
+
 /* Tell other hospitals not to rely on the published version of this corrected draft. */
 enum status docket_announce(struct docket *docket, json_t *entry);
 

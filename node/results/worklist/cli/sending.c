@@ -42,6 +42,7 @@ note_outcome(void *user, const struct record_result *result)
     json_set_stated(entry, "said", result->reason);
     (void)json_set_text(entry, "outcome", record_outcome_name(outcome));
     if (is_taken) {
+        json_set_flag(entry, "unpooled", true);
         (void)json_object_del(entry, "previous");
     }
 
@@ -120,4 +121,21 @@ docket_refill(struct docket *docket, json_t *entry)
     }
     json_auto_t *version = json_copy(entry);
     return docket_send_again(docket, version);
+}
+
+enum status
+docket_unpool(struct docket *docket, json_t *entry)
+{
+    const bool is_current = json_flag(entry, "published") && !json_flag(entry, "withdrawn") &&
+                            !json_flag(entry, "gone");
+    const bool has_several_rows = json_number(json_object_get(entry, "view"), "slot_count") > 1;
+    if (json_flag(entry, "unpooled") || !is_current || !has_several_rows) {
+        return STATUS_OK;
+    }
+
+    json_auto_t *version = json_copy(entry);
+    TRY(docket_send_again(docket, version));
+    json_set_flag(entry, "unpooled", true);
+    json_array_append(docket->changed, entry);
+    return STATUS_OK;
 }
