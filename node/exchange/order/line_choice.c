@@ -11,8 +11,8 @@ read_waiver(struct line *line, enum line_choice tick, bool is_logged)
     line->grey &= line->danger != DANGER_GRAVE;
 }
 
-void
-read_choice(struct line *line, enum line_choice tick, const json_t *fields)
+static void
+read_tick(struct line *line, enum line_choice tick, const json_t *fields)
 {
     bool accepted = true, repeated = true;
     line->reason = repeat_reason_read(fields);
@@ -57,4 +57,47 @@ read_choice(struct line *line, enum line_choice tick, const json_t *fields)
         line_repeats_as_emergency(line)) {
         line->reason.code = REASON_EMERGENCY;
     }
+}
+
+/* Let a line keep who was told of its recorded repeats, and who signed them.  Otherwise a
+ * confirmation would log them again without either, or with what the form says of the other
+ * lines.  Nothing passes to a test that the line repeats for the first time. */
+static void
+keep_duties(struct line *line)
+{
+    const struct order_row *first = NULL;
+    bool are_told_alike = true, are_signed_alike = true;
+    LINE_ENTRIES (entry, line) {
+        const struct order_row *row = entry->row;
+        const bool is_repeated = entry->role == ROLE_STALE ||
+                                 (entry->role == ROLE_OFFERED && line->choice == LINE_REPEAT);
+        if (is_repeated) {
+            first = first == NULL ? row : first;
+            are_told_alike &= strcmp(row->reason.informed, first->reason.informed) == 0;
+            are_signed_alike &= strcmp(row->reason.title, first->reason.title) == 0 &&
+                                strcmp(row->reason.signer, first->reason.signer) == 0;
+        }
+    }
+    if (first == NULL || first->outcome != ROW_REPEATED) {
+        return;
+    }
+
+    const struct repeat_reason *logged = &first->reason;
+    const bool was_told_earlier =
+        first->carried && text_is_any(text_view(logged->informed), "patient|family");
+    const bool was_signed_earlier = first->carried && logged->title[0] != '\0';
+    if (are_told_alike && (line->reason.informed[0] == '\0' || was_told_earlier)) {
+        line->reason.informed = logged->informed;
+    }
+    if (are_signed_alike && (line->reason.title[0] == '\0' || was_signed_earlier)) {
+        line->reason.title = logged->title;
+        line->reason.signer = logged->signer;
+    }
+}
+
+void
+read_choice(struct line *line, enum line_choice tick, const json_t *fields)
+{
+    read_tick(line, tick, fields);
+    keep_duties(line);
 }

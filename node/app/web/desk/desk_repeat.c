@@ -58,12 +58,12 @@ desk_signer_field(const struct desk *desk, const char *chosen, const char *signe
 void
 desk_informed_field(const struct desk *desk, const char *chosen)
 {
-    bool repeats = false;
+    bool is_due = false;
     LINES_EACH (line, desk->lines) {
-        repeats |= line->choice == LINE_REPEAT;
+        is_due |= line->choice == LINE_REPEAT && line->reason.informed[0] == '\0';
     }
     page_html(desk->p, "<label class=%s>%s <select name=informed><option value=\"\">%s",
-              repeats ? "ask" : "s", _("Repeats were explained to"), _("Please choose"));
+              is_due ? "ask" : "s", _("Repeats were explained to"), _("Please choose"));
     put_choices(desk->p, informed, chosen);
     page_html(desk->p, "</label>");
 }
