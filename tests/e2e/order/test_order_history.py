@@ -197,7 +197,7 @@ def test_examples() -> None:
         assert text in (answer := shown(order_both_ways(node, question))), (f"patient {patient} shows {text}", answer)
 
     fetches(ROUTINE, 1, '"results": 5', name="王测试")
-    fetches(CRITICAL, 2, "This critical value was rechecked since: 6.9", name="王测试")
+    fetches(CRITICAL, 2, "The critical value 6.9", name="王测试")
     fetches(RISEN, 3, "MARKED RISE: it was 42", "LAB.CREA", name="王测试")
     fetches(CONTRADICTED, 6, '"value": "4.11"', name="王测试")
     fetches(MISFILED, 5, '"value": "4.11"', name="王测试")
