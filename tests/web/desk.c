@@ -263,7 +263,7 @@ test_a_line_of_two_draws_says_so_and_is_not_preselected(void **state)
            "00:00+08:00'}");
     launch();
     shows("", "<div class=from><p>today 08:00　<span>First</span></p></div>", 1);
-    shows("", "yesterday 07:00　Second <span class=tag>another sample", 1);
+    shows("", "yesterday 07:00　Second</small></span> <i>details</i></summary>", 1);
     shows("", " checked", 0);
 }
 
@@ -355,6 +355,148 @@ test_the_most_dangerous_values_come_first_and_no_critical_one_is_folded(void **s
     }
     launch();
     shows("", "<details>", 0);
+}
+
+/* A laboratory's platelet count of a day in December 2026, in a report of its own. */
+static json_t *
+platelets(const char *value, int day, const char *more)
+{
+    json_t *count = result("LAB.PLT", "{'kind':'laboratory','reference':'125-350'}");
+    json_auto_t *other = parse(more);
+    json_set_text(count, "value", value);
+    json_set_number(count, "leaf", day);
+    json_object_set_new(count, "report_id", json_sprintf("P%d", day));
+    json_object_set_new(count, "examined_at", json_sprintf("2026-12-%02dT08:00:00+08:00", day));
+    json_object_update(count, other);
+    return count;
+}
+
+#define PAST "'older':true,'rechecked':true,'decisions':[]"
+#define LOW "'abnormal':true,'interval':'below'"
+
+/* A line with normal platelets, red cells and MCV, all of which would fold. */
+static void
+recovered_count(void)
+{
+    static const char *const others[] = {"LAB.RBC", "LAB.MCV"};
+    item("LAB.PLT", "LAB.PLT+LAB.RBC+LAB.MCV");
+    platelets("180", 23, "{}");
+    for (size_t i = 0; i < 2; i++) {
+        item(others[i], "LAB.PLT+LAB.RBC+LAB.MCV");
+        result(others[i], "{'kind':'laboratory','leaf':23,'report_id':'P23'}");
+    }
+}
+
+static void
+test_the_months_lowest_value_opens_its_line_and_leaves_the_choice(void **)
+{
+    recovered_count();
+    platelets("140", 18, "{" PAST "}");
+    launch();
+    shows("", "All within the reference interval", 1);
+    shows("", "<svg", 0);
+
+    platelets("96", 12, "{" PAST "," LOW "}");
+    platelets("57", 6, "{" PAST "," LOW "}");
+    platelets("31", 9, "{" PAST "," LOW ",'doubtful':true}");
+    platelets("22", 1, "{" PAST "," LOW ",'examined_at':'2026-11-20T08:00:00+08:00'}");
+    launch();
+    shows("", "Lowest</small> <span class=\"value out\">57 ↓</span>", 1);
+    shows("", "12-06</small></p></table><details>", 1);
+    shows("", " ↓", 1);
+    shows("", "Others within the reference interval", 1);
+    shows("", "<svg", 1);
+    shows("", "<circle", 2);
+    shows("", "value=accept checked", 1);
+}
+
+static void
+test_a_critical_value_stays_although_a_lower_one_was_not_flagged(void **)
+{
+    recovered_count();
+    platelets("52", 12, "{" PAST "," LOW "}");
+    platelets("55", 6, "{" PAST "," LOW ",'critical':true}");
+    launch();
+    shows("", "Lowest</small> <span class=\"value out\">52 ↓<", 1);
+    shows("", "Was critical</small> <span class=\"value bad\">55 ↓↓<", 1);
+}
+
+static void
+test_a_low_is_shown_although_the_newest_count_lacks_its_test(void **)
+{
+    item("LAB.RBC", "血常规");
+    item("LAB.PLT", "血常规");
+    result("LAB.RBC", "{'kind':'laboratory'}");
+    platelets("57", 6, "{" PAST "," LOW ",'remeasured':true}");
+    launch();
+    shows("", ">57 ↓<", 1);
+    shows("", "17 days ago", 1);
+}
+
+static void
+test_a_newer_value_that_accept_does_not_take_never_folds(void **)
+{
+    recovered_count();
+    json_set_text(platelets("199", 22, "{'own':true,'preselected':false}"), "examined_at",
+                  "2026-12-23T15:00:00+08:00");
+    launch();
+    shows("", "Newer</small> <span class=\"value\">199</span>", 1);
+    shows("", "today 15:00　this hospital</small></p></table><details>", 1);
+}
+
+static void
+test_the_warning_line_has_the_first_caveat_each_note_and_the_other_labels(void **)
+{
+    item("LAB.K", NULL);
+    result("LAB.K",
+           "{'caveats':[{'kind':'witnesses','text':'of witnesses'},"
+           "{'kind':'specimen','text':'haemolysed'},{'kind':'doubted','text':'of a doubt'},"
+           "{'kind':'identity','text':'of a name'}]}");
+    launch();
+    shows("",
+          "of a name</p> <div class=warnings><p class=\"caveat warning\">of a doubt</p> "
+          "<p class=\"caveat warning\">haemolysed</p> <details><summary>"
+          "<span class=\"tag amber\">too few witnesses</span>",
+          1);
+    shows("", "</summary><p class=\"caveat warning\">of witnesses</p> </details>", 1);
+    shows("/print", "of witnesses", 1);
+    shows("/print", "<details", 0);
+}
+
+static void
+test_a_shared_reason_stands_once_and_the_button_counts_the_open_rows(void **)
+{
+    item("LAB.K", NULL);
+    item("LAB.NA", NULL);
+    item("LAB.CL", NULL);
+    result("LAB.K", "{'abnormal':true}");
+    result("LAB.NA", "{'abnormal':true,'leaf':1}");
+    json_t *chloride = result("LAB.CL", "{'leaf':2}");
+    launch();
+    shows("", "Abnormal values: please choose", 1);
+    shows("", "Abnormal values: please choose</small></h1>", 1);
+    shows("", "Rows still to answer: 2", 1);
+    shows("", "id=confirm data-open", 1);
+
+    json_set_flag(chloride, "unrated", true);
+    launch();
+    shows("", "Abnormal values: please choose</p>", 2);
+    shows("", "No reference interval: please choose</p>", 1);
+}
+
+static void
+test_the_button_does_not_promise_to_drop_a_partly_covered_panel(void **)
+{
+    item("LAB.K", "钾+钠");
+    item("LAB.NA", "钾+钠");
+    result("LAB.K", "{}");
+    launch();
+    shows("", "served>Accept 1 result, and order as its row says", 1);
+
+    result("LAB.NA", "{}");
+    launch();
+    shows("", "served>Accept 1 result, and drop its order", 1);
+    shows("", "data-open", 0);
 }
 
 static void
@@ -1173,6 +1315,13 @@ main(void)
         TEST(test_a_folded_row_does_not_say_that_it_is_earlier),
         TEST(test_an_item_without_a_result_says_why),
         TEST(test_an_antibiogram_is_whole_and_decided_together),
+        TEST(test_the_months_lowest_value_opens_its_line_and_leaves_the_choice),
+        TEST(test_a_critical_value_stays_although_a_lower_one_was_not_flagged),
+        TEST(test_a_low_is_shown_although_the_newest_count_lacks_its_test),
+        TEST(test_a_newer_value_that_accept_does_not_take_never_folds),
+        TEST(test_the_warning_line_has_the_first_caveat_each_note_and_the_other_labels),
+        TEST(test_a_shared_reason_stands_once_and_the_button_counts_the_open_rows),
+        TEST(test_the_button_does_not_promise_to_drop_a_partly_covered_panel),
         TEST(test_an_impression_is_not_cut),
         TEST(test_the_most_dangerous_values_come_first_and_no_critical_one_is_folded),
         TEST(test_trends_share_an_axis_and_keep_proportion),

@@ -105,21 +105,28 @@ line_lacks_warning(const struct order_values *values, const struct line *line)
     return plain;
 }
 
+bool
+row_is_comparable(const struct order_row *other, const struct order_row *row)
+{
+    const bool is_value = other->opened && !other->in_words && !other->void_value;
+    const bool is_in_doubt = other->in_doubt || other->measured->doubtful ||
+                             other->details->changed_elsewhere != NULL ||
+                             other->details->fit == HR__ANSWER__ROW__FIT__other_test;
+    const bool is_same_test =
+        strcmp(other->item, row->item) == 0 && strcmp(other->moment, row->moment) == 0;
+    return is_value && !is_in_doubt && is_same_test &&
+           !subject_differs(row->report, row->measured, other->report, other->measured);
+}
+
 const struct order_row *
 line_previous(const struct line *line, const struct order_row *row)
 {
     const struct order_row *found = NULL;
     LINE_ENTRIES (entry, line) {
         const struct order_row *other = entry->row;
-        const bool is_value = other->opened && !other->in_words && !other->void_value &&
-                              !other->in_doubt && !other->measured->doubtful &&
-                              other->details->changed_elsewhere == NULL &&
-                              other->details->fit != HR__ANSWER__ROW__FIT__other_test;
-        const bool precedes = other->at_ms < row->at_ms &&
-                              strcmp(other->item, row->item) == 0 &&
-                              strcmp(other->moment, row->moment) == 0;
-        if (is_value && precedes && (found == NULL || other->at_ms > found->at_ms) &&
-            !subject_differs(row->report, row->measured, other->report, other->measured)) {
+        const bool is_closer =
+            other->at_ms < row->at_ms && (found == NULL || other->at_ms > found->at_ms);
+        if (is_closer && row_is_comparable(other, row)) {
             found = other;
         }
     }

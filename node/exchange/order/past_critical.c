@@ -7,14 +7,20 @@
 #include "node/results/clinical/reading.h"
 #include "node/results/clinical/unit.h"
 
-bool
-row_is_valid_critical(const struct order_row *row)
+static bool
+is_valid(const struct order_row *row)
 {
     const bool is_value = row->laboratory && row->value[0] != '\0' && !row->result->paper;
     const bool is_void = row->void_value || caveat_is_void(row->result);
     const bool is_in_doubt = row->in_doubt || row->measured->doubtful ||
                              row->details->fit == HR__ANSWER__ROW__FIT__other_test;
-    return row->critical && !row->unclear && is_value && !is_void && !is_in_doubt;
+    return !row->unclear && is_value && !is_void && !is_in_doubt;
+}
+
+bool
+row_is_valid_critical(const struct order_row *row)
+{
+    return row->critical && is_valid(row);
 }
 
 double
@@ -46,10 +52,14 @@ how_much_worse(const struct order_row *one, const struct order_row *other)
                                    : first.number - second.number;
 }
 
-static bool
-is_recent_critical(const struct order_values *values, const struct order_row *row)
+bool
+row_is_recent_finding(const struct order_values *values, const struct order_row *row)
 {
-    return row_is_valid_critical(row) && row->at_ms != 0 &&
+    /* A value that is only abnormal is not worth showing if anything speaks against it. */
+    const bool is_sound =
+        row->result->doubted[0] == '\0' && row->details->changed_elsewhere == NULL;
+    const bool is_finding = row->critical || (row->abnormal && is_sound);
+    return is_finding && is_valid(row) && row->at_ms != 0 &&
            order_is_within(values, row->at_ms, LOOKUP_LISTED_DAYS);
 }
 
@@ -66,18 +76,25 @@ are_rivals(const struct order_row *one, const struct order_row *other)
 }
 
 bool
+row_outranks(const struct order_row *one, const struct order_row *other)
+{
+    if (!are_rivals(one, other)) {
+        return false;
+    }
+    const double worse = how_much_worse(one, other);
+    return worse > 0 || (worse == 0 && one->at_ms > other->at_ms);
+}
+
+bool
 row_is_worst_critical(const struct order_values *values, const struct order_row *row)
 {
-    if (!is_recent_critical(values, row)) {
+    if (!row->critical || !row_is_recent_finding(values, row)) {
         return false;
     }
 
     ROWS_EACH (other, values->results) {
-        if (!is_recent_critical(values, other) || !are_rivals(other, row)) {
-            continue;
-        }
-        const double worse = how_much_worse(other, row);
-        if (worse > 0 || (worse == 0 && other->at_ms > row->at_ms)) {
+        if (other->critical && row_is_recent_finding(values, other) &&
+            row_outranks(other, row)) {
             return false;
         }
     }

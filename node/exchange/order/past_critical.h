@@ -9,8 +9,17 @@
  * or put in doubt. */
 bool row_is_valid_critical(const struct order_row *row);
 
-/* Return whether it is also the worst one of its test in the last 30 days.  A test that was
- * both too low and too high has a worst value on each side, and of equal ones the later counts.
+/* Return whether a row is an abnormal or critical value of the last 30 days that is as valid.
+ */
+bool row_is_recent_finding(const struct order_values *values, const struct order_row *row);
+
+/* Return whether `one` is a worse value of the same test and on the same side as `other`.  Of
+ * two equal ones, the later is. */
+bool row_outranks(const struct order_row *one, const struct order_row *other);
+
+/* Return whether a valid critical value is also the worst one of its test in the last 30 days.
+ * A test that was both too low and too high has a worst value on each side, and of equal ones
+ * the later counts.
  */
 bool row_is_worst_critical(const struct order_values *values, const struct order_row *row);
 

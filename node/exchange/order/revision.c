@@ -347,6 +347,33 @@ order_change(const struct order_model *seen, const struct order_model *now, size
     return (struct objection){0};
 }
 
+static bool
+is_withdrawn(const struct order_values *now, const struct order_row *was)
+{
+    ROWS_EACH (row, now->results) {
+        if (!row->opened && is_same_entry(row, was) &&
+            strcmp(row->result->status, "withdrawn") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct order_row *
+order_withdrawn_panel(const struct order_model *seen, const struct order_model *now,
+                      size_t line)
+{
+    const struct line *was = &seen->at[line];
+    size_t count = 0;
+    LINE_ENTRIES (entry, was) {
+        if (entry->role == ROLE_OFFERED && !rows_same_report(entry->row, was->lead)) {
+            return NULL;
+        }
+        count += entry->role == ROLE_OFFERED;
+    }
+    return count > 1 && is_withdrawn(&now->answer, was->lead) ? was->lead : NULL;
+}
+
 /* ---- the values that stay decided ---- */
 
 static bool

@@ -37,6 +37,11 @@ struct objection order_objection_to(const struct order_model *seen, const struct
 struct objection order_change(const struct order_model *seen, const struct order_model *now,
                               size_t line);
 
+/* Return the first value of a line that had several, all of one report that its issuer has
+ * since withdrawn.  Return NULL for any other line. */
+const struct order_row *order_withdrawn_panel(const struct order_model *seen,
+                                              const struct order_model *now, size_t line);
+
 /* Copy the decided values of `seen`, with their original decisions, into the answer of `now`,
  * so that their outcomes still apply.  The model `now` must be rebuilt afterwards.  Return
  * STATUS_OK or STATUS_NO_MEMORY. */

@@ -30,7 +30,7 @@ page = visit(start)
 assert 'href="/help/trial"' in page, "Help explains the trial"
 order = visit(re.search(r'action="(.*?)"', page)[1], dict(re.findall(r'<input [^>]*?name=(\w+)[^>]*? value="?([^">]*)', page)))
 assert all(words in order for words in ("田秀兰", "危急值", "7 项医嘱", "窦性心律")), order
-assert "value=accept checked" in order and "查看尚未处理的项目</span>" in order and "未传入就诊类型" not in order, "the first click shows the README's picture"
+assert "value=accept checked" in order and "项未选</span>" in order and "未传入就诊类型" not in order, "the first click shows the README's picture"
 links = re.findall(r'class=btn href="(.*?)"', page)
 WANTED = (r"\d%.*元.*<svg", "数据来源", r"\d%.*演示县中医医院", "演示县人民医院", "问题台账.*<i></i>.*成员名册", "患者权利.*<i></i>.*待办", "卫生院(?=.*周桂英).*type=file")
 assert len(links) == len(WANTED), links

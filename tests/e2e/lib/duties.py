@@ -176,7 +176,7 @@ def wording():
     line = order.take(choice0="accept")
     check("the HIS finds its own line again", (line["given"], line["action"], len(order.left["lines"])) == ("B超", "drop", 1), order.left)
     for patient, words in (6, "All within the reference interval"), (7, "Others within the reference interval"), (8, "Rated values within the reference interval"):
-        summaries = re.findall('"ok v">(.*?)<', Order(patient, "肝功能").text)
+        summaries = re.findall('<summary><span class="s v">(.*?)<', Order(patient, "肝功能").text)
         check(f"the summary is {words}", summaries == [words], summaries)
 
 

@@ -158,7 +158,7 @@ def contradicting_values_end_no_offer(net, p):
     yield {"h1": [row(p, "K", value, days, 采样时间=ago(days)[:10], 报告单号="S" + value)
                   for value, days in (("4.23", 3), ("4.81", 1), ("5.02", 1))]}
     order = net.order("h2", p, ["钾"])
-    assert re.search(r"4\.23.*采用的是此值(?=.*4\.81)(?=.*5\.02)", unfolded(order)), order.text
+    assert re.search(r"4\.23(?=.*更新 4\.81)(?=.*更新 5\.02)", unfolded(order)), order.text
     assert "4.23" in order.accept().sign()["record"]
 
 

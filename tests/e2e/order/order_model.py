@@ -56,7 +56,7 @@ def choose(dice, page):
         if "type=radio" in line:
             fields[f"choice{i}"] = dice.choice(("accept", "accept", "repeat"))
             fields[f"code{i}"] = "old" if "<option value=old>" in line else "NEG.EMERGENCY"
-        assert not ("value=accept checked" in line and "value hi" in line.split("card outside")[0]), ("an abnormal line is not preselected", line)
+        assert not ("value=accept checked" in line and re.search('<td class=r><span class="value (out|bad)', line.split("card outside")[0])), ("an abnormal line is not preselected", line)
     return fields
 
 

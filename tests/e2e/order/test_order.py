@@ -158,7 +158,7 @@ def test_chronic(browser, pages):
     browser.open(launch(pages, data.CHRONIC, ["F07", "F03", "F02", "F04", "血糖", "血脂", "F01", "右下肢静脉彩超"])["url"])
     look(browser, "chronic")
     previous, outside = (browser.value(f"[...document.querySelectorAll('{x}')].map(e => e.innerText)") for x in (".what > table .previous", ".outside li"))
-    assert [x.split()[0] for x in previous[:3]] == ["7.1", "256", "45"] and "高 58%" in previous[2], ("abnormal and risen values have their previous ones", previous)
+    assert [x.split()[1] for x in previous[:3]] == ["7.1", "256", "45"], ("abnormal and risen values have their previous ones", previous)
     edges = browser.value("[...document.querySelectorAll('.what > table .previous, .head .previous')].map(e => e.getBoundingClientRect().left)")
     assert max(edges) - min(edges) < 2, ("they stand in one column", edges)
     assert "4.6" in outside[0] and "CT" in outside[1], ("one block has what was not ordered", outside)

@@ -46,11 +46,11 @@ AIMED = {
     RECHECKED: [("h1", 72, normal(data.LIVER, K=3.1, NA=131, CL=91)), ("h2", 71.99, normal([], NA=140)), ("h2", 24, normal([], K=4.2))],
     MIXED: [("h1", 26, HEALTHY), ("h2", 2, normal([], HGB=131))],
     OWN_NEWER: [("h1", 26, HEALTHY | normal([], WBC=12.3)), ("h3", 2, HEALTHY)]}
-Line = collections.namedtuple("Line", "choice text current source once_critical")
+Line = collections.namedtuple("Line", "choice text current source past")
 LINES = """[...document.querySelectorAll('.line')].map(e => [e.querySelector('input:checked')?.value ?? '', e.innerText,
-    [...e.querySelectorAll('.value')].filter(v => v.checkVisibility() && !v.closest('.past') && !v.closest('tr')?.innerText.includes('已复查'))
-        .map(v => [parseFloat(v.innerText), (v.closest('.beside') ?? e.querySelector('.from p')).innerText]),
-    e.querySelectorAll('.from p:not(.earlier)').length, [...e.querySelectorAll('.past .value')].map(v => parseFloat(v.innerText))])"""
+    [...e.querySelectorAll('.value')].filter(v => v.checkVisibility() && !v.closest('.past') && !/已复查|既往结果/.test(v.closest('tr')?.innerText))
+        .map(v => [parseFloat(v.innerText), (v.closest('.beside, .newer, .v:has(small + small)') ?? v.closest('tr')?.querySelector('.source small') ?? e.querySelector('.from p')).innerText]),
+    e.querySelectorAll('.from p').length, [...e.querySelectorAll('.past .value')].map(v => parseFloat(v.textContent))])"""
 
 
 @pytest.fixture(scope="module")
@@ -125,14 +125,14 @@ def check_history(his, browser, phase, patient: int) -> int:
         assert line.source <= 1, ("a line has one time and hospital", line)
         assert line.choice != "repeat" or "应当互认" not in line.text, ("a preselected repeat has no verdict beside it", line)
         highest = {max(r.values.get(code, 0) for r in reports) for code in tests}
-        assert set(line.once_critical) <= highest, ("a past critical value is its test's worst", (patient, line))
+        assert set(line.past) <= highest, ("a past value is its test's worst", (patient, line))
         for value, source in line.current:
             report = current.get(value)
             assert report, ("no superseded value is shown as current", (patient, name, value, line.text))
             if report:
                 at = BEGUN - datetime.timedelta(hours=report.hours)
                 days = (datetime.datetime.now(CHINA).date() - at.date()).days
-                dated = f"{at:%H:%M}" in source or source.startswith(f"{days} 天前")
+                dated = f"{at:%H:%M}" in source or re.search(rf"(?<!\d){days} 天前", source)
                 assert dated and ("本院" if report.hospital == "h3" else "Hospital " + report.hospital[1]) in source, \
                     ("a value stands under its own date", (patient, value, source))
         abnormal = {value for code in tests if code in newest and (value := newest[code].values[code]) > data.TESTS[code].high}
@@ -226,9 +226,9 @@ def online(his, browser) -> None:
     phase = "online"
     publish([(p, Report(at, f"A{p}x{n}", hours, values)) for p, reports in AIMED.items() for n, (at, hours, values) in enumerate(reports)] + [(p, r) for p in ILL for r in history(p)])
     for patient, name, choice, has, lacks in (
-            (RISEN, "肾功能", "", ["明显升高", "为 42"], ["应当互认", "均在参考区间内"]), (STEADY, "肾功能", "", ["此前另有 2 份"], ["升高"]),
-            (RECHECKED, "肝功能", "accept", ["91 ↓"], ["3.1", "131"]), (MIXED, "血常规", "", ["另一份报告", "131"], ["132"]),
-            (OWN_NEWER, "血常规", "", ["本院此后已检验", "照常开单"], ["12.3", "应当互认"]), (NEW_ENTRY, "钾", "", ["2.4 ↓↓"], ["危急值", "应当互认"])):
+            (RISEN, "肾功能", "", ["明显升高", "为 42"], ["应当互认", "均在参考区间内"]), (STEADY, "肾功能", "", ["均在参考区间内"], ["升高"]),
+            (RECHECKED, "肝功能", "accept", ["91 ↓"], ["3.1", "131"]), (MIXED, "血常规", "", ["Hospital 2", "131"], ["132"]),
+            (OWN_NEWER, "血常规", "", ["本院此后已检验", "照常开单", "12.3", "最高 12.3 ↑ 昨天"], ["应当互认"]), (NEW_ENTRY, "钾", "", ["2.4 ↓↓"], ["危急值", "应当互认"])):
         line = show(his, browser, phase, patient, [name])[0][0]
         line = line._replace(text=line.text + browser.value("document.querySelector('.outside')?.innerText ?? ''"))
         assert line.choice == choice and all(line.text.count(x) == 1 for x in has) and not any(x in line.text for x in lacks), \

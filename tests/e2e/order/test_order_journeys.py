@@ -100,7 +100,7 @@ class Journey:
         assert all(v.text in (seen if v.is_abnormal else order.text) for v in offered), seen
         for value in filter(self.later, offered):
             assert all(v.text in seen for v in [value, *self.later(value)]), seen
-            assert "采用的是此值" in seen or "一并采用" in seen, seen
+            assert all(f"更新 {newer.text}" in seen for newer in self.later(value)), seen
 
         signed = order.accept().sign()
         assert signed["settled"], order.text

@@ -72,6 +72,9 @@ def test_the_main_button_follows_the_choices_and_enter_decides_nothing(net, brow
     def label():
         return browser.value("document.querySelector('.sum .main').innerText")
 
+    def is_blue():
+        return browser.value("getComputedStyle(document.querySelector('.sum .main')).backgroundColor") == "rgb(18, 87, 168)"
+
     page = net.order("h2", with_results(net), ["钾", "钠"])
     assert "采用 2 项结果，取消相应医嘱" in page.text
     launched = net.ask("h2", "launch", with_results(net), ["钾", "钠"])
@@ -92,12 +95,12 @@ def test_the_main_button_follows_the_choices_and_enter_decides_nothing(net, brow
 
     patient = with_results(net)
     net.publish("h1", [patient.examination("胸部CT", "未见异常")])
-    assert "查看尚未处理的项目" in unfolded(net.order("h2", patient, ["钾", "胸部CT"]))
+    assert "还有 1 项未选" in unfolded(net.order("h2", patient, ["钾", "胸部CT"]))
     browser.open(net.ask("h2", "launch", patient, ["钾", "胸部CT"])["url"])
     until("the order is shown", lambda: browser.value("!!document.querySelector('.line')"))
-    assert label() == "Show which row still needs an answer"
+    assert label() == "Rows still to answer: 1" and not is_blue()
     browser.value("t1.click()")
-    assert label() == "Accept 2 results, and drop their orders"
+    assert label() == "Accept 2 results, and drop their orders" and is_blue()
 
 
 def test_a_repeat_ends_the_note_of_an_acceptance(net):
@@ -134,14 +137,34 @@ def test_the_reason_of_a_reopened_line_follows_the_language(net, is_correction):
 def test_a_changed_condition_keeps_the_whole_order(net):
     page = net.order("h2", with_results(net), ["钾", "钠", "胸部CT"])
     assert "name=condition_changed" in page.html and len(page.preselected()) == 2
-    assert not actions(page.confirm(condition_changed="1")) and "告知何人" in page.text and not page.preselected()
-    assert actions(page.confirm(informed="patient")) == ["keep"] * 3
+    assert actions(page.confirm(condition_changed="1")) == ["keep"] * 3 and "name=informed value=family" in page.html
+    assert "告知" not in page.sign()["record"]
+    assert page.confirm(informed="patient").sign()["record"].count("告知") == 2 and "name=informed value=family" not in page.html
     assert [outcome["code"] for outcome in page.sign()["repeated"]] == ["NEG.CONDITION_CHANGED"] * 2
 
     page = net.order("h2", with_results(net), ["钾", "钠"])
     page.confirm(condition_changed="1", informed="family", choice0="repeat", code0="NEG.MAJOR_DECISION")
     assert [outcome["code"] for outcome in page.sign()["repeated"]] == ["NEG.MAJOR_DECISION", "NEG.CONDITION_CHANGED"]
     assert "name=condition_changed" not in net.order("h2", net.patient(), ["钾"]).html
+
+
+def test_an_explanation_follows_only_its_own_test(net):
+    def told(page):
+        return [re.findall("告知(患者家属|家属|患者)", paragraph) for paragraph in page.sign()["record"].splitlines()]
+
+    patient, visit = with_results(net, "K NA ALT"), dict(encounter_id="V1")
+    [family] = told(net.order("h2", patient, ["钾"], **visit).confirm(condition_changed="1", informed="family"))
+    page = net.order("h2", patient, ["钾", "钠", "丙氨酸氨基转移酶"], **visit).confirm(condition_changed="1")
+    assert "家属" in family[0] and told(page) == [family, [], []] and "name=informed value=family" in page.html
+    assert told(page.confirm(informed="patient")) == [family, ["患者"], ["患者"]]
+
+
+def test_what_concerns_a_whole_report_names_the_report(net):
+    patient = with_results(net)
+    page = net.order("h2", patient, ["钾+钠"]).accept()
+    net.publish("h1", [row | {"结果状态": "cancelled"} for row in draw(patient, 1, "K NA")])
+    until("the line is reopened", lambda: "why" in page.sign()["lines"][0])
+    assert page.sign()["lines"][0]["why"] == f"Hospital 1 {ago(1)[:10]} 的报告已被出具机构撤回，不能互认"
 
 
 def test_a_changed_condition_asks_for_the_regions_signature(network):
@@ -199,7 +222,7 @@ def test_one_button_accepts_the_rows_within_their_intervals(net):
     patient = net.patient()
     net.publish("h1", draw(patient, 1, "K NA ALT", ALT="95"))
     page = net.order("h2", patient, ["钾", "钠", "丙氨酸氨基转移酶"], department="05.02")
-    assert not page.preselected() and page.text.count("本科室病情变化快") == 2
+    assert not page.preselected() and page.text.count("本科室病情变化快") == page.html.split("</h1>")[0].count("本科室病情变化快") == 1
     assert press(page, "/unwarned").preselected() == ["choice0", "choice1"]
 
 
@@ -235,7 +258,7 @@ def test_a_recheck_ends_the_alarm_but_not_the_fact(net):
     patient, course = net.patient(), {40: "0.31", 27: "0.52", 25: "1.43", 23: "41.5"} | {days: "6.1" for days in range(2, 18, 2)}
     net.publish("h1", [row for days, value in course.items() for row in draw(patient, days, COUNT, WBC=value)])
     page = net.order("h2", patient, ["血常规"])
-    assert re.findall(r"曾危急： 白细胞计数 ([\d.]+) \S+ \S+ (\S+)", unfolded(page)) == [("41.5", day(23)), ("0.52", day(27))], unfolded(page)
+    assert re.findall(r"(最高|最低) ([\d.]+) (\S+) (\S+)", unfolded(page)) == [("最高", "41.5", "↑↑", day(23)), ("最低", "0.52", "↓↓", day(27))], unfolded(page)
     assert "tell alarm" not in page.html and not net.order("h2", patient, ["血脂四项"]).launched["interrupt"]
 
     shown = unfolded(press(page, "/all"))
@@ -257,7 +280,7 @@ def test_a_value_that_is_gone_is_no_fact(net):
     net.publish("h1", [draw(corrected, 9, "K")[0] | {"结果状态": "corrected"}, draw(withdrawn, 9, "K", K="6.87")[0] | {"结果状态": "cancelled"}])
     for patient in patients:
         page = net.order("h2", patient, ["钾"])
-        assert "曾危急" not in page.text and "曾危急" not in press(page, "/all").text, patient.serial
+        assert not re.search("曾危急|最高", page.text) and "曾危急" not in press(page, "/all").text, patient.serial
 
 
 def test_a_summary_names_intervals_and_the_tests_with_critical_limits(net):

@@ -11,8 +11,8 @@
 static const struct category {
     const char *code, *title, *class;
 } categories[] = {{"", N_("other findings"), ""},
-                  {"R", N_("resistant"), "hi"},
-                  {"NS", N_("not susceptible"), "hi"},
+                  {"R", N_("resistant"), "ask"},
+                  {"NS", N_("not susceptible"), "ask"},
                   {"I", N_("intermediate"), "open"},
                   {"SDD", N_("susceptible, dose-dependent"), "open"},
                   {"S", N_("susceptible"), ""}};

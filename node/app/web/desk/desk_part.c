@@ -46,6 +46,15 @@ words_of(const struct order_row *row)
                                            : _("The report has no text");
 }
 
+const char *
+desk_colour(const struct order_row *row)
+{
+    if (row->critical) {
+        return "bad";
+    }
+    return row->abnormal ? "out" : "";
+}
+
 void
 desk_number(const struct desk *desk, const struct order_row *row)
 {
@@ -53,10 +62,10 @@ desk_number(const struct desk *desk, const struct order_row *row)
         page_html(desk->p, "<span class=text>%s</span>", words_of(row));
         return;
     }
-    const char *plain = row->details->changed_from != NULL ? " ask" : "";
-    const char *colour = row->side == SIDE_BELOW && !row->critical ? " lo" : " hi";
-    page_html(desk->p, "<span class=\"value%s\">%s%s</span>", row->abnormal ? colour : plain,
-              row->value, phrase_arrow(row));
+    const bool has_only_changed = !row->abnormal && row->details->changed_from != NULL;
+    const char *colour = has_only_changed ? "ask" : desk_colour(row);
+    page_html(desk->p, "<span class=\"value%s%s\">%s%s</span>", colour[0] == '\0' ? "" : " ",
+              colour, row->value, phrase_arrow(row));
     for (size_t i = 0; i < row->measured->n_flags; i++) {
         if (!text_is_any(text_view(row->measured->flags[i]), "N|H|L|HH|LL|A|AA|↑|↓|↑↑|↓↓")) {
             page_html(desk->p, " <b>%s</b>", row->measured->flags[i]);
@@ -98,9 +107,6 @@ const char *
 desk_why_beside(const struct line *line, const struct line_entry *entry)
 {
     const struct order_row *row = entry->row;
-    if (entry->role == ROLE_OFFERED) {
-        return _("another sample, accepted with this line");
-    }
     if (row->outcome == ROW_REPEATED) {
         return _("to be repeated");
     }
@@ -125,7 +131,7 @@ desk_why_beside(const struct line *line, const struct line_entry *entry)
     if (line->draw != NULL && row->at_ms > line->draw->at_ms) {
         return _("newer result");
     }
-    return row->standing == ROW_OPEN ? _("not accepted with this line") : desk_verdict(row);
+    return row->standing == ROW_OPEN ? _("not offered") : desk_verdict(row);
 }
 
 void
@@ -145,8 +151,8 @@ desk_unordered_verdict(const struct desk *desk, const struct order_row *row)
         page_html(desk->p, "<span class=s>%s</span>", phrase_too_old(row));
     } else if (due && row_is_warned(row)) {
         page_html(desk->p, "<span class=ask>%s</span>", _("for you to judge"));
-    } else {
-        page_html(desk->p, "<span class=%s>%s</span>", due ? "ok" : "s", desk_verdict(row));
+    } else if (!due) {
+        page_html(desk->p, "<span class=s>%s</span>", desk_verdict(row));
     }
     desk_against_issuer(desk, row);
 }
@@ -313,7 +319,7 @@ void
 desk_own_source(const struct desk *desk, const struct order_row *row,
                 const struct order_row *under)
 {
-    if (row->at_ms != under->at_ms || !rows_same_draw(row, under)) {
+    if (under == NULL || row->at_ms != under->at_ms || !rows_same_draw(row, under)) {
         page_html(desk->p, " <small>");
         desk_source(desk, row);
         page_html(desk->p, "</small>");

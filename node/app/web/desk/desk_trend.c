@@ -4,12 +4,15 @@
 
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/html.h"
+#include "node/exchange/order/glance.h"
 #include "node/results/clinical/unit.h"
 #include "node/results/publish/side.h"
+#include "proto/day.h"
 
 constexpr int WIDTH = 110;
 constexpr int HEIGHT = 22;
 constexpr int EDGE = 3;
+constexpr size_t MONTH_DRAWS_MIN = 3;
 
 /* A blood gas of unstated origin may be arterial or venous, so its specimen counts too. */
 int
@@ -141,11 +144,24 @@ widen(struct value_interval *scale, double value)
     scale->high = value > scale->high ? value : scale->high;
 }
 
-/* Draw the sparkline.  Its vertical scale spans all values and the reference interval.  If the
- * interval is open or unknown, the scale includes zero, so that a small change looks small. */
+static void
+put_dot(const struct desk *desk, const struct desk_axis *axis, const struct order_row *point,
+        struct value_interval scale)
+{
+    page_html(desk->p, "<circle");
+    if (point->abnormal) {
+        page_html(desk->p, " class=%s", desk_colour(point));
+    }
+    page_html(desk->p, " cx=%.1f cy=%.1f r=2.3 />", x_of(point, axis),
+              y_of(value_of(point), scale));
+}
+
+/* Draw the sparkline, with dots for `row` and for `marked`, which may be NULL.  Its vertical
+ * scale spans all values and the reference interval.  If the interval is open or unknown, the
+ * scale includes zero, so that a small change looks small. */
 static void
 draw(const struct desk *desk, const struct desk_axis *axis, const struct order_row *row,
-     const struct order_row *const *points, size_t count)
+     const struct order_row *marked, const struct order_row *const *points, size_t count)
 {
     assert(count > 1);
     struct value_interval band, scale = {value_of(row), value_of(row)};
@@ -174,13 +190,13 @@ draw(const struct desk *desk, const struct desk_axis *axis, const struct order_r
                   y_of(value_of(points[i]), scale), joined ? "" : "h0");
     }
 
-    page_html(desk->p, "\"/><circle");
-    if (row->abnormal) {
-        page_html(desk->p, " class=%s", row->side == SIDE_BELOW ? "lo" : "hi");
+    page_html(desk->p, "\"/>");
+    for (size_t i = 0; i < count; i++) {
+        if (points[i] == row || points[i] == marked) {
+            put_dot(desk, axis, points[i], scale);
+        }
     }
-
-    page_html(desk->p, " cx=%.1f cy=%.1f r=2.3 /></svg>", x_of(row, axis),
-              y_of(value_of(row), scale));
+    page_html(desk->p, "</svg>");
 }
 
 void
@@ -190,9 +206,38 @@ desk_trend(const struct desk *desk, const struct desk_axis *axis, const struct o
     size_t count = collect(desk, row, &points);
     count = row->at_ms == 0 ? 0 : keep_comparable(points, count, row);
     if (count > 1) {
-        draw(desk, axis, row, points, count);
+        draw(desk, axis, row, NULL, points, count);
     }
     free(points);
+}
+
+bool
+desk_month_trend(const struct desk *desk, const struct glance *glance,
+                 const struct glance_value *value)
+{
+    const int64_t now_ms = desk->a->lookup->at * 1000;
+    const struct desk_axis axis = {.from_ms = now_ms - (LOOKUP_LISTED_DAYS + 1) * DAY_MS,
+                                   .to_ms = now_ms};
+    const struct order_row **points = xcalloc(glance->line->entry_count, sizeof *points);
+    const struct order_row *extreme = NULL;
+    size_t count = 0;
+    GLANCE_EACH (other, glance) {
+        const struct order_row *row = other->row;
+        if (row_is_comparable(row, value->row) && row->at_ms <= now_ms &&
+            order_is_within(desk->a, row->at_ms, LOOKUP_LISTED_DAYS)) {
+            points[count++] = row;
+            extreme = other->host == value && other->place != GLANCE_NEWER ? row : extreme;
+        }
+    }
+
+    count = keep_comparable(points, count, value->row);
+    const bool is_drawn = count >= MONTH_DRAWS_MIN;
+    if (is_drawn) {
+        qsort(points, count, sizeof *points, by_time);
+        draw(desk, &axis, value->row, extreme, points, count);
+    }
+    free(points);
+    return is_drawn;
 }
 
 /* ---- the table --------------------------------------------------------------------------- */

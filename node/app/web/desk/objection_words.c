@@ -19,6 +19,25 @@ quoted_value(const struct order_row *row)
     return quoted;
 }
 
+/* Return whether the gravest warning of a value is a dispute about another one of its report.
+ */
+static bool
+is_disputed_with_report(const struct order_row *row)
+{
+    const struct caveat *first = row->caveats->first;
+    const Hr__Answer__Dispute *dispute = row->result->dispute;
+    return row->laboratory && first != NULL && first->kind == CAVEAT_KIND_doubted &&
+           (dispute == NULL || strcmp(dispute->item, row->item) != 0);
+}
+
+json_t *
+objection_words_of_withdrawal(const struct order_row *row)
+{
+    return json_sprintf(
+        _("The report of %s of %.10s was withdrawn by its issuer, so it cannot be recognized"),
+        row->issuer_name, row->examined_at);
+}
+
 json_t *
 objection_words(const struct order_model *now, struct objection objection)
 {
@@ -46,6 +65,11 @@ objection_words(const struct order_model *now, struct objection objection)
 
     const bool is_unchanged =
         objection.accepted != NULL && order_same_value(&now->answer, objection.accepted) == row;
+    if (is_unchanged && is_disputed_with_report(row)) {
+        return json_sprintf(_("The report of %s of %.10s: %s"), row->issuer_name,
+                            row->examined_at, row->caveats->first->text);
+    }
+
     const char *why = _(offer_decide(objection.causes)->words);
     if (caveat_worst(row->caveats) > CAVEAT_INFO) {
         why = row->caveats->first->text;
@@ -92,6 +116,10 @@ list_reasons(const struct live_view *view, const struct live_view *fresh)
             if (found[i].row != NULL) {
                 json_array_append_new(reasons, objection_words(&now, found[i]));
             }
+        }
+        const struct order_row *withdrawn = order_withdrawn_panel(&seen, &now, line);
+        if (withdrawn != NULL) {
+            json_array_append_new(reasons, objection_words_of_withdrawal(withdrawn));
         }
         json_array_append_new(lines, reasons);
     }

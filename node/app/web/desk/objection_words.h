@@ -8,6 +8,8 @@
 
 /* Return the sentences for an objection, in the current language. */
 json_t *objection_words(const struct order_model *now, struct objection objection);
+/* The same for a row from order_withdrawn_panel. */
+json_t *objection_words_of_withdrawal(const struct order_row *row);
 
 /* Keep a reason of `line`, which is a member of a view's `lines`.  `words` are in the current
  * language, and `translation` is in the other. */

@@ -8,9 +8,6 @@
         return element.querySelector("[name^=choice]:checked") === null;
     }
     function label(accepted) {
-        if (Array.prototype.some.call(document.querySelectorAll("[data-needed]"), isUnanswered)) {
-            return "asks";
-        }
         if (accepted === 0) {
             var asking = ".cells:not(.optional)";
             return count(".take ~ " + asking) > count(".redo:checked ~ " + asking) ? "confirms" : "keeps";
@@ -19,7 +16,14 @@
     }
     function update() {
         var accepted = count(".line > [value=accept]:checked");
-        button.textContent = button.getAttribute("data-" + label(accepted)).replace("#", accepted);
+        var open = Array.prototype.filter.call(document.querySelectorAll("[data-needed]"), isUnanswered).length;
+        if (open > 0) {
+            button.setAttribute("data-open", "");
+            button.textContent = button.getAttribute("data-asks").replace("#", open);
+        } else {
+            button.removeAttribute("data-open");
+            button.textContent = button.getAttribute("data-" + label(accepted)).replace("#", accepted);
+        }
     }
     document.addEventListener("change", update);
     /* A browser restores the choices of a page that it shows again. */

@@ -7,12 +7,12 @@
 
 enum label { ASKS, CONFIRMS, KEEPS, DROPS_ONE, DROPS, ACCEPTS_ONE, ACCEPTS, LABELS };
 
-/* order.js gets the labels by these names, and chooses among them as put_label does.  "#"
- * stands for the number of accepted lines. */
+/* order.js gets the labels by these names, and chooses among them as put_main_button does.  "#"
+ * stands for the number of accepted lines, or of unanswered ones. */
 static const struct {
     const char *name, *words;
 } labels[LABELS] = {
-    [ASKS] = {"asks", N_("Show which row still needs an answer")},
+    [ASKS] = {"asks", N_("Rows still to answer: #")},
     [CONFIRMS] = {"confirms", N_("Confirm the choices")},
     [KEEPS] = {"keeps", N_("Confirm, and keep the order")},
     [DROPS_ONE] = {"drops-one", N_("Accept 1 result, and drop its order")},
@@ -20,14 +20,15 @@ static const struct {
     [ACCEPTS_ONE] = {"accepts-one", N_("Accept 1 result, and order as its row says")},
     [ACCEPTS] = {"accepts", N_("Accept # results, and order as the rows say")}};
 
-/* Pathology and images that are read again stay ordered, and no system applies the choices on a
- * card's page. */
+/* Tests without a result, pathology, and images that are read again stay ordered.  No system
+ * applies the choices on a card's page. */
 static bool
 stays_if_accepted(const struct desk *desk, const struct line *line)
 {
     bool stays = desk_is_of_card(desk) || row_assistance(line->lead, false) != ASSISTANCE_NONE;
     LINE_PARTS (part, line) {
-        stays |= part->offered && (part->tissue || part->consultation);
+        stays |= part->offered ? part->tissue || part->consultation
+                               : !part->goes_along && !line->waives;
     }
     return stays;
 }
@@ -100,15 +101,23 @@ label_of_acceptance(size_t count, bool any_stays)
 }
 
 static void
+put_counted(const struct desk *desk, enum label label, size_t count)
+{
+    const char *words = words_of(desk, label);
+    const size_t before = strcspn(words, "#");
+    page_put_html(desk->p, (struct view){(const uint8_t *)words, before});
+    if (words[before] != '\0') {
+        page_html(desk->p, "%zu%s", count, words + before + 1);
+    }
+}
+
+/* Write the label for an order whose lines are all answered. */
+static void
 put_label(const struct desk *desk)
 {
     size_t accepted = 0;
     bool any_stays = false, any_open = false;
     LINES_EACH (line, desk->lines) {
-        if (is_unanswered(line)) {
-            page_html(desk->p, "%s", words_of(desk, ASKS));
-            return;
-        }
         const bool asks = line_has_choice(line) && !line_looks_optional(line);
         accepted += line->choice == LINE_ACCEPT;
         any_stays |= line->choice == LINE_ACCEPT && stays_if_accepted(desk, line);
@@ -116,25 +125,30 @@ put_label(const struct desk *desk)
     }
 
     const enum label without_acceptance = any_open ? CONFIRMS : KEEPS;
-    const char *words = words_of(
-        desk, accepted == 0 ? without_acceptance : label_of_acceptance(accepted, any_stays));
-    const size_t before = strcspn(words, "#");
-    page_put_html(desk->p, (struct view){(const uint8_t *)words, before});
-    if (words[before] != '\0') {
-        page_html(desk->p, "%zu%s", accepted, words + before + 1);
-    }
+    put_counted(desk,
+                accepted == 0 ? without_acceptance : label_of_acceptance(accepted, any_stays),
+                accepted);
 }
 
 /* Without a script, the style sheet shows data-confirms once a choice has been changed. */
 static void
 put_main_button(const struct desk *desk)
 {
-    page_html(desk->p, "<button class=main id=confirm");
+    size_t unanswered = 0;
+    LINES_EACH (line, desk->lines) {
+        unanswered += is_unanswered(line);
+    }
+
+    page_html(desk->p, "<button class=main id=confirm%s", unanswered > 0 ? " data-open" : "");
     for (enum label label = 0; label < LABELS; label++) {
         page_html(desk->p, " data-%s=\"%s\"", labels[label].name, words_of(desk, label));
     }
     page_html(desk->p, "><span class=served>");
-    put_label(desk);
+    if (unanswered > 0) {
+        put_counted(desk, ASKS, unanswered);
+    } else {
+        put_label(desk);
+    }
     page_html(desk->p, "</span></button>");
 }
 
@@ -207,27 +221,14 @@ needs_signer(const struct line *line)
            strcmp(line->reason.code, REASON_EMERGENCY) != 0;
 }
 
-const char *
-order_buttons_open_duty(const struct order_model *order)
+bool
+order_buttons_lack_signer(const struct order_model *order)
 {
-    bool lacks_explanation = false, lacks_signer = false;
     LINES_EACH (line, order) {
-        if (line->choice == LINE_REPEAT) {
-            lacks_explanation |= line->lead->needs_explanation && order->informed[0] == '\0';
-            lacks_signer |= needs_signer(line) && order->title[0] == '\0';
+        if (line->choice == LINE_REPEAT && needs_signer(line) &&
+            line->reason.title[0] == '\0') {
+            return true;
         }
     }
-
-    if (lacks_signer && lacks_explanation) {
-        return _("Below the order, choose the signer's title and to whom the repeats were "
-                 "explained, and confirm. These choices are not recorded yet.");
-    }
-    if (lacks_signer) {
-        return _(
-            "Below the order, choose the title of the physician who signs the repeats, and "
-            "confirm. These choices are not recorded yet.");
-    }
-    return lacks_explanation ? _("Below the order, say to whom the repeats were explained, and "
-                                 "confirm. These choices are not recorded yet.")
-                             : NULL;
+    return false;
 }

@@ -22,8 +22,8 @@ const char *order_buttons_need(const struct line *line);
 void order_buttons_keep_line(const struct line *line, struct order_choices *choices,
                              json_t *fields);
 
-/* Return the request for what the region's duties demand of the repeats and the form lacks, or
- * NULL.  Whoever presses the second button has not met those fields. */
-const char *order_buttons_open_duty(const struct order_model *order);
+/* Return whether a repeat needs a signature that the form lacks.  Whoever presses the second
+ * button has not met that field. */
+bool order_buttons_lack_signer(const struct order_model *order);
 
 #endif

@@ -82,21 +82,22 @@ names_of(const struct desk *desk, const struct order_row *first)
     return names;
 }
 
-/* The line prints the caveats of its own entries below the block. */
+/* Add the caveats of a report that is no entry of the line. */
 static void
-put_caveats(const struct desk *desk, const struct order_row *row)
+add_caveats(struct warning_line *warnings, const struct desk *desk, const struct order_row *row)
 {
     CAVEATS_EACH (caveat, row->caveats) {
         const bool is_told = desk_is_printed(caveat) && caveat->kind != CAVEAT_KIND_unmatched;
         if (is_told && !specimen_quotes_block(desk, row, caveat) &&
             !desk_has_banner(desk, row, caveat)) {
-            desk_caveat(desk, caveat, "");
+            warning_line_add(warnings, caveat, names_of(desk, row).text);
         }
     }
 }
 
 static void
-put_report(const struct desk *desk, const struct line *line, const struct order_row *first)
+put_report(const struct desk *desk, const struct line *line, const struct order_row *first,
+           struct warning_line *warnings)
 {
     const struct line_entry *entry = entry_of(line, first->specimen_group, first->reading);
     const struct order_row *row = entry != NULL ? entry->row : first;
@@ -121,18 +122,19 @@ put_report(const struct desk *desk, const struct line *line, const struct order_
     desk_images(desk, row);
     page_html(desk->p, "</p>");
     if (entry == NULL || entry->compared.fit == FIT_CONTRADICTS) {
-        put_caveats(desk, row);
+        add_caveats(warnings, desk, row);
     }
     page_html(desk->p, "</div>");
 }
 
 static void
-put_block(const struct desk *desk, const struct line *line, size_t group)
+put_block(const struct desk *desk, const struct line *line, size_t group,
+          struct warning_line *warnings)
 {
     const struct order_row *row = specimen_report(desk->a, group, 1);
     page_html(desk->p, "<div class=specimen><p class=s>%s</p>", specimen_heading(desk->a, row));
     for (; row != NULL; row = specimen_report(desk->a, group, row->reading + 1)) {
-        put_report(desk, line, row);
+        put_report(desk, line, row, warnings);
     }
     page_html(desk->p, "</div>");
 }
@@ -157,7 +159,8 @@ put_reference(const struct desk *desk, const struct line *line, size_t group,
 }
 
 void
-specimen_blocks_put(const struct desk *desk, const struct line *line)
+specimen_blocks_put(const struct desk *desk, const struct line *line,
+                    struct warning_line *warnings)
 {
     ROWS_EACH (row, desk->a->results) {
         const size_t group = row->specimen_group;
@@ -171,7 +174,7 @@ specimen_blocks_put(const struct desk *desk, const struct line *line)
             first++;
         }
         if (first == line) {
-            put_block(desk, line, group);
+            put_block(desk, line, group, warnings);
         } else {
             put_reference(desk, line, group, first);
         }

@@ -3,11 +3,12 @@
 #ifndef NODE_WEB_DESK_SPECIMEN_BLOCK_H
 #define NODE_WEB_DESK_SPECIMEN_BLOCK_H
 
-#include "node/app/web/desk/desk.h"
+#include "node/app/web/desk/warning_line.h"
 
 /* Write the block of each specimen that a line shows.  If an earlier line has that block, only
  * name this line's reports. */
-void specimen_blocks_put(const struct desk *desk, const struct line *line);
+void specimen_blocks_put(const struct desk *desk, const struct line *line,
+                         struct warning_line *warnings);
 
 /* Return the heading of the block that has this row of `values`. */
 const char *specimen_heading(const struct order_values *values, const struct order_row *row);
