@@ -10,6 +10,7 @@ A law predicts no answer, so its stories may be wild.  It is a module or an obje
 
 HR_SEED and HR_ROUNDS choose the stories, and HR_SHRINK=1 reduces each one that fails."""
 import datetime
+import math
 import os
 import random
 import urllib.error
@@ -42,6 +43,13 @@ def seeded(law, count, label="story"):
     """Draw `count` stories, and return them by name.  Each depends only on its name, which includes the seed."""
     names = [f"{label} {number} of seed {os.environ['HR_SEED']}" for number in range(int(os.environ.get("HR_ROUNDS", count)))]
     return {name: law.draw(random.Random(name)) for name in names}
+
+
+def sampled(law, count, label="story"):
+    """Draw a third of `count` stories, or all of them with HR_ALL_ROUNDS, as the full tier runs a scenario that calls this.
+
+    The law's fixed stories must fail by themselves when its rule is undone."""
+    return seeded(law, count if "HR_ALL_ROUNDS" in os.environ else math.ceil(count / 3), label)
 
 
 def judge(net, law, stories):

@@ -8,7 +8,7 @@ import pytest
 
 from further_reports import BEFORE, FIXED, TESTS, UNRELATED, MoreNeverHides, banners, row_of, visible
 from network import Network
-from twins import assert_holds, seeded
+from twins import assert_holds, sampled
 
 
 @pytest.fixture(scope="module")
@@ -28,7 +28,7 @@ def patient_with(net, *reports):
 
 def test_the_law(net):
     law = MoreNeverHides()
-    assert_holds(net, law, FIXED | seeded(law, 80))
+    assert_holds(net, law, FIXED | sampled(law, 80))
 
 
 @pytest.mark.parametrize("test, alarm, recheck", [("TNI", "12.73", "<0.01"), ("ketones", "3+", "阴性")])

@@ -15,7 +15,7 @@ from network import Network
 from same_advice import FIXED, SameAdvice
 from second_network import in_two_networks
 from split_advice import ASSESSED, SPLIT, SplitAdvice
-from twins import assert_holds, seeded
+from twins import assert_holds, sampled
 
 
 @pytest.fixture(scope="module")
@@ -184,10 +184,10 @@ def test_each_test_of_a_line_has_its_own_words(net):
 def test_the_law(net):
     token = net.run("h1", "token", "new", "--member", "h4", "--role", "doctor", "--name", "T1", "--patients", "20000")[0]["token"]
     law = SameAdvice(clinic=token)
-    assert_holds(net, law, FIXED | seeded(law, 24))
+    assert_holds(net, law, FIXED | sampled(law, 24))
 
 
 def test_the_law_of_a_second_network(folder):
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     law = SplitAdvice()
-    assert_holds(in_two_networks(folder, ASSESSED), law, SPLIT | seeded(law, 20, "split"))
+    assert_holds(in_two_networks(folder, ASSESSED), law, SPLIT | sampled(law, 20, "split"))

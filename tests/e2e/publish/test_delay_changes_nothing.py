@@ -10,7 +10,7 @@ from harness import mixed_program
 from late_versions import DelayChangesNothing, as_table, life, observe, panel_of, row_of
 from network import Network
 from nodes import until
-from twins import assert_holds, seeded
+from twins import assert_holds, sampled
 
 FIXED = {
     "both wait": life("table", {"value": "4.2", "wait": "ID"}, {"value": "6.8", "wait": "ID"}, alone=True),
@@ -192,7 +192,7 @@ def test_a_reissued_examination_can_be_withdrawn(net):
 
 def test_the_law(net):
     law = DelayChangesNothing()
-    assert_holds(net, law, FIXED | seeded(law, 150))
+    assert_holds(net, law, FIXED | sampled(law, 150))
 
 
 def test_records_that_the_last_release_kept(network, folder, old, monkeypatch):

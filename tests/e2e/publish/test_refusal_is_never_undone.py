@@ -3,7 +3,7 @@
 # Method: refusals.py tells seeded and fixed stories.  h1 is restored after step 2, and joins a second network after step 3.
 from harness import needs_odbc
 from refusals import RefusalIsNeverUndone, story
-from twins import assert_holds, seeded
+from twins import assert_holds, sampled
 
 pytestmark = needs_odbc("SQLite3")
 
@@ -15,6 +15,8 @@ FIXED = {
     "another program sends a copy": story("table", "label", 0, {4: "copy"}),
     "it is corrected, withdrawn and reissued": story("clinic", "hold", 0, {3: "correct", 4: "void", 5: "correct"}),
     "the new network gets the reissue first": story("table", "hold", 0, {1: "correct", 3: "void", 4: "correct in town"}),
+    "a correction omits the label": story("table", "label", 1, {2: "stale", 3: "correct", 4: "out and in"}, granted=True),
+    "a correction follows a copy without a card": story("table", "hold", 1, {2: "cardless", 3: "correct", 5: "out and in", 6: "stale"}),
     "it gains a test": story("table", "hold", 1, {2: "added"}),
     "the sender mends its card": story("HL7", "hold", 0, {3: "correct", 4: "mend"}),
     "it is moved and reissued": story("table", "hold", 0, {1: "correct", 3: "move", 4: "void", 5: "correct"}),
@@ -31,4 +33,4 @@ FIXED = {
 
 def test_the_law(work):
     law = RefusalIsNeverUndone()
-    assert_holds(work, law, FIXED | seeded(law, 50))
+    assert_holds(work, law, FIXED | sampled(law, 50))

@@ -4,7 +4,7 @@
 import pytest
 
 from strangers import Person, StrangerChangesNothing, beside, hospitals, link
-from twins import assert_holds, seeded
+from twins import assert_holds, sampled
 
 WITHDRAWS_TWICE = dict(cardless="stranger", life=["4.2", "void"], again=True)
 FIXED = {
@@ -24,7 +24,7 @@ def net(work):
 
 def test_the_law(net):
     law = StrangerChangesNothing()
-    assert_holds(net, law, FIXED | seeded(law, 150))
+    assert_holds(net, law, FIXED | sampled(law, 150))
 
 
 def test_a_senders_patient_table_says_if_it_counts_for_the_whole_hospital(net):
