@@ -10,39 +10,7 @@
 #include <cmocka.h>
 
 #include "node/exchange/order/impressions.h"
-#include "tests/order/pages.h"
-
-enum { LISTED_MAX = 12, ITEMS_MAX = 2 };
-
-/* Add a report to the page's inventory.  Its entry has the number of its place there.  The
- * words that remain are its items. */
-static Hr__Answer__Listed *
-list_report(struct test_page *p, char *phrase)
-{
-    if (p->lookup.inventory == NULL) {
-        p->lookup.inventory = page_message(&hr__answer__inventory__descriptor);
-        p->lookup.inventory->recent =
-            page_take_bytes(LISTED_MAX * sizeof(Hr__Answer__Listed *));
-    }
-    Hr__Answer__Inventory *all = p->lookup.inventory;
-    Hr__Answer__Listed *o = page_message(&hr__answer__listed__descriptor);
-    assert_true(all->n_recent < LISTED_MAX);
-    o->leaf = all->n_recent;
-    all->recent[all->n_recent++] = o;
-
-    o->issuer = o->origin = text_of(phrase_take(phrase, "h2") ? "h2" : "h1");
-    o->examined = (lookup_day(p->lookup.at) - phrase_take_number(phrase, "d", 1)) * 86400;
-    o->examination = !phrase_take(phrase, "laboratory");
-    o->diagnosis = phrase_take(phrase, "diagnosis");
-    o->in_doubt = phrase_take(phrase, "other-name");
-    o->waits = phrase_take(phrase, "stand-in");
-    o->items = page_take_bytes(ITEMS_MAX * sizeof *o->items);
-    FOR_PARTS (item, phrase, " ") {
-        assert_true(o->n_items < ITEMS_MAX);
-        o->items[o->n_items++] = item;
-    }
-    return o;
-}
+#include "tests/order/inventories.h"
 
 static Hr__Answer__Critical **
 list_of_one(const char *origin, uint64_t leaf)
@@ -52,16 +20,6 @@ list_of_one(const char *origin, uint64_t leaf)
     list[0]->origin = phrase_copy(origin);
     list[0]->leaf = leaf;
     return list;
-}
-
-/* Cut a phrase at its ">", and return what follows. */
-static char *
-cut(char *phrase)
-{
-    char *rest = strchr(phrase, '>');
-    assert_non_null(rest);
-    *rest = '\0';
-    return rest + 1;
 }
 
 /* ---- what is fetched ---- */
@@ -74,7 +32,7 @@ fetched(const char *given)
     struct test_page order;
     char *page = phrase_copy(given), *inventory = cut(page);
     const int banner = phrase_take_number(page, "-banner", -1);
-    page_open(&order, 'a', page);
+    page_open_in_department(&order, page);
     if (banner >= 0) {
         order.lookup.critical_values = list_of_one("h1", (uint64_t)banner);
         order.lookup.n_critical_values = 1;
@@ -119,6 +77,16 @@ a_recent_examination_is_fetched_unless_it_is_doubted_intimate_or_already_shown(v
          "K | > PATH.IHC 300d diagnosis; 常规病理 15d diagnosis", "0 1"},
         {"a tumour's gene", "K | > LAB.KRAS 60d laboratory diagnosis", "0"},
         {"an unmapped name is intimate", "K | > 早孕彩超; Mammography; 胃镜", "2"},
+        {"oncology treats the breast", "K in:19 | > 早孕彩超; Mammography", "1"},
+        {"obstetrics treats both", "K in:05.02 | > 早孕彩超; Mammography", "0 1"},
+        {"a line shows a diagnosis", "K | > PATH.IHC diagnosis in-results", ""},
+        {"a line has it only as history", "PATH.HE | PATH.HE 0# older > PATH.HE diagnosis",
+         "0"},
+        {"oncology gets a blood count",
+         "K in:19 | > LAB.PLT laboratory 30d; LAB.ESR laboratory", "0"},
+        {"unless it orders one", "WBC PLT in:19 | > LAB.PLT laboratory", ""},
+        {"a banner does not replace it", "K in:19 0-banner | > LAB.PLT laboratory", "0"},
+        {"surgery gets none", "K in:04.01 | > LAB.PLT laboratory", ""},
     };
     assert_phrases(rows, fetched);
 }
@@ -166,7 +134,7 @@ printed(const char *given)
     struct test_page order, reports;
     char *page = phrase_copy(given), *rest = cut(page);
     const bool is_laboratory = phrase_take(page, "of-laboratory");
-    page_open(&order, 'a', page);
+    page_open_in_department(&order, page);
     page_open(&reports, 'b', rest);
 
     const struct order_values *ordered = &order.model.answer, *all = &reports.model.answer;
@@ -178,7 +146,7 @@ printed(const char *given)
     }
     for (; r != NULL; r = impression_of(ordered, all, report, r)) {
         struct page words = {0};
-        const bool is_whole = impression_write(r, &words);
+        const bool is_whole = impression_write(ordered, r, &words);
         char *text = page_take(&words);
         see_word(text);
         SEE("%s", is_whole ? "" : "...");
@@ -284,6 +252,43 @@ intimate_studies_and_sentences_stay_behind_a_click(void **state)
     assert_phrases(rows, printed);
 }
 
+#define BREAST FETCHED "PATH.HE impression:（左乳）导管癌"
+#define PREGNANCY FETCHED "超声= impression:羊水偏少"
+
+static void
+the_department_decides_what_is_intimate(void **state)
+{
+    (void)state;
+    static const struct phrase_row rows[] = {
+        {"oncology", "in:19 " BREAST, "（左乳）导管癌"},
+        {"haematology", "in:03.05 " BREAST, "（左乳）导管癌"},
+        {"gynaecology", "in:05.01 " BREAST, "（左乳）导管癌"},
+        {"general surgery", "in:04.01 " BREAST, "（左乳）导管癌"},
+        {"urology", "in:04.04 " BREAST, "（左乳）导管癌"},
+        {"proctology", "in:50.11 " BREAST, "（左乳）导管癌"},
+        {"a department's name", "in:甲乳外科 " BREAST, "（左乳）导管癌"},
+        {"orthopaedics", "in:04.03 " BREAST, "nothing"},
+        {"paediatrics", "in:07 " BREAST, "nothing"},
+        {"dialysis", "in:血液透析室 " BREAST, "nothing"},
+        {"neurology is no urology", "in:Neurology " BREAST, "nothing"},
+        {"no department", BREAST, "nothing"},
+        {"a pregnancy in obstetrics", "in:产科 " PREGNANCY, "羊水偏少"},
+        {"in oncology", "in:19 " PREGNANCY, "..."},
+        {"in a name with another part", "in:19 " FETCHED "肝胆及产科彩超= impression:正常",
+         "nothing"},
+        {"villi in surgery", "in:04.01 " FETCHED "PATH.HE impression:（宫腔）见绒毛",
+         "nothing"},
+        {"a villous adenoma", FETCHED "PATH.HE impression:绒毛状腺瘤", "绒毛状腺瘤"},
+        {"a teratoma", "in:19 " FETCHED "PATH.HE impression:卵巢畸胎瘤", "卵巢畸胎瘤"},
+        {"a distance from the anus", FETCHED "PATH.HE impression:距肛缘6cm腺癌",
+         "距肛缘6cm腺癌"},
+        {"a venereal disease in gynaecology", "in:05 " FETCHED "PATH.HE impression:湿疣",
+         "nothing"},
+        {"a critical finding", FETCHED "产科超声= impression:胎盘早剥 critical", "胎盘早剥"},
+    };
+    assert_phrases(rows, printed);
+}
+
 /* ---- what is marked ---- */
 
 /* The phrase is "the fetched result > an examination of the patient", which is the entry 0 of
@@ -337,6 +342,7 @@ main(void)
         cmocka_unit_test(a_report_gives_the_words_of_its_first_current_result),
         cmocka_unit_test(a_doubted_or_partly_withheld_report_is_not_printed),
         cmocka_unit_test(intimate_studies_and_sentences_stay_behind_a_click),
+        cmocka_unit_test(the_department_decides_what_is_intimate),
         cmocka_unit_test(an_impression_is_marked_if_an_unlisted_report_may_follow_it),
     };
     return cmocka_run_group_tests(tests, pages_begin, pages_end);

@@ -2,33 +2,17 @@
 
 #include "proto/base.h"
 
-#include "node/core/vocabulary/clinical_words.h"
 #include "node/results/clinical/limits.h"
+#include "node/results/clinical/specialty.h"
 #include "proto/civil.h"
 
 enum { CHILD_YEARS = 14, CHILD_DAYS = CHILD_YEARS * 365 + 4 };
 
-static bool
-has_changing_word(struct view name)
-{
-    while (name.count > 0) {
-        const size_t harmless = text_begins_any(name, vocabulary_not_changing_name);
-        if (harmless == 0 && text_begins_any(name, vocabulary_changing_name) > 0) {
-            return true;
-        }
-        name = view_from(name, harmless > 0 ? harmless : 1);
-    }
-    return false;
-}
-
 bool
 changing_department(const char *code, const char *name)
 {
-    uint8_t *narrow = xmalloc(strlen(name) + 1);
-    const size_t count = text_narrow(text_view(name), narrow);
-    const bool is_named = has_changing_word((struct view){narrow, count});
-    free(narrow);
-    return is_named || text_begins_any(text_view(code), vocabulary_changing_code) > 0;
+    return (specialties_of(code, name) &
+            (SPECIALTY_GYNAECOLOGY | SPECIALTY_PAEDIATRICS | SPECIALTY_ONCOLOGY)) != 0;
 }
 
 /* Return the birth date in a resident's card number (GB 11643), or an empty view. */

@@ -1,6 +1,5 @@
 #include "node/exchange/lookup/inventory.h"
 
-#include "node/core/home/preselect.h"
 #include "node/exchange/lookup/answered.h"
 #include "node/exchange/lookup/entries.h"
 #include "node/exchange/lookup/relations.h"
@@ -130,38 +129,24 @@ item_is_tumour_genetics(const struct hr_item *item)
     return item != NULL && text_is(rule_view(item->category), "somatic_genetics");
 }
 
-/* Return the network's age limit for a diagnosis, or 0 for any other test.  `name` is a catalog
- * code, or the name of an unmapped examination. */
-static uint32_t
-days_of_diagnosis(const struct lookup *lookup, const char *name)
+bool
+item_is_diagnosis(const struct hr_item *item)
 {
-    static const struct preselect_days defaults;
-    static const struct hr_item any_pathology = {.kind = HR_PATHOLOGY};
-    const struct hr_item *item = policy_set_item(lookup->place.policy, name);
-    if (item == NULL && subject_names_tissue(text_view(name))) {
-        item = &any_pathology;
-    }
-    if (!item_is_pathology(item) && !item_is_tumour_genetics(item)) {
-        return 0;
-    }
-
-    const struct clinical_table table = {charter_clinical_rows(lookup->place.charter)};
-    struct clinical_item row;
-    return preselect_limit(&defaults, item, clinical_find(&table, name, &row) ? row.days : 0,
-                           false);
+    return item_is_pathology(item) || item_is_tumour_genetics(item);
 }
 
-/* Mark a report that has a diagnosis, and return for how many days it is listed. */
-static uint32_t
-listed_days(const struct lookup *lookup, Hr__Answer__Listed *listed)
+/* Return whether a report has pathology or tumour genetics.  An unmapped examination is known
+ * by its name. */
+static bool
+has_diagnosis(const struct lookup *lookup, const Hr__Answer__Listed *listed)
 {
-    uint32_t longest = LOOKUP_LISTED_DAYS;
-    for (size_t i = 0; i < listed->n_items; i++) {
-        const uint32_t days = days_of_diagnosis(lookup, listed->items[i]);
-        listed->diagnosis |= days > 0;
-        longest = days > longest ? days : longest;
+    bool has = false;
+    for (size_t i = 0; !has && i < listed->n_items; i++) {
+        const struct hr_item *item = policy_set_item(lookup->place.policy, listed->items[i]);
+        has = item == NULL ? subject_names_tissue(text_view(listed->items[i]))
+                           : item_is_diagnosis(item);
     }
-    return longest;
+    return has;
 }
 
 /* Examinations and diagnoses come first, so that a week of blood counts does not push a CT
@@ -199,10 +184,14 @@ inventory_of(struct lookup *lookup)
     all->recent = recent;
     for (size_t i = 0; i < lookup->candidates.count; i++) {
         Hr__Answer__Listed *listed = describe_listed_report(lookup, &lookup->candidates.at[i]);
-        if (listed != NULL &&
-            listed->examined >= (today - listed_days(lookup, listed)) * DAY_S) {
+        if (listed == NULL) {
+            continue;
+        }
+
+        listed->diagnosis = has_diagnosis(lookup, listed);
+        if (listed->diagnosis || listed->examined >= (today - LOOKUP_LISTED_DAYS) * DAY_S) {
             recent[all->n_recent++] = listed;
-        } else if (listed != NULL && !listed->in_results) {
+        } else if (!listed->in_results) {
             all->older++;
         }
     }

@@ -13,8 +13,10 @@
  * this and the functions below only after lookup_decide. */
 Hr__Answer__Inventory *inventory_of(struct lookup *lookup);
 /* Return whether an item, which may be NULL, is a genetic test of a tumour.  Like pathology, it
- * states a diagnosis, and so stays in the list for its age limit. */
+ * states a diagnosis, and so stays in the list for the whole look-back. */
 bool item_is_tumour_genetics(const struct hr_item *item);
+/* Return whether an item, which may be NULL, is of either kind. */
+bool item_is_diagnosis(const struct hr_item *item);
 /* Return whether this report qualifies for the inventory, whatever its age. */
 bool inventory_has(struct lookup *lookup, struct candidate *candidate);
 /* Return whether a recent report may have tests that are not among the answer's results. */

@@ -3,6 +3,7 @@
 #include "node/exchange/lookup/answered.h"
 #include "node/exchange/lookup/inventory.h"
 #include "node/exchange/lookup/sequel.h"
+#include "node/exchange/order/unordered_count.h"
 #include "node/results/clinical/span.h"
 #include "node/results/clinical/subject.h"
 #include "node/results/import/codes/intimate.h"
@@ -12,55 +13,86 @@ enum {
     RECENT_DAYS = 7,
     EXAMINATIONS_MAX = 5,
     /* The index has no time of day, so an examination may need all its reports of one day. */
-    REPORTS_MAX = 10
+    REPORTS_MAX = 10,
+    DIAGNOSES_MAX = 40,
+    COUNTS_MAX = 40
 };
 
-/* `name` is a catalog code, or the name of an unmapped examination. */
-static bool
-is_intimate_item(const struct policy_set *policy, const char *name)
+/* ---- what is fetched ---- */
+
+/* `item` is a catalog code, or the name of an unmapped examination. */
+static struct view
+name_of(const struct order_answer *answer, const char *item)
 {
-    const struct hr_item *item = policy_set_item(policy, name);
-    return intimate_study(item == NULL ? text_view(name) : rule_view(item->name_zh));
+    const struct hr_item *held = policy_set_item(answer->told.policy, item);
+    return held == NULL ? text_view(item) : rule_view(held->name_zh);
 }
 
 static bool
-has_only_intimate_items(const struct policy_set *policy, const Hr__Answer__Listed *listed)
+has_only_intimate_items(const struct order_answer *answer, const Hr__Answer__Listed *listed)
 {
     for (size_t i = 0; i < listed->n_items; i++) {
-        if (!is_intimate_item(policy, listed->items[i])) {
+        if (!intimate_study(answer->told.answer->specialties,
+                            name_of(answer, listed->items[i]))) {
             return false;
         }
     }
     return listed->n_items > 0;
 }
 
-static bool
-is_report(const Hr__Answer__Result *result, const Hr__Answer__Listed *listed)
+bool
+result_is_of_listed(const Hr__Answer__Result *result, const Hr__Answer__Listed *report)
 {
-    return result->leaf == listed->leaf && strcmp(result->origin, listed->origin) == 0;
+    return result->leaf == report->leaf && strcmp(result->origin, report->origin) == 0;
+}
+
+static bool
+has_banner(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *listed)
+{
+    for (size_t i = 0; i < order->n_critical_values; i++) {
+        const Hr__Answer__Critical *critical = order->critical_values[i];
+        if (critical->leaf == listed->leaf && strcmp(critical->origin, listed->origin) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+impression_is_in_order(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *report)
+{
+    return report->in_results || has_banner(order, report);
+}
+
+/* Return whether the page prints a report's words, unless they are intimate or unreliable. */
+static bool
+wants_words(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *listed)
+{
+    if (listed->diagnosis) {
+        return !impression_is_in_order(order, listed);
+    }
+
+    const bool is_recent = lookup_day(order->at) - lookup_day(listed->examined) <= RECENT_DAYS;
+    bool wants = listed->examination && is_recent && !has_banner(order, listed);
+
+    /* The line that has a report decides how much of it to show. */
+    for (size_t i = 0; wants && i < order->n_results; i++) {
+        wants = !result_is_of_listed(order->results[i], listed);
+    }
+    return wants;
+}
+
+static bool
+is_readable(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *listed)
+{
+    return !listed->in_doubt && !listed->waits && !caveat_is_silent(order, listed->issuer);
 }
 
 static bool
 may_fetch(const struct order_answer *answer, const Hr__Answer__Listed *listed)
 {
-    const Hr__Answer__Lookup *found = answer->told.answer;
-    const bool is_recent = lookup_day(found->at) - lookup_day(listed->examined) <= RECENT_DAYS;
-    const bool is_readable =
-        !listed->in_doubt && !listed->waits && !caveat_is_silent(found, listed->issuer);
-    bool may = (listed->diagnosis || (listed->examination && is_recent)) && is_readable &&
-               !has_only_intimate_items(answer->told.policy, listed);
-
-    /* The line that has a report decides how much of it to show. */
-    for (size_t i = 0; may && i < found->n_results; i++) {
-        may = !is_report(found->results[i], listed);
-    }
-
-    /* A banner already quotes a critical report. */
-    for (size_t i = 0; may && i < found->n_critical_values; i++) {
-        const Hr__Answer__Critical *critical = found->critical_values[i];
-        may = critical->leaf != listed->leaf || strcmp(critical->origin, listed->origin) != 0;
-    }
-    return may;
+    return wants_words(answer->told.answer, listed) &&
+           is_readable(answer->told.answer, listed) && !has_only_intimate_items(answer, listed);
 }
 
 static bool
@@ -114,8 +146,21 @@ want_diagnoses(const struct order_answer *answer, const Hr__Answer__Inventory *a
                json_t *wanted)
 {
     size_t count = 0;
-    for (size_t i = 0; i < all->n_recent && count < IMPRESSIONS_DIAGNOSES_MAX; i++) {
+    for (size_t i = 0; i < all->n_recent && count < DIAGNOSES_MAX; i++) {
         if (all->recent[i]->diagnosis && may_fetch(answer, all->recent[i])) {
+            want(all->recent[i], wanted);
+            count++;
+        }
+    }
+}
+
+static void
+want_counts(const Hr__Answer__Lookup *order, const Hr__Answer__Inventory *all, json_t *wanted)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < all->n_recent && count < COUNTS_MAX; i++) {
+        if (unordered_count_is_wanted(order, all->recent[i]) &&
+            is_readable(order, all->recent[i])) {
             want(all->recent[i], wanted);
             count++;
         }
@@ -130,12 +175,26 @@ impressions_wanted(const struct order_answer *answer)
     if (all != NULL) {
         want_examinations(answer, all, wanted);
         want_diagnoses(answer, all, wanted);
+        want_counts(answer->told.answer, all, wanted);
     }
     return wanted;
 }
 
-/* Return a report's impression or, if it has none, its other words. */
-static const char *
+struct order_values
+impressions_read(const struct order_values *order)
+{
+    struct order_answer *answer = order->source->impressions;
+    struct order_values fetched = {0};
+    if (answer != NULL) {
+        order_answer_translate(answer);
+        (void)!order_values_read(answer, NULL, &fetched); /* A failure leaves no rows. */
+    }
+    return fetched;
+}
+
+/* ---- what is printed ---- */
+
+const char *
 impression_text(const struct order_row *row)
 {
     if (item_is_tumour_genetics(row->held) && row->value[0] != '\0') {
@@ -147,17 +206,24 @@ impression_text(const struct order_row *row)
     return row->details->in_words && row->value[0] != '\0' ? row->value : row->findings;
 }
 
-#define SENTENCE_ENDS "。|；|;|\n|. "
+struct view
+impression_cut_sentence(struct view *rest)
+{
+    struct view sentence = *rest;
+    (void)span_cut(rest, "。|；|;|\n|. ");
+    sentence.count -= rest->count;
+    return sentence;
+}
 
 /* Return the part of a sentence before its first intimate clause.  What follows that clause
  * may still describe the same organ. */
 static struct view
-before_intimate_clause(struct view sentence)
+before_intimate_clause(unsigned specialties, struct view sentence)
 {
     struct view shown = {sentence.bytes, 0};
     for (struct view rest = sentence; rest.count > 0;) {
         const struct view clause = span_cut(&rest, "，|,|、");
-        if (intimate_text(clause)) {
+        if (intimate_text(specialties, clause)) {
             return shown;
         }
         shown.count = (size_t)(clause.bytes - sentence.bytes) + clause.count;
@@ -166,15 +232,15 @@ before_intimate_clause(struct view sentence)
 }
 
 bool
-impression_write(const struct order_row *row, struct page *out)
+impression_write(const struct order_values *order, const struct order_row *row,
+                 struct page *out)
 {
     bool is_whole = true;
     for (struct view rest = text_view(impression_text(row)); rest.count > 0;) {
-        struct view sentence = rest;
-        (void)span_cut(&rest, SENTENCE_ENDS);
-        sentence.count -= rest.count;
-
-        const struct view shown = before_intimate_clause(sentence);
+        const struct view sentence = impression_cut_sentence(&rest);
+        const struct view shown =
+            row->critical ? sentence
+                          : before_intimate_clause(order->lookup->specialties, sentence);
         const bool is_cut = shown.count < sentence.count;
         page_put(out, "%.*s%s", (int)shown.count, (const char *)shown.bytes,
                  is_cut && shown.count > 0 ? "……" : "");
@@ -183,15 +249,48 @@ impression_write(const struct order_row *row, struct page *out)
     return is_whole;
 }
 
-static bool
-is_doubted(const struct order_values *order, const struct order_row *row)
+bool
+impression_row_is_doubted(const struct order_row *row)
 {
+    return row->result->doubted[0] != '\0' || row->result->disputed || row->measured->doubtful;
+}
+
+static enum impression_state
+state_of_row(const struct order_values *order, const struct order_row *row)
+{
+    /* The look-up replaces a sensitive part of a report with an unopened row. */
+    if (!row->opened) {
+        return IMPRESSION_UNREAD;
+    }
+
     /* Without a name in the question, the two look-ups could not compare their reports. */
     const char *name = row->result->reported_name;
     const bool names_differ = name[0] != '\0' && order->reported_name[0] != '\0' &&
                               !name_same(name, order->reported_name);
-    return names_differ || row->in_doubt || row->result->doubted[0] != '\0' ||
-           row->result->disputed || row->measured->doubtful;
+    if (names_differ || row->in_doubt) {
+        return IMPRESSION_MISFILED;
+    }
+    return impression_row_is_doubted(row) ? IMPRESSION_DOUBTED : IMPRESSION_RELIABLE;
+}
+
+enum impression_state
+impression_state_of(const struct order_values *order, const struct order_values *fetched,
+                    const Hr__Answer__Listed *report)
+{
+    if (report->in_doubt) {
+        return IMPRESSION_MISFILED;
+    }
+
+    enum impression_state worst = IMPRESSION_RELIABLE;
+    bool has_row = false;
+    ROWS_EACH (row, fetched->results) {
+        if (result_is_of_listed(row->result, report)) {
+            const enum impression_state state = state_of_row(order, row);
+            worst = state < worst ? state : worst;
+            has_row = true;
+        }
+    }
+    return has_row ? worst : IMPRESSION_UNREAD;
 }
 
 /* Only its name tells that an unmapped report is of pathology. */
@@ -218,49 +317,106 @@ is_current(const struct order_row *row)
     return !row->result->older && !row->void_value;
 }
 
-static bool
-has_intimate_subject(const struct order_row *row)
+bool
+impression_name_is_withheld(const struct order_values *order, const char *item)
 {
-    const struct view specimen = text_view(row->specimen);
+    return intimate_name(order->lookup->specialties, name_of(order->source, item));
+}
+
+bool
+impression_row_name_is_withheld(const struct order_values *order, const struct order_row *row)
+{
+    return !row->critical && (impression_name_is_withheld(order, row->item) ||
+                              impression_name_is_withheld(order, row->name));
+}
+
+bool
+impression_row_is_withheld(const struct order_values *order, const struct order_row *row)
+{
+    const unsigned specialties = order->lookup->specialties;
     const struct view site = text_view(subject_site_text(row->report, row->measured));
+    if (row->critical) {
+        return false;
+    }
+    if (intimate_study(specialties, text_view(row->name)) ||
+        impression_name_is_withheld(order, row->item)) {
+        return true;
+    }
+
     /* A pathology report may name its specimen only in the diagnosis. */
     const bool lacks_site = is_tissue(row) && subject_sites(site) == 0;
-    return intimate_study(text_view(row->name)) || intimate_text(specimen) ||
-           intimate_study(site) ||
-           (lacks_site && intimate_text(text_view(impression_text(row))));
+    return intimate_text(specialties, text_view(row->specimen)) ||
+           intimate_study(specialties, site) ||
+           (lacks_site && intimate_text(specialties, text_view(impression_text(row))));
+}
+
+bool
+impression_is_withheld(const struct order_values *order, const struct order_values *fetched,
+                       const Hr__Answer__Listed *report)
+{
+    if (!wants_words(order->lookup, report) || report->in_doubt) {
+        return false;
+    }
+
+    ROWS_EACH (row, fetched->results) {
+        if (result_is_of_listed(row->result, report) &&
+            impression_row_is_withheld(order, row)) {
+            return true;
+        }
+    }
+    return has_only_intimate_items(order->source, report);
+}
+
+/* Return whether a row follows `after` with words that the rows since `first` lack. */
+static bool
+has_new_words(const struct order_row *row, const struct order_row *first,
+              const struct order_row *after)
+{
+    for (const struct order_row *other = first; other <= after; other++) {
+        if (rows_same_report(other, row) &&
+            strcmp(impression_text(other), impression_text(row)) == 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const struct order_row *
 impression_of(const struct order_values *order, const struct order_values *fetched,
               const Hr__Answer__Listed *report, const struct order_row *after)
 {
-    const struct order_row *found = NULL;
+    const enum impression_state least =
+        report->diagnosis ? IMPRESSION_DOUBTED : IMPRESSION_RELIABLE;
+    if (impression_state_of(order, fetched, report) < least) {
+        return NULL;
+    }
+
     bool has_intimate_part = false;
     ROWS_EACH (row, fetched->results) {
-        if (!is_report(row->result, report)) {
+        if (!result_is_of_listed(row->result, report)) {
             continue;
         }
 
-        /* The look-up replaces a sensitive part of a report with an unopened row. */
-        if (!row->opened || is_doubted(order, row)) {
-            return NULL;
+        /* After an intimate part, an unmapped row may be a measurement of that part. */
+        const bool is_intimate = impression_row_is_withheld(order, row) ||
+                                 (has_intimate_part && row->item[0] == '\0');
+        has_intimate_part |= is_intimate;
+        if (is_intimate || !is_current(row) || impression_text(row)[0] == '\0') {
+            continue;
         }
 
-        /* After an intimate part, an unmapped row may be a measurement of that part. */
-        const bool is_intimate =
-            has_intimate_subject(row) || (has_intimate_part && row->item[0] == '\0');
-        has_intimate_part |= is_intimate;
-
-        /* Of a laboratory's report only the genes are printed, and each has its own words. */
-        const bool is_wanted = item_is_tumour_genetics(row->held)
-                                   ? after == NULL || row > after
-                                   : after == NULL && (report->examination || is_tissue(row));
-        if (found == NULL && is_wanted && !is_intimate && is_current(row) &&
-            impression_text(row)[0] != '\0') {
-            found = row;
+        /* Of a laboratory's report only the diagnoses are printed.  Each gene has its own
+         * words, even if they are another gene's too. */
+        if (after == NULL && (report->examination || row_is_diagnosis(row))) {
+            return row;
+        }
+        if (after != NULL && row > after &&
+            (item_is_tumour_genetics(row->held) ||
+             (is_tissue(row) && has_new_words(row, fetched->results.at, after)))) {
+            return row;
         }
     }
-    return found;
+    return NULL;
 }
 
 static bool

@@ -106,7 +106,7 @@ def the_list_names_examinations_and_counts_the_rest(net, rows, patient):
     yield
     order = net.order("h2", patient, ["头颅CT增强"])
     assert order.launched["show"] and not order.launched["interrupt"] and order.launched["reports"] == 7, order.launched
-    assert listed(order.html.split("<details><summary><i>")[0]) == {30: "胸部CT平扫", **dict.fromkeys((2, 3, 4, 5), "报告（2 项）")}, order.text
+    assert listed(order.html.split("<details><summary><i>")[0]) == {30: "胸部CT平扫", **dict.fromkeys((2, 3, 4, 5), "电解质、肾功能")}, order.text
     assert len(listed(order.html)) == 7 and older(order) == 2 and "肌酐" not in order.html and listings(net, patient) == 1, order.text
     assert "肌酐" in order.load(order.action.replace("/take", "/all"), "&".join(map("=".join, order.fields.items())).encode()).text
     assert "肌酐" in listed(net.order("h2", patient, [UNKNOWN]).html)[2]
@@ -466,7 +466,7 @@ def a_dose_is_no_mammography_and_no_magnesium(net, rows, patient):
     yield
     for drug in "阿司匹林肠溶片 100mg qd", "阿司匹林肠溶片100mg", "氨氯地平片 5 mg qd", "叶酸 5mg po", "呋塞米 20mg 静脉注射", "青霉素80万u im bid", "缬沙坦胶囊,80mg,口服", "超声雾化":
         order = net.order("h2", patient, ["钾", drug])
-        assert not order.launched["interrupt"] and not order.accepts and listed(order.html) == {2: "报告（2 项）", 3: "胸部CT平扫"}, order.text
+        assert not order.launched["interrupt"] and not order.accepts and listed(order.html) == {2: "电解质等", 3: "胸部CT平扫"}, order.text
         assert "<h1>未查到外院的相同项目" in order.html and "未能识别" not in order.html, order.text
         assert [(line["given"], line["action"]) for line in order.confirm().sign()["lines"]] == [("钾", "keep"), (drug, "keep")]
 

@@ -295,7 +295,7 @@ def test_a_summary_names_intervals_and_the_tests_with_critical_limits(net):
 # ---- diagnoses ----
 
 
-def test_a_diagnosis_stays_for_its_age_limit(net):
+def test_a_diagnosis_stays_for_the_whole_look_back(net):
     patient = net.patient()
     scans = [patient.examination(name, "未见异常", days) for days, name in enumerate("头颅CT平扫 胸部CT平扫 甲状腺彩超 常规心电图 头颅MR平扫 腰椎MR平扫 心脏彩超".split(), 1)]
     net.publish("h1", scans, codes=(0, 1))
@@ -305,8 +305,8 @@ def test_a_diagnosis_stays_for_its_age_limit(net):
     net.publish("h1", [patient.row(name, value, days, 互认项目代码=item) for name, item, value, days in genes], codes=(0, 1))
 
     page = net.order("h2", patient, ["血脂四项"])
-    assert all(words in unfolded(page) for words in ("肺腺癌", "EGFR基因突变： 19号外显子缺失", "KRAS基因突变： 野生型", "宫颈活检病理")), unfolded(page)
-    assert not any(words in page.text for words in ("浅表性胃炎", "胃镜活检", "BRAF", "高级别病变", "4.77")), page.text
+    assert all(words in unfolded(page) for words in ("肺腺癌", "EGFR基因突变 19号外显子缺失", "KRAS基因突变 野生型", "BRAF基因突变 V600E", "名称和结论未显示")), unfolded(page)
+    assert not any(words in page.html for words in ("浅表性胃炎", "宫颈", "高级别病变", "4.77")), page.text
     assert "肺腺癌" in unfolded(press(page, "/all"))
 
 
@@ -326,10 +326,13 @@ def printed_conclusions(page):
 def test_the_reports_of_a_specimen_form_one_block(net, number, heading):
     patient = net.patient()
     net.publish("h1", [pathology(patient, name, item, 22, conclusion, reported, 病理号=number) for name, item, reported, conclusion in LUMP])
-    for order in ["病理会诊", "免疫组化", "HER2基因扩增"], ["钾"]:
-        page = net.order("h2", patient, order)
-        assert printed_conclusions(page) == CONCLUSIONS and page.text.count(heading) == 1, page.text
-        assert re.findall(r"报告于 (\S+)", page.text) == [day(reported) for _, _, reported, _ in LUMP], page.text
+    page = net.order("h2", patient, ["病理会诊", "免疫组化", "HER2基因扩增"])
+    assert printed_conclusions(page) == CONCLUSIONS and page.text.count(heading) == 1, page.text
+    assert re.findall(r"报告于 (\S+)", page.text) == [day(reported) for _, _, reported, _ in LUMP], page.text
+
+    page = net.order("h2", patient, ["钾"], department="19")
+    assert printed_conclusions(page) == CONCLUSIONS[bool(number):], "a paraffin report hides what is surely its frozen section"
+    assert page.text.count("看原报告") == 1 and ("可能出自同一标本" in page.text) != bool(number), page.text
     assert printed_conclusions(press(page, "/all")) == CONCLUSIONS and heading in page.text, page.text
 
 

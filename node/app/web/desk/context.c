@@ -2,6 +2,8 @@
  * reports that were not ordered. */
 #include "node/app/web/desk/desk_part.h"
 #include "node/app/web/desk/other_reports.h"
+#include "node/app/web/desk/report_list.h"
+#include "node/exchange/order/impressions.h"
 
 static bool
 is_other_abnormal(const struct desk *desk, const struct order_row *row)
@@ -32,14 +34,19 @@ put_abnormal(const struct desk *desk)
 {
     const struct order_rows lists[] = {desk->a->abnormal, desk->a->results};
     const struct order_row *last = NULL;
+    bool withholds = false;
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         ROWS_EACH (row, lists[i]) {
             if (!is_other_abnormal(desk, row)) {
                 continue;
             }
-            if (last == NULL) {
+            if (last == NULL && !withholds) {
                 page_html(desk->p, "<li><span class=name>%s</span><div class=\"what dense\">",
                           _("Other abnormal values"));
+            }
+            if (impression_row_name_is_withheld(desk->a, row)) {
+                withholds = true;
+                continue;
             }
             if (last == NULL || last->at_ms != row->at_ms || !rows_same_draw(last, row)) {
                 page_html(desk->p, "<span class=\"s v\">");
@@ -51,7 +58,10 @@ put_abnormal(const struct desk *desk)
         }
     }
 
-    if (last != NULL) {
+    if (withholds) {
+        report_list_put_withheld(desk);
+    }
+    if (last != NULL || withholds) {
         page_html(desk->p, "</div>");
     }
 }
@@ -63,7 +73,7 @@ desk_outside_order(const struct desk *desk)
     struct desk block = *desk;
     block.p = &rows;
     put_abnormal(&block);
-    desk_inventory(&block);
+    report_list_put(&block);
     if (rows.size > 0) {
         page_html(desk->p, "<section class=\"card outside\"><ul class=list>");
         page_markup(desk->p, rows.bytes);

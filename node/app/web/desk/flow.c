@@ -36,12 +36,19 @@ static const char *const groups[][2] = {
     {"urine_dipstick|urine_sediment|urine_chemistry", N_("Urine tests")},
     {"", N_("Other tests")},
     {"", N_("Further tests, under the names in their reports")}};
-enum { GROUPS = sizeof groups / sizeof *groups };
+static_assert(sizeof groups / sizeof *groups == FLOW_GROUPS);
 
 const char *
 flow_group_title(size_t group)
 {
     return _(groups[group][1]);
+}
+
+bool
+flow_group_may_be_named(size_t group)
+{
+    return group < FLOW_GROUPS - 2 &&
+           !text_is_any(text_view(groups[group][1]), "Hormones|Infections");
 }
 
 static bool
@@ -64,10 +71,10 @@ size_t
 flow_group(const struct hr_item *item)
 {
     size_t group = 0;
-    while (group < GROUPS - 2 && !is_of(item, groups[group][0])) {
+    while (group < FLOW_GROUPS - 2 && !is_of(item, groups[group][0])) {
         group++;
     }
-    return item == NULL ? GROUPS - 1 : group;
+    return item == NULL ? FLOW_GROUPS - 1 : group;
 }
 
 /* Return the set of reports that contain a culture.  Each is shown whole, with its unmapped
@@ -167,7 +174,7 @@ make_runs(const struct flow_row *rows, size_t count,
 static void
 lift_critical(struct flow *flow, struct flow_run *spare)
 {
-    bool critical[GROUPS] = {false};
+    bool critical[FLOW_GROUPS] = {false};
     size_t front = 0, back = 0;
     for (size_t i = 0; i < flow->line_count; i++) {
         critical[flow->lines[i].at->group] |= flow->lines[i].at->order_row->alarm;

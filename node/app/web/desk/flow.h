@@ -7,7 +7,7 @@
 
 #include "node/exchange/order/rows.h"
 
-enum { FLOW_COLUMNS_MAX = 5 };
+enum { FLOW_COLUMNS_MAX = 5, FLOW_GROUPS = 17 };
 
 struct flow_row {
     const struct order_row *order_row;
@@ -55,5 +55,7 @@ size_t flow_column(const struct flow *flow, const struct order_row *row);
 /* Return the flowsheet's group for an item.  `item` is NULL for an unmapped test. */
 size_t flow_group(const struct hr_item *item);
 const char *flow_group_title(size_t group);
+/* Return whether a page may name a group that nobody ordered.  Others can see the screen. */
+bool flow_group_may_be_named(size_t group);
 
 #endif

@@ -1,6 +1,7 @@
 #include "node/app/web/desk/paper_list.h"
 
 #include "node/app/web/desk/desk_part.h"
+#include "node/app/web/desk/report_list.h"
 #include "node/app/web/scan/scan.h"
 #include "node/exchange/lookup/answer/alerts.h"
 #include "node/results/import/codes/intimate.h"
@@ -107,21 +108,39 @@ name_part(const struct desk *desk, const Hr__Answer__Sheet *sheet)
     return names;
 }
 
+/* Return whether a sheet's name, or that of one of its tests, is `intimate`. */
+static bool
+has_name(const struct desk *desk, const Hr__Answer__Sheet *sheet,
+         bool (*intimate)(unsigned specialties, struct view text))
+{
+    const unsigned specialties = desk->a->lookup->specialties;
+    bool has = intimate(specialties, text_view(sheet->name));
+    for (size_t i = 0; i < sheet->n_items; i++) {
+        const struct hr_item *item = policy_set_item(desk->policy, sheet->items[i]);
+        has |= item != NULL && intimate(specialties, rule_view(item->name_zh));
+    }
+    return has;
+}
+
 static bool
 is_intimate(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 {
-    bool is = intimate_text(text_view(sheet->printed)) || intimate_text(text_view(sheet->name));
-    for (size_t i = 0; i < sheet->n_items; i++) {
-        const struct hr_item *item = policy_set_item(desk->policy, sheet->items[i]);
-        is |= item != NULL && intimate_text(rule_view(item->name_zh));
-    }
-    return is && sheet->printed[0] != '\0';
+    return sheet->printed[0] != '\0' && !sheet->critical &&
+           (intimate_text(desk->a->lookup->specialties, text_view(sheet->printed)) ||
+            has_name(desk, sheet, intimate_text));
 }
 
 /* An order's page leaves intimate text out, because not every browser can fold it. */
 static void
 put_sheet(const struct desk *desk, const Hr__Answer__Sheet *sheet)
 {
+    if (desk->deciding && !sheet->critical && has_name(desk, sheet, intimate_name)) {
+        page_html(desk->p, "<div class=typed>");
+        report_list_put_withheld(desk);
+        page_html(desk->p, "</div>");
+        return;
+    }
+
     page_html(desk->p, "<div class=typed>%s%s", name_part(desk, sheet).text,
               sheet->printed[0] == '\0' ? "" : _(": "));
     if (desk->printed || !is_intimate(desk, sheet)) {

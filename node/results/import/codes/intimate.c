@@ -2,24 +2,55 @@
 
 #include "node/core/vocabulary/clinical_words.h"
 #include "node/results/clinical/span.h"
+#include "node/results/clinical/specialty.h"
+
+static bool
+has_word(struct view text, const char *words)
+{
+    if (!text_has_any(text, words)) { /* This is the usual case, and much faster to tell. */
+        return false;
+    }
+
+    bool has = false;
+    while (!has && text.count > 0) {
+        has = text_has_any(span_cut(&text, vocabulary_not_intimate), words);
+    }
+    return has;
+}
+
+static bool
+treats_organs(unsigned specialties)
+{
+    return (specialties & (SPECIALTY_GYNAECOLOGY | SPECIALTY_ONCOLOGY | SPECIALTY_SURGERY)) !=
+           0;
+}
 
 bool
-intimate_text(struct view text)
+intimate_name(unsigned specialties, struct view name)
 {
-    bool is_intimate = false;
-    while (!is_intimate && text.count > 0) {
-        is_intimate =
-            text_has_any(span_cut(&text, vocabulary_not_intimate), vocabulary_intimate);
-    }
-    return is_intimate;
+    const bool treats_pregnancy = (specialties & SPECIALTY_GYNAECOLOGY) != 0;
+    return has_word(name, vocabulary_intimate_diagnosis) ||
+           (!treats_pregnancy && has_word(name, vocabulary_pregnancy));
+}
+
+bool
+intimate_text(unsigned specialties, struct view text)
+{
+    return intimate_name(specialties, text) ||
+           (!treats_organs(specialties) && has_word(text, vocabulary_intimate_organ));
 }
 
 /* A study of the pelvis is mostly about intimate organs, but a finding there need not be. */
 bool
-intimate_study(struct view name)
+intimate_study(unsigned specialties, struct view name)
 {
+    if (intimate_name(specialties, name)) {
+        return true;
+    }
+
     const bool has_other_part = text_has_any(name, vocabulary_other_part) &&
                                 !text_has_any(name, vocabulary_no_other_part);
-    return !has_other_part &&
-           (intimate_text(name) || text_has_any(name, vocabulary_intimate_study));
+    return !treats_organs(specialties) && !has_other_part &&
+           (has_word(name, vocabulary_intimate_organ) ||
+            text_has_any(name, vocabulary_intimate_study));
 }

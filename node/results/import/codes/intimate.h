@@ -1,16 +1,21 @@
 /* import/codes/intimate.h: which texts and studies are intimate.  Others may be able to see a
- * physician's screen, so these stay behind a click.  Unlike a sensitive result (sensitive.h),
- * they are not restricted.  The words are in vocabulary/clinical_words.csv.  Pure. */
+ * physician's screen, so these stay behind a click unless her department treats them.  Unlike a
+ * sensitive result (sensitive.h), they are not restricted.  `specialties` is the department's
+ * set of enum specialty, and the words are in vocabulary/clinical_words.csv.  Pure. */
 #ifndef NODE_IMPORT_INTIMATE_H
 #define NODE_IMPORT_INTIMATE_H
 
 #include "proto/text.h"
 
-/* Return whether a text names the breast, the reproductive organs, a pregnancy, the anus, or a
- * venereal or psychiatric diagnosis. */
-bool intimate_text(struct view text);
+/* Return whether even the name of a test or an examination is withheld, because it tells of a
+ * pregnancy, or of a venereal or psychiatric diagnosis. */
+bool intimate_name(unsigned specialties, struct view name);
 
-/* Return whether all parts of a study with this name are intimate. */
-bool intimate_study(struct view name);
+/* Like intimate_name, for a finding.  The breast, the reproductive organs and the anus count
+ * too. */
+bool intimate_text(unsigned specialties, struct view text);
+
+/* Return whether all findings of a study with this name are intimate. */
+bool intimate_study(unsigned specialties, struct view name);
 
 #endif
