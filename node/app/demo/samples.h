@@ -10,6 +10,10 @@
 /* The patient of the start page. */
 #define DEMO_VISITOR "110105196705210025"
 
+/* The start page's second patient, who is in chemotherapy. */
+#define DEMO_CANCER_PATIENT "110105196808160024"
+#define DEMO_CANCER_NAME "周玉梅"
+
 /* The patient of the trial, of whom the demo publishes nothing. */
 #define DEMO_NEWCOMER "110105197508150021"
 
@@ -31,6 +35,7 @@ demo_sample demo_results_clinics; /* one table for both clinics, with equal repo
 demo_sample demo_clinic_day;      /* the reports that a clinic has yet to publish today */
 demo_sample demo_visitor_h1;      /* DEMO_VISITOR's three laboratory reports and a CT */
 demo_sample demo_visitor_h2;      /* DEMO_VISITOR's critical potassium, ECG and old HbA1c */
+demo_sample demo_cancer_h1;       /* a diagnosis, four weekly blood counts, and chemistry */
 demo_sample demo_correction;      /* h1 corrects its potassium from 4.7 to 6.9 */
 
 /* The county that exchanges by USB drive has a hospital h1 and a township h2. */

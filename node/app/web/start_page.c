@@ -18,6 +18,22 @@ begin_card(struct page *page, const json_t *person)
 }
 
 static void
+put_second_patient(struct page *page, const char *link, const json_t *second)
+{
+    if (second == NULL) { /* An earlier release has made this demo. */
+        return;
+    }
+    page_html(page,
+              "<form method=post action=\"%s\"><input type=hidden name=type value=RI><input "
+              "type=hidden name=encounter value=outpatient><input type=hidden name=number "
+              "value=\"%s\"><input type=hidden name=name value=\"%s\"><input type=hidden "
+              "name=items value=\"%s\"><button class=link>%s</button></form>",
+              link, json_text(second, "patient"), json_text(second, "name"),
+              json_text(second, "order"),
+              _("Or see a patient in chemotherapy, with her diagnosis and a month of blood counts"));
+}
+
+static void
 put_physician(struct page *page, const json_t *demo, const json_t *person)
 {
     const char *link = json_text(person, "link"), *patient = json_text(demo, "patient");
@@ -32,10 +48,12 @@ put_physician(struct page *page, const json_t *demo, const json_t *person)
     page_html(
         page,
         "<label class=wide>%s<input name=items maxlength=100 value=\"%s\" "
-        "placeholder=\"%s\"></label><button class=main>%s</button></form></div></section>",
+        "placeholder=\"%s\"></label><button class=main>%s</button></form>",
         _("Examinations to order"), json_text(demo, "order"),
         _("such as CBC, potassium, chest CT; leave empty to see all reports"),
         _("Go to the order"));
+    put_second_patient(page, link, json_object_get(demo, "second"));
+    page_html(page, "</div></section>");
 }
 
 /* Write the cards of the people with `several` roles, or else of those with one, except the

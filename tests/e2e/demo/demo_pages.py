@@ -28,7 +28,9 @@ def visit(url, form=None, **headers):
 
 page = visit(start)
 assert 'href="/help/trial"' in page, "Help explains the trial"
-order = visit(re.search(r'action="(.*?)"', page)[1], dict(re.findall(r'<input [^>]*?name=(\w+)[^>]*? value="?([^">]*)', page)))
+order, second = (visit(action, dict(re.findall(r'<input [^>]*?name=(\w+)[^>]*? value="?([^">]*)', fields)))
+                 for action, fields in re.findall(r'<form [^>]*action="(http.*?)"(.*?)</form>', page))
+assert all(words in second for words in ("周玉梅", "中分化腺癌", "<svg", "最低", "value=accept checked")), second
 assert all(words in order for words in ("田秀兰", "危急值", "7 项医嘱", "窦性心律")), order
 assert "value=accept checked" in order and "项未选</span>" in order and "未传入就诊类型" not in order, "the first click shows the README's picture"
 links = re.findall(r'class=btn href="(.*?)"', page)

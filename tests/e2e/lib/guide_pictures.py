@@ -45,16 +45,6 @@ def launch(origin: str, token: str, demo: dict[str, str], lines: slice) -> str:
     return str(json.load(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request))["url"])
 
 
-def ordinary_patient(home: str, demo: dict[str, str]) -> dict[str, str]:
-    """Publish the first hospital's reports for another patient, who therefore has no critical value."""
-    folder, patient = pathlib.Path(home).parent, card(5712301)
-    messages = (folder / "visitor-h1.hl7").read_bytes().decode()
-    messages = re.sub(r"PID\|[^\r]*", f"PID|1||{patient}^^^^NI||周^玉梅||{patient[6:14]}|F", messages)
-    (folder / "ordinary.hl7").write_bytes(re.sub(r"(OBR\|1\|\w+)(\|\w+)", r"\1B\2B", messages).encode())
-    run("--home", f"{folder}/h1", "import", f"{folder}/ordinary.hl7")
-    return {**demo, "patient": patient, "name": "周玉梅"}
-
-
 def upload_sheet(browser: Browser, patient: str) -> None:
     """Give the clinic's page a normal report, a critical one, and two with a mistake."""
     day = datetime.date.today() - datetime.timedelta(days=1)
@@ -69,7 +59,7 @@ def upload_sheet(browser: Browser, patient: str) -> None:
 
 def take_all(browser: Browser, start: str, home: str) -> None:
     demo = json.loads(pathlib.Path(home, "demo.json").read_text(encoding="utf-8"))
-    patient, ordinary = demo["patient"], ordinary_patient(home, demo)
+    patient = demo["patient"]
     token = json.loads(run("--home", home, "--json", "token", "new", "--role", "integration", "--name", "HIS"))["token"]
     browser.call("Emulation.setDeviceMetricsOverride", width=WIDTH, height=HEIGHT, deviceScaleFactor=1, mobile=False)
     browser.call("Emulation.setScrollbarsHidden", hidden=True)
@@ -95,7 +85,7 @@ def take_all(browser: Browser, start: str, home: str) -> None:
     click(browser, "button.main")
     save(browser, "security")
 
-    browser.open(launch(origin, token, ordinary, slice(None)))
+    browser.open(launch(origin, token, demo["second"], slice(None)))
     save(browser, "order")
 
 
