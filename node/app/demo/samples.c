@@ -344,7 +344,8 @@ begin_cancer_row(FILE *out, int64_t now_s, const char *prefix, int days)
 {
     char day[CHARTER_DATE_CHARS];
     charter_date(now_s - (int64_t)days * DAY_S, day);
-    fprintf(out, "%s%d," DEMO_CANCER_PATIENT "," DEMO_CANCER_NAME ",%s 08:00,", prefix, days, day);
+    fprintf(out, "%s%d," DEMO_CANCER_PATIENT "," DEMO_CANCER_NAME ",%s 08:00,", prefix, days,
+            day);
 }
 
 void
@@ -357,19 +358,23 @@ demo_cancer_h1(FILE *out, int64_t now_s)
         {"2.3", "3.81", "106", "35.0", "91.9", "27.8", "316", "61"},
         {"3.6", "3.95", "117", "35.7", "90.4", "29.6", "328", "128"},
         {"5.8", "4.12", "124", "37.4", "90.8", "30.1", "332", "212"}};
-    fputs("report_id,resident_card,name,examined_at,item,value,unit,reference,impression\n", out);
+    fputs("report_id,resident_card,name,examined_at,item,value,unit,reference,impression\n",
+          out);
     for (int week = 0; week < WEEKS; week++) {
         for (size_t i = 0; i < BLOOD_ROWS; i++) {
             begin_cancer_row(out, now_s, "XY", LATEST_DAYS + 7 * week);
-            fprintf(out, "%s,%s,%s,%s,\n", rows[i].item, counts[week][i], rows[i].unit, rows[i].reference);
+            fprintf(out, "%s,%s,%s,%s,\n", rows[i].item, counts[week][i], rows[i].unit,
+                    rows[i].reference);
         }
     }
 
     for (size_t i = BLOOD_ROWS; i < BLOOD_ROWS + LIVER_AND_KIDNEY_ROWS; i++) {
         begin_cancer_row(out, now_s, "SH", LATEST_DAYS);
-        fprintf(out, "%s,%s,%s,%s,\n", rows[i].item, rows[i].value[1], rows[i].unit, rows[i].reference);
+        fprintf(out, "%s,%s,%s,%s,\n", rows[i].item, rows[i].value[1], rows[i].unit,
+                rows[i].reference);
     }
 
     begin_cancer_row(out, now_s, "BL", SURGERY_DAYS);
-    fprintf(out, "PATH.SURGICAL,,,,\"%s\"\n", _("Adenocarcinoma of the sigmoid colon, with metastases in 2 of 18 nodes."));
+    fprintf(out, "PATH.SURGICAL,,,,\"%s\"\n",
+            _("Adenocarcinoma of the sigmoid colon, with metastases in 2 of 18 nodes."));
 }

@@ -23,14 +23,15 @@ put_second_patient(struct page *page, const char *link, const json_t *second)
     if (second == NULL) { /* An earlier release has made this demo. */
         return;
     }
-    page_html(page,
-              "<form method=post action=\"%s\"><input type=hidden name=type value=RI><input "
-              "type=hidden name=encounter value=outpatient><input type=hidden name=number "
-              "value=\"%s\"><input type=hidden name=name value=\"%s\"><input type=hidden "
-              "name=items value=\"%s\"><button class=link>%s</button></form>",
-              link, json_text(second, "patient"), json_text(second, "name"),
-              json_text(second, "order"),
-              _("Or see a patient in chemotherapy, with her diagnosis and a month of blood counts"));
+    page_html(
+        page,
+        "<form method=post action=\"%s\"><input type=hidden name=type value=RI><input "
+        "type=hidden name=encounter value=outpatient><input type=hidden name=number "
+        "value=\"%s\"><input type=hidden name=name value=\"%s\"><input type=hidden "
+        "name=items value=\"%s\"><button class=link>%s</button></form>",
+        link, json_text(second, "patient"), json_text(second, "name"),
+        json_text(second, "order"),
+        _("Or see a patient in chemotherapy, with her diagnosis and a month of blood counts"));
 }
 
 static void
@@ -45,13 +46,12 @@ put_physician(struct page *page, const json_t *demo, const json_t *person)
               link, _("Resident card"), patient);
     page_html(page, "<label>%s<input name=name maxlength=6 value=\"%s\"></label>",
               _("Name of the patient"), json_text(demo, "name"));
-    page_html(
-        page,
-        "<label class=wide>%s<input name=items maxlength=100 value=\"%s\" "
-        "placeholder=\"%s\"></label><button class=main>%s</button></form>",
-        _("Examinations to order"), json_text(demo, "order"),
-        _("such as CBC, potassium, chest CT; leave empty to see all reports"),
-        _("Go to the order"));
+    page_html(page,
+              "<label class=wide>%s<input name=items maxlength=100 value=\"%s\" "
+              "placeholder=\"%s\"></label><button class=main>%s</button></form>",
+              _("Examinations to order"), json_text(demo, "order"),
+              _("such as CBC, potassium, chest CT; leave empty to see all reports"),
+              _("Go to the order"));
     put_second_patient(page, link, json_object_get(demo, "second"));
     page_html(page, "</div></section>");
 }

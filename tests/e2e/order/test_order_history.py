@@ -208,14 +208,15 @@ def test_examples() -> None:
     question, before = {"patient": "RI:" + card(ROUTINE), "items": ["钾+氯"], "name": "王测试"}, given(ROUTINE)
     path = node.page(question)
     latest = BEGUN - datetime.timedelta(hours=482)
-    for name, text, when in ("page", node.send("GET", path).text, f"{latest:%m-%d}"), ("card", node.cards(question), f"{latest:%m-%d %H:%M}"):
-        assert "4 earlier reports" in text and when in text.split("earlier reports")[1], (f"the {name} counts all history", text)
+    page, cards = node.send("GET", path).text, node.cards(question)
+    assert f"{latest:%m-%d}" in page and "4.11" in page, ("the page has the previous value", page)
+    assert "4 earlier reports" in cards and f"{latest:%m-%d %H:%M}" in cards.split("earlier reports")[1], ("the card counts all history", cards)
     assert given(ROUTINE) - before == 4, "each of them fetches two records"
     for _ in range(2):
         course = node.send("GET", path + "/0").text
         assert all(f"4.{n}1" in course for n in range(5)) and "could not be fetched" not in course, ("a result's page has its course", course)
         assert given(ROUTINE) - before == 9, "the course is fetched once"
-    assert "4 earlier reports" in node.send("GET", path).text, "the count stays"
+    assert "4.11" in node.send("GET", path).text, "the previous value stays"
     issuer.run("optout", "out", "--patient", question["patient"])
     assert "could not be fetched" in node.send("GET", path + "/1").text, "a course that cannot be fetched is named"
     path = node.page({"patient": "RI:" + card(CRITICAL), "items": ["钾"], "name": "王测试"})
