@@ -178,11 +178,11 @@ test_a_job_that_ignores_a_damaged_row_fails_unless_it_replaces_it(void **state)
 }
 
 static void
-defer(struct engine *e, struct probe *p)
+defer(struct engine *e, struct probe *p, enum store_purpose purpose)
 {
     *p = (struct probe){.outcome = STATUS_NOT_YET};
     e->daemon = true;
-    pacing_write(e, &p->job, 4096, write_whether_found, note_outcome, p);
+    pacing_write(e, &p->job, purpose, 4096, write_whether_found, note_outcome, p);
     e->daemon = false;
     assert_null(e->jobs);
     assert_true(parts_owe(e));
@@ -200,22 +200,50 @@ test_a_deferred_write_ends_with_the_next_commit_its_timer_or_the_daemon(void **s
     engine_turn(e, 0);
     for (size_t i = 0; i < 2; i++) {
         const uint64_t before = e->committed;
-        defer(e, &deferred);
+        defer(e, &deferred, STORE_PUBLISH);
         engine_write(e, &urgent.job, purposes[i], 4096, write_whether_found, was_done, &urgent);
         engine_turn(e, 0);
         assert_int_equal(deferred.outcome, STATUS_OK);
         assert_int_equal(e->committed, before + 1);
     }
-    defer(e, &deferred);
+    defer(e, &deferred, STORE_PUBLISH);
     parts_tick(e, net_time_ms() + PACING_WRITE_MS);
     engine_turn(e, 0);
     assert_int_equal(deferred.outcome, STATUS_OK);
-    defer(e, &deferred);
+    defer(e, &deferred, STORE_PUBLISH);
     engine_stop(e);
     assert_int_equal(deferred.outcome, STATUS_OK);
-    defer(e, &deferred);
+    defer(e, &deferred, STORE_PUBLISH);
     home_remove(&home);
     assert_int_equal(deferred.outcome, STATUS_UNAVAILABLE);
+}
+
+/* The job claims so much that only the reserve has room for it. */
+static enum status
+outcome_in_reserve(struct engine *e, enum store_purpose purpose)
+{
+    struct store_room room;
+    struct probe deferred, urgent = {.outcome = STATUS_NOT_YET};
+    assert_int_equal(store_room(e->store, &room), STATUS_OK);
+    defer(e, &deferred, purpose);
+    deferred.job.bytes = (room.free_bytes - room.reserve_bytes / 2) / 5 * 4;
+    engine_write(e, &urgent.job, STORE_EXCHANGE, 4096, write_whether_found, note_outcome,
+                 &urgent);
+    engine_turn(e, 0);
+    assert_int_equal(urgent.outcome, STATUS_OK);
+    return deferred.outcome;
+}
+
+static void
+test_a_deferred_copy_does_not_ride_into_the_reserve_with_a_look_up(void **state)
+{
+    struct test_home home;
+    (void)state;
+    home_make(&home, "h1");
+    engine_turn(home.engine, 0);
+    assert_int_equal(outcome_in_reserve(home.engine, STORE_PUBLISH), STATUS_NO_SPACE);
+    assert_int_equal(outcome_in_reserve(home.engine, STORE_EXCHANGE), STATUS_OK);
+    home_remove(&home);
 }
 
 static void
@@ -266,6 +294,7 @@ main(void)
         cmocka_unit_test(test_only_the_job_that_ignores_a_missing_block_fails),
         cmocka_unit_test(
             test_a_deferred_write_ends_with_the_next_commit_its_timer_or_the_daemon),
+        cmocka_unit_test(test_a_deferred_copy_does_not_ride_into_the_reserve_with_a_look_up),
         cmocka_unit_test(test_look_ups_postpone_a_signature_within_limits),
         cmocka_unit_test(test_a_job_that_ignores_a_damaged_row_fails_unless_it_replaces_it),
         cmocka_unit_test(test_only_a_steadily_slow_disk_raises_a_warning),

@@ -205,6 +205,18 @@ action_done(void *ctx, enum status st)
     }
 }
 
+/* Nobody waits for cosignatures, or for the few entries that a neighbour publishes at a time. A
+ * larger batch is a part of catching up, which must not pause after each. */
+static bool
+may_share_commit(const struct network *n, const struct gossip_action *a)
+{
+    enum { FEW_ENTRIES = 16 };
+    const bool is_own = text_is(a->origin, n->exch.origin) || text_is(a->origin, n->pub.origin);
+    const bool has_few_entries =
+        a->type == GOSSIP_STORE_ENTRIES && a->count > 0 && a->count < FEW_ENTRIES && !is_own;
+    return n->bundle.session == 0 && (a->type == GOSSIP_STORE_COSIGNED || has_few_entries);
+}
+
 static void
 write_job(void *ctx, struct charter_intake *intake, bool closing)
 {
@@ -223,8 +235,9 @@ write_job(void *ctx, struct charter_intake *intake, bool closing)
     }
     const struct network *n = j->run->network;
     const bool our_exchange = text_is(a->origin, n->exch.origin);
-    if (a->type == GOSSIP_STORE_COSIGNED && our_exchange && n->bundle.session == 0) {
-        pacing_write(n->engine, &j->job, bytes, write_action, action_done, j);
+    if (may_share_commit(n, a)) {
+        pacing_write(n->engine, &j->job, our_exchange ? STORE_EXCHANGE : STORE_PUBLISH, bytes,
+                     write_action, action_done, j);
         return;
     }
     /* Root and members documents are small and can end keys, so they may use the reserve of

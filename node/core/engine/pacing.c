@@ -32,13 +32,13 @@ pacing_of(const struct engine *engine)
 }
 
 void
-pacing_write(struct engine *engine, struct job *job, uint64_t bytes,
+pacing_write(struct engine *engine, struct job *job, enum store_purpose purpose, uint64_t bytes,
              enum status (*write)(struct store_txn *txn, void *ctx),
              void (*done)(void *ctx, enum status st), void *ctx)
 {
     struct pacing *pacing = pacing_of(engine);
     struct job **queue_end = engine->jobs_end;
-    engine_write(engine, job, STORE_EXCHANGE, bytes, write, done, ctx);
+    engine_write(engine, job, purpose, bytes, write, done, ctx);
     if (!engine->daemon || net_time_ms() < pacing->watched_ms) {
         return;
     }

@@ -1,8 +1,9 @@
 /* engine/pacing.h: lets work that nobody waits for share a commit.
  *
  * A commit flushes the disk twice on the daemon's only thread, and so does the record of a
- * signature.  The daemon therefore signs several look-ups together, and stores the receipts and
- * cosignatures of others with its next commit.  A command without a daemon delays nothing. */
+ * signature.  The daemon therefore signs several look-ups together, and stores the receipts,
+ * cosignatures and few new entries of others with its next commit.  A command without a daemon
+ * delays nothing. */
 #ifndef NODE_ENGINE_PACING_H
 #define NODE_ENGINE_PACING_H
 
@@ -20,10 +21,10 @@ enum {
     PACING_SAMPLES = 15
 };
 
-/* Queue a small job like engine_write with STORE_EXCHANGE, but let it wait for another commit.
- * A crash loses it, so it must be something that peers send again. */
-void pacing_write(struct engine *engine, struct job *job, uint64_t bytes,
-                  enum status (*write)(struct store_txn *txn, void *ctx),
+/* Queue a small job like engine_write, but let it wait for another commit.  A crash loses it,
+ * so it must be something that peers send again. */
+void pacing_write(struct engine *engine, struct job *job, enum store_purpose purpose,
+                  uint64_t bytes, enum status (*write)(struct store_txn *txn, void *ctx),
                   void (*done)(void *ctx, enum status st), void *ctx);
 /* Move the deferred jobs to the end of a list, and return its new end. */
 struct job **pacing_take(struct engine *engine, struct job **end);

@@ -137,9 +137,20 @@ commit_growing(struct engine *e, struct job *list, enum store_purpose purpose)
     return st;
 }
 
-static void
-commit_purpose(struct engine *e, struct job *list, enum store_purpose purpose)
+/* A commit may use the reserve only if all its jobs may. */
+static enum store_purpose
+purpose_of(const struct job *list)
 {
+    while (list != NULL && list->purpose == STORE_EXCHANGE) {
+        list = list->next;
+    }
+    return list == NULL ? STORE_EXCHANGE : STORE_PUBLISH;
+}
+
+static void
+commit_list(struct engine *e, struct job *list)
+{
+    const enum store_purpose purpose = purpose_of(list);
     enum status st = commit_growing(e, list, purpose);
     if (st == STATUS_OK || list->next == NULL || store_poisoned(e->store)) {
         mend(e, st);
@@ -179,10 +190,10 @@ commit_jobs(struct engine *e)
         }
         (void)pacing_take(e, lists[0] != NULL ? ends[0] : ends[1]);
         if (lists[0] != NULL) {
-            commit_purpose(e, lists[0], STORE_EXCHANGE);
+            commit_list(e, lists[0]);
         }
         if (lists[1] != NULL) {
-            commit_purpose(e, lists[1], STORE_PUBLISH);
+            commit_list(e, lists[1]);
         }
         parts_send(e);
         net_flush(e->net);

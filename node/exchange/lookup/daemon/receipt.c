@@ -249,7 +249,7 @@ keep_note(struct network *n, const struct receipts_head *head)
     struct keep_job *j = xcalloc(1, sizeof *j);
     j->head = *head;
     /* The next receipt holds a newer head of the same log. */
-    pacing_write(n->engine, &j->job, 1024, write_keep, engine_written, j);
+    pacing_write(n->engine, &j->job, STORE_EXCHANGE, 1024, write_keep, engine_written, j);
 }
 
 static void
