@@ -18,6 +18,14 @@ cursor_under(struct store_txn *txn, uint8_t space, const char *network, struct v
     return cursor;
 }
 
+void
+cursor_skip_to(struct cursor *cursor, struct view name)
+{
+    assert(name.count >= cursor->prefix_count && name.count <= sizeof cursor->bytes);
+    memcpy(cursor->bytes, name.bytes, name.count);
+    cursor->name.count = name.count;
+}
+
 bool
 cursor_next(struct cursor *cursor)
 {

@@ -25,6 +25,8 @@ struct cursor {
 /* The cursor borrows `network`, and copies `prefix`, which may be empty. */
 struct cursor cursor_under(struct store_txn *txn, uint8_t space, const char *network,
                            struct view prefix);
+/* Go on after `name`, which begins with the prefix, and need not exist. */
+void cursor_skip_to(struct cursor *cursor, struct view name);
 /* Go to the next row.  False: there is none, or `status` says why it cannot be read. */
 MUST_USE bool cursor_next(struct cursor *cursor);
 /* Delete the current row. */

@@ -221,17 +221,25 @@ todo_of(struct test_home *h)
 }
 
 static void
+quarantine(struct test_home *h, const char *record, const char *waits)
+{
+    const struct view blob = text_view(record);
+    json_t *args = json_pack("{s:s,s:[s]}", "file", "a.hl7", "waits", waits);
+    assert_int_equal(home_call(h, "quarantine", args, &blob, 1), 0);
+}
+
+static void
 test_waiting_reports_are_told_apart_by_their_cause(void **state)
 {
     (void)state;
     struct test_home h;
     home_make(&h, "h1");
-    put(&h, SPACE_QUARANTINE, "", "a", text_view("{\"waits\":\"patient\"}"));
-    put(&h, SPACE_QUARANTINE, "", "b", text_view("{\"waits\":\"time\"}"));
+    quarantine(&h, "a", "patient");
+    quarantine(&h, "b", "time");
     expect(todo_of(&h), "patients", "soon patients : huren import --patients FILE;");
     expect(todo_of(&h), "later", "watch later : huren quarantine list;");
     expect(todo_of(&h), "quarantine", "");
-    put(&h, SPACE_QUARANTINE, "", "c", text_view("{}"));
+    quarantine(&h, "c", "");
     expect(todo_of(&h), "quarantine", "soon quarantine : huren quarantine list;");
     expect(todo_of(&h), "codes", "");
     put(&h, SPACE_UNCODED, HOME_NETWORK, "a", text_view("1"));

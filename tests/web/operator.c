@@ -113,10 +113,10 @@ retry(struct cli *cli, struct remap_wish wish, struct import_changes *out)
 }
 
 static int
-quarantined(struct cli *cli, size_t explained)
+quarantined(struct cli *cli, size_t most)
 {
     (void)cli;
-    assert_true(explained == 200 || explained == 0); /* the rows of the page, or none */
+    assert_int_equal(most, 200);
     return SERVE("quarantined");
 }
 
@@ -273,10 +273,10 @@ test_who_may_only_look_changes_nothing(void **state)
     (void)state;
     static const char *const forms[] = {"/quarantine", "/network"};
     char cookie[100], proof[40], form[200];
-    answers[0] = (struct answer){
-        "quarantined|", 0,
-        "{\"id\":\"ab12\",\"file\":\"<b>a.hl7\",\"record\":1,\"reason\":\"no \\\"OBR\\\"\"}\n",
-        ""};
+    answers[0] = (struct answer){"quarantined|", 0,
+                                 "{\"id\":\"ab12\",\"file\":\"<b>a.hl7\",\"record\":1,"
+                                 "\"total\":1,\"reason\":\"no \\\"OBR\\\"\"}\n",
+                                 ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
     expect(ask("/quarantine", cookie, "", NULL), 200, "Messages: 1", "type=checkbox");
     expect(ask("/quarantine", cookie, "", NULL), 200, NULL, "OBR");

@@ -42,6 +42,7 @@
     X(review_write_book) \
     X(review_read_book) \
     X(quarantine_list) \
+    X(quarantine_find) \
     X(quarantine_drop) \
     X(erase_one_patient) \
     X(audit_who_table) \

@@ -65,4 +65,8 @@ const char *mapping_suggestion(struct import_run *run, const Hr__Report *report,
 const char *mapping_rival(struct import_run *run, const Hr__Report *report,
                           const Hr__Item *item);
 
+/* Pass a result without an item to the run's handler, unless it needs no answer. */
+void mapping_tell_unmapped(struct import_run *run, const Hr__Report *report,
+                           const Hr__Item *item);
+
 #endif

@@ -80,9 +80,12 @@ int review_decide(struct cli *cli, json_t *decisions, const char *person, enum r
 int review_write_book(struct cli *cli, uint8_t **bytes, size_t *count);
 int review_read_book(struct cli *cli, struct view file, json_t **decisions);
 
-/* List the quarantined records.  Only the newest `explained` ones get their reason, for which a
- * record is read again. */
-int quarantine_list(struct cli *cli, size_t explained);
+/* List the quarantined records with their reasons, newest first.  Unless `most` is 0, these are
+ * the newest `most`, and then up to as many older ones that lack more than their patient's
+ * identity.  Each then has the "total" number of records. */
+int quarantine_list(struct cli *cli, size_t most);
+/* List the records whose ids begin with one of `ids`, without their reasons. */
+int quarantine_find(struct cli *cli, const char *const *ids, size_t count);
 /* Delete the records whose ids begin with one of `ids`. */
 int quarantine_drop(struct cli *cli, const char *const *ids, size_t count);
 /* A file that an operator has uploaded on a page. */

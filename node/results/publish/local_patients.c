@@ -284,18 +284,7 @@ known_note(struct publisher *publisher, const Hr__Patient *patient, const char *
         ids[id_count++] = patient->identifiers[i];
     }
 
-    /* Reports may be waiting for this correction of a link's name or ID number. */
-    const uint64_t named = known_name_hash(publisher->context, patient->name);
-    for (size_t i = 0; named != 0 && i < number_count; i++) {
-        Hr__PatientNumber *known;
-        TRY(numbers_read(publisher, own[i], &known));
-        publisher->found_out |=
-            known->n_persons > 0 && !known->crowded && known->named != named;
-    }
-
     TRY(numbers_note(publisher, own, number_count, ids, id_count));
-    publisher->found_out |= publisher->holder_changed;
-
     TRY(link_if_awaited(publisher, key_of_person(publisher, patient), ids, id_count));
     return known_named(publisher, own, number_count, patient->name);
 }
@@ -341,16 +330,29 @@ known_named(struct publisher *publisher, const uint64_t *numbers, size_t count,
     return st;
 }
 
+size_t
+known_keys(const struct publisher *publisher, const struct publish_message *message,
+           uint64_t keys[KNOWN_KEYS_MAX])
+{
+    size_t count = 0;
+    for (; count < message->number_count && count < LEDGER_NUMBERS_MAX; count++) {
+        keys[count] = numbers_own(publisher->context, message->numbers[count]);
+    }
+    keys[count++] = key_of_results(publisher, message->report);
+
+    const Hr__Patient *patient = message->report->patient;
+    keys[count] = patient == NULL ? 0 : key_of_person(publisher, patient);
+    return count + (keys[count] != 0);
+}
+
 enum status
 known_await(struct publisher *publisher, const struct publish_message *message)
 {
-    enum status st = mark_awaited(publisher, ANYBODY);
-    for (size_t i = 0; st == STATUS_OK && i < publisher->number_count; i++) {
-        st = mark_awaited(publisher, publisher->numbers[i]);
+    uint64_t keys[KNOWN_KEYS_MAX];
+    const size_t count = known_keys(publisher, message, keys);
+    TRY(mark_awaited(publisher, ANYBODY));
+    for (size_t i = 0; i < count; i++) {
+        TRY(mark_awaited(publisher, keys[i]));
     }
-    THEN(st, mark_awaited(publisher, key_of_results(publisher, message->report)));
-    uint64_t person = message->report->patient == NULL
-                          ? 0
-                          : key_of_person(publisher, message->report->patient);
-    return st == STATUS_OK && person != 0 ? mark_awaited(publisher, person) : st;
+    return STATUS_OK;
 }

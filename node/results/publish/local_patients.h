@@ -49,6 +49,11 @@ MUST_USE enum status known_named(struct publisher *publisher, const uint64_t *nu
 MUST_USE enum status known_await(struct publisher *publisher,
                                  const struct publish_message *message);
 
+/* Write the rows of numbers.h that the message thus awaits, and return how many they are. */
+enum { KNOWN_KEYS_MAX = LEDGER_NUMBERS_MAX + 2 };
+size_t known_keys(const struct publisher *publisher, const struct publish_message *message,
+                  uint64_t keys[KNOWN_KEYS_MAX]);
+
 /* Record that the results of `message` belong to `ids`, if a message with the same results, or
  * the same name and birth date, waits for its patient. */
 MUST_USE enum status known_found(struct publisher *publisher,

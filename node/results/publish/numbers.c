@@ -8,6 +8,7 @@
 #include "node/results/publish/carried.h"
 #include "node/results/publish/journal/journal.h"
 #include "node/results/publish/message_row.h"
+#include "node/results/publish/quarantine/due.h"
 #include "proto/bigend.h"
 #include "proto/patient/name.h"
 #include "proto/text.h"
@@ -152,9 +153,9 @@ numbers_write(struct publisher *p, uint64_t number, const Hr__PatientNumber *kno
     uint8_t name[8];
     Hr__PatientNumber next = *known;
     next.seen = p->context->now_s;
-    if (known->awaited && known->n_persons + known->n_owner > 0) {
+    if (known->n_persons + known->n_owner > 0) {
         next.awaited = false;
-        p->found_out = true;
+        TRY(quarantine_wake(p->txn, number));
     }
     put_be64(name, number);
     return message_row_put(p->txn, SPACE_NUMBERS, p->context->network,

@@ -44,10 +44,8 @@ struct publisher {
     struct {
         uint8_t *bytes; /* a packed Journal; malloced */
         size_t count, room;
-    } journal;      /* decisions that are not in an entry yet (journal/journal.h) */
-    bool found_out; /* it is known now whose a number is for which messages wait
-                       (local_patients.h) */
-    bool reopened;  /* a restricted entry that came back has its report again (returned.h) */
+    } journal;     /* decisions that are not in an entry yet (journal/journal.h) */
+    bool reopened; /* a restricted entry that came back has its report again (returned.h) */
     /* of the current message: */
     uint64_t numbers[LEDGER_NUMBERS_MAX]; /* the hospital's own numbers of the patient */
     size_t number_count;

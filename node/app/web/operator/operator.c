@@ -6,7 +6,6 @@
 
 #include "node/app/web/advice.h"
 #include "node/app/web/govern/first_steps.h"
-#include "node/app/web/newest_first.h"
 #include "node/app/web/operator/import_answer.h"
 #include "node/app/web/operator/readiness.h"
 #include "node/app/web/operator/task_page.h"
@@ -15,7 +14,7 @@
 #include "proto/json/json_read.h"
 #include "proto/words.h"
 
-enum { RECORDS_SHOWN = 200, ID_CHARS = 64 };
+enum { NEWEST_SHOWN = 200, RECORDS_SHOWN = 2 * NEWEST_SHOWN, ID_CHARS = 64 };
 
 /* Show the report of a service, and release it. */
 static void
@@ -71,18 +70,14 @@ put_record(struct page *p, const json_t *o, bool may)
     page_html(p, "</span>");
 }
 
-/* Return when the newest of the records arrived, or of those with these `ids`, unless that is
- * NULL.  A message has the same ID when it comes again, so this time is the form's revision. */
+/* Return when the newest of the records arrived.  A message has the same ID when it comes
+ * again, so this time is the form's revision. */
 static const char *
-newest_arrival(const json_t *list, const char *const *ids, size_t count)
+newest_arrival(const json_t *list)
 {
     const char *newest = "";
     JSON_EACH (record, list) {
-        bool counts = ids == NULL;
-        for (size_t i = 0; !counts && i < count; i++) {
-            counts = json_says(record, "id", ids[i]);
-        }
-        if (counts && strcmp(json_text(record, "at"), newest) > 0) {
+        if (strcmp(json_text(record, "at"), newest) > 0) {
             newest = json_text(record, "at");
         }
     }
@@ -100,14 +95,22 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
     }
     if (may) {
         html_form(p, t->session, "/quarantine");
-        html_revision(p, json_string(newest_arrival(list, NULL, 0)));
+        html_revision(p, json_string(newest_arrival(list)));
     }
     page_html(p, "<p class=note>");
-    page_html(p, _("Messages: %zu"), count);
+    const size_t total = (size_t)json_number(json_array_get(list, 0), "total");
+    page_html(p, _("Messages: %zu"), total);
+    if (count < total) {
+        page_html(p, "<br>");
+        page_html(
+            p,
+            _("Listed here: the newest %d, and up to as many older ones that have another "
+              "problem than a missing identity."),
+            NEWEST_SHOWN);
+    }
     page_html(p, "</p><ul class=\"card lines\">");
-    json_auto_t *records = newest_first(list, "at");
-    for (size_t i = 0; i < count && i < RECORDS_SHOWN; i++) {
-        put_record(p, json_array_get(records, i), may);
+    JSON_EACH (record, list) {
+        put_record(p, record, may);
     }
     page_html(p, "</ul>");
     if (count > 0 && may) {
@@ -124,7 +127,7 @@ quarantine_put(struct turn *t, struct page *p, const json_t *list, const char *w
 static struct site_reply
 quarantine_load(struct turn *t)
 {
-    return TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli, RECORDS_SHOWN));
+    return TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli, NEWEST_SHOWN));
 }
 
 static bool
@@ -135,8 +138,8 @@ were_shown(struct turn *t, const char *const *ids, size_t count)
         return true;
     }
     json_auto_t *list =
-        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, quarantine_list(t->cli, 0)), NULL);
-    const char *newest = newest_arrival(list, ids, count);
+        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, quarantine_find(t->cli, ids, count)), NULL);
+    const char *newest = newest_arrival(list);
     return newest[0] != '\0' && strcmp(newest, json_string_value(seen)) <= 0;
 }
 

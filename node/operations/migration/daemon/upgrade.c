@@ -12,6 +12,7 @@
 #include "node/core/net/net.h"
 #include "node/results/publish/channels.h"
 #include "node/results/publish/journal/opt_out.h"
+#include "node/results/publish/quarantine/reindex.h"
 #include "proto/formats.h"
 #include "store/cursor.h"
 #include "store/index.h"
@@ -177,6 +178,7 @@ put_form(struct engine *engine, bool converting)
                               (uint64_t)time(NULL)));
     THEN(st, store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(UPDATED_FROM_NAME),
                               store_form(engine->store).number));
+    THEN(st, quarantine_outdate_indexes(txn));
     THEN(st, store_form_put(txn, converting));
     return store_finish(txn, st);
 }

@@ -73,7 +73,7 @@ retry_if_wanted(struct cli *cli)
     if (lock < 0) {
         return false;
     }
-    const bool ok = import_release(cli, NULL, &(struct importer_counts){0});
+    const bool ok = import_release(cli);
     (void)close(lock);
     return ok && remap_set_retries(cli, false);
 }

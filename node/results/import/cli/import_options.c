@@ -172,7 +172,7 @@ run_with_profiles(struct import *im, struct import_options options,
         code = load_and_run(im, &options, choices, argc, argv);
     }
     if (gets_patients && import_profile_of(&options) != NULL &&
-        !import_retry_source(cli, options.sender, NULL)) {
+        !import_release_identified(im, options.sender, true, &(struct importer_counts){})) {
         code = CLI_TROUBLE;
     }
 

@@ -14,6 +14,7 @@
 #include "node/results/import/cli/remap.h"
 #include "node/results/import/cli/removed_sources.h"
 #include "node/results/import/reader_io.h"
+#include "node/results/import/services.h"
 #include "node/results/publish/obstacle.h"
 #include "proto/civil.h"
 
@@ -141,8 +142,7 @@ static bool
 retry_published(struct import *im)
 {
     if (im->collects != NULL) {
-        return published_list_unmapped(im->importer, im->options, im->only_newest,
-                                       im->collects);
+        return published_list_unmapped(im->importer, im->options, im->scope, im->collects);
     }
 
     const struct remap_wish wish = {.is_asked = true, .releases_any = im->withdraws};
@@ -167,6 +167,9 @@ import_retry_waiting(struct import *im)
 bool
 import_retry_all(struct import *im)
 {
+    if (im->collects != NULL && im->scope == UNMAPPED_EVERY_CODE) {
+        im->importer->unnamed_max = IMPORT_PAGE_RECORDS;
+    }
     if (!im->due) {
         return import_retry_waiting(im) && retry_published(im);
     }
@@ -175,7 +178,7 @@ import_retry_all(struct import *im)
     if (lock < 0) {
         return false;
     }
-    const bool ok = import_retry_waiting(im);
+    const bool ok = importer_begin_due(im->importer) && import_retry_waiting(im);
     (void)close(lock);
     return ok;
 }
@@ -212,7 +215,16 @@ import_retry_source(struct cli *cli, const char *source, const char *sample)
 }
 
 bool
-import_release(struct cli *cli, const char *source, struct importer_counts *out)
+import_release(struct cli *cli)
 {
-    return retry_quietly(&(struct import){.cli = cli, .source = source}, false, out);
+    return retry_quietly(&(struct import){.cli = cli}, false, &(struct importer_counts){});
+}
+
+bool
+import_release_identified(const struct import *table, const char *source, bool prints,
+                          struct importer_counts *out)
+{
+    /* With numbers of their own, the source's records await other keys than before. */
+    struct import im = {.cli = table->cli, .source = source, .due = !table->has_separated};
+    return retry_quietly(&im, prints, out);
 }

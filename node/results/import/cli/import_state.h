@@ -6,6 +6,7 @@
 #include "node/core/home/config.h"
 #include "node/results/import/cli/command.h"
 #include "node/results/import/cli/importer.h"
+#include "node/results/import/cli/unmapped.h"
 #include "node/results/import/import.h"
 #include "node/results/import/totals.h"
 
@@ -38,16 +39,17 @@ struct import {
     const char *done;
     /* If not NULL, only the records of this source are retried. */
     const char *source;
-    json_t *backlog;  /* If not NULL, reports are only noted here, not stored or printed. */
-    bool only_newest; /* see published_list_unmapped */
+    json_t *backlog; /* If not NULL, reports are only noted here, not stored or printed. */
+    enum unmapped_scope scope;  /* of `collects` */
     struct folder_watch *watch; /* NULL unless a watched folder is being read */
     const char *path;           /* the file argument that is being read, or NULL */
     bool folders;
     /* The retry is automatic, so records that still wait are not reported. */
     bool quiet;
-    bool has_bad_file; /* A file was refused as a whole, or stays in its folder. */
-    bool withdraws;    /* --withdraw was given */
-    bool needs_source; /* A problem or a report had the cause PROBLEM_NEEDS_SOURCE. */
+    bool has_bad_file;  /* A file was refused as a whole, or stays in its folder. */
+    bool withdraws;     /* --withdraw was given */
+    bool needs_source;  /* A problem or a report had the cause PROBLEM_NEEDS_SOURCE. */
+    bool has_separated; /* A patient table has given its source numbers of its own. */
     /* Some documents or results of the current file were refused. */
     bool partly;
     bool unkept; /* A refused record of the current file is too large for the quarantine. */
@@ -94,9 +96,13 @@ enum status import_take_problem(void *user, const struct problem *problem);
 bool import_retry_all(struct import *im);
 /* Read only the quarantine again. */
 MUST_USE bool import_retry_waiting(struct import *im);
-/* Publish silently what waits in the quarantine and can be published now.  Unless `source` is
- * NULL, only its records are read. */
-MUST_USE bool import_release(struct cli *cli, const char *source, struct importer_counts *out);
+/* Publish silently what waits in the quarantine and can be published now. */
+MUST_USE bool import_release(struct cli *cli);
+/* Publish the records whose patients the import of a patient `table` has identified.  Unless
+ * `source` is NULL, only its records are read.  With `prints`, end with the counts if a report
+ * has changed. */
+MUST_USE bool import_release_identified(const struct import *table, const char *source,
+                                        bool prints, struct importer_counts *out);
 
 void import_add_counts(struct import *im, const struct import_counts *counts);
 void import_print_counts(struct cli *cli, const struct importer_counts *counts,

@@ -45,9 +45,8 @@ importer_drop(struct importer *im, json_t *hashes)
     return importer_flush(im) && !im->lost && drop_records(im, hashes);
 }
 
-/* Tell the daemon that the quarantined records that are due are now being retried. */
-static bool
-begin_due(struct importer *im)
+bool
+importer_begin_due(struct importer *im)
 {
     json_auto_t *args = json_pack("{s:[],s:b}", "hashes", "due", true);
     return importer_call(im, "quarantine-drop", args, NULL, 0) == CLI_YES;
@@ -104,16 +103,17 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
     bool held_parts = false;
     size_t seen = 0;
     struct view blobs[RETRY_AT_ONCE];
-    json_auto_t *after = json_string("");
+    json_auto_t *after = json_string(""), *after_at = json_string("");
     bool ok = importer_flush(im); /* First send any reports that are still buffered. */
-    ok = (!due || begin_due(im)) && ok;
     im->blobs = blobs;
     im->lost = false;
 
     /* Each iteration reads the next page of quarantined records. */
     do {
-        json_auto_t *args = json_pack("{s:O,s:b,s:s*}", "after", after, "due", due,
-                                      "remarked_by", im->remarked_by);
+        const bool skips_unnamed = im->unnamed_max != 0 && seen >= im->unnamed_max;
+        json_auto_t *args =
+            json_pack("{s:O,s:O,s:b,s:s*,s:b}", "after", after, "after_at", after_at, "due",
+                      due, "remarked_by", im->remarked_by, "without_unnamed", skips_unnamed);
         json_auto_t *drop = json_array();
         importer_forget_blobs(im);
         ok = ok && importer_call(im, "quarantine-list", args, NULL, 0) == CLI_YES;
@@ -127,6 +127,7 @@ importer_retry(struct importer *im, bool due, importer_retry_fn each, void *user
             im->retried = json_string_value(after);
             const json_t *kept = json_array_get(records, i);
             const char *network = json_text(kept, "network");
+            json_string_set(after_at, json_text(kept, "at"));
             held_parts = held_parts || (json_flag(kept, "hold") &&
                                         strcmp(json_text(kept, "waits"),
                                                import_wait_word(IMPORT_WAIT_REST)) == 0);

@@ -59,6 +59,8 @@ struct importer {
     const char *remarked_by;
     size_t retry_max;   /* Unless this is 0, importer_retry ends after about so many records, */
     bool retry_was_cut; /* and sets this if more may follow. */
+    /* Unless this is 0, it skips the records that wait for their patient after so many. */
+    size_t unnamed_max;
     /* during a retry, the quarantine's metadata of the current record */
     const json_t *waited;
     struct view waited_bytes; /* during a retry, the bytes of the current record */
@@ -82,6 +84,9 @@ struct importer {
 int importer_call(struct importer *im, const char *command, json_t *args,
                   const struct view *blobs, size_t count);
 void importer_forget_blobs(struct importer *im);
+
+/* Tell the daemon that all records that are due are about to be retried. */
+MUST_USE bool importer_begin_due(struct importer *im);
 
 /* Pack a report that is not to be published, as the daemon takes it.  The caller frees the
  * bytes. */

@@ -43,6 +43,6 @@ import_separate_numbers(struct import *im, const struct import_options *options,
         st = profiles_separate_numbers(im->cli->home, profile->name, error);
     }
 
-    profile->own_numbers = st == STATUS_OK && has_patient;
+    im->has_separated = profile->own_numbers = st == STATUS_OK && has_patient;
     return st == STATUS_OK || cli_fail(im->cli, "%s", error);
 }

@@ -2,6 +2,8 @@
 
 #include "node/core/home/config.h"
 #include "node/results/import/cli/importer_state.h"
+#include "node/results/import/cli/review_cache.h"
+#include "node/results/import/review/rows.h"
 #include "proto/pbcheck.h"
 
 /* A clinic may belong to only some of its host's networks. */
@@ -105,6 +107,8 @@ struct listing {
     bool only_newest;
     struct unmapped_list *list;
     size_t found; /* reports with an unmapped code */
+    bool is_cut;
+    const struct review_line *row; /* the one that is being added */
 };
 
 static enum status
@@ -157,6 +161,7 @@ list_set(struct listing *listing, const char *which, json_int_t size)
          end -= span, span *= 2) {
         TRY(list_between(listing, which, end > span ? end - span : 0, end));
     }
+    listing->is_cut |= has_enough(listing);
     return STATUS_OK;
 }
 
@@ -174,11 +179,48 @@ list_network(void *user, const char *network)
     return list_set(listing, "unexplained", json_number(state, "size"));
 }
 
+static void
+collect_row(void *user, const struct import_unmapped *unmapped)
+{
+    const struct listing *listing = user;
+    unmapped_add_reviewed(listing->list, unmapped, (uint32_t)listing->row->count);
+}
+
+static bool
+list_reviewed(struct listing *listing)
+{
+    const struct import_handler handler = {.user = listing, .unmapped = collect_row};
+    struct importer *im = listing->importer;
+    struct review_cache cache;
+
+    /* Without a daemon, the importer has the data directory open, which the review needs too.
+     */
+    caller_close(im->caller);
+    const bool ok = review_open(&cache, im->cli, SIZE_MAX);
+    im->caller = caller_open(im->cli);
+
+    for (size_t i = 0; ok && i < cache.list.count; i++) {
+        listing->row = cache.list.rows[i];
+        if (review_is_own(&cache, listing->row)) {
+            review_tell_unmapped(listing->options, listing->row, &handler);
+        }
+    }
+    review_close(&cache);
+    return ok;
+}
+
 bool
 published_list_unmapped(struct importer *im, const struct import_options *options,
-                        bool only_newest, struct unmapped_list *list)
+                        enum unmapped_scope scope, struct unmapped_list *list)
 {
     const bool is_named = !im->all_networks && im->network != NULL && im->network[0] != '\0';
-    struct listing listing = {im, options, is_named ? im->network : NULL, only_newest, list, 0};
-    return published_each_network(im, list_network, &listing);
+    struct listing listing = {.importer = im,
+                              .options = options,
+                              .network = is_named ? im->network : NULL,
+                              .only_newest = scope != UNMAPPED_EVERY_REPORT,
+                              .list = list};
+    if (!published_each_network(im, list_network, &listing)) {
+        return false;
+    }
+    return scope != UNMAPPED_EVERY_CODE || !listing.is_cut || list_reviewed(&listing);
 }

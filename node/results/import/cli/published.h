@@ -26,9 +26,9 @@ MUST_USE enum status published_read(const struct import_options *options, const 
                                     const struct import_handler *handler,
                                     struct import_counts *counts);
 
-/* Add the unmapped codes of the published reports to `list`: of all, or of the newest thousand
- * that have one.  Return false after printing an error. */
+/* Add the unmapped codes of the published reports to `list`.  Return false after printing an
+ * error. */
 MUST_USE bool published_list_unmapped(struct importer *im, const struct import_options *options,
-                                      bool only_newest, struct unmapped_list *list);
+                                      enum unmapped_scope scope, struct unmapped_list *list);
 
 #endif

@@ -15,6 +15,7 @@
 #include "node/results/import/services.h"
 #include "node/results/publish/obstacle.h"
 #include "proto/json/json_read.h"
+#include "proto/json/json_set.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
@@ -25,24 +26,23 @@ enum { ID_CHARS = 64, REASON_CHARS = 600 };
 /* What is wanted of the records. */
 struct quarantine {
     struct cli *cli;
-    char last[ID_CHARS + 1]; /* the page after this one comes next */
+    /* The next page follows the record with this id and time. */
+    char last[ID_CHARS + 1], last_at[32];
     size_t seen;
-    const struct import_options *options; /* to list records; NULL = do not */
+    size_t most;          /* Unless this is 0, no more records are wanted. */
+    bool without_unnamed; /* as in struct quarantine_range */
+    bool lists;
+    const struct import_options *options; /* to give listed records their reason, or NULL */
     json_t *removals;
-    json_t *listed;   /* what is known of the record that comes next */
-    const char *show; /* beginning of the id of the record to print; NULL = do not */
-    bool found;
-    json_t *drop;                  /* ids to drop; NULL = none */
-    const char *const *beginnings; /* of them; none: all records */
+    json_t *listed; /* what is known of the record that comes next */
+    bool shows, found;
+    json_t *drop;                  /* the ids to drop, as the keys of an object; NULL = none */
+    const char *const *beginnings; /* of the ids of the wanted records; none: all records */
     size_t beginning_count;
+    const char *beginning; /* the one that is being read */
     const char *ambiguous; /* a beginning that several ids have */
-    /* Records that came after this time get their reason, and so do `explained` that came then.
-     */
-    char since[32];
-    size_t explained;
-    json_t *arrivals; /* If not NULL, this gets the time of each record. */
-    json_t *clinics;  /* how many of the dropped records are each hosted clinic's */
-    const char *from; /* and only records of this file or sender; NULL: of all */
+    json_t *clinics;       /* how many of the dropped records are each hosted clinic's */
+    const char *from;      /* and only records of this file or sender; NULL: of all */
 };
 
 struct explanation {
@@ -134,24 +134,11 @@ find_reason(const struct quarantine *q, const json_t *record, struct view raw,
     }
 }
 
-/* Whether the record is among the newest.  Of those that came in the last second that counts,
- * the first ones are. */
-static bool
-is_explained(struct quarantine *q, const json_t *record)
-{
-    const int order = strcmp(json_text(record, "at"), q->since);
-    if (order != 0 || q->explained == 0) {
-        return order > 0;
-    }
-    q->explained--;
-    return true;
-}
-
 static void
 list_record(struct quarantine *q, json_t *o, struct view raw)
 {
     char file[200], reason[REASON_CHARS] = "";
-    if (is_explained(q, o)) {
+    if (q->options != NULL) {
         find_reason(q, o, raw, reason);
     }
     if (q->cli->json) {
@@ -167,44 +154,54 @@ list_record(struct quarantine *q, json_t *o, struct view raw)
               json_number(o, "record"), reason);
 }
 
+static bool
+has_enough(const struct quarantine *q)
+{
+    return q->found || (q->most != 0 && q->seen >= q->most);
+}
+
+static void
+mark_for_drop(struct quarantine *q, const json_t *o)
+{
+    const char *id = json_text(o, "id"), *clinic = json_text(o, "member");
+    if ((q->from != NULL && !json_says(o, "file", q->from)) || json_flag(q->drop, id)) {
+        return;
+    }
+    if (strcmp(clinic, q->cli->member) != 0 && clinic[0] != '\0') {
+        json_set_number(q->clinics, clinic, json_number(q->clinics, clinic) + 1);
+    }
+    json_set_flag(q->drop, id, true);
+}
+
 /* One object of the answer describes one record. */
 static void
 take_data(void *ctx, struct view json)
 {
     struct quarantine *q = ctx;
-    json_t *o = json_loadb((const char *)json.bytes, json.count, JSON_ALLOW_NUL, NULL);
-    const char *id = json_string_value(json_object_get(o, "id"));
-    if (id == NULL || strlen(id) != ID_CHARS) {
-        json_decref(o);
+    json_auto_t *o = json_loadb((const char *)json.bytes, json.count, JSON_ALLOW_NUL, NULL);
+    const char *id = json_text(o, "id");
+    json_decref(q->listed);
+    q->listed = NULL;
+    if (strlen(id) != ID_CHARS || has_enough(q)) {
         return;
     }
-    for (size_t i = 0; i < q->beginning_count; i++) { /* The ids come in sorted order. */
-        if (text_begins(text_view(id), q->beginnings[i]) &&
-            text_begins(text_view(q->last), q->beginnings[i])) {
-            q->ambiguous = q->beginnings[i];
-        }
-    }
+
+    const bool is_further = q->last[0] != '\0';
     memcpy(q->last, id, ID_CHARS + 1);
+    snprintf(q->last_at, sizeof q->last_at, "%s", json_text(o, "at"));
     q->seen++;
-    if (q->arrivals != NULL) {
-        json_array_append_new(q->arrivals, json_string(json_text(o, "at")));
+
+    /* A daemon of an earlier release sends all records, whichever were asked for. */
+    if (q->beginning != NULL && !text_begins(text_view(id), q->beginning)) {
+        return;
+    }
+    if (q->beginning != NULL && is_further) {
+        q->ambiguous = q->beginning;
     }
     if (q->drop != NULL) {
-        bool wanted =
-            q->beginning_count == 0 && (q->from == NULL || json_says(o, "file", q->from));
-        for (size_t i = 0; i < q->beginning_count; i++) {
-            wanted = wanted || text_begins(text_view(id), q->beginnings[i]);
-        }
-        const char *clinic = json_text(o, "member");
-        if (wanted && strcmp(clinic, q->cli->member) != 0 && clinic[0] != '\0') {
-            json_set_number(q->clinics, clinic, json_number(q->clinics, clinic) + 1);
-        }
-        if (wanted) {
-            (void)json_array_append_new(q->drop, json_string(id));
-        }
+        mark_for_drop(q, o);
     }
-    json_decref(q->listed);
-    q->listed = o;
+    q->listed = json_incref(o);
 }
 
 /* The record itself follows its object. */
@@ -212,10 +209,11 @@ static void
 take_blob(void *ctx, const char *name, struct view bytes)
 {
     struct quarantine *q = ctx;
-    if (q->options != NULL && q->listed != NULL) {
+    (void)name;
+    if (q->lists && q->listed != NULL) {
         list_record(q, q->listed, bytes);
     }
-    if (q->show != NULL && !q->found && text_begins(text_view(name), q->show)) {
+    if (q->shows && q->listed != NULL) {
         q->found = true;
         if (!isatty(fileno(q->cli->bytes))) {
             fwrite(bytes.bytes, 1, bytes.count, q->cli->bytes); /* to be mended, or sent on */
@@ -227,15 +225,18 @@ take_blob(void *ctx, const char *name, struct view bytes)
     }
 }
 
-/* Go through all records, a page at a time. */
+/* Read on, a page at a time. */
 static int
-read_all(struct quarantine *q, struct caller *caller)
+read_pages(struct quarantine *q, struct caller *caller)
 {
     struct call_sink sink = {.ctx = q, .data = take_data, .blob = take_blob};
     int exit_code = CLI_YES;
-    for (size_t before = SIZE_MAX; exit_code == CLI_YES && before != q->seen && !q->found;) {
+    for (size_t before = SIZE_MAX;
+         exit_code == CLI_YES && before != q->seen && !has_enough(q);) {
         before = q->seen;
-        json_auto_t *args = json_pack("{s:s}", "after", q->last);
+        json_auto_t *args = json_pack("{s:s,s:s,s:s*,s:b,s:b}", "after", q->last, "after_at",
+                                      q->last_at, "begins", q->beginning, "total", q->most != 0,
+                                      "without_unnamed", q->without_unnamed);
         struct call call = {.command = "quarantine-list", .args = args};
         exit_code = caller_run(caller, &call, &sink);
     }
@@ -243,10 +244,27 @@ read_all(struct quarantine *q, struct caller *caller)
 }
 
 static int
+read_all(struct quarantine *q, struct caller *caller)
+{
+    int exit_code = q->beginning_count == 0 ? read_pages(q, caller) : CLI_YES;
+    for (size_t i = 0; exit_code == CLI_YES && i < q->beginning_count; i++) {
+        q->beginning = q->beginnings[i];
+        q->last[0] = '\0';
+        exit_code = read_pages(q, caller);
+    }
+    return exit_code;
+}
+
+static int
 drop(struct quarantine *q, struct caller *caller)
 {
-    size_t count = json_array_size(q->drop);
-    json_t *args = json_pack("{s:O}", "hashes", q->drop);
+    const size_t count = json_object_size(q->drop);
+    json_t *args = json_object(), *hashes = json_array_in(args, "hashes"), *flag;
+    const char *id;
+    json_object_foreach(q->drop, id, flag)
+    {
+        json_array_append_new(hashes, json_string(id));
+    }
     struct call call = {.command = "quarantine-drop", .args = args};
     int exit_code = count == 0 ? CLI_NO : caller_run(caller, &call, NULL);
     json_decref(args);
@@ -281,12 +299,14 @@ run_with(struct quarantine *q, struct caller *caller)
             q->ambiguous);
     } else if (exit_code == CLI_YES && q->drop != NULL) {
         exit_code = drop(q, caller);
-    } else if (exit_code == CLI_YES && q->show != NULL && !q->found) {
-        exit_code = cli_error(q->cli, CLI_NO, "no record in quarantine has the id %s", q->show);
+    } else if (exit_code == CLI_YES && q->shows && !q->found) {
+        exit_code =
+            cli_error(q->cli, CLI_NO, "no record in quarantine has the id %s", q->beginning);
     }
     json_decref(q->drop);
     json_decref(q->clinics);
     json_decref(q->listed);
+    q->listed = NULL;
     return exit_code;
 }
 
@@ -310,58 +330,31 @@ are_ids(struct cli *cli, const char *const *ids, size_t count)
     return true;
 }
 
-static int
-later_first(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)b, *(const char *const *)a);
-}
-
-/* Make `q` explain only the newest `count` records.  The daemon lists them by their ids, so
- * this takes a pass of its own. */
-static int
-choose_newest(struct quarantine *q, struct caller *caller, size_t count)
-{
-    json_auto_t *arrivals = json_array();
-    const int code =
-        run_with(&(struct quarantine){.cli = q->cli, .arrivals = arrivals}, caller);
-    const size_t all = json_array_size(arrivals);
-    if (code != CLI_YES || all <= count) {
-        return code;
-    }
-
-    const char **times = xcalloc(all, sizeof *times);
-    JSON_EACH (at, arrivals) {
-        times[at_at] = json_string_value(at);
-    }
-    qsort(times, all, sizeof *times, later_first);
-    snprintf(q->since, sizeof q->since, "%s", times[count - 1]);
-    q->explained = 0;
-    for (size_t i = 0; i < count; i++) {
-        q->explained += strcmp(times[i], q->since) == 0;
-    }
-    free(times);
-    return code;
-}
-
 int
-quarantine_list(struct cli *cli, size_t explained)
+quarantine_list(struct cli *cli, size_t most)
 {
     struct ingest in;
     json_auto_t *removals = ingest_begin(&in, cli, INGEST_REQUEST)
                                 ? removed_sources_read(cli, in.importer->caller)
                                 : NULL;
     struct quarantine q = {
-        .cli = cli, .options = &in.options, .removals = removals, .explained = explained};
-    int code = removals == NULL ? CLI_TROUBLE : CLI_YES;
-    if (explained == 0) {
-        q.since[0] = '~'; /* It sorts after every time. */
-    } else if (code == CLI_YES && explained != SIZE_MAX) {
-        code = choose_newest(&q, in.importer->caller, explained);
+        .cli = cli, .lists = true, .options = &in.options, .removals = removals, .most = most};
+    int code = removals == NULL ? CLI_TROUBLE : run_with(&q, in.importer->caller);
+    if (code == CLI_YES && has_enough(&q)) {
+        q.most += most;
+        q.without_unnamed = true;
+        code = run_with(&q, in.importer->caller);
     }
-
-    code = code == CLI_YES ? run_with(&q, in.importer->caller) : code;
     ingest_end(&in);
     return code;
+}
+
+int
+quarantine_find(struct cli *cli, const char *const *ids, size_t count)
+{
+    struct quarantine q = {
+        .cli = cli, .lists = true, .beginnings = ids, .beginning_count = count};
+    return are_ids(cli, ids, count) ? run(&q) : CLI_TROUBLE;
 }
 
 int
@@ -372,7 +365,7 @@ quarantine_drop(struct cli *cli, const char *const *ids, size_t count)
     if (!are_ids(cli, ids, count)) {
         return CLI_TROUBLE;
     }
-    q.drop = json_array();
+    q.drop = json_object();
     return run(&q);
 }
 
@@ -400,12 +393,14 @@ cmd_quarantine(struct cli *cli, int argc, char **argv)
     }
     const char *const *ids = (const char *const *)argv + 2;
     if (lists) {
-        return quarantine_list(cli, SIZE_MAX);
+        return quarantine_list(cli, 0);
     }
     if (drops && !many) {
         return quarantine_drop(cli, ids, (size_t)argc - 2);
     }
-    q.show = shows ? argv[2] : NULL;
-    q.drop = drops ? json_array() : NULL;
+    q.shows = shows;
+    q.beginnings = ids;
+    q.beginning_count = shows;
+    q.drop = drops ? json_object() : NULL;
     return are_ids(cli, ids, shows) ? run(&q) : CLI_TROUBLE;
 }

@@ -85,9 +85,10 @@ import_upload(struct cli *cli, struct view file, bool atomic, outcome_told *told
 }
 
 static int
-import_page_file(struct cli *cli, const struct page_upload *upload,
+import_page_file(struct import *im, const struct page_upload *upload,
                  struct import_totals *totals)
 {
+    struct cli *cli = im->cli;
     struct ingest in;
     int code = CLI_TROUBLE;
     if (!ingest_begin(&in, cli, INGEST_REQUEST)) {
@@ -95,12 +96,7 @@ import_page_file(struct cli *cli, const struct page_upload *upload,
         return code;
     }
 
-    struct import im = {.cli = cli,
-                        .importer = in.importer,
-                        .patients = upload->patients,
-                        .hold = upload->hold,
-                        .told = upload->told,
-                        .user = upload->user};
+    im->importer = in.importer;
     in.options.sender =
         upload->source != NULL ? upload->source : import_clinic_source(&in.options);
     in.importer->sender = in.options.sender;
@@ -111,10 +107,10 @@ import_page_file(struct cli *cli, const struct page_upload *upload,
     } else {
         const struct file_label label = import_upload_label(upload->file.name);
         const bool is_read =
-            import_from_memory(&im, &in.options, label.text, upload->file.content) == CLI_YES;
+            import_from_memory(im, &in.options, label.text, upload->file.content) == CLI_YES;
         in.importer->is_short = true; /* The page words the main counts. */
-        code = import_conclude(&im, is_read);
-        *totals = import_totals_of(&im, code);
+        code = import_conclude(im, is_read);
+        *totals = import_totals_of(im, code);
     }
 
     ingest_end(&in);
@@ -125,8 +121,13 @@ int
 import_from_page(struct cli *cli, const struct page_upload *upload,
                  struct import_totals *totals)
 {
+    struct import im = {.cli = cli,
+                        .patients = upload->patients,
+                        .hold = upload->hold,
+                        .told = upload->told,
+                        .user = upload->user};
     if (!upload->patients) {
-        return import_page_file(cli, upload, totals);
+        return import_page_file(&im, upload, totals);
     }
 
     const int lock = lock_or_say(cli, QUARANTINE_LOCK);
@@ -134,10 +135,11 @@ import_from_page(struct cli *cli, const struct page_upload *upload,
         return CLI_TROUBLE;
     }
 
-    int code = import_page_file(cli, upload, totals);
+    int code = import_page_file(&im, upload, totals);
     struct importer_counts released = {0};
     if (totals->patients + totals->unchanged > 0) {
-        code = import_release(cli, upload->source, &released) ? code : CLI_TROUBLE;
+        code = import_release_identified(&im, upload->source, false, &released) ? code
+                                                                                : CLI_TROUBLE;
         totals->published += released.published;
         totals->corrected += released.corrected;
         totals->withdrawn += released.withdrawn;
@@ -175,7 +177,7 @@ run_quarantined(struct cli *cli, struct unmapped_list *unmapped, bool only_newes
         struct import im = {.cli = cli,
                             .importer = in.importer,
                             .collects = unmapped,
-                            .only_newest = only_newest,
+                            .scope = only_newest ? UNMAPPED_NEWEST : UNMAPPED_EVERY_REPORT,
                             .quiet = only_totals};
         in.importer->retry_max = only_newest ? IMPORT_PAGE_RECORDS : 0;
         if (only_totals) {

@@ -3,6 +3,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "node/core/commands/files.h"
 #include "node/core/table/spreadsheet.h"
@@ -23,7 +24,8 @@ struct entry {
     const char *refused, *reason;
     const struct catalog_item *nearest[MATCH_NEAREST_MAX];
     size_t nearest_count;
-    uint32_t count;
+    uint32_t count;    /* of the results that were read */
+    uint32_t reviewed; /* of all that the review has counted */
 };
 
 struct unmapped_list {
@@ -107,16 +109,18 @@ ask_for_word(const struct import_unmapped *u, struct entry *e)
     return true;
 }
 
-void
-unmapped_add(struct unmapped_list *l, const struct import_unmapped *u)
+/* `reviewed` is 0 for a result that was read. */
+static void
+add(struct unmapped_list *l, const struct import_unmapped *u, uint32_t reviewed)
 {
     struct entry e = {.other_specimen = u->other_specimen,
                       .by_unit = u->by_unit,
                       .gained = u->gained,
-                      .certain = u->certain,
+                      .certain = u->certain && reviewed == 0,
                       .refused = u->refused,
                       .reason = u->reason,
-                      .count = 1};
+                      .count = reviewed == 0 ? 1 : reviewed,
+                      .reviewed = reviewed};
     const struct view parts[PARTS] = {u->sender,
                                       text_view(u->system),
                                       text_view(u->code),
@@ -130,8 +134,13 @@ unmapped_add(struct unmapped_list *l, const struct import_unmapped *u)
     const bool is_word = ask_for_word(u, &e);
     size_t at;
     LIST_PLACE(at, l->count, compare(&e, &l->entries[at]) > 0);
-    if (at < l->count && compare(&e, &l->entries[at]) == 0) {
-        merge(&l->entries[at], &e);
+    struct entry *kept =
+        at < l->count && compare(&e, &l->entries[at]) == 0 ? &l->entries[at] : NULL;
+    if (kept != NULL && reviewed != 0) {
+        kept->reviewed += reviewed;
+        kept->count = MAX(kept->count, kept->reviewed);
+    } else if (kept != NULL) {
+        merge(kept, &e);
     } else if (l->count < CODES_MAX) {
         list_insert(&l->entries, &l->count, &l->room, at, sizeof *l->entries);
         if (u->suggestion == NULL && !is_word) {
@@ -141,6 +150,19 @@ unmapped_add(struct unmapped_list *l, const struct import_unmapped *u)
     } else {
         l->lost = true;
     }
+}
+
+void
+unmapped_add(struct unmapped_list *l, const struct import_unmapped *u)
+{
+    add(l, u, 0);
+}
+
+void
+unmapped_add_reviewed(struct unmapped_list *l, const struct import_unmapped *u,
+                      uint32_t results)
+{
+    add(l, u, results);
 }
 
 static int

@@ -230,6 +230,25 @@ review_explain_row(struct review_list *list, const struct import_options *option
     report_arena_free(run.arena);
 }
 
+void
+review_tell_unmapped(const struct import_options *options, const struct review_line *row,
+                     const struct import_handler *handler)
+{
+    const bool has_results = !text_is_any(text_view(row->cell[REVIEW_KIND]), "order|unused");
+    const bool lacks_item = review_says(row, REVIEW_ITEMS, "?") ||
+                            review_says(row, REVIEW_ITEMS, "-") ||
+                            !review_says(row, REVIEW_REFUSED, "");
+    if (!has_results || !lacks_item || !review_says(row, REVIEW_PUBLISHED, "")) {
+        return;
+    }
+
+    struct import_run run = run_for(options, row);
+    run.handler = handler;
+    const Hr__Report *report = report_of(run.arena, row);
+    mapping_tell_unmapped(&run, report, report->items[0]);
+    report_arena_free(run.arena);
+}
+
 /* Add the review row of a dictionary order.  A change to it applies to all codes with its name,
  * unless this code has its own members. */
 static void

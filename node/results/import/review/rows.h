@@ -21,4 +21,8 @@ void review_explain(struct review_list *list, const struct import_options *optio
 void review_explain_row(struct review_list *list, const struct import_options *options,
                         struct review_line *row);
 
+/* If the row's results have no item, pass one without a value to the handler's `unmapped`. */
+void review_tell_unmapped(const struct import_options *options, const struct review_line *row,
+                          const struct import_handler *handler);
+
 #endif

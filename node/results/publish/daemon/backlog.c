@@ -7,7 +7,10 @@
 #include "node/results/publish/backlog.h"
 #include "node/results/publish/daemon/contests.h"
 #include "node/results/publish/daemon/publishing.h"
+#include "node/results/publish/daemon/quarantine.h"
 #include "node/results/publish/daemon/unsettled.h"
+#include "node/results/publish/quarantine/order.h"
+#include "node/results/publish/quarantine/reindex.h"
 #include "node/results/publish/recode.h"
 #include "node/results/publish/returned.h"
 #include "proto/civil.h"
@@ -23,26 +26,6 @@ backlog_json(const char *name, json_int_t count, const char *since)
     return json_pack("{s:I,s:s}", name, count, "since", since);
 }
 
-/* Count what a row waits for, if it is taken up by itself: a patient's number, a time.  The
- * time of a row is missing if an older version wrote it.  `unidentified` counts the former for
- * each member. */
-static void
-use_row(const json_t *o, char oldest[CHARTER_TIME_CHARS], json_int_t *patient, json_int_t *time,
-        json_t *unidentified)
-{
-    const char *at = json_string_value(json_object_get(o, "at"));
-    if (json_says(o, "waits", "patient")) {
-        const char *member = json_text(o, "member");
-        json_set_number(unidentified, member, json_number(unidentified, member) + 1);
-        ++*patient;
-    }
-    *time += json_says(o, "waits", "time");
-    if (at != NULL && strlen(at) < CHARTER_TIME_CHARS &&
-        (oldest[0] == '\0' || strcmp(at, oldest) < 0)) {
-        strcpy(oldest, at);
-    }
-}
-
 static int64_t
 seconds_of(const char *time)
 {
@@ -53,14 +36,12 @@ seconds_of(const char *time)
 }
 
 static void
-warn_of_quarantine(json_t *status, json_int_t total, json_int_t unidentified, json_int_t early,
-                   int64_t since_s)
+warn_of_quarantine(json_t *status, struct quarantine_counts counts, int64_t since_s)
 {
-    const json_int_t rejected = total - unidentified - early;
+    const json_int_t early = counts.early, rejected = counts.all - counts.unnamed - early;
     char count[24];
     if (rejected > 0) {
-        snprintf(count, sizeof count, "%lld%s", rejected,
-                 total >= ENGINE_BACKLOG_MAX ? "+" : "");
+        snprintf(count, sizeof count, "%lld", rejected);
         warning_raise(status, ENDS_ON("/quarantine"),
                       (struct warning){WARNING_SOON, "quarantine", .since_s = since_s,
                                        .command = "huren quarantine list"},
@@ -103,44 +84,41 @@ warn_of_unidentified(json_t *status, json_t *counts, int64_t since_s)
     }
 }
 
+/* Add the quarantine's figures to `o`, and raise its tasks. */
+static enum status
+inspect_quarantine(const struct engine *e, struct store_txn *txn, json_t *status, json_t *o)
+{
+    struct quarantine_counts counts;
+    json_auto_t *unidentified = json_object();
+    int64_t since_s;
+    TRY(quarantine_check_indexes(txn));
+    TRY(quarantine_count(txn, "", &counts, unidentified));
+    TRY(quarantine_oldest_s(txn, &since_s));
+    warn_of_quarantine(status, counts, since_s);
+    warn_of_unidentified(status, unidentified, since_s);
+
+    char since[CHARTER_TIME_CHARS] = "";
+    if (since_s != 0) {
+        charter_time_text(since_s, since);
+    }
+    json_set_number(o, "records", counts.all);
+    json_set_text(o, "since", since);
+    json_set_number(o, "patient", counts.unnamed);
+    json_set_number(o, "time", counts.early);
+    return quarantine_warn_of_shares(e, txn, status, o);
+}
+
 static json_t *
 engine_quarantine_json(const struct engine *e, json_t *status)
 {
     struct store_txn *txn;
-    char since[CHARTER_TIME_CHARS] = "";
-    json_int_t count = 0, patient = 0, time = 0;
     if (store_begin_read(e->store, &txn) != STATUS_OK) {
         return json_null();
     }
-    json_auto_t *unidentified = json_object();
-    struct cursor c = cursor_under(txn, SPACE_QUARANTINE, "", text_view(""));
-    while (count < ENGINE_BACKLOG_MAX && cursor_next(&c)) {
-        json_auto_t *record =
-            json_loadb((const char *)c.value.bytes, c.value.count, JSON_ALLOW_NUL, NULL);
-        if (!backlog_ignores(record)) {
-            use_row(record, since, &patient, &time, unidentified);
-            count++;
-        }
-    }
-    json_t *full = engine_quarantine_full(e, txn);
+    json_auto_t *o = json_object();
+    const enum status st = inspect_quarantine(e, txn, status, o);
     store_abort(txn);
-    warn_of_quarantine(status, count, patient, time, seconds_of(since));
-    warn_of_unidentified(status, unidentified, seconds_of(since));
-    JSON_EACH (sender, full) {
-        const char *about = json_string_value(sender);
-        warning_raise(
-            status, ENDS_ON("/quarantine"),
-            (struct warning){WARNING_NOW, "quarantine_full", .about = about,
-                             .command = "huren quarantine list"},
-            _("The quarantine is full for the sender %s, which must resend its rejected "
-              "messages later. Fix the listed problems, then run huren import --retry."),
-            about);
-    }
-    json_t *o = c.status == STATUS_OK ? backlog_json("records", count, since) : json_null();
-    (void)json_object_set_new(o, "patient", json_integer(patient));
-    (void)json_object_set_new(o, "time", json_integer(time));
-    (void)json_object_set_new(o, "full", full);
-    return o;
+    return st == STATUS_OK ? json_incref(o) : json_null();
 }
 
 /* When the oldest report without an item was sent. */

@@ -82,11 +82,6 @@ extern enum status (*const publish_watcher)(struct network *network, struct stor
  * full. */
 MUST_USE enum status engine_quarantine_put(struct engine *engine, struct store_txn *txn,
                                            const struct call *call);
-/* Record that something in the quarantine is worth retrying from `at_s` on, as when a result
- * was dated in the future, or a patient number has now been linked to a person. */
-MUST_USE enum status engine_quarantine_take_up(struct store_txn *txn, int64_t at_s);
-/* The laboratory systems, as "mllp:ADDRESS", from which the quarantine takes no more. */
-MUST_USE json_t *engine_quarantine_full(const struct engine *engine, struct store_txn *txn);
 
 /* Note in the transaction that a result came from this sender. */
 MUST_USE enum status engine_feed_note(struct network *network, struct store_txn *txn,

@@ -29,10 +29,6 @@ replay(struct network *network, struct store_txn *txn, uint64_t first, bool *era
         publisher_begin(&publisher, engine_publish_context(network), txn, network->pub.id);
     TRY(st);
     st = rebuild_from(&publisher, first, erased);
-    if (st == STATUS_OK && publisher.found_out) {
-        st = engine_quarantine_take_up(txn, engine_now_ms() / 1000);
-    }
-
     publisher_end(&publisher);
     if (st == STATUS_OK && *erased) {
         st = store_kv_put_u64(txn, SPACE_HOME, text_view(""), text_view(STORE_WIPE_NAME),
