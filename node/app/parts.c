@@ -46,7 +46,7 @@
     X(engine_incomplete_part) \
     X(engine_release_part) \
     X(engine_patient_grants_part) \
-    X(engine_impact_part) \
+    X(engine_oversight_part) \
     X(engine_cancelled_part) \
     X(engine_reading_part) \
     X(engine_intake_part) \
@@ -85,7 +85,6 @@
     X(engine_sample_part) \
     X(engine_sample_check_part) \
     X(engine_nightly_part) \
-    X(engine_oversight_part) \
     X(engine_figures_part) \
     X(engine_publish_part) \
     X(engine_outbox_part) \

@@ -57,7 +57,7 @@ def pages(stage: Stage, routes: set[str]) -> Iterator[Entry]:
     yield from crawl(stage.commission, [f"/commission/month/{MONTH}"], routes, kinds)
     yield from crawl(stage.official, [], routes, kinds)
     yield from crawl(stage.doctor, [order], routes, kinds)
-    for path in "/todo", "/state", "/network", "/oversight":
+    for path in "/todo", "/state", "/network", "/oversight", "/oversight/notices/1", "/oversight/decisions/1":
         yield f"GET {path} (regulator)", functools.partial(get, stage.commission, path)
     for path in "/today", "/today/after/added/1", "/tokens", "/sources", "/recalls":
         yield f"GET {path} (clinic)", functools.partial(get, stage.clinic, path)

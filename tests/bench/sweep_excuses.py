@@ -17,11 +17,10 @@ REASONS = {
         routes("GET", "/attachment/ /images/") | routes("POST", "/attachment /images /keep /fhir/ImagingStudy") | commands("images"),
     "it answers a task, finding or mishap that the network does not have":
         routes("POST", "/todo /todo/answers /todo/cancelled /todo/contradictions /todo/limits /todo/mappings /todo/requests /entry.proof /fork.proof /refused.note")
-        | routes("GET", "/commission/evidence/") | routes("POST", "/affairs/cases/")
+        | routes("GET", "/commission/evidence/ /todo/decisions/") | routes("POST", "/affairs/cases/")
         | commands("log drop, log fork, log retire pub, move, optout confirm, recall done, resume, restore, source dismiss, network link"),
     "it needs a database, a PACS or a receiver of alarms":
         routes("POST", "/setup/test") | commands("alarm, source add lis, source run"),
-    "it refuses a log above 15 MB, which a large hospital has": routes("GET", "/exchange-log /exchange-log/"),
     "it is another form of an entry that is timed":
         routes("GET", "/fhir/DiagnosticReport/_search") | routes("POST", "/fhir /fhir/Observation"),
     "it only hands out or takes one file, or a fixed text":

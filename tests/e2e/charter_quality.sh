@@ -41,7 +41,7 @@ out_has "by quality 2 of $NET, 2 recorded decisions would be weaker today, 0 of 
 out_has "h1 LAB.K decided 20"
 expect 1 --home "$A/h3" --json charter impact
 json "listed" "[x['item'] for x in o[:-1]] == ['LAB.K', 'LAB.K'] and {x['issuer'] for x in o[:-1]} == {'h1'} and
-    o[1]['leaf'] == $leaf and o[1]['origin'] == '$NET/h1/pub' and o[0]['before'] == 'must' and o[0]['after'] in ('barred', 'may', 'should', 'no_rule') and
+    o[0]['leaf'] == $leaf and o[0]['origin'] == '$NET/h1/pub' and o[0]['before'] == 'must' and o[0]['after'] in ('barred', 'may', 'should', 'no_rule') and
     'quality' in o[0]['reason'] and o[0]['outcome'] == 'none' and o[2]['count'] == 2 and o[2]['quality_version'] == 2" <"$work/out"
 for i in 0 1 2; do ! grep -rqF "$(card $i)" "$work/out" "$A/h3/serve.log" || fail "a patient stands in the list or the log"; done
 wait_status "$A/h3" 30 "n['impact']['count'] == 2 and any('2 recorded decisions relied on quality results' in x['text'] for x in n['alarms'])"
@@ -90,14 +90,28 @@ wait_until "the auditor gives back what the copy lacked" prints "3 recorded" --h
 out_has "3 recorded decisions would be weaker today, 1 of them recognized since"
 out_has "of 2 exchange logs)"
 expect 1 --home "$A/h3" --json charter impact
-json "both logs" "[(x['exch'], x['outcome']) for x in o[:-1]] == [('$old', 'none'), ('$old', 'none'), ('$old', 'recognized')] and o[-1]['logs'] == 2 and o[-1]['missing'] == []" <"$work/out"
+json "both logs" "[(x['exch'], x['outcome']) for x in o[:-1]] == [('$old', 'recognized'), ('$old', 'none'), ('$old', 'none')] and o[-1]['logs'] == 2 and o[-1]['missing'] == []" <"$work/out"
 # The regulator lists them of all members, with what the doctors did; of its own it has none.
 wait_status "$A/regulator" 60 "n['impact']['quality_version'] == 4 and n['impact']['count'] == 0"
 expect 0 --home "$A/regulator" charter impact
 expect 1 --home "$A/regulator" charter impact --all
 out_has "3 recorded decisions would be weaker today, 1 of them recognized since"
 expect 1 --home "$A/regulator" --json charter impact --all
-for _ in anew continued; do "$HUREN" --home "$A/regulator" audit oversight; done
-json "the page Oversight gets the same list" "sorted(map(str, o['impact'][:-1])) == sorted(str(json.loads(r)) for r in list(open('$work/out'))[:-1])" <"$A/regulator/audit/oversight"
-json "all" "[(x['exch'], x['outcome']) for x in o[:-1]] == [('$old', 'none'), ('$old', 'none'), ('$old', 'recognized')] and o[-1]['missing'] == []" <"$work/out"
+sed '$d' "$work/out" >"$work/continued"
+rm "$A"/regulator/audit/lists-1.*
+expect 1 --home "$A/regulator" --json charter impact --all
+sed '$d' "$work/out" | cmp - "$work/continued" || fail "a list from all entries differs"
+json "all" "[(x['exch'], x['outcome']) for x in o[:-1]] == [('$old', 'recognized'), ('$old', 'none'), ('$old', 'none')] and o[-1]['missing'] == []" <"$work/out"
+# A list that cannot be kept is no empty list: the command fails, and a task says so until it can.
+rm "$A"/regulator/audit/lists-1.*
+mkdir "$A/regulator/audit/lists-1.$NET"
+expect 2 --home "$A/regulator" --json recall overdue
+[ ! -s "$work/out" ] || fail "totals are printed without a list"
+expect 2 --home "$A/regulator" audit oversight
+try --home "$A/regulator" todo
+out_has "The exchange logs could not be read"
+rmdir "$A/regulator/audit/lists-1.$NET"
+expect 0 --home "$A/regulator" audit oversight
+try --home "$A/regulator" todo
+! grep -q "could not be read" "$work/out" || fail "the task stays"
 [ "$(grep -c 'relied on a quality result: h1 LAB.K decided' "$A/h3/serve.log")" -ge 2 ] || fail "the log of the daemon does not list them"

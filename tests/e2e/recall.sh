@@ -110,8 +110,8 @@ expect 0 --home "$A/regulator" verify "$work/notice.proof" --standing
 err_has "are ignored"
 expect 0 --home "$A/regulator" verify "$work/notice.proof"
 out_has "entry $entry of the log $exch"
-(. "$lib/clock.sh" && in_days 2 "$HUREN" --home "$A/regulator" audit oversight)
-json "the page Oversight lists it when it is due" "[(r['state'], r['institution'], r['leaf']) for r in o['recalls'][:-1]] == [('overdue', 'h3', 2)]" <"$A/regulator/audit/oversight"
+expect 1 --home "$A/h1" --json recall overdue --hours 0
+json "the issuer finds it too, and names its report" "[(r['state'], r['institution'], r['leaf'], bool(r['report_id'])) for r in o[:-1]] == [('overdue', 'h3', 2, True)]" <"$work/out"
 expect 0 --home "$A/regulator" recall overdue
 out_has "0 overdue, 0 not told, 0 unconfirmed, 1 waiting, 2 acknowledged"
 start h3
@@ -168,7 +168,7 @@ expect 1 --home "$A/h3" outcome "${decision%/*}/99999" recognized
 err_has "no such decision"
 expect 2 --home "$A/h3" recall lost
 stop h3
-expect 0 --home "$A/h3" recall overdue # without a daemon, and of its own log alone
+expect 0 --home "$A/h3" recall overdue --hours 0 # without a daemon, and it blames no issuer whose log it lacks
 out_has "exchange logs: 1"
 # The note, and every patient, stay out of the log and of what is printed.
 settle

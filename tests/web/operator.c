@@ -130,10 +130,12 @@ unmapped(struct cli *cli, bool only_newest)
 PLAIN(status)
 
 static int
-oversight(struct cli *cli, const char *name)
+oversight(struct cli *cli, enum oversight_list list, const char *network, uint64_t first)
 {
-    (void)cli;
-    return SERVE("oversight", name);
+    char number[24];
+    (void)cli, (void)network;
+    snprintf(number, sizeof number, "%llu", (unsigned long long)first);
+    return SERVE("oversight", list == OVERSIGHT_NOTICES ? "recalls" : "impact", number);
 }
 
 static int
@@ -501,14 +503,17 @@ test_one_failing_source_empties_no_page(void **state)
     answers[5] = (struct answer){
         "oversight|impact|", 0,
         "{\"exch\":\"yx/<h3>/exch\",\"entry\":17,\"issuer\":\"h1\",\"item\":\"<K>\"}\n"
-        "{\"logs\":1,\"gaps\":true}\n",
+        "{\"logs\":1,\"count\":401,\"missing\":[{}]}\n",
         ""};
     sign_in(LIVE_AUDITOR, cookie, proof);
     expect(ask("/oversight", cookie, "", NULL), 200, "the log &#60;x&#62;", "<u>");
     expect(ask("/oversight", cookie, "", NULL), 200, "name=number value=\"7\">", "<h2>/pub");
-    assert_null(strstr(said, "charter-impact")); /* The daemon reads no log for a page. */
     expect(ask("/oversight", cookie, "", NULL), 200, "name=entry value=\"17\">", "<h3>");
     expect(ask("/oversight", cookie, "", NULL), 200, "Some logs are incomplete", "<K>");
+    expect(ask("/oversight", cookie, "", NULL), 200, "/oversight/decisions/2", "Newer rows");
+    expect(ask("/oversight/decisions/3", cookie, "", NULL), 200, "Page 3 of 3", "Older rows");
+    assert_non_null(strstr(said, "oversight|impact|400"));
+    expect(ask("/oversight/decisions/0", cookie, "", NULL), 404, NULL, NULL);
     answers[0] = (struct answer){
         "oversight|recalls|", 1,
         "{\"state\":\"overdue\",\"issuer\":\"h1\",\"institution\":\"<i>2\",\"exch\":\"x\","

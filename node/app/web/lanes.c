@@ -47,9 +47,24 @@ posts_results(const struct live_request *request, enum live_role role)
            strrchr(request->path, '/') <= request->path + strlen("/fhir");
 }
 
+/* This question first brings a list up to date, which no physician should wait for. */
+static bool
+asks_for_overdue(const struct live_request *request, enum live_role role)
+{
+    if (role == LIVE_NOBODY || strcmp(request->path, "/api/v1/recall") != 0) {
+        return false;
+    }
+    json_auto_t *question =
+        json_loadb((const char *)request->body.bytes, request->body.count, 0, NULL);
+    return json_says(question, "action", "overdue");
+}
+
 enum live_lane
 lane_of_call(const struct live_request *request, enum live_role role)
 {
+    if (asks_for_overdue(request, role)) {
+        return LANE_PAGES;
+    }
     if (!posts_results(request, role)) {
         return LANE_DESK;
     }

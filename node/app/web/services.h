@@ -67,7 +67,6 @@
     X(office_decode) \
     X(office_workbook) \
     X(oversight_list) \
-    X(log_archive) \
     X(office_evidence) \
     X(repeats_deliver) \
     X(import_by_hand) \

@@ -24,16 +24,6 @@ reading_begin(struct reading *reading, const struct reading_kind *kind, struct n
     reading->sink = sink;
 }
 
-bool
-reading_is_under_way(const struct network *network, const struct reading_kind *kind)
-{
-    const struct reading *reading = network->engine->readings;
-    while (reading != NULL && (reading->kind != kind || reading->network != network)) {
-        reading = reading->next;
-    }
-    return reading != NULL;
-}
-
 static int
 by_age(const void *a, const void *b)
 {
@@ -102,11 +92,7 @@ read_some(struct reading *reading)
             reading->at = 0;
         }
         if (reading->log == reading->log_count) {
-            if (reading->kind->again == NULL || !reading->kind->again(reading)) {
-                return STATUS_NOT_FOUND;
-            }
-            reading->log = 0;
-            continue;
+            return STATUS_NOT_FOUND;
         }
         const struct reading_log *log = &reading->logs[reading->log];
         const uint64_t next =

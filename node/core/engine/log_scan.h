@@ -24,8 +24,6 @@ struct reading_kind {
     /* Process one entry.  If it cannot be decoded, `exchange` is NULL and `st` says why. */
     enum status (*take)(struct reading *reading, const struct reading_log *log,
                         struct view entry, const Hr__ExchEntry *exchange, enum status st);
-    /* Optional: return true to scan all logs once more. */
-    bool (*again)(struct reading *reading);
     /* Called at the end, with STATUS_OK if everything was read.  It must free `reading`. */
     void (*over)(struct reading *reading, enum status st);
 };
@@ -48,6 +46,5 @@ struct reading {
  * scan ends, `over` gets STATUS_UNAVAILABLE. */
 void reading_begin(struct reading *reading, const struct reading_kind *kind,
                    struct network *network, struct call_sink *sink);
-bool reading_is_under_way(const struct network *network, const struct reading_kind *kind);
 
 #endif

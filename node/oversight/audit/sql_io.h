@@ -9,7 +9,7 @@
 
 #include "node/core/home/file_io.h"
 
-enum { SQL_STATEMENTS_MAX = 32 };
+enum { SQL_STATEMENTS_MAX = 64 };
 
 struct sql {
     struct sqlite3 *db;

@@ -2,6 +2,7 @@
 import io
 import pathlib
 import re
+import shutil
 import urllib.parse
 import zipfile
 
@@ -11,13 +12,6 @@ from harness import HUREN
 from network import RI
 
 offices.HUREN, offices.ALLIANCE = HUREN, A
-
-
-class Clinic(offices.Office):
-    def __init__(self, role):
-        super().__init__("h2", role)
-        token = text("h2:h3", "token", "new", "--role", role).split()[0]
-        self.ask("/login", urllib.parse.urlencode({"token": token}).encode())
 
 
 def grounds(doctor, patient):
@@ -76,18 +70,16 @@ def results(doctor, auditor):
 
 
 def logs(auditor):
-    affairs = offices.Office("h2", "affairs")
-    assert "/exchange-log" in affairs.get("ledger").html
+    def export():
+        must("h2", "log", "tiles", "exch", work + "/tiles")
+        return pathlib.Path(shutil.make_archive(work + "/tiles", "zip", work + "/tiles")).read_bytes()
+
     need(lambda: size("regulator", "h2", "exch") == size("h2", "h2", "exch"), "the auditor lacks the log")
-    archive = affairs.ask("/exchange-log")
+    archive = export()
     while verdict(auditor, archive).endswith("that this node has"):  # The recall has added an entry meanwhile.
-        archive = affairs.ask("/exchange-log")
+        archive = export()
     said = verdict.page.text
-    assert "GET /exchange-log" in "".join(p.read_text() for p in pathlib.Path(home("h2")).glob("events-*"))
-    must("h2", "log", "tiles", "exch", work + "/tiles")
     files = zipfile.ZipFile(io.BytesIO(archive))
-    (packed,) = [files.read(name) for name in files.namelist() if name.startswith("tile/entries/")]
-    assert any(p.read_bytes().startswith(packed) for p in pathlib.Path(work, "tiles/tile/entries").glob("*/*")), "the command exports other entries"
     entries = files.read("checkpoint").split()[1].decode()
     assert f"Verified: Hospital 2 signed this log of {entries} entries, and none was altered or left out" in said
     pathlib.Path(work, "log.zip").write_bytes(archive)
@@ -101,12 +93,6 @@ def logs(auditor):
     assert verdict(auditor, changed.getvalue()).startswith("Not verified") and not run("regulator", "audit", "ledger")
     assert verdict(auditor, archive[:-30]).startswith("Not checked")
     assert verdict(auditor, text("h2", "log", "prove", "exch", 0).encode()) == "Verified: Hospital 2 wrote this entry into its log"
-
-    clinic = Clinic("affairs")
-    assert "/exchange-log" not in clinic.get("ledger").html
-    clinic.ask("/exchange-log", status=403)
-    for other in auditor, *(offices.Office("h2", role) for role in ("operator", "doctor", "commission")):
-        other.ask("/exchange-log", status=404)
 
 
 def ledger(commission):

@@ -25,9 +25,11 @@ night() { # CODE IMPROPER UNCOUNTED
         [ "$(grep -c '"finding"' "$work/out")" = "${group#* }" ] || fail "the ledger should have: $group"
     done
 }
-oversight() { # WHAT EXPRESSION
-    expect 0 "${r[@]}" audit oversight
-    json "$1" "$2" <"$A/regulator/audit/oversight"
+oversight() { # CODE WHAT EXPRESSION: o[0] counts what the worker has read, and the list follows.
+    expect 0 "${r[@]}" --json audit oversight
+    mv "$work/out" "$work/read"
+    expect "$1" "${r[@]}" --json recall overdue
+    cat "$work/read" "$work/out" | json "$2" "$3"
 }
 
 # -- one national pass for each of 123 items, of which HE sections are one ------------------------------
@@ -91,16 +93,18 @@ in_days 22 expect 1 "${r[@]}" --json audit find --all
 json "the full audit finds the same" "sorted(x['repeat']['counted'] for x in o[:-1]) == [False] * 3 + [True] * 2" <"$work/out"
 
 # -- Oversight ------------------------------------------------------------------------------------------
-in_days 22 oversight "the first run reads everything" "o['entries'] > 30 and len(o['recalls']) == 1"
+in_days 22 oversight 0 "the first run reads everything" "o[0]['entries'] > 30 and len(o) == 2"
 messages 1 1 --value 4.60 --status C >"$work/c.hl7"
 in_days 23 expect 0 --home "$A/h1" import "$work/c.hl7"
 in_days 23 drive h1 regulator
-in_days 23 oversight "the recall is not due yet" "len(o['recalls']) == 1"
-in_days 30 expect 1 "${r[@]}" --json recall overdue
-in_days 30 oversight "it equals the list from all logs" "o['entries'] < 10 and o['recalls'][0]['relied_at'] and o['recalls'][:-1] == [json.loads('$(head -1 "$work/out")')]"
+in_days 23 oversight 0 "the recall is not due yet" "o[0]['entries'] < 20 and len(o) == 2 and o[1]['waiting'] == 1"
+in_days 30 oversight 1 "it is due" "o[0]['entries'] < 10 and o[1]['relied_at'] and o[2]['overdue'] == 1"
+continued=$(head -1 "$work/out")
+rm "$A"/regulator/audit/lists-1.*
+in_days 30 oversight 1 "it equals the list from all logs" "o[0]['entries'] > 30 and o[1:-1] == [json.loads('$continued')]"
 in_days 30 drive h3 h1 regulator
-in_days 30 oversight "the recall is acknowledged" "len(o['recalls']) == 1"
-in_days 30 oversight "nothing is read again" "o['entries'] == 0"
+in_days 30 oversight 0 "the recall is acknowledged" "len(o) == 2 and o[1]['acknowledged'] == 1"
+in_days 30 oversight 0 "nothing is read again" "o[0]['entries'] == 0"
 
 # -- the export waits for the next closing, unless it is lost -------------------------------------------
 cp "$work/tables/logs.csv" "$work/logs.csv"

@@ -149,9 +149,9 @@ def test_the_ledger_groups_findings(commission):
 
 def test_the_daemon_makes_the_lists_of_oversight():
     auditor = Office("regulator", "auditor")
-    assert "is being made" in auditor.get("/oversight").text
     until("the daemon makes the lists", lambda: "is being made" not in auditor.get("/oversight").text, 90)
-    assert auditor.get("/oversight").text.count(f"Exchange logs checked: {rows(0, 'recall', 'overdue')[-1]['logs']}.") == 2
+    logs = rows(0, "recall", "overdue")[-1]["logs"]
+    assert auditor.get("/oversight").text.count(f"Exchange logs checked: {logs}.") == 2
 
 
 def test_a_clickhouse_cluster_gives_the_same_figures(net):

@@ -2,11 +2,9 @@
 # Goal: the offices of a hospital in two networks see one of them at a time, and a province sees its cities.
 # Method: it runs a province with two cities and a second network, and follows the links of their pages.
 """`county` is in both networks, `town` and its city's auditor `hs` only in hb, and `city` only in yc."""
-import io
 import os
 import pathlib
 import re
-import zipfile
 
 import pytest
 
@@ -95,9 +93,7 @@ def test_one_network_at_a_time(net, orders):
         assert counted == {str(heeded)} and row["heeded"] == heeded, (network, form.numbers, row)
         ledger = affairs.get(link(menu, '/affairs/ledger[^"]*'))
         assert ("improper repeats (cases" in ledger.text) == (network == "yc"), ledger.text
-        assert "ask the IT department to export it" in ledger.text and "huren " not in ledger.text, ledger.text
-        log = zipfile.ZipFile(io.BytesIO(affairs.ask(link(ledger, '/exchange-log[^"]*'))))
-        assert log.read("checkpoint").startswith(f"{network}/county/exch".encode())
+        assert "huren " not in ledger.text, ledger.text
     assert [row["heeded"] for row in net.run("county", "audit", "report", "--month", MONTH)] == [1, 1]
     assert net.run("county", "figures")[-1]["recognized"] == 1 and "counts the network hb" in net.last.stderr, net.last
     for network in HEEDED:

@@ -847,7 +847,7 @@ def crawl(user):
 
     waiting, kinds = ["/"] + [path for page in user.pages for path in page.links(r"/[^\"# >]*")], set()
     for path in waiting:
-        is_page = not re.search(r"^/(help|en$|zh$|exchange-log|root/|drive/file|govern/(draft|invitation)/)|\b(xlsx|csv|html|css|svg|crt|workbook|template|certificate)$", path)
+        is_page = not re.search(r"^/(help|en$|zh$|root/|drive/file|govern/(draft|invitation)/)|\b(xlsx|csv|html|css|svg|crt|workbook|template|certificate)$", path)
         if is_page and kind(path) not in kinds:
             kinds.add(kind(path))
             waiting += Page(user, path).links(r"/[^\"# >]*")

@@ -7,8 +7,7 @@
 #include "node/oversight/office/problems.h"
 #include "proto/day.h"
 
-enum { OVERDUE_S = 2 * DAY_S, LOG_MEGABYTES_MAX = 15 };
-static_assert(LOG_MEGABYTES_MAX * 1000000 < LIVE_BUNDLE_BYTES_MAX, "it can be uploaded");
+enum { OVERDUE_S = 2 * DAY_S };
 
 static const char *
 name_of(const struct office_view *view, const struct office_finding *finding)
@@ -236,63 +235,6 @@ audit_get(struct office *office)
 }
 
 /* ---- downloads ---- */
-
-static struct markup
-log_limit(struct office *office)
-{
-    return office_html(office,
-                       _("If it is larger than %d MB, ask the IT department to export it."),
-                       LOG_MEGABYTES_MAX);
-}
-
-/* Write a hospital's card that downloads the exchange log.  A hosted clinic does not get it,
- * because the log covers the host and all of its clinics. */
-void
-log_card(struct office *office)
-{
-    if (office->query.commission || office->turn->token.member[0] != '\0') {
-        return;
-    }
-    const struct markup url =
-        office->query.has_several
-            ? office_html(office, "/exchange-log/w.%s", office->query.network)
-            : TEXT("/exchange-log");
-    office_card(office, "screen", _("Exchange log for the regulator"), NOTHING, NOTHING);
-    page_html(&office->out,
-              "<p class=in>%s</p><p class=in>%p <span class=s>%p</span></p></section>",
-              _("It records this node's look-ups, answers and decisions, without names or ID "
-                "numbers."),
-              office_button(office, url, _("Download the exchange log"), false).html,
-              log_limit(office).html);
-}
-
-void
-log_get(struct office *office)
-{
-    struct turn *turn = office->turn;
-    char name[100 + NETWORK_CHARS_MAX];
-    if (!office_fetch(office, 0)) {
-        return;
-    }
-
-    struct site_reply reply = TURN_SERVICE(
-        turn, SITE_TEXT,
-        log_archive(turn->cli, office->query.network, (size_t)LOG_MEGABYTES_MAX * 1000000));
-    snprintf(
-        name, sizeof name, _("exchange-log-%s.zip"),
-        office_html(office, "%s%s%s", office->query.has_several ? office->query.network : "",
-                    office->query.has_several ? "-" : "", office_date(office->query.now_s).text)
-            .html);
-    if (reply.code == 0) {
-        turn_download(turn, "application/zip", name, reply.text, reply.size);
-        reply.text = NULL;
-    } else {
-        json_auto_t *why =
-            json_sprintf("%s%s%s", turn_reason(reply.why), _(". "), log_limit(office).html);
-        turn_say(turn, 422, json_string_value(why));
-    }
-    site_reply_free(&reply);
-}
 
 void
 evidence_get(struct office *office)

@@ -17,11 +17,11 @@ office_page reminder_get;
 office_page problems_get, problems_post;
 office_page uploads_get, uploads_post; /* the uploaded tables of names and prices */
 office_page audit_get;                 /* redirects /commission/audit to the ledger */
-office_page evidence_get, log_get, members_get;
+office_page evidence_get, members_get;
 
 /* The cards of the overview and of other pages.  Fetch the parts of office->view that a card
  * shows before calling it. */
-office_page figures_card, ranking_card, chart_card, answers_card, log_card;
+office_page figures_card, ranking_card, chart_card, answers_card;
 
 /* For the commission: when the audit last ran, and what it could not check. */
 office_page audit_put_state;

@@ -26,7 +26,6 @@ HANDLER(uploads_get)
 HANDLER(uploads_post)
 HANDLER(audit_get)
 HANDLER(evidence_get)
-HANDLER(log_get)
 HANDLER(members_get)
 
 static void
@@ -54,8 +53,6 @@ const struct route office_routes[] = {
     {ROUTE_GET, "/affairs/reminder/", AFFAIRS, run_reminder_get, NULL, NULL},
     {ROUTE_GET, "/affairs/ledger/", AFFAIRS, run_problems_get, NULL, NULL},
     {ROUTE_GET, "/affairs/tables/", AFFAIRS, run_uploads_get, NULL, NULL},
-    {ROUTE_GET, "/exchange-log", AFFAIRS, run_log_get, NULL, NULL},
-    {ROUTE_GET, "/exchange-log/", AFFAIRS, run_log_get, NULL, NULL},
     {ROUTE_POST, "/affairs/cases/", AFFAIRS, run_cases_post, NULL, NULL},
     {ROUTE_POST, "/affairs/form/", AFFAIRS, run_form_post, NULL, NULL},
     {ROUTE_UPLOAD, "/affairs/notice/", AFFAIRS, run_notice_post, NULL, NULL},

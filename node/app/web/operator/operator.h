@@ -63,6 +63,9 @@ void dictionary_post(struct turn *t);
 void dictionary_post_file(struct turn *t);
 /* Verify an uploaded file, and say what it proves. */
 void verification_post(struct turn *t);
+/* Show one page of a list of the page "Check evidence". */
+void oversight_notices_get(struct turn *t);
+void oversight_decisions_get(struct turn *t);
 /* Hand out the proof of a fork, that of an entry, and the signed text of a refused document. */
 void oversight_root(struct turn *t);
 void oversight_fork(struct turn *t);

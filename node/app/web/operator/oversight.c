@@ -3,8 +3,9 @@
 #include "proto/base.h"
 
 #include "crypto/line.h"
+#include "node/app/web/operator/list_pages.h"
 
-enum { ROWS_SHOWN = 200, TEXT_CHARS = 600 };
+enum { ROWS_SHOWN = OVERSIGHT_PAGE_ROWS, TEXT_CHARS = 600 };
 
 /* ---- proofs to download ---- */
 
@@ -73,52 +74,6 @@ put_list(struct page *p, const struct turn *t, const char *title, const json_t *
 {
     begin_card(p, title);
     put_rows(p, t, list, why, row);
-    page_html(p, "</section>");
-}
-
-/* A list that `huren audit oversight` has made.  Its last object has the totals. */
-static void
-put_prepared_rows(struct page *p, struct turn *t, const char *name, put_row *row)
-{
-    char *why;
-    json_auto_t *list =
-        turn_rows(TURN_SERVICE(t, SITE_OBJECTS, oversight_list(t->cli, name)), &why);
-    const size_t count = json_array_size(list);
-    if (count == 0 && why == NULL) {
-        page_html(p, "<p class=note>%s</p>",
-                  _("This list is being made from the logs. Open the page again later."));
-        return;
-    }
-    json_auto_t *totals = json_incref(json_array_get(list, count - 1));
-    (void)json_array_remove(list, count - 1);
-    put_rows(p, t, list, why, row);
-    free(why);
-    if (totals == NULL) {
-        return;
-    }
-    page_html(p, "<p class=note>");
-    if (json_number(totals, "more") > 0) {
-        page_html(p, _("And %zu more."), (size_t)json_number(totals, "more"));
-        page_html(p, " ");
-    }
-    page_html(p,
-              _("Exchange logs checked: %lld. Only an auditor's node has the logs of other "
-                "hospitals."),
-              json_number(totals, "logs"));
-    page_html(p, " %s %s",
-              json_flag(totals, "gaps")
-                  ? _("Some logs are incomplete on this node, so there may be more.")
-                  : "",
-              _("Last updated: "));
-    html_time(p, json_text(totals, "at"));
-    page_html(p, "</p>");
-}
-
-static void
-put_prepared(struct page *p, struct turn *t, const char *title, const char *name, put_row *row)
-{
-    begin_card(p, title);
-    put_prepared_rows(p, t, name, row);
     page_html(p, "</section>");
 }
 
@@ -208,6 +163,62 @@ put_impact(struct page *p, const struct turn *t, const json_t *o)
     put_proof(p, t, &entry_proof, o);
 }
 
+/* The lists that `huren audit oversight` keeps.  Their older rows are below `path`. */
+static const struct kept_list {
+    enum oversight_list list;
+    const char *path, *title;
+    put_row *row;
+} kept_notices = {OVERSIGHT_NOTICES, "/oversight/notices/",
+                  N_("Corrections that have not reached a hospital"), put_overdue},
+  kept_decisions = {OVERSIGHT_DECISIONS, "/oversight/decisions/",
+                    N_("Verdicts that relied on a quality assessment that has since changed"),
+                    put_impact};
+
+static void
+put_kept(struct page *p, struct turn *t, const struct kept_list *kept, uint64_t number)
+{
+    begin_card(p, _(kept->title));
+    struct list_page list = list_page_load(t, p, kept->list, NULL, number);
+    if (list.totals != NULL) {
+        if (json_number(list.totals, "count") == 0 || json_array_size(list.rows) > 0) {
+            put_rows(p, t, list.rows, NULL, kept->row);
+        }
+        page_html(p, "<p class=note>");
+        page_html(p,
+                  _("Exchange logs checked: %lld. Only an auditor's node has the logs of other "
+                    "hospitals."),
+                  json_number(list.totals, "logs"));
+        page_html(p, "</p>");
+        list_page_put_footer(p, &list, kept->path);
+    }
+    page_html(p, "</section>");
+    list_page_free(&list);
+}
+
+static void
+show_kept(struct turn *t, const struct kept_list *kept)
+{
+    struct page p = {0};
+    uint64_t number;
+    if (list_page_number(t, &number)) {
+        turn_begin(t, &p, _("Check evidence"));
+        put_kept(&p, t, kept, number);
+        turn_page(t, &p);
+    }
+}
+
+void
+oversight_notices_get(struct turn *t)
+{
+    show_kept(t, &kept_notices);
+}
+
+void
+oversight_decisions_get(struct turn *t)
+{
+    show_kept(t, &kept_decisions);
+}
+
 static void
 put_root(struct page *p, const struct turn *t, const json_t *root)
 {
@@ -256,14 +267,12 @@ oversight_put(struct turn *t, struct page *p, const json_t *none, const char *no
     (void)none, (void)nothing;
     put_question(p, t);
     put_roots(p, t);
-    put_prepared(p, t, _("Corrections that have not reached a hospital"), "recalls",
-                 put_overdue);
+    put_kept(p, t, &kept_notices, 1);
     put_forks(p, t);
     json_auto_t *list = turn_list(t, "charter", json_pack("{s:s}", "action", "refused"), &why);
     put_list(p, t, _("Refused charter documents"), list, why, put_refused);
     free(why);
-    put_prepared(p, t, _("Verdicts that relied on a quality assessment that has since changed"),
-                 "impact", put_impact);
+    put_kept(p, t, &kept_decisions, 1);
 }
 
 /* Answer with the bytes of a reply as a file, and release the reply. */

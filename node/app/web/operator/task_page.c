@@ -12,6 +12,18 @@ task_page_put_noted(struct page *page, const struct turn *turn, const json_t *ta
     }
 }
 
+/* The route of a page's further rows has a final slash. */
+static bool
+is_shown_here(const struct turn *turn, const json_t *task)
+{
+    const char *page = json_text(task, "page");
+    if (page[0] == '\0' || !text_begins(text_view(turn->route->path), page)) {
+        return false;
+    }
+    const char *rest = turn->route->path + strlen(page);
+    return strcmp(rest, "") == 0 || strcmp(rest, "/") == 0;
+}
+
 void
 task_page_show(struct turn *turn, const char *title, task_put *put)
 {
@@ -22,7 +34,7 @@ task_page_show(struct turn *turn, const char *title, task_put *put)
     turn_begin(turn, &page, title);
     html_why(&page, why);
     JSON_EACH (task, tasks) {
-        if (turn->session == NULL || !json_says(task, "page", turn->route->path)) {
+        if (turn->session == NULL || !is_shown_here(turn, task)) {
             continue;
         }
 

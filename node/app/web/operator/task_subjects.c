@@ -5,6 +5,7 @@
 
 #include "node/app/web/advice.h"
 #include "node/app/web/desk/desk_part.h"
+#include "node/app/web/operator/list_pages.h"
 #include "proto/json/json_set.h"
 
 /* Return the rows of an RPC in the task's network, or say why there are none.  Takes `args`. */
@@ -31,15 +32,35 @@ put_decision(const struct turn *turn, struct page *page, const json_t *row)
               phrase_item(&desk, json_text(row, "item")).text, json_text(row, "issuer_name"),
               json_text(words, "reason"));
     html_time(page, json_text(row, "at"));
-    page_html(page, "<td>%s<td>%s<td>%s", json_text(row, "encounter"), json_text(row, "person"),
-              json_says(row, "outcome", "recognized") ? _("Accepted") : _("Not accepted"));
+    page_html(page, "<td>%s<td>%s<td>", json_text(row, "encounter"), json_text(row, "person"));
+    if (json_says(row, "outcome", "recognized")) {
+        page_html(page, "<b>%s</b>", _("Accepted"));
+    } else {
+        page_html(page, "%s", _("Not accepted"));
+    }
+}
+
+/* Add the hospital's name, the physician and the visit to each row. */
+static void
+add_names(struct turn *turn, struct page *page, const json_t *task, json_t *rows)
+{
+    json_t *keys = json_array();
+    JSON_EACH (row, rows) {
+        json_array_append_new(keys, json_pack("{s:s,s:I,s:s}", "exch", json_text(row, "exch"),
+                                              "entry", json_number(row, "entry"), "issuer",
+                                              json_text(row, "issuer")));
+    }
+
+    json_auto_t *names =
+        load_rows(turn, page, task, "decision-names", json_pack("{s:o}", "rows", keys));
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        json_object_update(json_array_get(rows, i), json_array_get(names, i));
+    }
 }
 
 static void
-put_decisions(struct turn *turn, struct page *page, const json_t *task)
+put_decision_table(struct turn *turn, struct page *page, const json_t *rows)
 {
-    json_auto_t *rows =
-        load_rows(turn, page, task, "charter-impact", json_pack("{s:b}", "users", true));
     page_html(page,
               "<p>%s</p><table class=\"card stacked\"><thead><tr><th>%s<th>%s<th>%s<th>%s<th>%s"
               "<th>%s</thead>",
@@ -48,30 +69,33 @@ put_decisions(struct turn *turn, struct page *page, const json_t *task)
               _("Examination"), _("Hospital"), _("Used on"), _("Visit"),
               _("Physician's staff no."), _("Physician's decision"));
     JSON_EACH (row, rows) {
-        if (json_says(row, "outcome", "recognized")) {
-            put_decision(turn, page, row);
-        }
-    }
-    JSON_EACH (row, rows) {
-        if (json_has_text(row, "outcome") && !json_says(row, "outcome", "recognized")) {
-            put_decision(turn, page, row);
-        }
+        put_decision(turn, page, row);
     }
     page_html(page, "</table>");
+}
 
-    const json_t *totals = json_array_get(rows, json_array_size(rows) - 1);
-    const json_int_t omitted = json_number(totals, "count") - json_number(totals, "listed");
-    if (omitted > 0) {
-        page_html(page, "<p class=alert>");
-        page_html(page, _("%lld more are not shown."), omitted);
-        page_html(page, "</p>");
+static void
+put_decisions(struct turn *turn, struct page *page, const json_t *task)
+{
+    uint64_t number = 1;
+    (void)list_page_number(turn, &number); /* task_decisions_get has checked it. */
+    struct list_page list =
+        list_page_load(turn, page, OVERSIGHT_OWN_DECISIONS, json_text(task, "network"), number);
+    if (list.totals != NULL) {
+        add_names(turn, page, task, list.rows);
+        put_decision_table(turn, page, list.rows);
+        list_page_put_footer(page, &list, "/todo/decisions/");
     }
+    list_page_free(&list);
 }
 
 void
 task_decisions_get(struct turn *turn)
 {
-    task_page_show(turn, _("Decisions after a failed quality round"), put_decisions);
+    uint64_t number;
+    if (list_page_number(turn, &number)) {
+        task_page_show(turn, _("Decisions after a failed quality round"), put_decisions);
+    }
 }
 
 /* ---- reports of this hospital ---- */

@@ -20,9 +20,6 @@ void engine_recall_list(struct network *n, const json_t *args, struct call_sink 
 /* recall/daemon/recall_status.c: add the member `recalls` and its warnings to `status`. */
 void engine_recall_inspect(struct network *n, struct store_txn *txn, json_t *status);
 
-/* recall/daemon/recall_audit.c: read all exchange logs for recalls, a part in each turn. */
-void engine_recall_audit(struct network *n, const json_t *args, struct call_sink *sink);
-
 /* A time as JSON text; null for 0. */
 MUST_USE json_t *engine_recall_time(uint64_t at_ms);
 

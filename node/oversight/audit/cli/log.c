@@ -5,99 +5,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "node/core/commands/cli.h"
 #include "node/core/commands/files.h"
-#include "node/core/home/file_io.h"
-#include "node/core/home/file_label.h"
-#include "node/core/home/home_io.h"
 #include "node/core/net/call.h"
-#include "node/exchange/paper/folder.h"
-#include "node/oversight/audit/services.h"
+#include "node/oversight/audit/cli/log_export.h"
 #include "proto/json/json_read.h"
 #include "proto/text.h"
 #include "proto/words.h"
 
 cli_run cmd_log;
-
-struct tiles_sink {
-    struct cli *cli;
-    const char *folder;
-    uint64_t files;
-    long long left_out; /* entries after the newest checkpoint */
-    int exit_code;
-};
-
-/* What a file that was written before holds. */
-enum held { HELD_NOT, HELD_SAME, HELD_OTHER };
-
-static enum held
-compare_file(const char *path, struct view bytes)
-{
-    uint8_t *old;
-    size_t count;
-    char error[FILE_ERROR_CHARS];
-    struct stat info;
-    if (lstat(path, &info) != 0) {
-        return HELD_NOT;
-    }
-    if (file_read(path, bytes.count + 1, &old, &count, error) != STATUS_OK) {
-        return HELD_OTHER;
-    }
-    bool same = count == bytes.count && memcmp(old, bytes.bytes, count) == 0;
-    free(old);
-    return same ? HELD_SAME : HELD_OTHER;
-}
-
-/* Whether a head stands there that is of another log: its first line is the log's name. */
-static bool
-is_of_another(const char *path, struct view head)
-{
-    uint8_t *old;
-    size_t count;
-    char error[FILE_ERROR_CHARS];
-    if (file_read(path, NOTE_BYTES_MAX, &old, &count, error) != STATUS_OK) {
-        return false;
-    }
-    size_t name = strcspn((const char *)old, "\n") + 1;
-    bool other = name > head.count || memcmp(old, head.bytes, name) != 0;
-    free(old);
-    return other;
-}
-
-/* A log only grows, so a tile that was written once is right for ever.  After a failure nothing
- * more is written: the head, which comes last, must not promise what is not there. */
-static void
-tiles_blob(void *ctx, const char *name, struct view bytes)
-{
-    struct tiles_sink *s = ctx;
-    char path[4096], error[FILE_ERROR_CHARS];
-    bool head = strncmp(name, "tile/", 5) != 0; /* heads and receipts grow */
-    if (s->exit_code != 0 || strstr(name, "..") != NULL ||
-        (size_t)snprintf(path, sizeof path, "%s/%s", s->folder, name) >= sizeof path) {
-        return;
-    }
-    enum held held = file_make_folders(path) ? compare_file(path, bytes) : HELD_NOT;
-    const bool is_charter = text_begins(text_view(name), "charter/");
-    if (held == HELD_OTHER && !is_charter && (!head || is_of_another(path, bytes))) {
-        s->exit_code =
-            cli_error(s->cli, CLI_TROUBLE,
-                      "%s is of another log, or damaged: choose an empty folder", path);
-    } else if (held != HELD_SAME && file_write_own(path, bytes, 0600, 0, error) != STATUS_OK) {
-        s->exit_code = cli_error(s->cli, CLI_TROUBLE, "%s", error);
-    }
-    s->files++;
-}
-
-static void
-tiles_data(void *ctx, struct view json)
-{
-    struct tiles_sink *s = ctx;
-    json_t *o = json_loadb((const char *)json.bytes, json.count, 0, NULL);
-    s->left_out = json_number(o, "unsigned");
-    json_decref(o);
-}
 
 /* ---- log fork ---- */
 
@@ -172,65 +89,6 @@ print_blob(void *ctx, const char *name, struct view bytes)
     }
 }
 
-static int
-write_tiles(struct cli *cli, const char *folder, const struct call *call)
-{
-    struct tiles_sink s = {.cli = cli, .folder = folder};
-    if (home_io_is_home(folder)) {
-        return cli_error(cli, CLI_TROUBLE, "%s is a data directory: choose an empty folder",
-                         folder);
-    }
-    struct call_sink sink = {.ctx = &s, .data = tiles_data, .blob = tiles_blob};
-    int exit_code = call_run_sink(cli, call, &sink);
-    exit_code = s.exit_code != 0 ? s.exit_code : exit_code;
-    const struct file_label label = file_label(folder);
-    if (exit_code == CLI_YES && cli->json) {
-        cli_answer_new(
-            cli, json_pack("{s:s,s:I}", "folder", label.text, "files", (json_int_t)s.files));
-    } else if (exit_code == CLI_YES) {
-        cli_print(cli, "%lld files in %s\n", (long long)s.files, label.text);
-    }
-    if (exit_code == CLI_YES && s.left_out > 0) {
-        cli_error(cli, CLI_YES,
-                  "unsigned entries that were left out: %lld; huren help log says when they "
-                  "are signed",
-                  s.left_out);
-    }
-    return exit_code;
-}
-
-struct archive_sink {
-    struct folder folder;
-    enum status trouble;
-};
-
-static void
-archive_blob(void *ctx, const char *name, struct view bytes)
-{
-    struct archive_sink *s = ctx;
-    THEN(s->trouble, strlen(name) < ZIP_NAME_CHARS ? STATUS_OK : STATUS_TOO_BIG);
-    THEN(s->trouble, folder_add(&s->folder, name, bytes));
-}
-
-int
-log_archive(struct cli *cli, const char *network, size_t bytes_max)
-{
-    struct archive_sink s = {.trouble = STATUS_OK};
-    struct call_sink sink = {.ctx = &s, .blob = archive_blob};
-    json_auto_t *args = json_pack("{s:s,s:s,s:s*,s:I}", "what", "tiles", "log", "exch",
-                                  "network", network, "bytes_max", (json_int_t)bytes_max);
-    int code = call_run_sink(cli, &(struct call){.command = "log", .args = args}, &sink);
-    THEN(s.trouble, folder_end(&s.folder));
-    if (code == CLI_YES && s.trouble != STATUS_OK) {
-        code = cli_error(cli, CLI_TROUBLE, "%s", status_text(s.trouble));
-    } else if (code == CLI_YES) {
-        (void)fwrite(s.folder.bytes, 1, s.folder.count, cli->bytes);
-    }
-    free(s.folder.bytes);
-    free(s.folder.zip.directory);
-    return code;
-}
-
 static void
 show_retired(struct cli *cli, const json_t *o, void *ctx)
 {
@@ -301,8 +159,7 @@ cmd_log(struct cli *cli, int argc, char **argv)
         exit_code =
             cli_error(cli, CLI_TROUBLE, "%s is not an index: give a number from 0", argv[3]);
     } else {
-        exit_code =
-            tiles ? write_tiles(cli, argv[3], &call) : call_run_sink(cli, &call, &print);
+        exit_code = tiles ? log_export(cli, argv[3], &call) : call_run_sink(cli, &call, &print);
     }
     json_decref(args);
     return exit_code;

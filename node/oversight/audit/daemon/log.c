@@ -1,4 +1,5 @@
-/* audit/daemon/log.c: the call `log`: sends logs in published formats, as files.
+/* audit/daemon/log.c: the call `log`: sends the heads, proofs and keys of logs in published
+ * formats.  For an export it sends all files but the tiles (cli/log_export.h).
  * If witnesses have cosigned only an earlier checkpoint, an export has that one too, as
  * checkpoint.cosigned.  Its verifier uses the same tiles, and ignores the later entries. */
 #include <inttypes.h>
@@ -8,7 +9,6 @@
 
 #include "crypto/base64.h"
 #include "crypto/tlog/origin.h"
-#include "crypto/tlog/tile.h"
 #include "crypto/tlog/tlogproof.h"
 #include "node/core/charter/build.h"
 #include "node/core/engine/engine.h"
@@ -30,7 +30,6 @@ struct head {
 struct asked_log {
     struct store_log row;
     const struct own_log *own; /* NULL: it is another member's, or was given up */
-    uint64_t bytes_max;        /* of its tiles; 0: there is no limit */
     struct head newest;
     struct head cosigned;           /* the newest that witnesses signed; may be the same */
     uint8_t joined[NOTE_BYTES_MAX]; /* memory of `newest` */
@@ -156,69 +155,7 @@ send_proof(const struct store_log *log, struct store_txn *txn, struct view note_
     return st;
 }
 
-/* ---- tiles ---- */
-
-static enum status
-send_tile(const struct store_log *log, struct store_txn *txn, const struct tile *tile,
-          struct call_sink *sink)
-{
-    char path[TILE_PATH_BYTES_MAX];
-    struct view bytes;
-    enum status st =
-        store_tile_get(txn, log->id, tile->level, tile->index, tile->width, &bytes);
-    if (st == STATUS_OK) {
-        tile_path(tile, path);
-        sink->blob(sink->ctx, path, bytes);
-    }
-    return st;
-}
-
-static enum status
-send_bundle(const struct store_log *log, struct store_txn *txn, const struct tile *tile,
-            uint8_t *out, size_t max, struct call_sink *sink)
-{
-    char path[TILE_PATH_BYTES_MAX];
-    struct view entry;
-    size_t used = 0;
-    enum status st = STATUS_OK;
-    for (unsigned i = 0; st == STATUS_OK && i < tile->width; i++) {
-        st = store_entry_get(txn, log->id, tile->index * TILE_HASHES + i, &entry);
-        st = st == STATUS_OK ? tile_bundle_add(entry, out, max, &used) : st;
-    }
-    if (st == STATUS_OK) {
-        tile_entries_path(tile->index, tile->width, path);
-        sink->blob(sink->ctx, path, (struct view){out, used});
-    }
-    return st;
-}
-
-/* Send the tiles and entry bundles of the tree that this head signs, then the head itself. Full
- * tiles are the same for every head: those of a second one are not sent again. */
-static enum status
-send_tiles(const struct store_log *log, struct store_txn *txn, const struct head *head,
-           bool again, const char *name, struct call_sink *sink)
-{
-    size_t room = TILE_HASHES * (ENTRY_BYTES_MAX + 2);
-    uint8_t *out = xmalloc(room);
-    enum status st = STATUS_OK;
-    uint64_t hashes = head->size;
-    for (unsigned level = 0; st == STATUS_OK && hashes > 0; level++) {
-        for (uint64_t i = again ? hashes / TILE_HASHES : 0;
-             st == STATUS_OK && i * TILE_HASHES < hashes; i++) {
-            struct tile tile = {level, i, tile_width(level, i, head->size)};
-            st = send_tile(log, txn, &tile, sink);
-            if (st == STATUS_OK && level == 0 && !again) {
-                st = send_bundle(log, txn, &tile, out, room, sink);
-            }
-        }
-        hashes /= TILE_HASHES;
-    }
-    if (st == STATUS_OK) {
-        sink->blob(sink->ctx, name, head->note);
-    }
-    free(out);
-    return st;
-}
+/* ---- what an export has besides its tiles ---- */
 
 /* Send the heads of their exchange logs that other members gave this home as receipts: an
  * auditor who gets only folders learns from them what the others' logs must hold. */
@@ -326,20 +263,6 @@ send_witnesses(const struct network *n, struct call_sink *sink)
 
 /* ---- the call ---- */
 
-/* Would the entries and their hashes take more bytes?  This reads no more than that. */
-static bool
-is_larger(const struct asked_log *log, struct store_txn *txn, uint64_t bytes_max)
-{
-    struct view entry;
-    uint64_t bytes = 0;
-    for (uint64_t i = 0; bytes <= bytes_max && i < log->newest.size &&
-                         store_entry_get(txn, log->row.id, i, &entry) == STATUS_OK;
-         i++) {
-        bytes += entry.count + 2 + HASH_BYTES;
-    }
-    return bytes > bytes_max;
-}
-
 static enum status
 answer(const struct network *n, struct store_txn *txn, const char *what, uint64_t index,
        struct asked_log *log, struct call_sink *sink)
@@ -363,24 +286,20 @@ answer(const struct network *n, struct store_txn *txn, const char *what, uint64_
         sink->blob(sink->ctx, "checkpoint", log->newest.note);
         return STATUS_OK;
     }
-    if (log->bytes_max != 0 && is_larger(log, txn, log->bytes_max)) {
-        return STATUS_TOO_BIG;
-    }
     const bool is_exch = origin_parse(log->row.origin, &o) == STATUS_OK && o.log == ORIGIN_EXCH;
     if (is_exch) {
         send_receipts(n, txn, sink);
+        send_charter(n->charter, sink);
     }
     if (log->row.size > log->newest.size) {
         engine_answer(sink, json_pack("{s:I}", "unsigned",
                                       (json_int_t)(log->row.size - log->newest.size)));
     }
-    st = send_tiles(&log->row, txn, &log->newest, false, "checkpoint", sink);
-    if (st == STATUS_OK && is_exch) {
-        send_charter(n->charter, sink);
+    if (apart) {
+        sink->blob(sink->ctx, "checkpoint.cosigned", log->cosigned.note);
     }
-    return st == STATUS_OK && apart
-               ? send_tiles(&log->row, txn, &log->cosigned, true, "checkpoint.cosigned", sink)
-               : st;
+    sink->blob(sink->ctx, "checkpoint", log->newest.note);
+    return STATUS_OK;
 }
 
 /* Tell why nothing was sent of `log`. */
@@ -418,7 +337,6 @@ engine_log_call(struct network *n, const struct call *call, struct call_sink *si
         return;
     }
     struct asked_log *log = xcalloc(1, sizeof *log);
-    log->bytes_max = (uint64_t)json_number(call->args, "bytes_max");
     enum status st = store_begin_read(n->engine->store, &txn);
     if (st != STATUS_OK) {
         engine_fail(sink, CALL_LOG, "{s:s,s:i}", "log", name, "why", (int)st);

@@ -2,33 +2,40 @@
  * facts which no longer hold. */
 #include <string.h>
 
-#include "node/core/net/call.h"
+#include "node/oversight/audit/cli/oversight.h"
+#include "node/oversight/audit/impact.h"
 #include "node/oversight/authority/cli/charter.h"
+#include "proto/json/json_printable.h"
 #include "proto/words.h"
 
-enum { AFTER_MOST = 20 /* rows after an adoption */ };
+/* An adoption shows so many rows, and waits for no more than a few seconds of reading. */
+enum { AFTER_ROWS = 20, AFTER_ENTRIES = 500 * 1000 };
 
 struct impact_shown {
-    json_t *rows;
+    struct cli *cli;
     bool after; /* true: the list follows an adoption */
+    json_t *totals;
 };
 
-static void
-show_row(struct cli *cli, const json_t *o)
+static bool
+is_for_program(const struct cli *cli)
 {
-    const json_t *words = json_object_get(o, words_english() ? "en" : "zh");
-    const char *outcome = json_text(o, "outcome");
-    cli_print(
-        cli,
-        "  %s %s decided %s under %s: %s, today %s (%s); result %s leaf %lld; outcome: %s; "
-        "entry %lld of %s\n",
-        json_text(o, "issuer"), json_text(o, "item"), json_text(o, "at"), json_text(o, "pack"),
-        json_text(words, "before"), json_text(words, "after"), json_text(words, "reason"),
-        json_text(o, "origin"), json_number(o, "leaf"),
-        strcmp(outcome, "none") == 0         ? _("none")
-        : strcmp(outcome, "recognized") == 0 ? _("recognized")
-                                             : _("repeated"),
-        json_number(o, "entry"), json_text(o, "exch"));
+    return cli->json || cli->answers != NULL;
+}
+
+static void
+show_row(void *ctx, json_t *row)
+{
+    const struct impact_shown *s = ctx;
+    if (is_for_program(s->cli)) {
+        cli_answer(s->cli, row);
+        return;
+    }
+
+    char line[IMPACT_LINE_CHARS];
+    json_auto_t *printable = json_printable(row);
+    impact_line(printable, line);
+    fprintf(s->cli->out, "  %s\n", line);
 }
 
 static void
@@ -46,12 +53,14 @@ show_missing(struct cli *cli, const json_t *gap)
     }
 }
 
+/* People read the totals first, and programs last. */
 static void
-show_totals(struct cli *cli, const json_t *o, const struct impact_shown *s)
+show_totals(void *ctx, const json_t *totals)
 {
-    const json_t *missing = json_object_get(o, "missing");
-    size_t rows = json_array_size(s->rows);
-    if (s->after && json_number(o, "count") == 0) {
+    struct impact_shown *s = ctx;
+    struct cli *cli = s->cli;
+    const json_t *o = s->totals = json_printable(totals);
+    if (is_for_program(cli) || (s->after && json_number(o, "count") == 0)) {
         return;
     }
     cli_print(
@@ -63,12 +72,23 @@ show_totals(struct cli *cli, const json_t *o, const struct impact_shown *s)
                  "of them recognized since (%lld entries of %lld exchange logs)\n"),
         json_number(o, "quality_version"), json_text(o, "network"), json_number(o, "count"),
         json_number(o, "recognized"), json_number(o, "entries"), json_number(o, "logs"));
-    for (size_t i = 0; i < rows && (!s->after || i < AFTER_MOST); i++) {
-        show_row(cli, json_array_get(s->rows, i));
+}
+
+static void
+show_end(const struct impact_shown *s)
+{
+    struct cli *cli = s->cli;
+    const json_t *o = s->totals, *missing = json_object_get(o, "missing");
+    if (is_for_program(cli)) {
+        cli_answer(cli, o);
+        return;
     }
-    if (s->after && json_number(o, "count") > AFTER_MOST) {
+    if (s->after && json_number(o, "count") == 0) {
+        return;
+    }
+    if (s->after && json_number(o, "count") > AFTER_ROWS) {
         cli_print(cli, "  and %lld more: huren charter impact\n",
-                  json_number(o, "count") - AFTER_MOST);
+                  json_number(o, "count") - AFTER_ROWS);
     }
     if (json_number(o, "untold") > 0) {
         cli_print(cli, "of %lld decisions the pack of the time is not here\n",
@@ -79,25 +99,27 @@ show_totals(struct cli *cli, const json_t *o, const struct impact_shown *s)
     }
 }
 
-/* The rows come first, then the totals. */
-static void
-show(struct cli *cli, const json_t *o, void *ctx)
+static int
+list_decisions(struct cli *cli, const char *network, enum lists_scope scope, bool after)
 {
-    struct impact_shown *s = ctx;
-    if (json_object_get(o, "quality_version") == NULL) {
-        json_array_append(s->rows, (json_t *)(uintptr_t)o);
-    } else {
-        show_totals(cli, o, s);
+    struct impact_shown s = {.cli = cli, .after = after};
+    const struct lists_reader reader = {.count = after ? AFTER_ROWS : UINT64_MAX,
+                                        .totals = show_totals,
+                                        .row = show_row,
+                                        .ctx = &s};
+    const int exit_code =
+        oversight_decisions(cli, network, scope, after ? AFTER_ENTRIES : UINT64_MAX, &reader);
+    if (exit_code != CLI_TROUBLE) {
+        show_end(&s);
     }
+    json_decref(s.totals);
+    return exit_code;
 }
 
 void
 charter_impact_after(struct cli *cli, const char *network)
 {
-    struct impact_shown s = {.rows = json_array(), .after = true};
-    (void)call_run_shown(cli, "charter-impact", json_pack("{s:s}", "network", network), show,
-                         &s);
-    json_decref(s.rows);
+    (void)list_decisions(cli, network, LISTS_OWN, true);
 }
 
 int
@@ -113,9 +135,5 @@ cmd_charter_impact(struct cli *cli, int argc, char **argv)
     if (argc != 1) {
         return cli_error(cli, CLI_TROUBLE, "'%s' is not understood", argv[1]);
     }
-    struct impact_shown s = {.rows = json_array()};
-    int exit_code =
-        call_run_shown(cli, "charter-impact", cli_arguments(cli, options), show, &s);
-    json_decref(s.rows);
-    return exit_code;
+    return list_decisions(cli, network, all ? LISTS_ALL : LISTS_OWN, false);
 }

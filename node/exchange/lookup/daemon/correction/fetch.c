@@ -367,13 +367,8 @@ static void
 recall_call(struct network *network, const struct call *call, struct call_sink *sink)
 {
     struct correction_fetch *fetch = fetch_state_of(network);
-    if (json_says(call->args, "what", "overdue") && json_has_text(call->args, "member")) {
-        engine_fail(sink, CALL_OPTION, "{s:s,s:s}", "option", "--member", "why",
-                    _("only the host can do this, because it concerns the whole node"));
-    } else if (json_says(call->args, "what", "overdue")) {
-        engine_recall_audit(network, call->args, sink);
-    } else if (network->engine->daemon || fetch->network == NULL || fetch->waiting != NULL ||
-               network->charter == NULL) {
+    if (network->engine->daemon || fetch->network == NULL || fetch->waiting != NULL ||
+        network->charter == NULL) {
         engine_recall_list(network, call->args, sink);
     } else {
         fetch->waiting_args = call->args;
