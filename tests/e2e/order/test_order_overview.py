@@ -378,14 +378,16 @@ def no_row_repeats_a_banner(net, rows, _):
 
 
 @case
-def unnamed_reports_of_one_day_share_a_row(net, rows, patient):
+def laboratory_reports_of_one_day_share_a_row(net, rows, patient):
     for number, name in enumerate(TESTS):
         measured(rows, patient, 3, name, 报告单号=f"D{patient.serial}-{number}")
     measured(rows, patient, 4, "钾")
     examined(rows, patient, 3, "胸部CT平扫", "未见异常。")
     yield
-    for line, titles in ("腹部彩超", ["胸部CT平扫", "4 份报告", "报告（1 项）"]), (UNKNOWN, ["胸部CT平扫", *TESTS, "钾"]):
-        assert sorted(re.findall("<p class=recent>.*?<button[^>]*>(.*?)<", net.order("h2", patient, [line]).html)) == sorted(titles), line
+    groups = {"血常规", "肝功能", "肾功能", "电解质"}
+    for line, expected in ("腹部彩超", [{"胸部CT平扫"}, groups, {"电解质"}]), (UNKNOWN, [{name} for name in ("胸部CT平扫", *TESTS, "钾")]):
+        titles = re.findall("<p class=recent>.*?<button[^>]*>(.*?)<", net.order("h2", patient, [line]).html)
+        assert sorted(sorted(title.split("、")) for title in titles) == sorted(map(sorted, expected)), line
 
 
 @case
@@ -500,7 +502,7 @@ def random_history(net, rows, patient):
         at = dice.randrange(len(name))
         return name[:at] + "".join(dice.sample("戊己庚辛壬癸", 3)) + name[at + 1:] if dice.random() < 0.25 else name
 
-    marks, newest = {}, {}
+    marks, newest, draws = {}, {}, {}
     for days in sorted(dice.sample([2, 3, 5, 7, 8, 15, 22, 30, 31, 60, 90, 91], dice.randint(1, 9)), reverse=True):
         kind = dice.choice(["laboratory"] * 4 + ["examination"] * 2 + ["sensitive"])
         if kind == "sensitive":
@@ -517,6 +519,7 @@ def random_history(net, rows, patient):
             marks.setdefault(days, []).append(mark)
             if spelled == name:
                 newest[name] = days, level, mark
+                draws[mark] = name
     wanted = {name: dice.choice([name, TESTS[name].panel]) if name in TESTS else name for name in dice.sample([*TESTS, *EXAMINATIONS], dice.randint(1, 3))}
     lines = [garbled(line) for line in wanted.values()]
     yield
@@ -524,11 +527,13 @@ def random_history(net, rows, patient):
     dangers = [mark for name, (days, level, mark) in newest.items()
                if (wanted.get(name) in lines and days <= dict(normal=0, abnormal=7, words=7, critical=90)[level]) or (has_unknown and level == "critical" and days <= 30)]
     recent = {days for days in marks if days <= 30}
+    in_trend = {mark for mark, name in draws.items() if name in TESTS and {name, TESTS[name].panel} & set(lines)}
     for more in CIRCUMSTANCES:
         order = net.order("h2", patient, lines, **more)
         about = patient.serial, lines, more, marks, dangers, order.text
         unshown = {days for days in marks if not all(mark in order.text for mark in marks[days])}
-        assert unshown & recent <= set(listed(order.html)) <= recent and "HIV" not in order.html, about
+        to_list = {days for days in unshown & recent if not all(mark in order.text or mark in in_trend for mark in marks[days])}
+        assert to_list <= set(listed(order.html)) <= recent and "HIV" not in order.html, about
         assert len(unshown - recent) <= older(order) <= len(set(marks) - recent), about
         assert order.launched["reports"] == len(recent) and (order.launched["show"] or not recent), about
         assert all(order.launched["interrupt"] and mark in order.text for mark in dangers), about
