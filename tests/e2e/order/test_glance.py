@@ -89,5 +89,5 @@ def test_other_reports_are_named_by_their_group_and_oncology_gets_the_blood_coun
     assert listed.count("血常规") == 2 and "沉降率" in listed and "报告（1 项）" in listed and not re.search("激素|电解质|57", listed), listed
     verdicts = logged(net, patient)[1]
     listed = below(net.order("h2", patient, ["胸部CT平扫"], department="19"))
-    assert listed.count("血常规") == 1 and re.search("168.*最低.*57", listed) and listed.count("电解质") == 2, listed
+    assert listed.count("血常规") == 1 and re.search("3 天前.*168.*最低.*57", listed) and listed.count("电解质") == 2, listed
     assert logged(net, patient)[1] == verdicts

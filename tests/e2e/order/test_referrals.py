@@ -332,7 +332,7 @@ def test_the_reports_of_a_specimen_form_one_block(net, number, heading):
 
     page = net.order("h2", patient, ["钾"], department="19")
     assert printed_conclusions(page) == CONCLUSIONS[bool(number):], "a paraffin report hides what is surely its frozen section"
-    assert page.text.count("看原报告") == 1 and ("可能出自同一标本" in page.text) != bool(number), page.text
+    assert page.text.count("看原报告") == 1 and "无法确定" not in page.text and ("可能出自同一标本" in page.text) != bool(number), page.text
     assert printed_conclusions(press(page, "/all")) == CONCLUSIONS and heading in page.text, page.text
 
 

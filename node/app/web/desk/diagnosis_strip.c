@@ -46,14 +46,15 @@ put_words(struct strip *strip, const struct order_row *row)
     return is_whole;
 }
 
-/* The strip has each later report itself, so it omits the caveats that quote one. */
+/* The strip has each later report itself, so it omits the caveats about one. */
 static void
 put_warnings(struct strip *strip, const struct order_row *row, json_t *seen)
 {
     const struct desk *desk = strip->desk;
     CAVEATS_EACH (caveat, row->caveats) {
         const bool is_warning = caveat->against && caveat->severity >= CAVEAT_WARNING;
-        if (!is_warning || caveat->newer != NULL || !desk_is_printed(caveat) ||
+        const bool is_of_later = caveat->newer != NULL || caveat->kind == CAVEAT_KIND_unmatched;
+        if (!is_warning || is_of_later || !desk_is_printed(caveat) ||
             !desk_first_time(seen, caveat->text)) {
             continue;
         }

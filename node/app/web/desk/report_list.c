@@ -419,12 +419,23 @@ is_left_to_strip(const struct desk *desk, const Hr__Answer__Listed *listed)
 static void
 put_blood_count(const struct report_list *list)
 {
-    const struct order_rows draws = unordered_count_rows(list->desk->a, &list->fetched);
-    if (draws.count > 0) {
-        page_html(list->desk->p, "<li><span class=name>%s</span><div class=what>",
+    const struct desk *desk = list->desk;
+    const struct order_rows draws = unordered_count_rows(desk->a, &list->fetched);
+    const struct order_row *newest = NULL;
+    ROWS_EACH (row, draws) {
+        newest = newest == NULL || row->at_ms > newest->at_ms ? row : newest;
+    }
+
+    if (newest != NULL) {
+        page_html(desk->p,
+                  "<li><span class=name>%s</span><div class=what><p class=recent><span>",
                   _("Blood count elsewhere"));
-        (void)value_table_put_unordered(list->desk, draws);
-        page_html(list->desk->p, "</div>");
+        desk_age(desk, newest->examined_at);
+        page_html(desk->p, "</span><span>%s</span>", newest->issuer_name);
+        desk_button(desk, "/all", 0, _("Read the report"));
+        page_html(desk->p, "</p>");
+        (void)value_table_put_unordered(desk, draws);
+        page_html(desk->p, "</div>");
     }
     free(draws.at);
 }
