@@ -445,6 +445,17 @@ test_a_newer_value_that_accept_does_not_take_never_folds(void **)
 }
 
 static void
+test_no_summary_calls_a_value_normal_that_may_be_another_patients(void **)
+{
+    recovered_count();
+    platelets("199", 20, "{" PAST ",'identity_in_doubt':'name differs'}");
+    launch();
+    shows("", ">199</span>", 1);
+    shows("", "</table><details>", 1);
+    shows("", "All within", 0);
+}
+
+static void
 test_the_warning_line_has_the_first_caveat_each_note_and_the_other_labels(void **)
 {
     item("LAB.K", NULL);
@@ -1319,6 +1330,7 @@ main(void)
         TEST(test_a_critical_value_stays_although_a_lower_one_was_not_flagged),
         TEST(test_a_low_is_shown_although_the_newest_count_lacks_its_test),
         TEST(test_a_newer_value_that_accept_does_not_take_never_folds),
+        TEST(test_no_summary_calls_a_value_normal_that_may_be_another_patients),
         TEST(test_the_warning_line_has_the_first_caveat_each_note_and_the_other_labels),
         TEST(test_a_shared_reason_stands_once_and_the_button_counts_the_open_rows),
         TEST(test_the_button_does_not_promise_to_drop_a_partly_covered_panel),

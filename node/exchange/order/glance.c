@@ -107,7 +107,9 @@ place_alone(const struct line *line, struct glance_value *value)
                                is_passed_over(line, value->entry);
     const bool is_plain =
         !row->abnormal && row->side == SIDE_INSIDE && row->details->blood_traits == 0;
-    const bool is_notable = is_current && (!is_plain || has_moved(line, row));
+    const bool is_unusable =
+        value->entry->role != ROLE_OFFERED && (row->void_value || row->in_doubt);
+    const bool is_notable = is_current && (!is_plain || is_unusable || has_moved(line, row));
     value->never_folds = is_current ? row->critical || needs_reading
                                     : row->critical && glance_is_of_draw(line, row);
     value->place = value->never_folds || is_notable ? GLANCE_OPEN : GLANCE_FOLDED;

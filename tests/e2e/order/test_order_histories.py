@@ -124,8 +124,8 @@ def check_history(his, browser, phase, patient: int) -> int:
     for (name, tests), line in zip(PANELS.items(), lines, strict=True):
         assert line.source <= 1, ("a line has one time and hospital", line)
         assert line.choice != "repeat" or "应当互认" not in line.text, ("a preselected repeat has no verdict beside it", line)
-        highest = {max(r.values.get(code, 0) for r in reports) for code in tests}
-        assert set(line.past) <= highest, ("a past value is its test's worst", (patient, line))
+        extremes = {worst((r.values[code] for r in reports if code in r.values), default=0) for code in tests for worst in (min, max)}
+        assert set(line.past) <= extremes, ("a past value is its test's worst", (patient, line))
         for value, source in line.current:
             report = current.get(value)
             assert report, ("no superseded value is shown as current", (patient, name, value, line.text))

@@ -119,7 +119,6 @@ put_other_draws(const struct desk *desk, const struct glance *glance,
             page_html(desk->p, " <span class=tag>%s</span>",
                       desk_why_beside(glance->line, value->entry));
         }
-        desk_against_issuer(desk, value->row);
         page_html(desk->p, "</span> ");
     }
 }

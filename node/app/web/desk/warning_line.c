@@ -1,6 +1,7 @@
 #include "node/app/web/desk/warning_line.h"
 
 #include "node/app/web/desk/desk_part.h"
+#include "node/exchange/lookup/answer/text.h"
 #include "proto/list.h"
 #include "proto/memory.h"
 
@@ -149,6 +150,39 @@ add_with_names(struct warning_line *warnings, const struct desk *desk,
            is_of_all || names_itself ? "" : names.text);
 }
 
+/* Return what the rules have against the issuer of a value that stands beside the offered ones,
+ * or "".  The decision column tells that of the others. */
+static const char *
+against_issuer(const struct glance *glance, const struct glance_value *value)
+{
+    const struct line *line = glance->line;
+    const struct order_row *row = value->row,
+                           *head = line->lead != NULL ? line->lead : line->draw;
+    const bool is_beside =
+        value->entry->role == ROLE_BESIDE || value->entry->role == ROLE_STALE;
+    if (!is_beside || value->place == GLANCE_WORDS || head == NULL) {
+        return "";
+    }
+
+    const char *words = text_against_issuer(row->verdicts, row->result);
+    const bool is_said = strcmp(row->issuer, head->issuer) == 0 &&
+                         strcmp(words, text_against_issuer(head->verdicts, head->result)) == 0;
+    return is_said ? "" : words;
+}
+
+static void
+add_against_issuer(struct warning_line *warnings, const struct desk *desk,
+                   const struct glance *glance, const char *words)
+{
+    struct phrase names = {""};
+    GLANCE_EACH (value, glance) {
+        if (strcmp(against_issuer(glance, value), words) == 0) {
+            phrase_append(&names, _(", "), phrase_row(desk, value->row).text);
+        }
+    }
+    insert(warnings, (struct warning){.text = words, .warns = true}, names.text);
+}
+
 void
 warning_line_add_results(struct warning_line *warnings, const struct desk *desk,
                          const struct glance *glance)
@@ -158,6 +192,11 @@ warning_line_add_results(struct warning_line *warnings, const struct desk *desk,
         const bool is_offered = value->entry->role == ROLE_OFFERED;
         if (is_offered && value->entry->compared.fit == FIT_NOT_STATED) {
             warning_line_add_words(warnings, value->entry->compared.words, true);
+        }
+
+        const char *objection = against_issuer(glance, value);
+        if (objection[0] != '\0' && !has_text(warnings, objection)) {
+            add_against_issuer(warnings, desk, glance, objection);
         }
 
         CAVEATS_EACH (caveat, value->row->caveats) {
@@ -237,7 +276,8 @@ put_whole(const struct desk *desk, const struct warning *warning)
     if (warning->caveat != NULL) {
         desk_caveat(desk, warning->caveat, warning->of);
     } else if (warning->warns) {
-        page_html(desk->p, "<span class=\"tag amber\">%s</span>", warning->text);
+        page_html(desk->p, "<span class=\"tag amber\">%s%s%s</span>", warning->of,
+                  warning->of[0] == '\0' ? "" : _(": "), warning->text);
     } else {
         page_html(desk->p, "<p class=caveat>%s</p>", warning->text);
     }
