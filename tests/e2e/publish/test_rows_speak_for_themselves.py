@@ -200,6 +200,17 @@ def test_tables_of_the_last_release(folder, old):
     assert play(net, MENDED, lambda rows: net.take("", table(rows)), net.update) == {}
 
 
+def test_a_source_separates_what_a_plain_import_pooled(folder, old):
+    os.environ["HUREN"] = old
+    net, routes = Hospitals(folder), itertools.chain(["plain"], itertools.repeat("source"))
+    cases = {name: MENDED[name] for name in ("examinations are separated", "while the last is corrected")}
+
+    def send(rows):
+        net.take("ris", table([{heading: one[heading] for heading in one if any(row[heading] for row in rows) or heading == "状态"} for one in rows]), next(routes))
+
+    assert play(net, cases, send, net.update) == {}
+
+
 def test_a_clinics_page_of_the_last_release(folder, old):
     os.environ["HUREN"] = old
     net = Hospitals(folder, HR_HOSTED="h1")

@@ -9,11 +9,18 @@
 #include "node/results/publish/narrative.h"
 #include "node/results/publish/title.h"
 
+static bool
+may_be_of_any_program(const struct planner *planner, const Hr__Report *stands)
+{
+    return planner->report->from_table && !stands->from_table &&
+           stands->service_code[0] == '\0';
+}
+
 bool
 pooled_may_be(const struct planner *planner, const Hr__Report *stands)
 {
-    return planner->report->from_table && !stands->from_table &&
-           stands->service_code[0] == '\0' && identity_same_program(planner->report, stands);
+    return may_be_of_any_program(planner, stands) &&
+           identity_same_program(planner->report, stands);
 }
 
 /* Whether the entry's title may be that of another row than `row`. */
@@ -255,7 +262,8 @@ is_harmless_moment(const struct result *said, const struct result *stands)
 enum fate
 pooled_judge(const struct planner *planner, const struct result *said, struct row *row)
 {
-    if (!pooled_may_be(planner, row->r.report)) {
+    /* A table that was imported plainly may come again through a source. */
+    if (!may_be_of_any_program(planner, row->r.report)) {
         return LEFT;
     }
     if (has_borrowed_title(planner, said, row) && has_wrong_moment(said, &row->r) &&
