@@ -3,6 +3,7 @@
 A story has `reports` in the form of further_reports.py, each with its later `versions`, and up to two `orders` of h3.
 A report may be measured by a second `assay`, be `restricted` by a label in its first version alone, and arrive as HL7 (`is_hl7`).
 Its last version may have to wait (`waits_for`).  A story may state the patient's `age` in years, and an order its `department`.
+Reports with one `report_id` are the panels of a tube, each with its `service`, and a report with `is_copy` repeats another member's.
 In the stories of InTwoNetworks, it also names its `networks`."""
 import collections
 import re
@@ -17,6 +18,8 @@ VALUES = {test: kind.values + [danger.value for danger in DANGERS.values() if da
 ODD_VALUES = ["标本溶血", "待复查", "见备注", "---", "阳性", "阴性", "<0.01"]
 COLUMNS = without(TWISTS, "report_id", "times") | {"value": ODD_VALUES, "specimen": ["尿液", "胸水", "静脉血", ""], "item_name": ["尿酸", "K+", "血钾"]}
 AGES_HOURS = [-10, 3, 20, 20, 30, 72, 72, 150, 200, 700, 2500]
+PANELS = {"K": "电解质", "NA": "电解质", "CREA": "肾功能", "ALT": "肝功能", "GLU": "空腹血糖", "CRP": "C反应蛋白"}
+PENDING = ["", "检测中", "未做"]
 ASSAYS = {"K": {"LAB.BG.K": "全血钾"}, "NA": {"LAB.BG.NA": "全血钠"}, "HGB": {"LAB.BG.HGB": "血红蛋白(血气)"},
           "GLU": {"LAB.GLU.BLD": "末梢血糖", "LAB.GLU.PP2H": "餐后2小时血糖"}}
 # A glucose and its order may state a condition in their names.
@@ -58,6 +61,26 @@ def draw_report(dice, tests):
     return report
 
 
+def draw_tube(dice):
+    """A later panel may be corrected or withdrawn, or may lack its result at first."""
+    hospital = dice.choice([1, 1, 2])
+    tube = dict(report_id="tube", hours=dice.choice(AGES_HOURS[1:7]) + hospital / 4, at=f"h{hospital}", wave=BEFORE)
+    reports = [tube | dict(test=test, value=dice.choice(TESTS[test].values), service=PANELS[test]) for test in dice.sample(list(PANELS), 3)]
+    last, fate = reports[-1], dice.choice(["stays", "stays", "changes", "pending", "comes"])
+    if fate == "changes":
+        last["versions"] = [draw_version(dice, last["test"])]
+    elif fate == "comes":
+        last["versions"] = [dict(value=last["value"], status="final", is_dated=True)]
+    if fate in ("pending", "comes"):
+        last["value"] = dice.choice(PENDING)
+    return reports
+
+
+def copy_of(report):
+    """The other of h1 and h2 publishes the first version, a little later."""
+    return without(report, "versions") | dict(at="h2" if report["at"] == "h1" else "h1", hours=report["hours"] - 0.1, report_id="copy", is_copy=True)
+
+
 def draw_order(dice, tests):
     items = [TESTS[test].item or "LAB.FERR" for test in tests] + [UNRELATED]
     items = [dice.choice([item, *CONDITIONS, "空腹血糖", "空腹血糖", "餐后2小时血糖"]) if item == "LAB.GLU" else item for item in items]
@@ -71,6 +94,10 @@ def draw(dice):
     if "GLU" not in tests and dice.random() < 0.15:
         tests[0] = "GLU"
     reports = [draw_report(dice, tests) for _ in range(dice.choice([1, 2, 2, 3]) * len(tests))]
+    if dice.random() < 0.2:
+        tube = draw_tube(dice)
+        tests = [report["test"] for report in tube]
+        reports = tube + [draw_report(dice, tests) for _ in range(dice.choice([0, 0, 1]))] + list(map(copy_of, tube)) * (dice.random() < 0.4)
     story = dict(reports=reports, orders=[draw_order(dice, tests) for _ in range(dice.choice([1, 1, 2]))])
     return story | (dict(age=dice.choice([3, 13, 14])) if dice.random() < 0.15 else {})
 
@@ -81,12 +108,13 @@ class InTwoNetworks:
     @staticmethod
     def draw(dice):
         story = draw(dice)
-        return story | {"reports": [report | {"networks": dice.choice([[FIRST], [FIRST], [SECOND], [FIRST, SECOND]])} for report in story["reports"]]}
+        networks = collections.defaultdict(lambda: dice.choice([[FIRST], [FIRST], [SECOND], [FIRST, SECOND]]))
+        return story | {"reports": [report | {"networks": networks[report.get("report_id", number)]} for number, report in enumerate(story["reports"])]}
 
 
 def rows_of(patient, number, report):
     """Return one row for each version."""
-    columns = without(report, "versions", "assay", "restricted", "is_hl7", "networks")
+    columns = without(report, "versions", "assay", "restricted", "is_hl7", "is_copy", "networks")
     if "assay" in report:
         columns = dict(item=report["assay"], item_name=ASSAYS[report["test"]][report["assay"]], specimen="全血") | columns
 
