@@ -453,6 +453,12 @@ test_several_logs_are_one_list_and_what_a_recovery_lost_is_known(void **state)
         adopt_new(charter_failing(version, 0, (char[]){"2026-12-01"}));
     }
 
+    /* An older outcome that comes back late does not replace the newer one. */
+    list();
+    outcome_into(&first, 1);
+    list();
+    assert_string_equal(json_text(ROW(1), "outcome"), "none");
+
     list_part(LISTS_ALL, UINT64_MAX, 0, UINT64_MAX);
     assert_int_equal(json_number(totals, "logs"), 3);
     assert_int_equal(json_array_size(rows), 3);
