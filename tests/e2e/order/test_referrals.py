@@ -161,10 +161,26 @@ def test_an_explanation_follows_only_its_own_test(net):
 
 def test_what_concerns_a_whole_report_names_the_report(net):
     patient = with_results(net)
-    page = net.order("h2", patient, ["钾+钠"]).accept()
+    page = net.order("h2", patient, ["钾+钠"], person="D9").accept()
     net.publish("h1", [row | {"结果状态": "cancelled"} for row in draw(patient, 1, "K NA")])
     until("the line is reopened", lambda: "why" in page.sign()["lines"][0])
     assert page.sign()["lines"][0]["why"] == f"Hospital 1 {ago(1)[:10]} 的报告已被出具机构撤回，不能互认"
+
+    other = net.order("h2", net.patient(), ["钾"], person="D9")
+    until("her other pages tell of it", lambda: "可能涉及其他患者" in other.load(other.url).text)
+    own = net.order("h2", patient, ["钾"], person="D9").text
+    assert "已撤回" in own and "可能涉及其他患者" not in own, own
+
+
+def test_a_dispute_is_told_once_in_the_row_of_another_test(net):
+    patient = with_results(net)
+    page = net.order("h2", patient, ["钾", "钠"])
+    page.load(page.action.replace("/take", "/noted"), urllib.parse.urlencode(page.fields).encode())
+    decision = net.ask("h2", "lookup", patient, ["钾"])["results"][0]["decisions"][0]["decided"]
+    net.call("h2", "doubt", decision=decision, reason="value")
+    until("the lines are reopened", lambda: not page.load(page.url).preselected())
+    assert page.text.count("对这份报告中的结果提出疑问") == page.text.count("对这项结果提出疑问") == 1, page.text
+    assert page.sign()["lines"][1]["why"].startswith(f"Hospital 1 {ago(1)[:10]} 的报告：【待核实】")
 
 
 def test_a_changed_condition_asks_for_the_regions_signature(network):

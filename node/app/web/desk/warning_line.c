@@ -122,8 +122,8 @@ add_with_names(struct warning_line *warnings, const struct desk *desk,
     bool is_of_all = true, is_of_one_report = true;
     GLANCE_EACH (value, glance) {
         const bool has = tells(value, caveat->text);
-        is_of_all &= has == (value->entry->role != ROLE_HISTORY) ||
-                     (has && value->place != GLANCE_HIDDEN && count > 0);
+        const bool is_hidden = value->place == GLANCE_HIDDEN;
+        is_of_all &= has ? !is_hidden : value->entry->role == ROLE_HISTORY;
         if (!has) {
             continue;
         }
