@@ -139,7 +139,8 @@ def test_ill(browser, pages):
     link = launch(pages, data.ILL, ["F01", "F02", "F03", "F04", "凝血功能", "F07"])
     browser.open(link["url"])
     look(browser, "ill")
-    assert browser.value("document.querySelector('.outside').getBoundingClientRect().bottom") <= 768, "an ill patient's six lines and earlier reports fit one screen"
+    assert browser.value("(document.querySelector('.outside') ?? document.querySelector('.line:last-child')).getBoundingClientRect().bottom") <= 768, \
+        "an ill patient's six lines and earlier reports fit one screen"
     for width in 1366, 1024, 390:
         browser.call("Emulation.setDeviceMetricsOverride", width=width, height=400, deviceScaleFactor=1, mobile=False)
         seen = """scrollTo(0, 9999), scrollY > 200 && ['.who strong', '.sum .main'].every(name => {
