@@ -12,7 +12,7 @@
 #   --quick       a fifth of the size and one round, to try the script
 #   --write       replace the measured rows in node/docs/PERFORMANCE.md; its text, which names the machine, is yours to update
 #   HR_ROUNDS     rounds (default 3)
-#   HR_ROWS       which rows, of: launch dictionary review reports database orders three stalls recalls load release disk instructions lone cold metadata slice charter door lookup insert publish entries audit months nights recount lists sweep day county (default all)
+#   HR_ROWS       which rows, of: launch dictionary review reports database orders three stalls recalls load release disk instructions lone cold metadata slice charter door lookup insert publish entries audit months nights recount lists sweep history day county (default all)
 #   HR_RELEASED   the program that guards the rows launch, dictionary, release, nights, recount, lists, day and county (default: the last release, built from the history)
 #   HR_BENCH_DIR  where to put data (default: a temporary folder; about 3 GB)
 set -euo pipefail
@@ -29,18 +29,18 @@ for option; do
     esac
 done
 ROUNDS=${HR_ROUNDS:-${quick:+1}}; ROUNDS=${ROUNDS:-3}
-ROWS=" ${HR_ROWS:-launch dictionary review reports database orders three stalls recalls load release disk instructions lone cold metadata slice charter door lookup insert publish entries audit months nights recount lists sweep day county} "
+ROWS=" ${HR_ROWS:-launch dictionary review reports database orders three stalls recalls load release disk instructions lone cold metadata slice charter door lookup insert publish entries audit months nights recount lists sweep history day county} "
 PERCENT=${quick:+20}; PERCENT=${PERCENT:-100}
 RESULTS=$((500 * PERCENT)) INSERTS_8=$((15 * PERCENT)) INSERTS_64=$((60 * PERCENT)) ENTRIES=$((2000 * PERCENT)) EXCHANGES=$((500 * PERCENT))
 LOOKUPS_1=$((3 * PERCENT)) LOOKUPS_8=$((15 * PERCENT)) LOOKUPS_64=$((50 * PERCENT)) PATIENTS=$((50 * PERCENT))
 load=$(cut -d' ' -f1 /proc/loadavg)
 has() { [[ $ROWS == *" $1 "* ]]; }
-needs_no_postgres() { [[ $ROWS =~ ^( |launch|dictionary|review|nights|recount|lists|sweep|day|county)*$ ]]; }
+needs_no_postgres() { [[ $ROWS =~ ^( |launch|dictionary|review|nights|recount|lists|sweep|history|day|county)*$ ]]; }
 targets=(huren)
-if has nights || has recount || has sweep; then targets+=(history); fi
+if has nights || has recount || has sweep || has history; then targets+=(history); fi
 scripts/setup.sh build
-if has dictionary && ! command -v valgrind >/dev/null; then scripts/setup.sh bench; fi
-if has recount || has sweep || has day || has county; then scripts/setup.sh test; fi
+if { has launch || has dictionary || has lists; } && ! command -v valgrind >/dev/null; then scripts/setup.sh bench; fi
+if has recount || has sweep || has history || has day || has county; then scripts/setup.sh test; fi
 if ! needs_no_postgres; then
     scripts/setup.sh bench
     targets+=(bench_node bench_gossip bench_audit history test_store_prefetch)
@@ -324,6 +324,7 @@ if has nights; then beside_release nights nights.py; fi
 if has recount; then beside_release recount recount.py; fi
 if has lists; then after_each_other lists lists.py; fi
 if has sweep; then real_rows sweep sweep.py; fi
+if has history; then real_rows history history.py; fi
 if has day; then after_each_other day day.py; fi
 if has county; then after_each_other county day.py; fi
 if has door; then door_row >&2; fi

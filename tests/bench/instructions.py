@@ -7,6 +7,7 @@ The sum covers the look-up's stages in the daemon, and the whole HTTP process.  
 signatures, gossip and record hashes, because valgrind has no SHA instructions, and its slowness multiplies all work that
 follows the clock.  The line "everything" includes them, and does not repeat.  The last line is the sum in millions."""
 import collections
+import contextlib
 import os
 import pathlib
 import re
@@ -15,6 +16,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable, Iterator
 
 import panels
 import real_work
@@ -50,7 +52,9 @@ def order(asker: Node, patient: int) -> bool:
     return b'"silent":[]' in answer and b'"unseen":[]' in answer and answer.count(b'"results":4') == 30
 
 
-def profile_orders(asker: Node, folder: pathlib.Path) -> list[pathlib.Path]:
+@contextlib.contextmanager
+def under_callgrind(asker: Node, folder: pathlib.Path) -> Iterator[dict[str, int]]:
+    """Restart a node that has no web server of its own, give it one at `asker.host`, and yield the ids of both processes."""
     wrapper, port = folder / "huren", int(run("scripts/alliance.sh", "ports", 1))
     wrapper.write_text(f'#!/bin/sh\nexec valgrind -q --tool=callgrind --callgrind-out-file="{folder}/%p" "{real_work.HUREN}" "$@"\n')
     wrapper.chmod(0o755)
@@ -62,20 +66,32 @@ def profile_orders(asker: Node, folder: pathlib.Path) -> list[pathlib.Path]:
         try:
             while console.poll() is None and socket.socket().connect_ex(("127.0.0.1", port)) != 0:
                 time.sleep(0.3)
-            while not order(asker, 0):
-                time.sleep(0.3)
-            for patient in range(ORDERS):  # These fill the caches of the HTTP threads.
-                order(asker, patient)
-            pids = {"daemon": asker.pid(), "http": console.pid}
-            for pid in pids.values():
-                run("vgdb", f"--pid={pid}", "zero")
-            if not all(order(asker, ORDERS + patient) for patient in range(ORDERS)):
-                sys.exit("instructions.py: an order did not get all its results")
-            for pid in pids.values():
-                run("vgdb", f"--pid={pid}", "dump")
-            return [(folder / f"{pid}.1").replace(folder / f"{name}.out") for name, pid in pids.items()]
+            yield {"daemon": asker.pid(), "http": console.pid}
         finally:
             console.terminate()
+
+
+def profile(pids: dict[str, int], folder: pathlib.Path, work: Callable[[], object]) -> list[collections.Counter[str]]:
+    """Return the inclusive_costs of each process during the work.  The folder keeps their profiles."""
+    for pid in pids.values():
+        run("vgdb", f"--pid={pid}", "zero")
+    work()
+    for pid in pids.values():
+        run("vgdb", f"--pid={pid}", "dump")
+    return [inclusive_costs(next(folder.glob(f"{pid}.*")).replace(folder / f"{name}.out")) for name, pid in pids.items()]
+
+
+def profile_orders(asker: Node, folder: pathlib.Path) -> list[collections.Counter[str]]:
+    def orders() -> None:
+        if not all(order(asker, ORDERS + patient) for patient in range(ORDERS)):
+            sys.exit("instructions.py: an order did not get all its results")
+
+    with under_callgrind(asker, folder) as pids:
+        while not order(asker, 0):
+            time.sleep(0.3)
+        for patient in range(ORDERS):  # These fill the caches of the HTTP threads.
+            order(asker, patient)
+        return profile(pids, folder, orders)
 
 
 def main(folder: pathlib.Path) -> None:
@@ -85,7 +101,7 @@ def main(folder: pathlib.Path) -> None:
             holder.huren("import", holder.write_file(panels.history(2 * ORDERS, i, HOLDERS, VISITS)))
         while any(asker.log_sizes("pub") != holder.log_sizes("pub") for holder in holders):
             time.sleep(0.2)
-        daemon, http = map(inclusive_costs, profile_orders(asker, folder))
+        daemon, http = profile_orders(asker, folder)
     daemon["lookup_decide"] -= daemon["count_head"]  # It checks the witnesses' signatures every ten seconds.
     stages = {stage: sum(daemon[name] for name in names) for stage, names in STAGES.items()}
     stages["HTTP process"] = http[""] - http["packs_tables"]  # It reads the charter's items once a second.

@@ -1,19 +1,19 @@
 #!/usr/bin/env python3
 """What `huren policy list` costs at a hospital whose network has the item lists of 17 cities.
 
-HR_WHO names the program in the output.  Each round is the mean CPU time of ten commands.
+HR_WHO names the program in the output.  Each round is the instructions of one command, in millions.
 usage: lists.py FOLDER ROUNDS PERCENT ROW"""
 import os
 import pathlib
 import sys
 
-from real_work import Node, alliance, commands_cpu_s, say
+from real_work import HUREN, Node, alliance, run, say
 
 sys.path.append("tests/e2e/lib")
 from nodes import until  # noqa: E402
 
 TOP, ROUNDS = pathlib.Path(sys.argv[1]).resolve() / "lists", int(sys.argv[2])
-CITIES, COMMANDS = 17, 10
+CITIES = 17
 
 
 def main() -> None:
@@ -28,10 +28,9 @@ def main() -> None:
         assert f"list-42{CITIES}" in hospital.huren("policy", "list")
 
         for _ in range(ROUNDS):
-            before = commands_cpu_s()
-            for _ in range(COMMANDS):
-                hospital.huren("policy", "list")
-            say("lists", os.environ.get("HR_WHO", "ours"), (commands_cpu_s() - before) / COMMANDS)
+            counts = TOP / "counts"
+            run("valgrind", "-q", "--tool=cachegrind", "--cache-sim=no", f"--cachegrind-out-file={counts}", HUREN, "--home", hospital.home, "policy", "list")
+            say("lists", os.environ.get("HR_WHO", "ours"), int(counts.read_text(encoding="utf-8").rsplit("summary:", 1)[1]) / 1e6)
 
 
 if __name__ == "__main__":

@@ -4,11 +4,13 @@
 usage: pages.py FOLDER ROUNDS PERCENT ROW
 
   launch      the CPU time of the asker's daemon, its web server and the issuers for a physician's order of ten lines and for its
-              confirmation, by TLS, and the latter's commits; each turn has new patients, and one who has accepted twenty earlier orders
+              confirmation, by TLS, and the latter's commits; each turn has new patients, and one who has accepted twenty earlier orders;
+              then the least instructions, in millions, that the asker's two processes need for each launch, without TLS
   dictionary  the instructions, in millions, of the process that saves ten answers about an order dictionary of 20,000 rows
   review      the CPU time of the web server for showing the page Codes with 20,000 rows, and for confirming ten of them; this program runs alone
 
 The rows name their sizes, so PERCENT is ignored.  All data are made up.  The output is that of real_work.py."""
+import contextlib
 import functools
 import html
 import itertools
@@ -26,8 +28,9 @@ import urllib.request
 from collections.abc import Callable
 
 import panels
+from instructions import profile, under_callgrind
 from lone_order import QUIET_S, commits
-from real_work import HUREN, Node, run, say, tree_cpu_s
+from real_work import HUREN, Node, run, say
 from releases import side_by_side
 from three_servers import catch_up
 
@@ -36,7 +39,7 @@ from network import Network, Order, ago  # noqa: E402
 from nodes import until  # noqa: E402
 
 LINES = "血常规(五分类) 肝功能 肾功能三项 电解质检查 血脂四项 空腹血糖 凝血四项 胸部CT平扫 CT头颅平扫 心脏彩超".split()
-ISSUERS, FEW, MANY, EARLIER_ORDERS = 5, 10, 300, 20
+ISSUERS, FEW, MANY, EARLIER_ORDERS, COUNTED_LAUNCHES = 5, 10, 300, 20, 4
 DICTIONARY_ROWS, REVIEW_ROWS, ANSWERS = 20000, 20000, 10
 
 
@@ -84,20 +87,45 @@ def serve_by_tls(net: Network, name: str) -> None:
     net.browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(), trust)
 
 
+def serving_cpu_s(node: Node) -> float:
+    """The CPU time of the daemon and its web server.  A worker would add its whole run to the launch that it happens to meet."""
+    daemon = node.pid()
+    pids = [daemon]
+    for child in pathlib.Path(f"/proc/{daemon}/task/{daemon}/children").read_text(encoding="ascii").split():
+        with contextlib.suppress(OSError):
+            pids += [int(child)] * (b"console" in pathlib.Path(f"/proc/{child}/cmdline").read_bytes().split(b"\0"))
+    return sum(time.clock_gettime(~pid << 3 | 2) for pid in pids)
+
+
+def place_order(net: Network, patient: int) -> Order:
+    page = net.order("h1", panels.Report("", patient, panels.PANELS[0], 0), LINES, encounter_id=f"E{time.time_ns()}")
+    if len(page.accepts) < 7:
+        sys.exit(f"pages.py: {os.environ['HUREN']} did not offer the seven lines that have results: {page.text}")
+    return page
+
+
+def count_launches(net: Network, asker: Node, who: str, patients: dict[str, int]) -> None:
+    """The CPU time of a launch varies by a third, which would hide a real rise.  Periodic work only adds, so the least count is taken."""
+    config, folder, token = asker.home / "config.yaml", pathlib.Path(net.work).resolve(), net.system("h1")[1]
+    config.write_text(re.sub(r"(?m)^http(_certificate|_key)?:.*\n", "", config.read_text(encoding="utf-8")), encoding="utf-8")
+    with under_callgrind(asker, folder) as pids:
+        net.systems["h1"] = f"http://{asker.host}", token
+        until("h1 signs", lambda: all(log["state"] == "open" for log in net.network("h1")["signing"].values()))
+        for row, patient in patients.items():
+            counts = [sum(costs[""] for costs in profile(pids, folder, functools.partial(place_order, net, patient))) for _ in range(COUNTED_LAUNCHES)]
+            say(f"{row}_instructions", who, min(counts) / 1e6)
+
+
 def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], object]) -> None:
     def all_cpu_s() -> float:
-        return sum(tree_cpu_s(node.pid()) for node in (asker, *issuers))
+        return sum(map(serving_cpu_s, (asker, *issuers)))
 
     def launch(patient: int, pause_s: float = QUIET_S) -> tuple[Order, float]:
         """Return the order's page, and the CPU time of the launch with that page.  Work that earlier orders deferred is done in the pause."""
         time.sleep(pause_s)
         meet()
         began = all_cpu_s()
-        page = net.order("h1", panels.Report("", patient, panels.PANELS[0], 0), LINES, encounter_id=f"E{time.time_ns()}")
-        cpu_s = all_cpu_s() - began
-        if len(page.accepts) < 7:
-            sys.exit(f"pages.py: {who} did not offer the seven lines that have results: {page.text}")
-        return page, cpu_s
+        return place_order(net, patient), all_cpu_s() - began
 
     def confirm(page: Order) -> tuple[float, int]:
         """Return the CPU time and the commits of a confirmation."""
@@ -109,8 +137,8 @@ def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], ob
         return costs
 
     turns = 2 * rounds + 1
-    sizes = [FEW] * turns + [MANY] * turns + [FEW]
-    returning = len(sizes) - 1
+    sizes = [FEW] * turns + [MANY] * turns + [FEW] * 2
+    unconfirmed, returning = len(sizes) - 2, len(sizes) - 1
     net = Network(str(work), ISSUERS + 1, HR_WITNESSES="2", HR_PACK="shanxi-2021", HR_TERRITORY="140105", HUREN_LOOKUP_TIMEOUT_MS="8000")
     net.stop("authority")
     serve_by_tls(net, "h1")
@@ -130,6 +158,9 @@ def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], ob
         cpu_s, committed = confirm(page)
         say("confirmation", who, cpu_s)
         say("confirmation_commits", who, committed)
+
+    counted = {f"launch_{FEW}": unconfirmed, f"launch_{MANY}": turns, "launch_returning": returning}
+    count_launches(net, asker, who, counted)
 
 
 def family_cpu_s(pid: int) -> float:
