@@ -1,7 +1,5 @@
 #include "node/results/publish/quarantine/due.h"
 
-#include <sys/param.h>
-
 #include "proto/bigend.h"
 
 /* The rows are in SPACE_QUARANTINE, under these words in place of a network. */
@@ -138,7 +136,7 @@ quarantine_await(struct store_txn *txn, uint64_t message, uint64_t key, uint16_t
     struct name name;
     uint64_t noted_day;
     TRY(get(txn, awaits, pair_name(message, key, &name), &noted_day));
-    TRY(put(txn, awaits, pair_name(message, key, &name), MAX(day, noted_day)));
+    TRY(put(txn, awaits, pair_name(message, key, &name), day > noted_day ? day : noted_day));
     return put(txn, awaited, pair_name(key, message, &name), 0);
 }
 
@@ -181,7 +179,8 @@ quarantine_last_day(struct store_txn *txn, const struct hash *record, uint16_t *
     TRY(get(txn, messages, record_name(record), &message));
     struct cursor keys = rows_under(txn, awaits, message);
     while (cursor_next(&keys)) {
-        last = MAX(last, get_be64(keys.value.bytes));
+        const uint64_t day = get_be64(keys.value.bytes);
+        last = day > last ? day : last;
     }
     *out = last == 0 ? QUARANTINE_FOR_EVER : (uint16_t)last;
     return keys.status;
@@ -206,7 +205,7 @@ quarantine_due_add(struct store_txn *txn, const struct hash *record, const json_
     }
     if (json_says(description, "waits", "time")) {
         const json_int_t until_s = json_number(description, "until");
-        return schedule(txn, record_name(record), (uint64_t)MAX(until_s, AT_ONCE));
+        return schedule(txn, record_name(record), until_s > 0 ? (uint64_t)until_s : AT_ONCE);
     }
 
     struct cursor keys = rows_under(txn, awaits, message);
