@@ -14,6 +14,7 @@
 #include "node/core/net/call.h"
 #include "node/oversight/audit/held.h"
 #include "node/oversight/audit/simulate.h"
+#include "node/oversight/audit/sources_io.h"
 #include "node/oversight/authority/cli/policy/policy.h"
 #include "node/results/rules/cli/packs.h"
 #include "node/results/rules/pack/file.h"
@@ -24,6 +25,7 @@
 #include "proto/page.h"
 #include "proto/text.h"
 #include "proto/words.h"
+#include "store/misses.h"
 
 enum {
     ERROR_CHARS = 1024,
@@ -123,7 +125,6 @@ struct simulate_run {
     json_t *logs;
     /* The log that is being read: */
     const char *name;
-    enum status status;
     uint8_t *checkpoint;
     size_t checkpoint_bytes;
     char error[ERROR_CHARS];
@@ -206,44 +207,57 @@ read_folder(struct simulate_run *run)
 }
 
 static void
-home_blob(void *ctx, const char *name, struct view bytes)
+keep_checkpoint(void *ctx, const char *name, struct view bytes)
 {
     struct simulate_run *run = ctx;
-    struct tile tile;
-    bool entries = false;
-    if (run->status != STATUS_OK || run->checkpoint != NULL) {
-        return; /* behind the newest head comes the newest that witnesses signed */
-    }
-    if (strcmp(name, "checkpoint") == 0) {
-        held_copy(bytes, &run->checkpoint, &run->checkpoint_bytes);
-        return;
-    }
-    if (tile_path_parse(text_view(name), &tile, &entries) == STATUS_OK && entries) {
-        run->status = simulate_bundle(run->simulate, bytes, tile.width);
-    }
+    (void)name;
+    held_copy(bytes, &run->checkpoint, &run->checkpoint_bytes);
 }
 
-/* Read the exchange log of the home, from its daemon if one runs. */
+/* Read the entries that a checkpoint covers from the store, beside the daemon. */
+static enum status
+read_stored(struct simulate_run *run, const struct checkpoint *head)
+{
+    struct store *store;
+    struct held held = {0};
+    TRY(sources_home(run->cli->home, &store));
+    enum status st = store == NULL ? STATUS_NOT_FOUND : held_open(store, head->origin, &held);
+    for (uint64_t i = 0; st == STATUS_OK && i * TILE_HASHES < head->size; i++) {
+        const unsigned width = tile_width(0, i, head->size);
+        char name[TILE_PATH_BYTES_MAX];
+        uint8_t *bytes;
+        size_t count = 0;
+        tile_entries_path(i, width, name);
+        st = held_read(&held, name, BUNDLE_BYTES_MAX, &bytes, &count);
+        THEN(st, simulate_bundle(run->simulate, (struct view){bytes, count}, width));
+        free(bytes);
+    }
+
+    held_close(&held);
+    store_close(store);
+    return st;
+}
+
+/* Read the exchange log of the home, up to its newest checkpoint. */
 static enum status
 read_home(struct simulate_run *run)
 {
-    json_t *args = json_pack("{s:s,s:s}", "what", "tiles", "log", "exch");
-    if (run->network != NULL) {
-        json_object_set_new(args, "network", json_string(run->network));
-    }
-    struct call call = {.command = "log", .args = args};
-    struct call_sink sink = {.ctx = run, .blob = home_blob};
-    run->status = STATUS_OK;
-    int code = call_run_sink(run->cli, &call, &sink);
-    json_decref(args);
-    if (run->status == STATUS_OK && (code != 0 || run->checkpoint == NULL)) {
-        run->status = STATUS_NOT_FOUND;
-    }
-    if (run->status != STATUS_OK) {
+    json_auto_t *args = json_pack("{s:s,s:s,s:s*}", "what", "checkpoint", "log", "exch",
+                                  "network", run->network);
+    struct call_sink sink = {.ctx = run, .blob = keep_checkpoint};
+    const int code =
+        call_run_sink(run->cli, &(struct call){.command = "log", .args = args}, &sink);
+
+    struct checkpoint head;
+    enum status st = code != CLI_YES || run->checkpoint == NULL ? STATUS_NOT_FOUND : STATUS_OK;
+    THEN(st, checkpoint_peek((struct view){run->checkpoint, run->checkpoint_bytes}, &head));
+    THEN(st, head.size == 0 ? STATUS_OK : read_stored(run, &head));
+    if (st != STATUS_OK) {
+        char missed[STORE_MISS_CHARS];
         snprintf(run->error, ERROR_CHARS, _("the exchange log of %s: %s"), run->cli->home,
-                 status_text(run->status));
+                 store_miss_text(missed) ? missed : status_text(st));
     }
-    return run->status;
+    return st;
 }
 
 static enum status
