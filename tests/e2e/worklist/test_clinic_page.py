@@ -101,6 +101,7 @@ def correct_a_sheet(host, other, browser, headings):
     browser.open(host.url + "/today")
     upload(browser, headings, *SHEET)
     says(browser, "3 份请修改", "号码有误", "没有填单位", "不是数字", "危急值", "<i>刘长河　钾 2.4 ↓↓")
+    assert "2.4 ↓↓" in browser.value("[...document.querySelectorAll('td b.bad')].map(e => e.innerText).join()"), "a critical value is red"
     look(browser, "mistakes")
     others_see(other, 5)
     neighbour = Session.of_new_token(host, "operator", "--member", "h4")

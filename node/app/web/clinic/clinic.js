@@ -40,7 +40,7 @@
     var inputs = row.querySelectorAll("input"), mark = row.querySelector("b");
     var limits = /^([\d.]+) *[-~～–] *([\d.]+)$/.exec(inputs[2].value || inputs[2].placeholder) || [];
     var value = parseFloat(inputs[0].value), low = value < Number(limits[1]);
-    mark.className = low ? "lo" : "hi";
+    mark.className = "ask";
     mark.textContent = (low ? "↓" : "") + (value > Number(limits[2]) ? "↑" : "");
   }
 

@@ -6,17 +6,17 @@ static void
 put_flag(struct page *page, const char *flag)
 {
     static const char *const arrows[][3] = {{"N", "", ""},
-                                            {"H", "hi", "↑"},
-                                            {"HH", "hi", "↑↑"},
-                                            {"L", "lo", "↓"},
-                                            {"LL", "lo", "↓↓"}};
+                                            {"H", "ask", "↑"},
+                                            {"HH", "bad", "↑↑"},
+                                            {"L", "ask", "↓"},
+                                            {"LL", "bad", "↓↓"}};
     for (size_t i = 0; i < sizeof arrows / sizeof *arrows; i++) {
         if (strcmp(flag, arrows[i][0]) == 0) {
             page_html(page, " <b class=\"%s\">%s</b>", arrows[i][1], arrows[i][2]);
             return;
         }
     }
-    page_html(page, " <b class=hi>%s</b>", flag);
+    page_html(page, " <b class=ask>%s</b>", flag);
 }
 
 static void
