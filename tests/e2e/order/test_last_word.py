@@ -22,6 +22,7 @@ from network import RECALLS_BANNER, Order
 from visit_law import Visit, run_together
 
 REPEAT = dict(choice0="repeat", code0=REASON["code"], informed="patient")
+VISITS_AT_ONCE = 50  # More would pass the limit of 64 unanswered disputes with one issuer.
 
 
 def patient_with_results(net):
@@ -39,12 +40,23 @@ def count_lookups(net):
     return sum(map(int, re.findall(r"(?m)^huren_lookups_total\S* (\d+)", metrics)))
 
 
+def answer_disputes(net):
+    net.settle()
+    for dispute in net.run("h1", "doubt", "list", "--open", codes=(0, 1)):
+        net.run("h1", "doubt", "answer", dispute["doubt"], "confirmed", codes=(0, 1))  # One answer may end two disputes.
+    net.settle()
+
+
 def test_seeded_visits(net):
     patients = [net.patient() for _ in range(int(os.environ.get("HR_PATIENTS", 24)))]
     net.publish("h1", [row for patient in patients for row in rows(patient)])
     token = net.run("h2", "token", "new", "--role", "doctor", "--name", "D1")[0]["token"]
-    run_together(net, [Visit(net, patient, random.Random(f"{os.environ.get('HR_SEED', 1)}/{number}"), token if number % 4 == 0 else None)
-                       for number, patient in enumerate(patients)])
+    visits = [Visit(net, patient, random.Random(f"{os.environ.get('HR_SEED', 1)}/{number}"), token if number % 4 == 0 else None)
+              for number, patient in enumerate(patients)]
+    for first in range(0, len(visits), VISITS_AT_ONCE):
+        if first > 0:
+            answer_disputes(net)
+        run_together(net, visits[first:first + VISITS_AT_ONCE])
 
 
 def test_agreeing_pages_leave_each_other_alone(net):
