@@ -297,6 +297,20 @@ test_an_item_without_a_result_says_why(void **state)
 }
 
 static void
+test_an_incomplete_search_of_a_panel_speaks_of_its_missing_tests(void **)
+{
+    item("LAB.K", "钾+钠");
+    json_t *sodium = item("LAB.NA", "钾+钠");
+    json_set_text(sodium, "found", "none");
+    json_set_number(sodium, "unread", 1);
+    launch();
+    shows("", "caveat>no result so far", 1);
+    result("LAB.K", "{}");
+    launch();
+    shows("", "caveat>Missing tests: no result so far", 1);
+}
+
+static void
 test_an_antibiogram_is_whole_and_decided_together(void **state)
 {
     (void)state;
@@ -1325,6 +1339,7 @@ main(void)
         TEST(test_a_line_of_two_draws_says_so_and_is_not_preselected),
         TEST(test_a_folded_row_does_not_say_that_it_is_earlier),
         TEST(test_an_item_without_a_result_says_why),
+        TEST(test_an_incomplete_search_of_a_panel_speaks_of_its_missing_tests),
         TEST(test_an_antibiogram_is_whole_and_decided_together),
         TEST(test_the_months_lowest_value_opens_its_line_and_leaves_the_choice),
         TEST(test_a_critical_value_stays_although_a_lower_one_was_not_flagged),

@@ -67,9 +67,15 @@ warning_line_add(struct warning_line *warnings, const struct caveat *caveat, con
 }
 
 void
-warning_line_add_words(struct warning_line *warnings, const char *words, bool warns)
+warning_line_add_remark(struct warning_line *warnings, const char *words, const char *of)
 {
-    insert(warnings, (struct warning){.text = words, .warns = warns}, "");
+    insert(warnings, (struct warning){.text = words}, of);
+}
+
+static void
+add_tag(struct warning_line *warnings, const char *words, const char *of)
+{
+    insert(warnings, (struct warning){.text = words, .warns = true}, of);
 }
 
 /* Return whether a row prints this caveat.  It omits those shown elsewhere: a newer result is
@@ -180,7 +186,7 @@ add_against_issuer(struct warning_line *warnings, const struct desk *desk,
             phrase_append(&names, _(", "), phrase_row(desk, value->row).text);
         }
     }
-    insert(warnings, (struct warning){.text = words, .warns = true}, names.text);
+    add_tag(warnings, words, names.text);
 }
 
 void
@@ -191,7 +197,7 @@ warning_line_add_results(struct warning_line *warnings, const struct desk *desk,
     GLANCE_EACH (value, glance) {
         const bool is_offered = value->entry->role == ROLE_OFFERED;
         if (is_offered && value->entry->compared.fit == FIT_NOT_STATED) {
-            warning_line_add_words(warnings, value->entry->compared.words, true);
+            add_tag(warnings, value->entry->compared.words, "");
         }
 
         const char *objection = against_issuer(glance, value);
@@ -206,7 +212,7 @@ warning_line_add_results(struct warning_line *warnings, const struct desk *desk,
             if (!desk_has_banner(desk, value->row, caveat)) {
                 add_with_names(warnings, desk, glance, caveat);
             } else if (is_offered && is_warned) {
-                warning_line_add_words(warnings, _("see the red banner"), true);
+                add_tag(warnings, _("see the red banner"), "");
             }
         }
     }
@@ -273,13 +279,14 @@ label_of(const struct warning *warning)
 static void
 put_whole(const struct desk *desk, const struct warning *warning)
 {
+    const char *colon = warning->of[0] == '\0' ? "" : _(": ");
     if (warning->caveat != NULL) {
         desk_caveat(desk, warning->caveat, warning->of);
     } else if (warning->warns) {
-        page_html(desk->p, "<span class=\"tag amber\">%s%s%s</span>", warning->of,
-                  warning->of[0] == '\0' ? "" : _(": "), warning->text);
+        page_html(desk->p, "<span class=\"tag amber\">%s%s%s</span>", warning->of, colon,
+                  warning->text);
     } else {
-        page_html(desk->p, "<p class=caveat>%s</p>", warning->text);
+        page_html(desk->p, "<p class=caveat>%s%s%s</p>", warning->of, colon, warning->text);
     }
     page_html(desk->p, " ");
 }

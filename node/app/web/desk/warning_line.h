@@ -18,7 +18,7 @@ struct warning_line {
 void warning_line_add(struct warning_line *warnings, const struct caveat *caveat,
                       const char *of);
 /* Add a few words that are no caveat, and never fold.  They must outlive the line. */
-void warning_line_add_words(struct warning_line *warnings, const char *words, bool warns);
+void warning_line_add_remark(struct warning_line *warnings, const char *words, const char *of);
 /* Add the caveats of the results that a row shows. */
 void warning_line_add_results(struct warning_line *warnings, const struct desk *desk,
                               const struct glance *glance);
