@@ -47,7 +47,7 @@ BASELINES = {"small": "a tenth", "trip": "a round trip", "HL7": "its HL7 text", 
              "first": "a first audit", "released": "the last release"}
 PUBLISHED = (
     Row("launch_10", "Launch a physician's order, with 10 reports", CPU),
-    Row("launch_300", "Launch it with 300 reports", CPU),
+    Row("launch_300", "Launch it with 300 reports", CPU, "released"),
     Row("launch_returning", "Launch it with 10 reports, after 20 acceptances", CPU),
     Row("confirmation", "Confirm it", CPU, "released"),
     Row("load", "A first load from HL7: instructions per report", MILLIONS, last=3.4),
@@ -70,7 +70,6 @@ PUBLISHED = (
 )
 OTHERS = (
     Row("launch_10_instructions", "The asker's instructions for a launch, with 10 reports", MILLIONS, "released"),
-    Row("launch_300_instructions", "The same with 300 reports", MILLIONS, "released"),
     Row("launch_returning_instructions", "The same with 10 reports, after 20 acceptances", MILLIONS, "released"),
     Row("confirmation_commits", "Commits of a confirmation", COUNT, "released"),
     Row("release", "An order of 30 tests", CPU, "released"),

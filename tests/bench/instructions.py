@@ -94,6 +94,15 @@ def profile_orders(asker: Node, folder: pathlib.Path) -> list[collections.Counte
         return profile(pids, folder, orders)
 
 
+def stages_of(daemon: collections.Counter[str], http: collections.Counter[str]) -> dict[str, int]:
+    daemon["lookup_decide"] -= daemon["count_head"]  # It checks the witnesses' signatures every ten seconds.
+    stages = {stage: sum(daemon[name] for name in names) for stage, names in STAGES.items()}
+    stages["HTTP process"] = http[""] - http["packs_tables"]  # It reads the charter's items once a second.
+    if not all(stages.values()):
+        sys.exit("instructions.py: the program lacks the functions of a stage, or its symbols")
+    return stages
+
+
 def main(folder: pathlib.Path) -> None:
     os.environ["HUREN_LOOKUP_TIMEOUT_MS"] = "8000"
     with real_work.alliance(folder / "instructions", HOLDERS + 1, HR_MLLP="no", HR_HTTP="no") as (*holders, asker):
@@ -102,11 +111,7 @@ def main(folder: pathlib.Path) -> None:
         while any(asker.log_sizes("pub") != holder.log_sizes("pub") for holder in holders):
             time.sleep(0.2)
         daemon, http = profile_orders(asker, folder)
-    daemon["lookup_decide"] -= daemon["count_head"]  # It checks the witnesses' signatures every ten seconds.
-    stages = {stage: sum(daemon[name] for name in names) for stage, names in STAGES.items()}
-    stages["HTTP process"] = http[""] - http["packs_tables"]  # It reads the charter's items once a second.
-    if not all(stages.values()):
-        sys.exit("instructions.py: the program lacks the functions of a stage, or its symbols")
+    stages = stages_of(daemon, http)
     for stage, cost in (*stages.items(), ("everything", daemon[""] + http[""])):
         print(f"{stage:30} {cost / ORDERS / 1e6:6.2f}")
     print(f"{sum(stages.values()) / ORDERS / 1e6:.2f}")

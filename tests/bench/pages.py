@@ -5,7 +5,7 @@ usage: pages.py FOLDER ROUNDS PERCENT ROW
 
   launch      the CPU time of the asker's daemon, its web server and the issuers for a physician's order of ten lines and for its
               confirmation, by TLS, and the latter's commits; each turn has new patients, and one who has accepted twenty earlier orders;
-              then the least instructions, in millions, that the asker's two processes need for each launch, without TLS
+              then the least instructions, in millions, of the asker's calls and of the stages of instructions.py, without TLS
   dictionary  the instructions, in millions, of the process that saves ten answers about an order dictionary of 20,000 rows
   review      the CPU time of the web server for showing the page Codes with 20,000 rows, and for confirming ten of them; this program runs alone
 
@@ -28,7 +28,7 @@ import urllib.request
 from collections.abc import Callable
 
 import panels
-from instructions import profile, under_callgrind
+from instructions import profile, stages_of, under_callgrind
 from lone_order import QUIET_S, commits
 from real_work import HUREN, Node, run, say
 from releases import side_by_side
@@ -105,15 +105,19 @@ def place_order(net: Network, patient: int) -> Order:
 
 
 def count_launches(net: Network, asker: Node, who: str, patients: dict[str, int]) -> None:
-    """The CPU time of a launch varies by a third, which would hide a real rise.  Periodic work only adds, so the least count is taken."""
+    """The CPU time of a launch varies by a third, which would hide a real rise.  The first count includes the filling of caches."""
+    def count(patient: int) -> int:
+        daemon, http = profile(pids, folder, lambda: place_order(net, patient))
+        other_calls = daemon["engine_call"] - daemon["engine_lookup_start"]  # They read the visit and the recalls, for example.
+        return sum(stages_of(daemon, http).values()) + other_calls
+
     config, folder, token = asker.home / "config.yaml", pathlib.Path(net.work).resolve(), net.system("h1")[1]
     config.write_text(re.sub(r"(?m)^http(_certificate|_key)?:.*\n", "", config.read_text(encoding="utf-8")), encoding="utf-8")
     with under_callgrind(asker, folder) as pids:
         net.systems["h1"] = f"http://{asker.host}", token
         until("h1 signs", lambda: all(log["state"] == "open" for log in net.network("h1")["signing"].values()))
         for row, patient in patients.items():
-            counts = [sum(costs[""] for costs in profile(pids, folder, functools.partial(place_order, net, patient))) for _ in range(COUNTED_LAUNCHES)]
-            say(f"{row}_instructions", who, min(counts) / 1e6)
+            say(f"{row}_instructions", who, min(count(patient) for _ in range(COUNTED_LAUNCHES)) / 1e6)
 
 
 def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], object]) -> None:
@@ -159,8 +163,8 @@ def launch_rows(work: pathlib.Path, rounds: int, who: str, meet: Callable[[], ob
         say("confirmation", who, cpu_s)
         say("confirmation_commits", who, committed)
 
-    counted = {f"launch_{FEW}": unconfirmed, f"launch_{MANY}": turns, "launch_returning": returning}
-    count_launches(net, asker, who, counted)
+    # Under valgrind, a launch with MANY reports outlasts the web server's patience with the daemon.
+    count_launches(net, asker, who, {f"launch_{FEW}": unconfirmed, "launch_returning": returning})
 
 
 def family_cpu_s(pid: int) -> float:
