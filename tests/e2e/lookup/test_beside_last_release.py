@@ -82,9 +82,12 @@ INTENDED = {
         any_pair(lambda one, other: is_changed(one) and are_near(one, other)),
         [SHOWS_MORE, "(page|card)'s value" + LOST, LINES, BEGINS_ALARM, ENDS_OFFER, "page's Accept" + GAINED, "signed line: keep > drop"]),
     "An order asks about a test that its visit has accepted": (orders_again, ["launch's interrupt" + GAINED]),
+    "A row compares with the month's values, and not with the previous one": (
+        any_pair(lambda one, other: one["hours"] < other["hours"] <= 30 * 24), ["page's value" + GAINED, "page's value" + LOST]),
 }
 IN_TWO_NETWORKS = {
-    "In a network without its original, a copy is a newer value": (any_report(lambda report: "is_copy" in report), ["result's caveat newer_value" + GAINED]),
+    "The other network finds twins too, or has only the copy": (
+        any_report(lambda report: "is_copy" in report), ["(result's caveat newer_value|warning card)" + GAINED, "caveat unordered_critical" + LOST]),
 }
 
 
