@@ -389,6 +389,33 @@ is_relied_on(const struct order_model *all, const struct order_row *row)
     return false;
 }
 
+/* The daemon accepts no result under a decision that is older than its dispute.  A repeated one
+ * therefore takes its new decision, so that she can still change her mind. */
+static bool
+needs_new_decision(const struct order_row *old, const struct order_row *row)
+{
+    const bool has_new_decision =
+        row->decision[0] != '\0' && strcmp(row->decision, old->decision) != 0;
+    return old->outcome == ROW_REPEATED && has_new_decision &&
+           row->result->disputed_ms > old->result->disputed_ms;
+}
+
+void
+order_hand_on_repeats(const struct order_model *seen, const struct order_model *now,
+                      struct order_choices *choices)
+{
+    ROWS_EACH (row, now->answer.results) {
+        const struct order_row *old = find_seen(&seen->answer, row);
+        if (old != NULL && !is_relied_on(seen, old) && needs_new_decision(old, row)) {
+            struct choice_record record =
+                choices_find(&seen->answer.choices, old->decision)->record;
+            record.logged_as = old->recorded_as;
+            choices_apply(choices, row->decision, CHOICE_ON_REPEAT, &record);
+            choices_apply(choices, old->decision, CHOICE_ON_REOPENING, NULL);
+        }
+    }
+}
+
 enum status
 order_keep_decided(const struct order_model *seen, const struct order_model *now)
 {
@@ -418,7 +445,7 @@ order_keep_decided(const struct order_model *seen, const struct order_model *now
         }
         told[count] = *row->verdicts;
         results[count] = now->answer.lookup->results[row->index];
-        if (old != NULL && old->outcome != ROW_UNDECIDED) {
+        if (old != NULL && old->outcome != ROW_UNDECIDED && !needs_new_decision(old, row)) {
             told[count] = *old->verdicts;
             told[count].caveats = *row->caveats;
             results[count]->decisions = old->result->decisions;

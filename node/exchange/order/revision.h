@@ -47,5 +47,9 @@ const struct order_row *order_withdrawn_panel(const struct order_model *seen,
  * STATUS_OK or STATUS_NO_MEMORY. */
 MUST_USE enum status order_keep_decided(const struct order_model *seen,
                                         const struct order_model *now);
+/* A repeated value that was disputed since keeps its new decision instead.  Move its repeat to
+ * that decision in `choices`, which began as a copy of those of `seen`. */
+void order_hand_on_repeats(const struct order_model *seen, const struct order_model *now,
+                           struct order_choices *choices);
 
 #endif

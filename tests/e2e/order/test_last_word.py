@@ -192,6 +192,21 @@ def test_a_dispute_marks_the_filed_report_and_claims_no_new_value(net):
     assert sorted(("肌酐" in report, "提出疑问" in report) for report in reports) == [(False, True), (True, False)]
 
 
+@pytest.mark.parametrize("has_read", [True, False])
+def test_she_can_accept_a_repeated_result_only_after_reading_its_dispute(net, has_read):
+    patient = patient_with_results(net)
+    net.order("h2", patient, ["肌酐"], encounter_id="V1").confirm(**REPEAT)
+    page = net.order("h2", patient, ["肌酐"], encounter_id="V1")
+    earlier = tab(page)
+    repeated = page.sign()["repeated"]
+    press(result_in_all_reports(page, "尿素"), "doubt", reason="value")
+    assert page.sign()["repeated"] == repeated and len(repeated) == 1, "the dispute leaves her repeat"
+
+    page = choices(page) if has_read else earlier
+    assert ("待核实" in page.text) == has_read
+    assert actions(page.confirm(choice0="accept")) == ["drop" if has_read else "keep"], page.text
+
+
 def test_an_accepted_emergency_row_is_not_ordered_as_usual(net, browser):
     page = net.order("h2", patient_with_results(net), ["钾"], encounter="emergency")
     assert "<p class=pick>照常开单" in page.html
