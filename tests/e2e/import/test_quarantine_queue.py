@@ -128,7 +128,7 @@ def test_an_old_fault_is_counted_and_shown_behind_newer_messages(net):
     assert "Messages: 251" in page.text and page.html.count("name=id") == 201 and listed[-1]["id"] in page.html, page.text
     net.run("h1", "quarantine", "drop", listed[-1]["id"][:9], listed[-1]["id"])
     assert counts(net)["records"] == counts(net)["patient"] == 250
-    net.run("h1", "quarantine", "drop", "--all")
+    empty(net)
 
 
 def test_a_full_share_drops_only_old_messages_that_lack_nothing_but_an_identity(net):

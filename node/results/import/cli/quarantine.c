@@ -255,19 +255,30 @@ read_all(struct quarantine *q, struct caller *caller)
     return exit_code;
 }
 
+/* Each call takes one turn of the daemon, during which it answers no look-up. */
+static int
+drop_in_batches(json_t *ids, struct caller *caller)
+{
+    enum { DROPS_AT_ONCE = 200 };
+    int exit_code = CLI_YES;
+    for (void *at = json_object_iter(ids); exit_code == CLI_YES && at != NULL;) {
+        json_auto_t *args = json_object();
+        json_t *hashes = json_array_in(args, "hashes");
+        for (; at != NULL && json_array_size(hashes) < DROPS_AT_ONCE;
+             at = json_object_iter_next(ids, at)) {
+            json_array_append_new(hashes, json_string(json_object_iter_key(at)));
+        }
+        struct call call = {.command = "quarantine-drop", .args = args};
+        exit_code = caller_run(caller, &call, NULL);
+    }
+    return exit_code;
+}
+
 static int
 drop(struct quarantine *q, struct caller *caller)
 {
     const size_t count = json_object_size(q->drop);
-    json_t *args = json_object(), *hashes = json_array_in(args, "hashes"), *flag;
-    const char *id;
-    json_object_foreach(q->drop, id, flag)
-    {
-        json_array_append_new(hashes, json_string(id));
-    }
-    struct call call = {.command = "quarantine-drop", .args = args};
-    int exit_code = count == 0 ? CLI_NO : caller_run(caller, &call, NULL);
-    json_decref(args);
+    const int exit_code = count == 0 ? CLI_NO : drop_in_batches(q->drop, caller);
     if (exit_code != CLI_TROUBLE && !q->cli->json) {
         cli_print(q->cli, "%zu records dropped\n", count);
         const char *clinic;
