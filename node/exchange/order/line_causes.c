@@ -179,16 +179,19 @@ is_logged_as_due(const struct line *line)
 }
 
 /* A normal glucose after a meal answers an order of glucose, but leaves the alarm of a fasting
- * one standing. */
+ * one standing.  So does the warning of an earlier value that was corrected after its use. */
 static unsigned
 causes_of_part(const struct line *line, const struct line_part *part)
 {
+    unsigned causes = CAUSE_NONE;
     LINE_ENTRIES (entry, line) {
-        if (entry->part == part && entry->row->alarm) {
-            return CAUSE_CRITICAL;
+        if (entry->part != part) {
+            continue;
         }
+        causes |= entry->row->alarm ? CAUSE_CRITICAL : CAUSE_NONE;
+        causes |= entry->role != ROLE_OFFERED ? entry->causes & CAUSE_WARNING : CAUSE_NONE;
     }
-    return CAUSE_NONE;
+    return causes;
 }
 
 void

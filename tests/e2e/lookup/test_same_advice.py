@@ -12,6 +12,7 @@ import pytest
 
 from advice_readers import Asker, encounter
 from network import Network
+from nodes import until
 from same_advice import FIXED, SameAdvice
 from second_network import in_two_networks
 from split_advice import ASSESSED, SPLIT, SplitAdvice
@@ -92,6 +93,18 @@ def test_an_unstated_visit_gets_no_preselection(net, asker):
     page = net.order("h2", asker.patient, ["LAB.K"], encounter=None)
     assert not page.preselected() and "未传入就诊类型" in page.text
     assert page.accept().sign()["lines"][0]["action"] == "drop"
+
+
+def test_a_value_corrected_after_its_use_ends_every_preselection(net):
+    patient, potassium = net.patient(), dict(互认项目代码="LAB.K", 单位="mmol/L", 参考区间="3.5-5.3")
+    net.publish("h1", [patient.row("钾", "4.2", **potassium)])
+    net.order("h2", patient, ["LAB.K"], encounter_id="earlier").accept().sign()
+    net.publish("h1", [patient.row("钾", "2.4", 状态="已更正", **potassium), patient.row("钾", "3.9", days=0.1, **potassium)])
+
+    asker = Asker(net, "h2", patient, "outpatient")
+    until("the notice has arrived", lambda: "→ 2.4" in asker.page(["LAB.K"]).text)
+    for interface, advice in asker.everywhere(["LAB.K"], {}).items():
+        assert not advice.lines and not advice.tests, interface
 
 
 def test_the_standards_announce_the_visit(net):
