@@ -4,6 +4,7 @@
 # Method: same_advice.py and split_advice.py ask each of them about seeded and fixed stories.  The other stories state a visit in every way.
 import json
 import os
+import re
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -105,6 +106,30 @@ def test_a_value_corrected_after_its_use_ends_every_preselection(net):
     until("the notice has arrived", lambda: "→ 2.4" in asker.page(["LAB.K"]).text)
     for interface, advice in asker.everywhere(["LAB.K"], {}).items():
         assert not advice.lines and not advice.tests, interface
+
+
+def test_neither_page_nor_card_discloses_a_corrected_pregnancy(net):
+    patient = net.patient()
+    hcg = dict(互认项目代码="LAB.HCG", 单位="mIU/mL")
+    net.publish("h1", [patient.row("HCG", "56000", **hcg), patient.row("钠", "140", days=2, 互认项目代码="LAB.NA", 单位="mmol/L")])
+    net.order("h2", patient, ["LAB.HCG"], person="D7", department_name="产科", encounter_id="V7").accept().sign()
+    net.publish("h1", [patient.row("HCG", "5600", 状态="已更正", **hcg)])
+
+    def told(lines, person, department):
+        asker = Asker(net, "h2", patient, "outpatient")
+        asker.visit["person"] = person
+        page = net.order("h2", patient, lines, **asker.visit, department_name=department)
+        return page, asker.cards(lines, {}, encounter="outpatient", department_name=department).text
+
+    until("the notice has arrived", lambda: "56000" in told(["钠"], "D8", "产科")[0].text)
+    page, cards = told(["钠"], "D8", "皮肤科")
+    for shown in page.html, cards:
+        assert "本院用过的一份报告" in shown and not re.search("5600 |56000 |绒毛", shown)
+    assert "name=decision" not in page.html, "nobody can mark as read what she has not seen"
+    assert "56000" in page.load(page.action.replace("/take", "/all"), urllib.parse.urlencode(page.fields).encode()).text
+
+    for page, cards in told(["钠"], "D7", "皮肤科"), told(["LAB.HCG"], "D8", "皮肤科"):
+        assert "56000" in page.text and "56000" in cards
 
 
 def test_the_standards_announce_the_visit(net):

@@ -20,6 +20,7 @@ struct cards {
     bool of_patient;             /* The hook is patient-view, so there are no orders. */
     const struct order *orders;
     size_t order_count;
+    const char *person; /* the physician, or "" */
     const char *source; /* name of this hospital */
     struct view caller; /* the client's identity, for the checksum in each card's UUID */
     const struct policy_set *policy;
