@@ -164,6 +164,22 @@ def test_a_correction_of_a_moved_report(outcome, way):
     assert is_called(listed(net, "h1"), former)
 
 
+@pytest.mark.parametrize("days", [-0.2, -95])
+def test_a_correction_that_is_drawn_in_the_future(outcome, days):
+    net = outcome[0]
+    p, drawn_again = net.patient(), net.patient()
+    net.publish("h1", [first_version(p), first_version(drawn_again)])
+    accept(net, p)
+    accept(net, drawn_again)
+
+    later = dict(结果="6.8", 采样时间=ago(days), 报告时间=ago(0.1))
+    send_waiting(net, [first_version(p, 状态="已更正", **later), first_version(drawn_again, **later)])
+    net.settle()
+    until("the physician is told", lambda: notices(listed(net, "h2"), p), 60)
+    assert is_called(listed(net, "h1"), p) and not visit(net, p).preselected()
+    assert not notices(listed(net, "h2"), drawn_again), "an unmarked report is another draw"
+
+
 def test_a_result_without_a_code_is_not_called_unchanged(outcome):
     net = outcome[0]
     p, test = net.patient(), dict(项目名称="自建项目甲")
