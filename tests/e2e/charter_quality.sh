@@ -94,6 +94,7 @@ json "both logs" "[(x['exch'], x['outcome']) for x in o[:-1]] == [('$old', 'reco
 # The regulator lists them of all members, with what the doctors did; of its own it has none.
 wait_status "$A/regulator" 60 "n['impact']['quality_version'] == 4 and n['impact']['count'] == 0"
 expect 0 --home "$A/regulator" charter impact
+out_has "charter impact --all"
 expect 1 --home "$A/regulator" charter impact --all
 out_has "3 recorded decisions would be weaker today, 1 of them recognized since"
 expect 1 --home "$A/regulator" --json charter impact --all

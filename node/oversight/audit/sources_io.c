@@ -122,10 +122,38 @@ is_file(const char *path)
     return stat(path, &s) == 0 && S_ISREG(s.st_mode);
 }
 
+/* Write the name that a file of the log has in an archive.  The files may lie in a folder of
+ * the archive, if that is its only export. */
 static enum status
-read_packed(zip_t *zip, const char *name, size_t max, uint8_t **bytes, size_t *count)
+packed_name(zip_t *zip, const char *file, char out[HOME_IO_PATH_CHARS])
 {
+    const zip_int64_t count =
+        zip_name_locate(zip, "checkpoint", 0) >= 0 ? 0 : zip_get_num_entries(zip, 0);
+    const char *folder = "";
+    int length = 0;
+    for (zip_int64_t i = 0; i < count; i++) {
+        const char *name = zip_get_name(zip, (zip_uint64_t)i, 0);
+        const char *slash = name == NULL ? NULL : strrchr(name, '/');
+        if (slash == NULL || strcmp(slash, "/checkpoint") != 0) {
+            continue;
+        }
+        if (length > 0) {
+            return STATUS_NOT_FOUND;
+        }
+        folder = name;
+        length = (int)(slash + 1 - name);
+    }
+
+    const int written = snprintf(out, HOME_IO_PATH_CHARS, "%.*s%s", length, folder, file);
+    return written < HOME_IO_PATH_CHARS ? STATUS_OK : STATUS_NOT_FOUND;
+}
+
+static enum status
+read_packed(zip_t *zip, const char *wanted, size_t max, uint8_t **bytes, size_t *count)
+{
+    char name[HOME_IO_PATH_CHARS];
     zip_stat_t s;
+    TRY(packed_name(zip, wanted, name));
     TRY(zip_stat(zip, name, 0, &s) == 0 ? STATUS_OK : STATUS_NOT_FOUND);
     TRY(s.size <= max ? STATUS_OK : STATUS_TOO_BIG);
     zip_file_t *file = zip_fopen(zip, name, 0);

@@ -39,8 +39,8 @@ MUST_USE enum status sources_open_held(struct store *store, const char *origin,
 MUST_USE enum status sources_rules(struct store *store, struct policy_set **out,
                                    struct hash *hash);
 
-/* Read one file of a log that was handed over as a folder, or as a ZIP archive of that folder's
- * files.  The results are those of file_read. */
+/* Read one file of a log that was handed over as a folder, or as a ZIP archive of that folder
+ * or its files.  The results are those of file_read. */
 MUST_USE enum status sources_read(const char *log, const char *name, size_t max,
                                   uint8_t **bytes, size_t *count, char error[FILE_ERROR_CHARS]);
 

@@ -86,6 +86,19 @@ def logs(auditor):
     for command in ("verify",), ("audit", "verify"):
         assert must("regulator", *command, "log.zip")[-1]["sound"]
 
+    def packed_in(*folders):
+        packed = io.BytesIO()
+        with zipfile.ZipFile(packed, "w") as out:
+            for folder in folders:
+                for name in files.namelist():
+                    out.writestr(f"{folder}/{name}", files.read(name))
+        return packed.getvalue()
+
+    assert verdict(auditor, packed_in("交换日志")) == verdict(auditor, archive)
+    assert verdict(auditor, packed_in("one", "two")).startswith("Not checked"), "one of two exports stands for both"
+    pathlib.Path(work, "folder.zip").write_bytes(packed_in("tiles"))
+    assert must("regulator", "audit", "verify", "folder.zip")[-1]["sound"]
+
     changed = io.BytesIO()
     with zipfile.ZipFile(changed, "w", zipfile.ZIP_DEFLATED) as out:
         for name in files.namelist():

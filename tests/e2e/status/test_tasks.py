@@ -169,6 +169,48 @@ def test_noted_is_logged_and_lasts_until_more_happens(net, issuer, receiver):
     assert "D32" in page_of(net, receiver, "h2", "impact").text
 
 
+def test_a_noted_round_returns_only_for_a_new_acceptance(net, issuer, receiver):
+    def note():
+        page_of(net, receiver, "h2", "impact").form("/todo", "noted").press("noted").send()
+
+    def publish_round(*rows):
+        lines = "".join(f"h1,{item},national,{ago(days)[:10]},{passed}\n" for item, days, passed in rows)
+        net.run("authority", "network", "quality", net.file("round.csv", "institution,item,organiser,date,passed\n" + lines),
+                "--corrects", "--key", pathlib.Path(net.home("authority"), "li.key"))
+        net.settle()
+
+    def decide(item):
+        [result] = net.run("h2", "lookup", "--patient", "RI:" + patient.card, "--item", item, "--person", "D33")[0]["results"]
+        return result["decisions"][0]["decided"]
+
+    patient = net.patient()
+    net.publish("h1", [patient.row(name, value, 单位="mmol/L") for name, value in dict(钠="140", 氯="100").items()])
+    sodium, chloride = decide("LAB.NA"), decide("LAB.CL")
+    net.run("h2", "outcome", chloride, "recognized", "--person", "D35")
+    if tasks(net, "h2", "impact"):
+        note()
+    publish_round(("LAB.NA", 3, "no"))
+    if tasks(net, "h2", "impact"):  # It is new if this story runs alone.
+        note()
+
+    net.run("h2", "outcome", sodium, "recognized", "--person", "D34")
+    text = page_of(net, receiver, "h2", "impact").text
+    assert "D34" in text and "D33" not in text, text
+    note()
+
+    publish_round(("LAB.CA", 3, "yes"))
+    assert not tasks(net, "h2", "impact")
+
+    # One acceptance leaves the list as another enters it, so the totals stay the same.
+    publish_round(("LAB.NA", 3, "yes"), ("LAB.CL", 3, "no"))
+    text = page_of(net, receiver, "h2", "impact").text
+    assert "D35" in text and "D34" not in text, text
+    note()
+
+    publish_round(("LAB.CL", 3, "yes"))
+    assert not tasks(net, "h2", "impact")
+
+
 def test_the_task_of_a_mark_ends_with_its_last_result(net, issuer):
     patients = [net.patient() for _ in range(2)]
 

@@ -46,9 +46,10 @@ add_names(struct turn *turn, struct page *page, const json_t *task, json_t *rows
 {
     json_t *keys = json_array();
     JSON_EACH (row, rows) {
-        json_array_append_new(keys, json_pack("{s:s,s:I,s:s}", "exch", json_text(row, "exch"),
-                                              "entry", json_number(row, "entry"), "issuer",
-                                              json_text(row, "issuer")));
+        json_t *key = json_copy(row);
+        json_object_del(key, "zh");
+        json_object_del(key, "en");
+        json_array_append_new(keys, key);
     }
 
     json_auto_t *names =

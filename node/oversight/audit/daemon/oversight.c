@@ -15,11 +15,15 @@
 #include "node/oversight/audit/impact.h"
 #include "node/oversight/audit/lists/lists_io.h"
 #include "proto/bigend.h"
+#include "proto/json/json_set.h"
 #include "store/kv.h"
 
 enum {
     PERIOD_MS = 10 * 60 * 1000,
     RETRY_MS = 60 * 1000,
+    /* So long after a decision its physician may still accept it, so the worker hurries. */
+    OPEN_VISIT_S = 86400,
+    HURRY_MS = 10 * 1000,
     STORED_BYTES = 8 + HASH_BYTES + 4 * 8
 };
 
@@ -28,16 +32,20 @@ struct totals {
     uint64_t version;
     struct hash document;
     uint64_t entries, count, recognized, untold;
+    uint64_t ever_recognized; /* as lists_count_ever_recognized; UINT64_MAX: not known */
+    uint64_t extent;          /* of the task, which returns after "Noted" when this changes */
 };
 
 struct oversight {
     bool is_known;
     struct totals totals;
-    int64_t due_ms;               /* when the worker runs next */
-    char error[FILE_ERROR_CHARS]; /* why its last run failed, or "" */
+    int64_t due_ms;                  /* when the worker runs next */
+    int64_t began_ms;                /* when it ran last */
+    char newest[CHARTER_TIME_CHARS]; /* the time of the newest row, or "" */
+    char error[FILE_ERROR_CHARS];    /* why its last run failed, or "" */
 };
 
-static const char NAME[] = "quality";
+static const char NAME[] = "quality", EXTENT[] = "extent", EVER_RECOGNIZED[] = "recognized";
 
 extern const struct part engine_oversight_part;
 
@@ -78,7 +86,12 @@ write_totals(struct rpc *rpc, struct store_txn *txn)
     put_be64(bytes + 16 + HASH_BYTES, totals->count);
     put_be64(bytes + 24 + HASH_BYTES, totals->recognized);
     put_be64(bytes + 32 + HASH_BYTES, totals->untold);
-    return store_kv_put(txn, SPACE_IMPACT, text_view(rpc->network->name), text_view(NAME),
+
+    const struct view network = text_view(rpc->network->name);
+    TRY(store_kv_put_u64(txn, SPACE_IMPACT, network, text_view(EXTENT), totals->extent));
+    TRY(store_kv_put_u64(txn, SPACE_IMPACT, network, text_view(EVER_RECOGNIZED),
+                         totals->ever_recognized));
+    return store_kv_put(txn, SPACE_IMPACT, network, text_view(NAME),
                         (struct view){bytes, sizeof bytes});
 }
 
@@ -98,6 +111,16 @@ read_totals(const struct network *network, struct store_txn *txn, struct totals 
     out->count = get_be64(row.bytes + 16 + HASH_BYTES);
     out->recognized = get_be64(row.bytes + 24 + HASH_BYTES);
     out->untold = get_be64(row.bytes + 32 + HASH_BYTES);
+
+    const struct view name = text_view(network->name);
+    enum status st = store_kv_get_u64(txn, SPACE_IMPACT, name, text_view(EXTENT), &out->extent);
+    THEN(st, store_kv_get_u64(txn, SPACE_IMPACT, name, text_view(EVER_RECOGNIZED),
+                              &out->ever_recognized));
+    if (st != STATUS_OK || out->extent == 0) {
+        /* Release 0.17.0 stored neither, and its task had this extent. */
+        out->extent = out->count + out->recognized;
+        out->ever_recognized = UINT64_MAX;
+    }
     return true;
 }
 
@@ -127,6 +150,22 @@ on_changed(struct network *network, unsigned what)
     }
 }
 
+/* A new entry of ours may accept a recent decision that is on the list. */
+static void
+on_signed_head(struct network *network, const struct own_log *log)
+{
+    struct oversight *state = state_of(network);
+    char oldest_open[CHARTER_TIME_CHARS];
+    if (log != &network->exch || state->newest[0] == '\0') {
+        return;
+    }
+
+    charter_time_text(engine_now_ms() / 1000 - OPEN_VISIT_S, oldest_open);
+    if (strcmp(state->newest, oldest_open) >= 0 && state->due_ms > state->began_ms + HURRY_MS) {
+        state->due_ms = state->began_ms + HURRY_MS;
+    }
+}
+
 static bool
 has_work(const struct engine *engine)
 {
@@ -151,6 +190,7 @@ tell_facts(struct rpc *rpc, struct store_txn *txn)
         return rpc_refuse(rpc, 2, CALL_NO_QUALITY, NULL);
     }
     if (json_flag(rpc->args, "begins")) {
+        state_of(network)->began_ms = net_time_ms();
         state_of(network)->due_ms = net_time_ms() + PERIOD_MS;
     }
 
@@ -181,6 +221,27 @@ say_rows(const struct network *network, const struct totals *totals, const json_
     }
 }
 
+/* Whether a physician has accepted a decision of which the operator may not know yet. */
+static bool
+has_new_acceptances(const struct totals *before, const struct totals *now)
+{
+    /* A list that was made anew counts from the start, and so cannot tell. */
+    const bool is_made_anew = now->ever_recognized < before->ever_recognized;
+    const bool is_replayed = !hash_equal(&now->document, &before->document);
+    return now->recognized > before->recognized ||
+           now->ever_recognized > before->ever_recognized ||
+           (is_made_anew && is_replayed && now->recognized > 0);
+}
+
+static uint64_t
+next_extent(const struct totals *before, const struct totals *now)
+{
+    if (before->extent == 0) {
+        return now->count + now->recognized;
+    }
+    return before->extent + has_new_acceptances(before, now);
+}
+
 /* Take the result of an update: its "error", or the "totals" and newest "rows" of our own
  * decisions.  Only totals that have changed are written. */
 static enum status
@@ -201,25 +262,53 @@ take_report(struct rpc *rpc, struct store_txn *txn)
     }
 
     const struct totals before = state->totals;
-    const struct totals now = {.version = quality->version,
-                               .document = quality->hash,
-                               .entries = (uint64_t)json_number(given, "entries"),
-                               .count = (uint64_t)json_number(given, "count"),
-                               .recognized = (uint64_t)json_number(given, "recognized"),
-                               .untold = (uint64_t)json_number(given, "untold")};
+    struct totals now = {.version = quality->version,
+                         .document = quality->hash,
+                         .entries = (uint64_t)json_number(given, "entries"),
+                         .count = (uint64_t)json_number(given, "count"),
+                         .recognized = (uint64_t)json_number(given, "recognized"),
+                         .untold = (uint64_t)json_number(given, "untold")};
+    now.ever_recognized = (uint64_t)json_number(rpc->args, "ever_recognized");
+    now.extent = next_extent(&before, &now);
+    const json_t *rows = json_object_get(rpc->args, "rows");
+    snprintf(state->newest, sizeof state->newest, "%s",
+             json_text(json_array_get(rows, 0), "at"));
+
     const bool is_news = is_behind(rpc->network) || now.count != before.count;
     state->totals = now;
     state->is_known = true;
     if (is_news && now.count > 0 && rpc->engine->daemon) {
-        say_rows(rpc->network, &now, json_object_get(rpc->args, "rows"));
+        say_rows(rpc->network, &now, rows);
     }
 
-    const bool has_changed =
-        is_news || now.recognized != before.recognized || now.untold != before.untold;
+    const bool has_changed = is_news || now.recognized != before.recognized ||
+                             now.untold != before.untold ||
+                             now.ever_recognized != before.ever_recognized;
     return has_changed ? STATUS_OK : rpc_end(rpc, 0);
 }
 
-/* Add who made a decision, and in which visit.  Of a clinic's, add only the clinic. */
+/* Set "person" and "encounter" to what is kept of an entry, unless they are set. */
+static void
+add_kept(const struct network *network, struct store_txn *txn, const char *origin,
+         uint64_t entry, json_t *names)
+{
+    struct store_log log;
+    struct pb_box box;
+    Hr__Kept *kept;
+    pb_box_init(&box);
+    if (store_log_find(txn, text_view(origin), &log) == STATUS_OK &&
+        kept_get(txn, network->ledger_key, log.id, entry, &box.arena, NULL, &kept) ==
+            STATUS_OK) {
+        json_auto_t *found = json_object();
+        json_set_stated(found, "person", kept->person);
+        json_set_stated(found, "encounter", kept->encounter);
+        json_object_update_missing(names, found);
+    }
+    pb_close(&box);
+}
+
+/* Add the visit of a decision, and who recorded its outcome or else looked it up.  Of a
+ * clinic's, add only the clinic. */
 static void
 add_user(const struct network *network, struct store_txn *txn, const json_t *row, json_t *names)
 {
@@ -235,15 +324,9 @@ add_user(const struct network *network, struct store_txn *txn, const json_t *row
         return;
     }
 
-    struct pb_box box;
-    Hr__Kept *kept;
-    pb_box_init(&box);
-    if (kept_get(txn, network->ledger_key, log.id, entry, &box.arena, NULL, &kept) ==
-        STATUS_OK) {
-        json_set_text(names, "person", kept->person);
-        json_set_text(names, "encounter", kept->encounter);
-    }
-    pb_close(&box);
+    add_kept(network, txn, json_text(row, "outcome_exch"),
+             (uint64_t)json_number(row, "outcome_entry"), names);
+    add_kept(network, txn, json_text(row, "exch"), entry, names);
 }
 
 /* Answer with the names that belong to each of the "rows" of the list of decisions. */
@@ -280,7 +363,7 @@ warn_of_decisions(const struct network *network, const struct totals *totals, js
                                    .since_s = quality == NULL ? 0 : quality->issued_at_s,
                                    .command = "huren charter impact", .in_alarms = true,
                                    .details = "/todo/decisions",
-                                   .extent = (int64_t)(totals->count + totals->recognized)},
+                                   .extent = (int64_t)totals->extent},
                   _("%" PRIu64 " recorded decisions relied on quality results that are no "
                     "longer valid (version %" PRIu64
                     " of the quality record). Physicians accepted %" PRIu64
@@ -323,5 +406,6 @@ const struct part engine_oversight_part = {.network_bytes = sizeof(struct oversi
                                            .network_status = on_network_status,
                                            .open = on_open,
                                            .changed = on_changed,
+                                           .signed_head = on_signed_head,
                                            .worker = "oversight",
                                            .has_work = has_work};

@@ -288,7 +288,8 @@ read_totals(struct lists *lists, enum lists_scope scope)
         " 'count', ifnull(sum(weaker), 0), 'recognized', ifnull(sum(recognized), 0),"
         " 'untold', ifnull(sum(untold), 0), 'listed', ifnull(sum(weaker), 0),"
         " 'missing', (SELECT json_group_array(json_object('origin', origin,"
-        "  'from', ifnull(size, 0), 'to', needed)) FROM gaps), 'as_of', ?4)"
+        "  'from', ifnull(size, 0), 'to', needed)) FROM gaps), 'as_of', ?4, 'other_logs',"
+        " (SELECT count(*) FROM logs WHERE is_exch AND size > 0 AND NOT (is_own OR ?1)))"
         " FROM listed WHERE size > 0",
         SQL_VALUES(NUMBER(scope == LISTS_ALL), lists->network,
                    NUMBER(quality == NULL ? 0 : quality->version), json_string_value(as_of)));
@@ -308,11 +309,21 @@ pass_row(void *ctx, json_t *row)
 }
 
 #define SELECT_ROWS(condition)                                                                 \
-    "SELECT json_insert(body, '$.exch', origin, '$.entry', entry, '$.at', at_ms,"              \
-    " '$.leaf', leaf, '$.outcome', outcome)"                                                   \
+    "SELECT json_insert(body, '$.exch', logs.origin, '$.entry', entry, '$.at', at_ms,"         \
+    " '$.leaf', leaf, '$.outcome', outcome, '$.outcome_exch', later.origin,"                   \
+    " '$.outcome_entry', iif(outcome, outcome_entry, NULL))"                                   \
     " FROM decisions CROSS JOIN kinds USING (kind) CROSS JOIN logs USING (log)"                \
+    " LEFT JOIN logs AS later ON later.log = outcome_log AND outcome"                          \
     " WHERE decisions.kind NOTNULL" condition                                                  \
     " ORDER BY at_ms DESC, decisions.log DESC, entry DESC LIMIT ? OFFSET ?"
+
+uint64_t
+lists_count_ever_recognized(struct lists *lists)
+{
+    json_auto_t *count =
+        sql_row(&lists->sql, "SELECT ifnull(max(number), 0) FROM accepted", NULL);
+    return (uint64_t)json_integer_value(count);
+}
 
 json_t *
 lists_read_decisions(struct lists *lists, enum lists_scope scope,

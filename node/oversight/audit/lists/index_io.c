@@ -52,6 +52,11 @@ static const char schema[] =
     "CREATE TRIGGER IF NOT EXISTS outcome_changed AFTER UPDATE ON decisions BEGIN UPDATE logs"
     " SET recognized = recognized + (new.outcome = 1) - (old.outcome = 1)"
     " WHERE log = new.log; END;"
+    /* Each of our decisions that was ever listed as recognized.  A replay deletes none. */
+    "CREATE TABLE IF NOT EXISTS accepted (number INTEGER PRIMARY KEY, hash INT UNIQUE);"
+    "CREATE TRIGGER IF NOT EXISTS acceptance_found AFTER UPDATE ON decisions"
+    " WHEN new.is_own AND new.outcome = 1 BEGIN"
+    " INSERT OR IGNORE INTO accepted (hash) VALUES (new.hash); END;"
 
     /* ---- notices_io.c: a result is `pub`, a hash of its log's name, and its `leaf` ---- */
 

@@ -50,6 +50,10 @@ struct lists_reader {
 MUST_USE json_t *lists_read_decisions(struct lists *lists, enum lists_scope scope,
                                       const struct lists_reader *reader);
 
+/* Count our decisions that the list has shown as recognized since it was last made anew.  The
+ * count grows with each new one, even if others leave the list at the same time. */
+uint64_t lists_count_ever_recognized(struct lists *lists);
+
 /* Read the rows of `huren recall overdue` as they are at `now_ms`, and return their totals. */
 MUST_USE json_t *lists_read_notices(struct lists *lists, uint64_t now_ms, uint64_t hours,
                                     const struct lists_reader *reader);

@@ -68,10 +68,11 @@ static void
 empty_tables(struct lists *lists)
 {
     static const char *const statements[] = {
-        "DELETE FROM state", "DELETE FROM logs",     "DELETE FROM continued",
-        "DELETE FROM days",  "DELETE FROM subjects", "DELETE FROM decisions",
-        "DELETE FROM kinds", "DELETE FROM mentions", "DELETE FROM changed",
-        "DELETE FROM cases", "DELETE FROM closed",   "DELETE FROM asked"};
+        "DELETE FROM state",   "DELETE FROM logs",     "DELETE FROM continued",
+        "DELETE FROM days",    "DELETE FROM subjects", "DELETE FROM decisions",
+        "DELETE FROM kinds",   "DELETE FROM mentions", "DELETE FROM changed",
+        "DELETE FROM cases",   "DELETE FROM closed",   "DELETE FROM asked",
+        "DELETE FROM accepted"};
     for (size_t i = 0; i < sizeof statements / sizeof *statements; i++) {
         sql_run(&lists->sql, statements[i], NULL);
     }

@@ -94,6 +94,12 @@ show_end(const struct impact_shown *s)
         cli_print(cli, "of %lld decisions the pack of the time is not here\n",
                   json_number(o, "untold"));
     }
+    if (!s->after && json_number(o, "other_logs") > 0) {
+        cli_print(cli,
+                  "This covers only the decisions made at this node. For the other members' "
+                  "logs (%lld), run huren charter impact --all\n",
+                  json_number(o, "other_logs"));
+    }
     for (size_t i = 0; !s->after && i < json_array_size(missing); i++) {
         show_missing(cli, json_array_get(missing, i));
     }
