@@ -40,7 +40,7 @@ quarantine_first_quarter(const struct engine *engine)
 
     uint16_t day;
     const bool is_known =
-        days > 0 && token_day_of_ms(engine_now_ms() - days * DAY_S * 1000, &day) == STATUS_OK;
+        days > 0 && token_day_of_ms(engine_now_ms() - days * DAY_MS, &day) == STATUS_OK;
     return is_known ? token_quarter_of_day(day) : 0;
 }
 
