@@ -1,6 +1,7 @@
 # Tier: change
 # Goal: identifying a patient reads only her messages, also after an update, and a full share of the quarantine drops only what nobody could find.
 # Method: the node is stopped where a story counts what `import --due` reads.  Padded messages fill a share of 8 MiB.
+import datetime
 import os
 import time
 
@@ -10,7 +11,7 @@ from form_filling import Page
 from harness import HUREN
 from http_node import Node
 from mllp import Line, msa
-from network import Network
+from network import Network, ago
 from nodes import until
 from session import Session
 
@@ -86,6 +87,76 @@ def test_a_waiting_correction_is_read_when_its_report_comes(net):
     assert due(net) == []
     load(net, named(40).replace(name_of(40), "王小二").replace("OBX|2", "ZZZ|2"))
     assert [report for report, _ in due(net)] == ["Q00040"]
+    empty(net)
+
+
+def later(text, status):
+    """Another version of a report, three hours later, with a critical potassium."""
+    segments = [segment.split("|") for segment in text.split("\r")]
+    msh, _, obr, obx = segments[:4]
+    msh[6] = obr[22] = f"{datetime.datetime.strptime(msh[6], '%Y%m%d%H%M%S') + datetime.timedelta(hours=3):%Y%m%d%H%M%S}"
+    obx[5], obx[8] = "99", "HH"
+    obr[25] = obx[11] = segments[4][11] = status
+    return "\r".join(map("|".join, segments))
+
+
+def collected(text):
+    return text.split("\r")[2].split("|")[7]
+
+
+def offered(net, patient):
+    """Whether each of the patient's results carries a doubt."""
+    answer, = net.run("h1", "lookup", "--patient", "RI:" + panels.card(patient), "--all", codes=(0, 1))
+    return [bool(result.get("doubtful")) for result in answer["results"] if result.get("value")]
+
+
+@pytest.mark.parametrize("patient, status, is_dated", [(80, "R", True), (81, "X", False), (82, "D", False), (83, "W", False), (84, "R", False)])
+def test_a_result_that_is_taken_back_while_it_waits_is_never_published(net, patient, status, is_dated):
+    original, other = unnamed(patient), unnamed(patient, 2, f"K{patient:05}")
+    load(net, original, other)
+    load(net, later(original, status).replace(collected(original), collected(original) if is_dated else ""))
+    link(net, patient)
+    assert [report for report, is_published in due(net) if is_published] == [f"K{patient:05}"]
+    assert offered(net, patient) == [False] * 2
+    net.run("h1", "quarantine", "drop", "--all", codes=(0, 1))
+
+
+def test_a_version_that_is_verified_again_and_another_patient_s_namesake_are_published(net):
+    unverified = later(unnamed(85), "R")
+    load(net, unnamed(85), unnamed(86, 1, "Q00085"))
+    load(net, unverified)
+    load(net, later(unverified, "F"))
+    link(net, 85)
+    link(net, 86)
+    due(net)
+    assert len(offered(net, 85)) == len(offered(net, 86)) == 2
+    net.run("h1", "quarantine", "drop", "--all", codes=(0, 1))
+
+
+def test_a_table_takes_back_a_waiting_row(net):
+    patient = net.patient()
+    for value, days, status in ("4.1", 0.9, ""), ("6.8", 0.8, "未审核"):
+        row = patient.row("钾", value, 互认项目代码="LAB.K", 单位="mmol/L", 身份证号="", 病历号="T1", 报告时间=ago(days), 状态=status)
+        net.publish("h1", [row], codes=(0, 1), settle=False)
+    net.run("h1", "import", "--patients", net.file("patients.csv", f"病历号,身份证号,姓名\nT1,{patient.card},{patient.name}\n"))
+    assert [is_published for _, is_published in due(net)] == [False]
+    net.run("h1", "quarantine", "drop", "--all", codes=(0, 1))
+
+
+@pytest.mark.parametrize("patient, fault", [(90, "status"), (91, "future"), (92, "same file")])
+def test_a_correction_that_waits_counts_as_soon_as_its_original_is_published(net, patient, fault):
+    correction = later(unnamed(patient), "C" if fault == "future" else "Q")
+    if fault == "future":
+        correction = correction.replace(correction.split("|")[6], "20280109130000")
+    if fault == "same file":
+        load(net, correction, named(patient))
+    else:
+        load(net, unnamed(patient))
+        load(net, correction)
+        link(net, patient)
+    due(net)
+    assert offered(net, patient) == [True] * 2
+    assert due(net) == [] and counts(net)["records"] == 1
     empty(net)
 
 

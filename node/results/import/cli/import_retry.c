@@ -154,14 +154,44 @@ retry_published(struct import *im)
     return ok;
 }
 
-bool
-import_retry_waiting(struct import *im)
+static bool
+retry_and_join(struct import *im)
 {
     im->rest = rest_new();
     const bool ok = retry_waiting(im) && rest_join(im->rest, im->importer, retry_record, im);
     rest_free(im->rest);
     im->rest = NULL;
     return ok;
+}
+
+/* A report that was released may have woken records that speak against it.  Their outcomes have
+ * been told before, so they are read in silence. */
+static bool
+retry_woken(const struct import *im)
+{
+    struct importer *importer = im->importer;
+    const struct importer_counts counts = importer->counts;
+    outcome_told *const told = importer->told;
+    void *const user = importer->user;
+    struct import silent = *im;
+    silent.due = true;
+    importer_tell(importer, outcome_ignore, NULL);
+    const bool ok = retry_and_join(&silent);
+    importer_tell(importer, told, user);
+    importer->counts.kept_out = counts.kept_out;
+    return ok;
+}
+
+bool
+import_retry_waiting(struct import *im)
+{
+    const struct importer_counts *counts = &im->importer->counts;
+    const uint32_t before = counts->published + counts->corrected;
+    if (!retry_and_join(im)) {
+        return false;
+    }
+    const bool has_released = counts->published + counts->corrected > before;
+    return !has_released || !im->due || retry_woken(im);
 }
 
 bool

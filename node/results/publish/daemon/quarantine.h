@@ -12,7 +12,8 @@
 uint64_t quarantine_message_of(const struct engine *engine, const char *owner);
 
 /* Call this when the publisher has added a message.  If its patient is unknown, it comes to
- * await its keys; if it was published, it wakes those that revise it.  Of the report's `meta`,
+ * await its keys; if it was published, it wakes those that speak against it; and if it
+ * takes back a report that waits, that is stored.  Of the report's `meta`,
  * "waits_as" is the stand_in_owner of the bytes that the caller will quarantine, and "kept_as"
  * the id of the record that is being retried. */
 MUST_USE enum status quarantine_note_outcome(const struct engine *engine,

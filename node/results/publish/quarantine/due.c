@@ -8,6 +8,9 @@ static const char awaited[] = "/awaited";   /* key, message */
 static const char awaits[] = "/awaits";     /* message, key -> day */
 static const char records[] = "/records";   /* message, record */
 static const char messages[] = "/messages"; /* record -> message */
+static const char reports[] = "/reports";   /* key, message -> when it was examined */
+static const char reported[] = "/reported"; /* message, key */
+static const char woken[] = "/woken";       /* a message whose record has yet to come -> 1 */
 static const char later[] = "later";        /* "next" -> when the worker has to run */
 
 /* The parts of a message are read with every run, since they can only be joined together. */
@@ -142,24 +145,33 @@ quarantine_await(struct store_txn *txn, uint64_t message, uint64_t key, uint16_t
 
 /* Equal bytes may be several records, such as those of two networks. */
 static enum status
-wake_message(struct store_txn *txn, uint64_t message)
+make_due(struct store_txn *txn, uint64_t message, bool *has_record)
 {
-    struct cursor keys = rows_under(txn, awaits, message);
-    while (cursor_next(&keys)) {
-        TRY(drop(txn, awaited, pair_name(second_number(&keys), message, &(struct name){})));
-        TRY(cursor_drop(&keys));
-    }
-    TRY(keys.status);
-
     struct cursor copies = rows_under(txn, records, message);
     while (cursor_next(&copies)) {
-        const struct view record = view_from(copies.name, sizeof message);
-        uint64_t due_s;
-        TRY(get(txn, due, record, &due_s));
-        TRY(due_s == 0 ? put(txn, due, record, AT_ONCE) : STATUS_OK);
-        TRY(run_by(txn, AT_ONCE));
+        *has_record = true;
+        TRY(schedule(txn, view_from(copies.name, sizeof message), AT_ONCE));
     }
     return copies.status;
+}
+
+/* Drop a message's rows from a table `by_message`, and from its inverse `by_key`. */
+static enum status
+forget_keys(struct store_txn *txn, uint64_t message, const char *by_message, const char *by_key)
+{
+    struct cursor keys = rows_under(txn, by_message, message);
+    while (cursor_next(&keys)) {
+        TRY(drop(txn, by_key, pair_name(second_number(&keys), message, &(struct name){})));
+        TRY(cursor_drop(&keys));
+    }
+    return keys.status;
+}
+
+static enum status
+wake_message(struct store_txn *txn, uint64_t message, bool *has_record)
+{
+    TRY(forget_keys(txn, message, awaits, awaited));
+    return make_due(txn, message, has_record);
 }
 
 enum status
@@ -167,7 +179,7 @@ quarantine_wake(struct store_txn *txn, uint64_t key)
 {
     struct cursor cursor = rows_under(txn, awaited, key);
     while (cursor_next(&cursor)) {
-        TRY(wake_message(txn, second_number(&cursor)));
+        TRY(wake_message(txn, second_number(&cursor), &(bool){}));
     }
     return cursor.status;
 }
@@ -186,6 +198,36 @@ quarantine_last_day(struct store_txn *txn, const struct hash *record, uint16_t *
     return keys.status;
 }
 
+/* ---- the reports of waiting messages ---- */
+
+enum status
+quarantine_note_report(struct store_txn *txn, uint64_t message, uint64_t key,
+                       int64_t examined_s)
+{
+    TRY(put(txn, reported, pair_name(message, key, &(struct name){}), 0));
+    return put(txn, reports, pair_name(key, message, &(struct name){}), (uint64_t)examined_s);
+}
+
+struct cursor
+quarantine_reports(struct store_txn *txn, uint64_t key)
+{
+    return rows_under(txn, reports, key);
+}
+
+enum status
+quarantine_wake_reports(struct store_txn *txn, uint64_t key)
+{
+    struct cursor cursor = quarantine_reports(txn, key);
+    while (cursor_next(&cursor)) {
+        const uint64_t message = second_number(&cursor);
+        bool has_record = false;
+        TRY(make_due(txn, message, &has_record));
+        TRY(has_record ? STATUS_OK
+                       : put(txn, woken, number_name(message, &(struct name){}), 1));
+    }
+    return cursor.status;
+}
+
 /* ---- records ---- */
 
 static enum status
@@ -200,6 +242,13 @@ quarantine_due_add(struct store_txn *txn, const struct hash *record, const json_
                    uint64_t message)
 {
     TRY(message == 0 ? STATUS_OK : link_record(txn, record, message));
+
+    uint64_t is_woken;
+    TRY(get(txn, woken, number_name(message, &(struct name){}), &is_woken));
+    if (is_woken) {
+        TRY(drop(txn, woken, number_name(message, &(struct name){})));
+        return schedule(txn, record_name(record), AT_ONCE);
+    }
     if (json_says(description, "waits", "rest")) {
         return schedule(txn, record_name(record), WITH_EVERY_RUN);
     }
@@ -217,14 +266,23 @@ quarantine_due_add(struct store_txn *txn, const struct hash *record, const json_
 }
 
 enum status
-quarantine_due_settle(struct store_txn *txn, const struct hash *record, uint64_t message,
+quarantine_due_settle(struct store_txn *txn, const struct hash *record,
+                      const json_t *description, uint64_t message, bool awaits_keys,
                       int64_t now_s)
 {
-    uint64_t due_s;
     TRY(link_record(txn, record, message));
-    TRY(get(txn, due, record_name(record), &due_s));
-    const bool has_come = due_s != WITH_EVERY_RUN && (int64_t)due_s <= now_s;
-    return has_come ? drop(txn, due, record_name(record)) : STATUS_OK;
+    if (json_says(description, "waits", "rest")) {
+        return put(txn, due, record_name(record), WITH_EVERY_RUN);
+    }
+    if (!json_says(description, "waits", "time")) {
+        return drop(txn, due, record_name(record));
+    }
+
+    const json_int_t until_s = json_number(description, "until");
+    if (until_s > now_s) {
+        return schedule(txn, record_name(record), (uint64_t)until_s);
+    }
+    return awaits_keys ? drop(txn, due, record_name(record)) : STATUS_OK;
 }
 
 enum status
@@ -235,13 +293,17 @@ quarantine_due_remove(struct store_txn *txn, const struct hash *record)
     TRY(get(txn, messages, record_name(record), &message));
     TRY(drop(txn, messages, record_name(record)));
     TRY(drop(txn, records, message_record_name(message, record, &(struct name){})));
-    return wake_message(txn, message);
+
+    bool has_copy = false;
+    TRY(wake_message(txn, message, &has_copy));
+    return has_copy ? STATUS_OK : forget_keys(txn, message, reported, reports);
 }
 
 enum status
 quarantine_due_clear(struct store_txn *txn)
 {
-    static const char *const tables[] = {due, awaited, awaits, records, messages};
+    static const char *const tables[] = {due,      awaited, awaits,   records,
+                                         messages, reports, reported, woken};
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         TRY(store_kv_drop_under(txn, SPACE_QUARANTINE, tables[i], text_view("")));
     }

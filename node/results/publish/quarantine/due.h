@@ -3,7 +3,8 @@
  * A message whose patient is unknown awaits some keys, such as the hash of its patient number
  * (local_patients.h).  When more is known of a key, its messages are woken: they await nothing
  * any longer, and their records are due.  A record stays due until it is dropped, or until its
- * retry makes it await its keys again.  So a crash loses nothing.
+ * retry has found that it still waits.  So a crash loses nothing.  A record is also woken when
+ * a report is published against which it may speak.
  *
  * The keys are noted in the transaction that finds the patient unknown, which is before the
  * record is stored.  They therefore belong to a `message`, a keyed hash of the record's bytes.
@@ -22,12 +23,23 @@ MUST_USE enum status quarantine_await(struct store_txn *txn, uint64_t message, u
                                       uint16_t day);
 MUST_USE enum status quarantine_wake(struct store_txn *txn, uint64_t key);
 
+/* Note that `message` has a report with this `key`, which was examined at this Unix time, or 0.
+ * Unlike an awaited key, this holds until the record is dropped. */
+MUST_USE enum status quarantine_note_report(struct store_txn *txn, uint64_t message,
+                                            uint64_t key, int64_t examined_s);
+/* The cursor's values are the times that were noted for a key, as 8 bytes. */
+struct cursor quarantine_reports(struct store_txn *txn, uint64_t key);
+/* Make the records due that have a report with this key. */
+MUST_USE enum status quarantine_wake_reports(struct store_txn *txn, uint64_t key);
+
 /* Schedule a new record by what it "waits" for.  `message` is 0 if its hash is not at hand. */
 MUST_USE enum status quarantine_due_add(struct store_txn *txn, const struct hash *record,
                                         const json_t *description, uint64_t message);
-/* Note that a retry of the record has made its `message` await keys. */
+/* Note that the record was retried, and still waits.  `awaits_keys` says that its patient is
+ * unknown, and that nothing else is wrong. */
 MUST_USE enum status quarantine_due_settle(struct store_txn *txn, const struct hash *record,
-                                           uint64_t message, int64_t now_s);
+                                           const json_t *description, uint64_t message,
+                                           bool awaits_keys, int64_t now_s);
 MUST_USE enum status quarantine_due_remove(struct store_txn *txn, const struct hash *record);
 MUST_USE enum status quarantine_due_clear(struct store_txn *txn);
 
