@@ -160,6 +160,19 @@ def test_a_correction_that_waits_counts_as_soon_as_its_original_is_published(net
     empty(net)
 
 
+@pytest.mark.parametrize("statuses, is_doubtful", [(("", "待定Z"), True), (("待定Z", ""), False)])
+def test_the_order_of_arrival_decides_between_waiting_rows_without_a_time(net, statuses, is_doubtful):
+    patient = net.patient()
+    for status in statuses:
+        row = patient.row("钾", "6.8" if status else "4.1", 互认项目代码="LAB.K", 单位="mmol/L", 身份证号="", 病历号=f"T{patient.serial}", 状态=status)
+        net.publish("h1", [row], codes=(0, 1), settle=False)
+    net.run("h1", "import", "--patients", net.file("patients.csv", f"病历号,身份证号,姓名\nT{patient.serial},{patient.card},{patient.name}\n"))
+    due(net)
+    answer, = net.run("h1", "lookup", "--patient", "RI:" + patient.card, "--all", codes=(0, 1))
+    assert [bool(result.get("doubtful")) for result in answer["results"] if result.get("value")] == [is_doubtful]
+    empty(net)
+
+
 def test_what_the_last_release_added_and_dropped_is_in_the_queue(net, old):
     load(net, unnamed(50), unnamed(51))
     net.run("h1", "rollback")
