@@ -51,6 +51,10 @@ has_digit(struct view text)
 bool
 presence_is_repeated(struct view value)
 {
+    if (has_digit(value)) { /* Every look-up asks this of each value, so it comes first. */
+        return false;
+    }
+
     const struct view verb = view_from(value, text_begins_any(value, "需要|需|建议"));
     if (text_is_any(verb, "复查|复检|复测|重做")) {
         return true;
@@ -58,7 +62,7 @@ presence_is_repeated(struct view value)
 
     /* Nothing was measured if the specimen has failed, as in 标本溶血，待复查. */
     const bool has_failed = condition_is_mentioned(value) || text_has_any(value, "抽|采");
-    return text_has_any(value, "待复|复查中|复检中|复测中") && !has_digit(value) && !has_failed;
+    return text_has_any(value, "待复|复查中|复检中|复测中") && !has_failed;
 }
 
 enum said_value
