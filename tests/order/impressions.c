@@ -284,6 +284,14 @@ the_department_decides_what_is_intimate(void **state)
          "距肛缘6cm腺癌"},
         {"a venereal disease in gynaecology", "in:05 " FETCHED "PATH.HE impression:湿疣",
          "nothing"},
+        {"an emergency department", "in:急诊科 " PREGNANCY, "羊水偏少"},
+        {"intensive care", "in:28 " BREAST, "（左乳）导管癌"},
+        {"a cancer beside a venereal disease",
+         "in:19 " FETCHED "PATH.HE impression:宫颈癌，伴湿疣", "宫颈癌……..."},
+        {"in dermatology", "in:13 " FETCHED "PATH.HE impression:宫颈癌，伴湿疣", "nothing"},
+        {"signs of HPV", "in:13 " FETCHED "PATH.HE impression:见挖空细胞", "nothing"},
+        {"gynaecology needs them", "in:05 " FETCHED "PATH.HE impression:见挖空细胞",
+         "见挖空细胞"},
         {"a critical finding", FETCHED "产科超声= impression:胎盘早剥 critical", "胎盘早剥"},
     };
     assert_phrases(rows, printed);

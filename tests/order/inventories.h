@@ -37,6 +37,7 @@ list_report(struct test_page *p, char *phrase)
         assert_true(o->n_items < ITEMS_MAX);
         o->items[o->n_items++] = item;
     }
+    o->tests = o->n_items > 0 ? (uint32_t)o->n_items : 1;
     return o;
 }
 

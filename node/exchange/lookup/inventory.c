@@ -68,6 +68,7 @@ read_report(struct lookup *lookup, struct lookup_leaf *leaf, Hr__Answer__Listed 
 
     listed->examined = lookup_day(rows_collected_ms(leaf, report->items[0]) / 1000) * DAY_S;
     listed->examination = strcmp(report->kind, "laboratory") != 0;
+    listed->diagnosis = strcmp(report->kind, "pathology") == 0;
     listed->in_doubt = leaf->in_doubt;
     listed->in_results = true;
 
@@ -82,6 +83,7 @@ read_report(struct lookup *lookup, struct lookup_leaf *leaf, Hr__Answer__Listed 
             continue;
         }
         listed->tests++;
+        listed->diagnosis |= !is_mapped && subject_names_tissue(text_view(item->name));
         listed->in_results = listed->in_results && is_current_result(lookup, leaf, item);
         if (is_mapped) {
             listed->items[listed->n_items++] = item->code;
@@ -92,14 +94,11 @@ read_report(struct lookup *lookup, struct lookup_leaf *leaf, Hr__Answer__Listed 
     }
 }
 
-/* Build a report's inventory entry.  Return NULL if the inventory leaves the report out. */
 static Hr__Answer__Listed *
-describe_listed_report(struct lookup *lookup, struct candidate *candidate)
+new_entry(struct lookup *lookup, struct candidate *candidate)
 {
-    struct lookup_leaf *leaf = entries_leaf(lookup, candidate);
     Hr__Answer__Listed *listed = pb_new(&lookup->memory, &hr__answer__listed__descriptor);
-    if (listed == NULL || !entries_is_shared(candidate, leaf) ||
-        strcmp(candidate->institution, lookup->place.institution) == 0) {
+    if (listed == NULL) {
         return NULL;
     }
 
@@ -108,6 +107,20 @@ describe_listed_report(struct lookup *lookup, struct candidate *candidate)
     listed->issuer = candidate->institution;
     listed->origin = candidate->origin;
     listed->leaf = candidate->leaf;
+    return listed;
+}
+
+/* Build a report's inventory entry.  Return NULL if the inventory leaves the report out. */
+static Hr__Answer__Listed *
+describe_listed_report(struct lookup *lookup, struct candidate *candidate)
+{
+    struct lookup_leaf *leaf = entries_leaf(lookup, candidate);
+    Hr__Answer__Listed *listed = new_entry(lookup, candidate);
+    if (listed == NULL || !entries_is_shared(candidate, leaf) ||
+        strcmp(candidate->institution, lookup->place.institution) == 0) {
+        return NULL;
+    }
+
     listed->waits = candidate->waits_s != 0;
     if (leaf != NULL && leaf->report != NULL && leaf->report->n_items > 0 && !listed->waits) {
         read_report(lookup, leaf, listed);
@@ -132,7 +145,10 @@ item_is_tumour_genetics(const struct hr_item *item)
 bool
 item_is_diagnosis(const struct hr_item *item)
 {
-    return item_is_pathology(item) || item_is_tumour_genetics(item);
+    return item_is_pathology(item) || item_is_tumour_genetics(item) ||
+           (item != NULL &&
+            text_is_any(rule_view(item->code),
+                        "LAB.MARROW.SMEAR|LAB.MARROW.FLOW|LAB.MARROW.KARYOTYPE"));
 }
 
 /* Return whether a report has pathology or tumour genetics.  An unmapped examination is known
@@ -147,6 +163,39 @@ has_diagnosis(const struct lookup *lookup, const Hr__Answer__Listed *listed)
                            : item_is_diagnosis(item);
     }
     return has;
+}
+
+/* Build the entry of a diagnosis that its issuer has withdrawn, or else return NULL.  An
+ * opt-out withdraws a report too, but publishes it again as a restricted one. */
+static Hr__Answer__Listed *
+describe_withdrawn(struct lookup *lookup, struct candidate *candidate)
+{
+    const bool is_withdrawn = candidate->state == CANDIDATE_WITHDRAWN &&
+                              candidate->waits_s == 0 && candidate->rest == 0;
+    if (!is_withdrawn || candidate->held || !candidate_has_summary(candidate) ||
+        strcmp(candidate->institution, lookup->place.institution) == 0) {
+        return NULL;
+    }
+
+    Hr__Answer__Listed summary = HR__ANSWER__LISTED__INIT;
+    read_summary(lookup, &candidate->brief, &summary);
+    Hr__Answer__Listed *listed =
+        has_diagnosis(lookup, &summary) ? new_entry(lookup, candidate) : NULL;
+    if (listed != NULL) {
+        listed->examined = summary.examined;
+        listed->diagnosis = true;
+    }
+    return listed;
+}
+
+size_t
+inventory_count(const Hr__Answer__Inventory *all)
+{
+    size_t count = 0;
+    for (size_t i = 0; all != NULL && i < all->n_recent; i++) {
+        count += !listed_is_withdrawn(all->recent[i]);
+    }
+    return count;
 }
 
 /* Examinations and diagnoses come first, so that a week of blood counts does not push a CT
@@ -185,10 +234,13 @@ inventory_of(struct lookup *lookup)
     for (size_t i = 0; i < lookup->candidates.count; i++) {
         Hr__Answer__Listed *listed = describe_listed_report(lookup, &lookup->candidates.at[i]);
         if (listed == NULL) {
+            listed = describe_withdrawn(lookup, &lookup->candidates.at[i]);
+        }
+        if (listed == NULL) {
             continue;
         }
 
-        listed->diagnosis = has_diagnosis(lookup, listed);
+        listed->diagnosis |= has_diagnosis(lookup, listed);
         if (listed->diagnosis || listed->examined >= (today - LOOKUP_LISTED_DAYS) * DAY_S) {
             recent[all->n_recent++] = listed;
         } else if (!listed->in_results) {

@@ -102,6 +102,11 @@ static void
 add_report(const struct order_values *order, const struct order_values *fetched,
            const Hr__Answer__Listed *report, struct diagnoses *out)
 {
+    if (listed_is_withdrawn(report)) {
+        out->withdrawn++;
+        return;
+    }
+
     const size_t before = out->count;
     bool withheld = impression_is_withheld(order, fetched, report);
     for (const struct order_row *row = impression_of(order, fetched, report, NULL); row != NULL;

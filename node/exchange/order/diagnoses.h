@@ -14,7 +14,8 @@ struct diagnoses {
     /* These count the reports without a row: those that have no room, those whose words are not
      * known, and those that may be another patient's. */
     size_t further, unread, misfiled;
-    bool withheld; /* A report, or a part of one, is intimate. */
+    size_t withdrawn; /* the reports that their issuers have withdrawn */
+    bool withheld;    /* A report, or a part of one, is intimate. */
 };
 
 /* Return whether the inventory has any diagnosis, even one that a line shows. */

@@ -1,5 +1,6 @@
 #include "node/exchange/order/impressions.h"
 
+#include "node/core/vocabulary/clinical_words.h"
 #include "node/exchange/lookup/answered.h"
 #include "node/exchange/lookup/inventory.h"
 #include "node/exchange/lookup/sequel.h"
@@ -69,7 +70,7 @@ static bool
 wants_words(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *listed)
 {
     if (listed->diagnosis) {
-        return !impression_is_in_order(order, listed);
+        return !listed_is_withdrawn(listed) && !impression_is_in_order(order, listed);
     }
 
     const bool is_recent = lookup_day(order->at) - lookup_day(listed->examined) <= RECENT_DAYS;
@@ -83,9 +84,23 @@ wants_words(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *listed)
 }
 
 static bool
+is_by_drive(const Hr__Answer__Lookup *order, const char *issuer)
+{
+    for (size_t i = 0; i < order->n_drives; i++) {
+        if (strcmp(order->drives[i]->institution, issuer) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A second question to a silent hospital would only delay the page.  But one that goes by USB
+ * drive must leave with the order's own, or the diagnosis needs a further trip. */
+static bool
 is_readable(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *listed)
 {
-    return !listed->in_doubt && !listed->waits && !caveat_is_silent(order, listed->issuer);
+    return !listed->in_doubt && !listed->waits &&
+           (is_by_drive(order, listed->issuer) || !caveat_is_silent(order, listed->issuer));
 }
 
 static bool
@@ -304,7 +319,7 @@ is_tissue(const struct order_row *row)
 bool
 row_is_diagnosis(const struct order_row *row)
 {
-    return item_is_tumour_genetics(row->held) || is_tissue(row);
+    return item_is_diagnosis(row->held) || is_tissue(row);
 }
 
 /* A later report never hides a diagnosis, because it may be of another specimen. */
@@ -317,17 +332,30 @@ is_current(const struct order_row *row)
     return !row->result->older && !row->void_value;
 }
 
+/* The name of an examination tells of its organ, unless it has other parts too. */
+static bool
+is_withheld_name(const struct order_values *order, struct view name, bool of_examination)
+{
+    const unsigned specialties = order->lookup->specialties;
+    if (!of_examination) {
+        return intimate_name(specialties, name);
+    }
+    return intimate_text(specialties, name) && intimate_study(specialties, name);
+}
+
 bool
 impression_name_is_withheld(const struct order_values *order, const char *item)
 {
-    return intimate_name(order->lookup->specialties, name_of(order->source, item));
+    return is_withheld_name(order, name_of(order->source, item),
+                            !text_begins(text_view(item), "LAB."));
 }
 
 bool
 impression_row_name_is_withheld(const struct order_values *order, const struct order_row *row)
 {
+    const bool of_examination = row->report->kind[0] != '\0' && !row->laboratory;
     return !row->critical && (impression_name_is_withheld(order, row->item) ||
-                              impression_name_is_withheld(order, row->name));
+                              is_withheld_name(order, text_view(row->name), of_examination));
 }
 
 bool
@@ -343,11 +371,18 @@ impression_row_is_withheld(const struct order_values *order, const struct order_
         return true;
     }
 
-    /* A pathology report may name its specimen only in the diagnosis. */
+    if (intimate_text(specialties, text_view(row->specimen)) ||
+        intimate_study(specialties, site)) {
+        return true;
+    }
+
+    /* A pathology report may name its specimen only in the diagnosis.  But a department that
+     * treats every organ must not lose a tumour to an intimate clause beside it. */
+    const struct view text = text_view(impression_text(row));
     const bool lacks_site = is_tissue(row) && subject_sites(site) == 0;
-    return intimate_text(specialties, text_view(row->specimen)) ||
-           intimate_study(specialties, site) ||
-           (lacks_site && intimate_text(specialties, text_view(impression_text(row))));
+    const bool needs_tumour =
+        intimate_organs_are_treated(specialties) && text_has_any(text, vocabulary_tumour);
+    return lacks_site && !needs_tumour && intimate_text(specialties, text);
 }
 
 bool
@@ -412,7 +447,7 @@ impression_of(const struct order_values *order, const struct order_values *fetch
         }
         if (after != NULL && row > after &&
             (item_is_tumour_genetics(row->held) ||
-             (is_tissue(row) && has_new_words(row, fetched->results.at, after)))) {
+             (row_is_diagnosis(row) && has_new_words(row, fetched->results.at, after)))) {
             return row;
         }
     }

@@ -27,7 +27,8 @@ specialties_of(const char *code, const char *name)
         {SPECIALTY_GYNAECOLOGY, vocabulary_gynaecology_code, vocabulary_gynaecology_name},
         {SPECIALTY_PAEDIATRICS, vocabulary_paediatrics_code, vocabulary_paediatrics_name},
         {SPECIALTY_ONCOLOGY, vocabulary_oncology_code, vocabulary_oncology_name},
-        {SPECIALTY_SURGERY, vocabulary_surgery_code, vocabulary_surgery_name}};
+        {SPECIALTY_SURGERY, vocabulary_surgery_code, vocabulary_surgery_name},
+        {SPECIALTY_EMERGENCY, vocabulary_emergency_code, vocabulary_emergency_name}};
     uint8_t *bytes = xmalloc(strlen(name) + 1);
     const struct view narrow = {bytes, text_narrow(text_view(name), bytes)};
 

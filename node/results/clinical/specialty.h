@@ -6,8 +6,9 @@
 enum specialty {
     SPECIALTY_GYNAECOLOGY = 1, /* with obstetrics */
     SPECIALTY_PAEDIATRICS = 2,
-    SPECIALTY_ONCOLOGY = 4, /* with haematology */
-    SPECIALTY_SURGERY = 8   /* general surgery, urology and proctology */
+    SPECIALTY_ONCOLOGY = 4,  /* with haematology */
+    SPECIALTY_SURGERY = 8,   /* general surgery, urology and proctology */
+    SPECIALTY_EMERGENCY = 16 /* with intensive care */
 };
 
 /* Return a set of enum specialty.  The code, the name or both may be empty. */

@@ -170,6 +170,21 @@ def exchange_tells_of_correction(c):
         assert re.search(CRITICAL_TASK, said), said
 
 
+def diagnosis_comes_with_the_order(c):
+    """The drive that takes the order's question takes that for the patient's diagnosis too."""
+    c.found(("county", "t1"), options=("--replication", "index"))
+    c.at(0, 10)
+    c.load("county", c.rows("R1", 1))
+    c.must("county", "import", c.write("pathology.csv", ["report_id,resident_card,name,item,impression,examined_at",
+                                                         f"B1,{card(1)},欧阳测试,PATH.REPORT,（胃窦）腺癌。,{when(-20):%F %T}"]))
+    c.courier(1)
+    c.start("t1")
+    assert "结论未能显示" in words(c.order_page("t1", 1))
+    for home in "t1", "county", "t1":
+        c.exchange(home)
+    assert "腺癌" in words(c.order_page("t1", 1))
+
+
 def index_copy_tells_of_correction(c):
     """The drive brings only the summary of the new version.  The same drive takes the request for its values along."""
     c.found(("county", "t1"), options=("--replication", "index"))
@@ -326,7 +341,7 @@ def method_reaches_reader(c):
 
 STORIES = [control_result_travels, control_lost_drive, control_late_month, page_dates_its_copy, missed_drives_are_named,
            busy_hospital_stays_witnessed, critical_correction_is_a_task, exchange_tells_of_correction, index_copy_tells_of_correction,
-           page_knows_second_network, results_leave_after_county_gets_line, township_joins_online_county, offline_default_is_useful,
+           diagnosis_comes_with_the_order, page_knows_second_network, results_leave_after_county_gets_line, township_joins_online_county, offline_default_is_useful,
            punctual_county_is_not_interrupted, township_has_clinic_pages, method_reaches_reader]
 
 

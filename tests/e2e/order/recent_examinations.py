@@ -30,7 +30,7 @@ def kept_out(net, patient):
     page = net.order("h2", patient, ["血常规"])
     assert "腺癌" in page.text and "胃窦" in page.text and "夹层<5mm" in page.text and "<5mm" not in page.html and "初步报告" in page.text, page.text
     assert "管状腺瘤" in page.text, "one specimen does not hide another"
-    assert "不显示" not in page.html and "乳腺" in page.text, page.text
+    assert "不显示" not in page.html and "乳腺" not in page.html and "名称和结论未显示" in page.text, page.text
 
 
 def intimate_findings(net, patient):

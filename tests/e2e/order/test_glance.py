@@ -57,7 +57,7 @@ def test_a_diagnosis_stands_above_the_order_of_a_department_that_treats_it(net):
         assert page.text.count(WITHHELD) == 1 and not re.search("左乳|导管癌", page.html), page.text
         assert "导管癌" in all_reports(page).text
 
-    assert "该时段内未查到" in strip(net.order("h2", healthy, ["钾"], department="19"))
+    assert "未查到可在此显示" in strip(net.order("h2", healthy, ["钾"], department="19"))
     assert strip(net.order("h2", healthy, ["钾"], department="13")) is None
 
 
@@ -69,13 +69,14 @@ def test_a_diagnosis_carries_its_warning(net):
     assert re.search("腺癌。.*初步", strip(page)) and "身份存疑" in strip(page) and "小细胞" not in page.html, strip(page)
 
 
-def test_only_obstetrics_sees_a_pregnancy_that_nobody_ordered(net):
+def test_only_obstetrics_and_an_emergency_see_a_pregnancy_that_nobody_ordered(net):
     patient = net.patient()
     net.publish("h1", [patient.examination("产科超声", "宫内妊娠，单活胎。羊水偏少。", days=3)], codes=(0, 1))
     for line in "钾", "腹部彩超", "彩超", "某个未知项目":
         page = net.order("h2", patient, [line], department="19")
         assert WITHHELD in page.text and not re.search("产科|妊娠|羊水", page.text), page.text
-    assert "羊水偏少" in net.order("h2", patient, ["钾"], department="05.02").text
+    for visit in {"department": "05.02"}, {"department": "13", "encounter": "emergency"}:
+        assert "羊水偏少" in net.order("h2", patient, ["钾"], **visit).text
     assert "羊水偏少" in net.order("h2", patient, ["产科超声"], department="13").text
 
 
@@ -91,3 +92,25 @@ def test_other_reports_are_named_by_their_group_and_oncology_gets_the_blood_coun
     listed = below(net.order("h2", patient, ["胸部CT平扫"], department="19"))
     assert listed.count("血常规") == 1 and re.search("3 天前.*168.*最低.*57", listed) and listed.count("电解质") == 2, listed
     assert logged(net, patient)[1] == verdicts
+
+
+def test_the_strip_has_marrow_and_unmapped_pathology_and_marks_what_it_cuts(net):
+    patient = net.patient()
+    net.publish("h1", [patient.examination("肺癌靶向用药10基因检测", "EGFR L858R突变。", days=50, 报告类别="病理"),
+                       patient.examination("骨髓细胞学检查", "急性早幼粒细胞白血病。", days=52, 报告类别="检验"),
+                       patient.examination("常规病理", "（宫颈）鳞状细胞癌，伴尖锐湿疣。", days=90, 报告类别="病理")], codes=(0, 1))
+    page = net.order("h2", patient, ["钾"], department="19")
+    assert all(words in strip(page) for words in ("L858R", "白血病", "鳞状细胞癌", "结论不完整")) and "湿疣" not in page.html, strip(page)
+
+
+def test_the_strip_tells_of_a_withdrawal_but_not_of_an_opt_out(net):
+    withdrawn, refusing = net.patient(), net.patient()
+    rows = [patient.examination("常规病理", "（胃窦）腺癌。", days=5, 互认项目代码="PATH.REPORT") for patient in (withdrawn, refusing)]
+    net.publish("h1", rows, codes=(0, 1))
+    assert all("腺癌" in strip(net.order("h2", patient, ["钾"])) for patient in (withdrawn, refusing))
+
+    net.run("h1", "optout", "out", "--patient", "RI:" + refusing.card)
+    net.publish("h1", [rows[0] | {"报告状态": "作废"}], codes=(0, 1))
+    page = net.order("h2", withdrawn, ["钾"], person="D2")
+    assert "撤回" in strip(page) and "腺癌" not in page.html and page.launched["reports"] == 0, page.text
+    assert strip(net.order("h2", refusing, ["钾"], person="D2")) is None

@@ -34,13 +34,18 @@ put_words(struct strip *strip, const struct order_row *row)
 {
     const struct desk *desk = strip->desk;
     struct page allowed = {0}, shortened = {0};
-    strip->diagnoses.withheld |= !impression_write(desk->a, row, &allowed);
+    const bool is_cut = !impression_write(desk->a, row, &allowed);
     const bool is_whole = diagnosis_shorten(
         (struct view){(const uint8_t *)allowed.bytes, allowed.size}, &shortened);
 
     page_html(desk->p, "<small>%s</small> ", phrase_row(desk, row).text);
     put_sentences(desk->p, (struct view){(const uint8_t *)shortened.bytes, shortened.size});
     page_html(desk->p, " %s ", item_is_tumour_genetics(row->held) ? unit_text(row->unit) : "");
+    if (is_cut) {
+        page_html(desk->p, "<span class=ask>%s</span> ", _("INCOMPLETE: a part is not shown."));
+        strip->diagnoses.withheld = true;
+    }
+
     free(allowed.bytes);
     free(shortened.bytes);
     return is_whole;
@@ -135,8 +140,15 @@ put_rest(const struct strip *strip)
                         all->misfiled);
         put_warning_link(desk, words);
     }
+    if (all->withdrawn > 0) {
+        plural_snprintf(words, sizeof words, _("Its hospital withdrew %zu reports"),
+                        all->withdrawn);
+        put_warning_link(desk, words);
+    }
     if (all->withheld) {
+        page_html(desk->p, "<span class=ask>");
         report_list_put_withheld(desk);
+        page_html(desk->p, "</span>");
     }
 }
 
@@ -149,23 +161,31 @@ begin_strip(const struct desk *desk)
               desk->a->lookup->scope->days);
 }
 
-/* An oncologist expects a diagnosis, so she must learn that the period has none. */
+/* An oncologist expects a diagnosis, so she must learn that none was found.  The words hold for
+ * every patient, so that they tell nothing of a restricted report. */
 static void
 put_none(const struct desk *desk)
 {
     const bool is_sure =
         order_answer_is_complete(desk->a->source) && desk->a->lookup->n_silent == 0;
     begin_strip(desk);
-    page_html(desk->p, "<span class=s>%s</span></div></section>",
-              is_sure ? _("None was found in this period.")
-                      : _("None was found so far, but the search is incomplete."));
+    if (is_sure) {
+        page_html(desk->p, "<span class=s>%s</span>",
+                  _("None was found that can be shown here. Restricted, unmapped and paper "
+                    "reports may have one."));
+    } else {
+        page_html(desk->p, "<span class=ask>%s</span>",
+                  _("None was found so far, but the search is incomplete."));
+    }
+    desk_button(desk, "/all", 0, _("All reports"));
+    page_html(desk->p, "</div></section>");
 }
 
 static void
 put_diagnoses(struct strip *strip)
 {
     const struct diagnoses *all = &strip->diagnoses;
-    if (all->count + all->unread + all->misfiled == 0 && !all->withheld) {
+    if (all->count + all->unread + all->misfiled + all->withdrawn == 0 && !all->withheld) {
         return;
     }
 

@@ -333,7 +333,7 @@ put_impression(const struct desk *desk, const struct order_row *row)
 
     if (!is_whole) {
         page_html(desk->p, " <span class=ask>%s</span>",
-                  _("Click the name for the whole impression."));
+                  _("INCOMPLETE: click the name for the whole impression."));
     }
     if (impression_may_be_outdated(desk->a, row)) {
         page_html(desk->p, " <span class=\"tag amber\">%s</span>",

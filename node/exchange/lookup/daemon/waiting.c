@@ -236,13 +236,9 @@ use_answer(struct lookup_run *run, struct store_txn *txn, const struct lookup_le
 }
 
 enum status
-engine_waiting_write(struct lookup_run *run, struct store_txn *txn)
+engine_waiting_post(struct lookup_run *run, struct store_txn *txn)
 {
     enum status st = STATUS_OK;
-    for (size_t i = 0; st == STATUS_OK && i < run->lookup->leaf_count; i++) {
-        const struct lookup_leaf *leaf = &run->lookup->leaves[i];
-        st = leaf->by_letter && !leaf->travels ? use_answer(run, txn, leaf) : STATUS_OK;
-    }
     for (size_t i = 0; st == STATUS_OK && i < run->holder_count; i++) {
         struct lookup_holder *h = &run->holders[i];
         h->posted = h->state == ASK_READY && run->exch == run->network->exch.id &&
@@ -254,6 +250,18 @@ engine_waiting_write(struct lookup_run *run, struct store_txn *txn)
             st = post(run, txn, h);
         }
     }
+    return st;
+}
+
+enum status
+engine_waiting_write(struct lookup_run *run, struct store_txn *txn)
+{
+    enum status st = STATUS_OK;
+    for (size_t i = 0; st == STATUS_OK && i < run->lookup->leaf_count; i++) {
+        const struct lookup_leaf *leaf = &run->lookup->leaves[i];
+        st = leaf->by_letter && !leaf->travels ? use_answer(run, txn, leaf) : STATUS_OK;
+    }
+    THEN(st, engine_waiting_post(run, txn));
     return st;
 }
 

@@ -18,17 +18,18 @@ has_word(struct view text, const char *words)
     return has;
 }
 
-static bool
-treats_organs(unsigned specialties)
+bool
+intimate_organs_are_treated(unsigned specialties)
 {
-    return (specialties & (SPECIALTY_GYNAECOLOGY | SPECIALTY_ONCOLOGY | SPECIALTY_SURGERY)) !=
-           0;
+    return (specialties & (SPECIALTY_GYNAECOLOGY | SPECIALTY_ONCOLOGY | SPECIALTY_SURGERY |
+                           SPECIALTY_EMERGENCY)) != 0;
 }
 
 bool
 intimate_name(unsigned specialties, struct view name)
 {
-    const bool treats_pregnancy = (specialties & SPECIALTY_GYNAECOLOGY) != 0;
+    const bool treats_pregnancy =
+        (specialties & (SPECIALTY_GYNAECOLOGY | SPECIALTY_EMERGENCY)) != 0;
     return has_word(name, vocabulary_intimate_diagnosis) ||
            (!treats_pregnancy && has_word(name, vocabulary_pregnancy));
 }
@@ -36,8 +37,8 @@ intimate_name(unsigned specialties, struct view name)
 bool
 intimate_text(unsigned specialties, struct view text)
 {
-    return intimate_name(specialties, text) ||
-           (!treats_organs(specialties) && has_word(text, vocabulary_intimate_organ));
+    return intimate_name(specialties, text) || (!intimate_organs_are_treated(specialties) &&
+                                                has_word(text, vocabulary_intimate_organ));
 }
 
 /* A study of the pelvis is mostly about intimate organs, but a finding there need not be. */
@@ -50,7 +51,7 @@ intimate_study(unsigned specialties, struct view name)
 
     const bool has_other_part = text_has_any(name, vocabulary_other_part) &&
                                 !text_has_any(name, vocabulary_no_other_part);
-    return !treats_organs(specialties) && !has_other_part &&
+    return !intimate_organs_are_treated(specialties) && !has_other_part &&
            (has_word(name, vocabulary_intimate_organ) ||
             text_has_any(name, vocabulary_intimate_study));
 }

@@ -7,12 +7,15 @@
 
 #include "proto/text.h"
 
-/* Return whether even the name of a test or an examination is withheld, because it tells of a
+/* Return whether a department sees findings of the breast, the reproductive organs and the
+ * anus. */
+bool intimate_organs_are_treated(unsigned specialties);
+
+/* Return whether even the name of a laboratory test is withheld, because it tells of a
  * pregnancy, or of a venereal or psychiatric diagnosis. */
 bool intimate_name(unsigned specialties, struct view name);
 
-/* Like intimate_name, for a finding.  The breast, the reproductive organs and the anus count
- * too. */
+/* Like intimate_name, for a finding.  Those organs count too. */
 bool intimate_text(unsigned specialties, struct view text);
 
 /* Return whether all findings of a study with this name are intimate. */
