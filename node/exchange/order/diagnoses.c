@@ -164,7 +164,7 @@ specimen_has_tumour(const struct diagnoses *all, const struct order_row *of)
     for (size_t i = 0; i < all->count; i++) {
         const struct order_row *row = all->rows[i];
         if (diagnoses_share_specimen(row, of) &&
-            (item_is_tumour_genetics(row->held) || row->critical ||
+            (item_is_tumour_genetics(row->catalog_item) || row->critical ||
              diagnosis_names_tumour(text_view(impression_text(row))))) {
             return true;
         }

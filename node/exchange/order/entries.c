@@ -73,7 +73,7 @@ is_redone_here(const struct line_entry *entries, size_t count, const struct orde
     }
     for (size_t i = 0; i < count; i++) {
         const struct order_row *own = entries[i].row;
-        if (own->standing == ROW_OWN && own->opened && !own->in_doubt &&
+        if (own->availability == ROW_OWN && own->opened && !own->in_doubt &&
             own->in_words == row->in_words && caveat_may_follow(own->result, row->result)) {
             return true;
         }
@@ -175,7 +175,7 @@ is_history(const struct order_row *row, const struct order_row *shown)
         return false;
     }
 
-    return row->standing == ROW_OLDER ||
+    return row->availability == ROW_OLDER ||
            (row->at_ms < shown->at_ms && strcmp(row->item, shown->item) == 0);
 }
 
@@ -312,7 +312,8 @@ add_entries(const struct order_values *values, struct line *line, struct line_pa
         if (lead != NULL && goes_with_lead(part, lead, row)) {
             role = set_aside ? ROLE_BESIDE : ROLE_OFFERED;
         } else if (part->supplement && line->entry_count > 0) {
-            bool older = row->standing == ROW_OLDER || row->at_ms < line->entries->row->at_ms;
+            bool older =
+                row->availability == ROW_OLDER || row->at_ms < line->entries->row->at_ms;
             role = older ? ROLE_HISTORY : ROLE_BESIDE;
         }
         if (role == ROLE_HISTORY && stays_visible(values, row)) {

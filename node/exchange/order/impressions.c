@@ -212,7 +212,7 @@ impressions_read(const struct order_values *order)
 const char *
 impression_text(const struct order_row *row)
 {
-    if (item_is_tumour_genetics(row->held) && row->value[0] != '\0') {
+    if (item_is_tumour_genetics(row->catalog_item) && row->value[0] != '\0') {
         return row->value;
     }
     if (row->impression[0] != '\0') {
@@ -319,7 +319,7 @@ is_tissue(const struct order_row *row)
 bool
 row_is_diagnosis(const struct order_row *row)
 {
-    return item_is_diagnosis(row->held) || is_tissue(row);
+    return item_is_diagnosis(row->catalog_item) || is_tissue(row);
 }
 
 /* A later report never hides a diagnosis, because it may be of another specimen. */
@@ -446,7 +446,7 @@ impression_of(const struct order_values *order, const struct order_values *fetch
             return row;
         }
         if (after != NULL && row > after &&
-            (item_is_tumour_genetics(row->held) ||
+            (item_is_tumour_genetics(row->catalog_item) ||
              (row_is_diagnosis(row) && has_new_words(row, fetched->results.at, after)))) {
             return row;
         }

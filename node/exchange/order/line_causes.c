@@ -172,7 +172,7 @@ is_logged_as_due(const struct line *line)
     bool is_due = false;
     LINE_ENTRIES (entry, line) {
         const struct order_row *row = entry->row;
-        is_due |= row->verdict >= HR_SHOULD && row->standing != ROW_OWN &&
+        is_due |= row->verdict >= HR_SHOULD && row->availability != ROW_OWN &&
                   !row->details->remeasured && !row->result->monitoring;
     }
     return is_due;

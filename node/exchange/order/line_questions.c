@@ -33,7 +33,7 @@ line_is_redone(const struct line *line)
     bool any = false;
     LINE_ENTRIES (entry, line) {
         const struct order_row *row = entry->row;
-        if (row->standing == ROW_OWN || entry->part->supplement) {
+        if (row->availability == ROW_OWN || entry->part->supplement) {
             continue;
         }
         if (!row->details->remeasured) {

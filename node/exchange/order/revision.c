@@ -165,7 +165,7 @@ causes_gained_by_value(const struct order_row *was, const struct order_row *is)
         }
         causes |= is_known ? CAUSE_NONE : CAUSE_WARNING;
     }
-    return is->standing == ROW_BARRED ? causes | CAUSE_RULES : causes;
+    return is->availability == ROW_BARRED ? causes | CAUSE_RULES : causes;
 }
 
 /* Return what another network has against a value, and did not have before, or NULL. */

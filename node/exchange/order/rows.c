@@ -100,7 +100,7 @@ row_caveat_outlasts(const struct caveat *caveat)
 const char *
 row_verdict_words(const struct order_row *row)
 {
-    if (row->standing == ROW_OWN && row->rules != NULL) {
+    if (row->availability == ROW_OWN && row->rules != NULL) {
         return _("of this hospital");
     }
     bool contradicts = row->verdict != HR_BARRED && row_is_warned(row);
@@ -248,7 +248,7 @@ row_assistance(const struct order_row *row, bool wanted)
     enum assistance help = ASSISTANCE_NONE;
     for (size_t i = 0;
          row->rules != NULL && help == ASSISTANCE_NONE && i < row->verdicts->count; i++) {
-        help = assistance_of(&row->verdicts->decisions[i], row->held, wanted);
+        help = assistance_of(&row->verdicts->decisions[i], row->catalog_item, wanted);
     }
     return help;
 }
@@ -276,8 +276,8 @@ row_duties(const struct order_row *row, bool if_recognized,
     return hr_unite(all, row->verdicts->count, if_recognized, out, ROW_DUTIES_MAX);
 }
 
-static enum row_standing
-standing_of(const struct order_row *row)
+static enum row_availability
+availability_of(const struct order_row *row)
 {
     if (row->result->own) {
         return ROW_OWN;
@@ -372,7 +372,7 @@ read_row(const Hr__Answer__Result *other, const struct lookup_again *verdicts,
     read_report(other, row);
     read_value(row);
     read_decision(row);
-    row->standing = standing_of(row);
+    row->availability = availability_of(row);
     find_causes(row);
     read_outcome(choices_find(choices, row->decision), row);
 }
@@ -443,7 +443,7 @@ order_values_read(struct order_answer *answer, const struct order_choices *choic
     for (size_t i = 0; i < lookup->n_results; i++) {
         rows[i].index = i;
         rows[i].source = source_of(lookup, lookup->results[i]->own);
-        rows[i].held = policy_set_item(answer->told.policy, lookup->results[i]->item);
+        rows[i].catalog_item = policy_set_item(answer->told.policy, lookup->results[i]->item);
         read_row(lookup->results[i], &answer->told.results[i], &out->choices, &rows[i]);
         if (out->reported_name[0] == '\0' && !rows[i].in_doubt) {
             out->reported_name = lookup->results[i]->reported_name;

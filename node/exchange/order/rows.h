@@ -9,7 +9,7 @@
 #include "node/results/rules/assistance.h"
 
 /* Whether a result is available for acceptance.  Only a ROW_OPEN result is. */
-enum row_standing { ROW_UNREAD, ROW_OLDER, ROW_OWN, ROW_BARRED, ROW_OPEN };
+enum row_availability { ROW_UNREAD, ROW_OLDER, ROW_OWN, ROW_BARRED, ROW_OPEN };
 enum row_outcome { ROW_UNDECIDED, ROW_WAITING, ROW_ACCEPTED, ROW_REPEATED };
 /* Whether a later value of the same test has taken a result's place. */
 enum row_succession {
@@ -58,14 +58,14 @@ struct order_row {
     const char *recorded_as;
     long long leaf;
     int64_t at_ms; /* 0 if the time of the examination is unknown */
-    enum row_standing standing;
+    enum row_availability availability;
     enum row_succession succession;
     enum row_age age;
     enum row_source source;
     enum value_side side;
     enum hr_verdict verdict;
-    const struct hr_item *held; /* the result's item in the catalog, or NULL */
-    unsigned causes;            /* a set of enum cause */
+    const struct hr_item *catalog_item; /* NULL if the result has none */
+    unsigned causes;                    /* a set of enum cause */
     /* The offer for this value by itself; OFFER_NOTHING unless it is offered or stale in a
      * line. */
     enum offer offer;
@@ -109,7 +109,8 @@ row_is_too_old(const struct order_row *row)
 static inline bool
 row_is_acceptable(const struct order_row *row)
 {
-    return row->standing == ROW_OPEN && !row->details->remeasured && !row->result->monitoring;
+    return row->availability == ROW_OPEN && !row->details->remeasured &&
+           !row->result->monitoring;
 }
 
 struct order_rows {

@@ -61,7 +61,7 @@ unordered_count_rows(const struct order_values *order, const struct order_values
         }
         ROWS_EACH (row, fetched->results) {
             if (result_is_of_listed(row->result, all->recent[i]) && !row->void_value &&
-                item_is_of_count(row->held) && !is_ordered(order->lookup, row->item)) {
+                item_is_of_count(row->catalog_item) && !is_ordered(order->lookup, row->item)) {
                 found.at[found.count++] = *row;
             }
         }

@@ -9,7 +9,7 @@ static bool
 is_other_abnormal(const struct desk *desk, const struct order_row *row)
 {
     const bool is_current =
-        row->abnormal && row->succession != ROW_SUPERSEDED && row->standing != ROW_OLDER;
+        row->abnormal && row->succession != ROW_SUPERSEDED && row->availability != ROW_OLDER;
     if (!is_current || row->alarm || result_is_other_assay(row->result) ||
         lines_have(desk->lines, row, ROLE_BESIDE)) {
         return false;

@@ -83,7 +83,7 @@ desk_value(const struct desk *desk, const struct order_row *row)
 const char *
 desk_verdict(const struct order_row *row)
 {
-    switch (row->standing) {
+    switch (row->availability) {
     case ROW_OWN:
         return _("of this hospital");
     case ROW_OLDER:
@@ -131,7 +131,7 @@ desk_why_beside(const struct line *line, const struct line_entry *entry)
     if (line->draw != NULL && row->at_ms > line->draw->at_ms) {
         return _("newer result");
     }
-    return row->standing == ROW_OPEN ? _("not offered") : desk_verdict(row);
+    return row->availability == ROW_OPEN ? _("not offered") : desk_verdict(row);
 }
 
 void
@@ -146,7 +146,7 @@ desk_against_issuer(const struct desk *desk, const struct order_row *row)
 void
 desk_unordered_verdict(const struct desk *desk, const struct order_row *row)
 {
-    bool due = row->standing == ROW_OPEN && row->verdict > HR_MAY;
+    bool due = row->availability == ROW_OPEN && row->verdict > HR_MAY;
     if (due && row_is_too_old(row)) {
         page_html(desk->p, "<span class=s>%s</span>", phrase_too_old(row));
     } else if (due && row_is_warned(row)) {
@@ -219,7 +219,7 @@ desk_age(const struct desk *desk, const char *time)
 const char *
 desk_hospital(const struct order_row *row)
 {
-    return row->standing == ROW_OWN ? _("this hospital") : row->issuer_name;
+    return row->availability == ROW_OWN ? _("this hospital") : row->issuer_name;
 }
 
 /* ---- forms ---- */

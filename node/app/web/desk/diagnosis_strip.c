@@ -40,7 +40,8 @@ put_words(struct strip *strip, const struct order_row *row)
 
     page_html(desk->p, "<small>%s</small> ", phrase_row(desk, row).text);
     put_sentences(desk->p, (struct view){(const uint8_t *)shortened.bytes, shortened.size});
-    page_html(desk->p, " %s ", item_is_tumour_genetics(row->held) ? unit_text(row->unit) : "");
+    page_html(desk->p, " %s ",
+              item_is_tumour_genetics(row->catalog_item) ? unit_text(row->unit) : "");
     if (is_cut) {
         page_html(desk->p, "<span class=ask>%s</span> ", _("INCOMPLETE: a part is not shown."));
         strip->diagnoses.withheld = true;

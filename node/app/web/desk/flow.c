@@ -210,8 +210,9 @@ is_lasting(const struct flow_run *run)
     for (size_t i = 0; i < run->count; i++) {
         const struct order_row *row = run->at[i].order_row;
         const bool is_blood_group =
-            row->held != NULL ? is_of(row->held, "blood_group")
-                              : text_has_any(text_view(row->name), vocabulary_blood_group);
+            row->catalog_item != NULL
+                ? is_of(row->catalog_item, "blood_group")
+                : text_has_any(text_view(row->name), vocabulary_blood_group);
         if (is_blood_group || row_is_diagnosis(row)) {
             return true;
         }

@@ -137,12 +137,12 @@ static struct ground
 ground_of(const struct line *line, const struct line_entry *entry)
 {
     const struct order_row *row = entry->row;
-    const bool is_judged = row->standing == ROW_OPEN || row->standing == ROW_BARRED;
+    const bool is_judged = row->availability == ROW_OPEN || row->availability == ROW_BARRED;
     const bool is_past = entry->role == ROLE_HISTORY || row->details->remeasured;
     struct page heading = {0}, clauses = {0};
     int rank = RANK_UNDECIDED;
 
-    if (row->standing == ROW_OPEN && !is_past && row->age == ROW_PAST_ADVICE) {
+    if (row->availability == ROW_OPEN && !is_past && row->age == ROW_PAST_ADVICE) {
         const bool stays_ordered = !line_has_choice(line) && line->choice != LINE_ACCEPT;
         rank = RANK_TOO_OLD;
         page_html(&heading, "<h2 class=tag>%s</h2><p>%s</p>", phrase_too_old(row),
