@@ -16,6 +16,13 @@ is_holding(const struct remap_job *job, const struct remap_facts *facts)
     return job->stage == REMAP_UNCONFIRMED && job->mappings == facts->mappings;
 }
 
+/* This counts the changes of the patient tables, and is never 0. */
+static int64_t
+tables_edition(const struct remap_facts *facts)
+{
+    return facts->edition - facts->mappings + 1;
+}
+
 bool
 remap_job_is_superseded(const struct remap_job *job, const struct remap_facts *facts)
 {
@@ -45,6 +52,7 @@ begin(struct remap_job *job, const struct remap_facts *facts, bool compares_all)
                               .reads_aside = compares_all || facts->is_aside_unchecked ||
                                              before.updated_s != facts->updated_s ||
                                              (before.only_adds && before.stage != REMAP_DONE),
+                              .tables = before.tables,
                               .position = facts->size,
                               .top = facts->size};
 
@@ -63,7 +71,11 @@ remap_job_renew(struct remap_job *job, const struct remap_facts *facts, struct r
         wish.releases_any || (is_holding(job, facts) && wish.releases_edition == job->edition);
     const bool is_under_way =
         remap_job_is_running(job) && job->compares_all && job->edition == facts->edition;
-    if (is_released || (wish.is_asked && !is_under_way)) {
+    const bool has_missed_moves = wish.applies_tables && job->unmoved > 0;
+    if (wish.applies_tables) {
+        job->tables = tables_edition(facts);
+    }
+    if (is_released || has_missed_moves || (wish.is_asked && !is_under_way)) {
         begin(job, facts, facts->is_changed || facts->is_assumed || facts->awaits_resending);
         if (is_released) {
             job->released = wish.releases_any ? facts->edition : wish.releases_edition;
@@ -111,6 +123,12 @@ has_passed_guard(const struct remap_job *job)
 }
 
 bool
+remap_job_may_move(const struct remap_job *job, const struct remap_facts *facts)
+{
+    return job->tables == tables_edition(facts) && !job->only_adds;
+}
+
+bool
 remap_job_may_unmap(const struct remap_job *job)
 {
     return job->released != 0 || has_passed_guard(job);
@@ -129,7 +147,7 @@ remap_job_may_withdraw(const struct remap_job *job, const struct remap_facts *fa
     X(stage) X(edition) X(mappings) X(stamp) X(updated_s) X(compares_all) X(reads_aside) \
     X(only_adds) X(released) X(floor) X(position) X(top) X(has_appended) X(day) X(compared) \
     X(corrected) X(withdrawn) X(held) X(held_floor) X(held_top) X(refusing) X(results) \
-    X(unmapped) X(aside_gained) X(left)
+    X(unmapped) X(aside_gained) X(left) X(tables) X(unmoved)
 /* clang-format on */
 
 json_t *
@@ -189,10 +207,11 @@ void
 remap_job_put_unconfirmed(struct page *page, const struct remap_job *job)
 {
     if (job->only_adds) {
-        page_put(page, "%s",
-                 _("Since the update, Huren has only added missing items. The code map or this "
-                   "release also changes published reports in other ways, and other hospitals "
-                   "see those as they were until you apply that."));
+        page_put(
+            page, "%s",
+            _("Since the update, Huren has only added missing items. The code map, a patient "
+              "table or this release also changes published reports in other ways, and "
+              "other hospitals see those as they were until you apply that."));
         return;
     }
     page_put(page,
@@ -200,4 +219,13 @@ remap_job_put_unconfirmed(struct page *page, const struct remap_job *job)
                "code map or a patient table that nobody has confirmed. Other hospitals still "
                "see them as they were. Undo the change, or confirm it."),
              job->held);
+}
+
+void
+remap_job_put_unmoved(struct page *page, const struct remap_job *job)
+{
+    page_put(page,
+             _("A changed patient table concerns %u published reports. They stay with their "
+               "present patients until you apply that change in its own task."),
+             job->unmoved);
 }

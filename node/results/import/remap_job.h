@@ -5,7 +5,10 @@
  * that would lose an item or their patient without anybody's consent.  If these are few, it
  * goes back and applies them; otherwise they are held.  Last it reads the entries that it has
  * appended, since a report may need two steps.  Reading a report twice does no harm, so a job
- * that is interrupted or lost costs only time. */
+ * that is interrupted or lost costs only time.
+ *
+ * A job gives a report another patient, or none, only while the patient tables are those that
+ * the operator has asked to apply.  Otherwise it applies the mappings alone. */
 #ifndef NODE_IMPORT_REMAP_JOB_H
 #define NODE_IMPORT_REMAP_JOB_H
 
@@ -33,6 +36,9 @@ struct remap_job {
     bool only_adds;    /* It follows an update, and holds every change but a gained item. */
     /* The edition whose losses the operator has confirmed as a whole, or 0. */
     int64_t released;
+    /* The edition of the patient tables that the operator has asked to apply, or 0.  The next
+     * job inherits it. */
+    int64_t tables;
 
     int64_t floor, position; /* The leaves between these are still to be read in this stage. */
     int64_t top;             /* The entries from this leaf on came after the job began. */
@@ -42,7 +48,8 @@ struct remap_job {
     uint32_t compared, corrected, withdrawn; /* reports */
     uint32_t held;                           /* reports whose change waits for consent, */
     int64_t held_floor, held_top;            /* and the leaves between which they lie */
-    uint32_t refusing;          /* reports that keep an item, as they contradict the new one */
+    uint32_t unmoved;  /* reports that wait for a changed patient table to be applied */
+    uint32_t refusing; /* reports that keep an item, as they contradict the new one */
     uint32_t results, unmapped; /* results of the reports that still lack an item */
     bool aside_gained;          /* A code that is mapped to "-" now counts as unmapped. */
     uint32_t left;              /* reports that may have to be sent again, */
@@ -60,9 +67,10 @@ struct remap_facts {
 
 /* What the operator has asked for.  All zero: only what is due anyway. */
 struct remap_wish {
-    /* Also apply what no worker begins by itself: a changed patient table, the differences
-     * after an update, and a new comparison of the reports that are held or left. */
+    /* Also apply what no worker begins by itself: the differences after an update, and a new
+     * comparison of the reports that are held or left. */
     bool is_asked;
+    bool applies_tables;      /* With `is_asked`: apply the patient tables as they are now. */
     bool releases_any;        /* --withdraw: apply all losses of the present edition. */
     int64_t releases_edition; /* Apply the losses that were held under this edition. */
 };
@@ -78,6 +86,8 @@ bool remap_job_renew(struct remap_job *job, const struct remap_facts *facts,
  * entries now. */
 void remap_job_end_stage(struct remap_job *job, const struct remap_facts *facts, int64_t size);
 
+/* Whether the job may apply the present patient tables. */
+bool remap_job_may_move(const struct remap_job *job, const struct remap_facts *facts);
 /* Whether the job may take an item from a result without consent, and a report from a patient
  * whom the patient table no longer has. */
 bool remap_job_may_unmap(const struct remap_job *job);
@@ -90,5 +100,7 @@ struct remap_job remap_job_decode(const json_t *stored);
 /* Write what the job has changed and how far it has come, and why a held one waits. */
 void remap_job_put_counts(struct page *page, const struct remap_job *job);
 void remap_job_put_unconfirmed(struct page *page, const struct remap_job *job);
+/* Write how many reports wait for a patient table. */
+void remap_job_put_unmoved(struct page *page, const struct remap_job *job);
 
 #endif

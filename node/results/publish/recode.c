@@ -92,13 +92,14 @@ change_items(struct publisher *p, const struct publish_message *m, const struct 
 }
 
 static enum status
-repair(struct publisher *p, const struct publish_message *m, const struct reopened *o)
+repair(struct publisher *p, const struct publish_message *m, const struct reopened *o,
+       bool keeps_patient)
 {
     struct publish_message moved = {.sent_s = m->sent_s};
     const Hr__Identifier *id = NULL;
     enum holder holder;
     TRY(readings_holder(p, o, &holder, &id));
-    switch (holder) {
+    switch (keeps_patient ? HOLDER_SAME : holder) {
     case HOLDER_OTHER:
         p->uncoded = uncoded_has(p, o->row.leaf);
         TRY(numbers_adopt(p, o->report, id, &moved.report));
@@ -116,7 +117,7 @@ repair(struct publisher *p, const struct publish_message *m, const struct reopen
 }
 
 enum status
-recode_apply(struct publisher *p, const struct publish_message *m,
+recode_apply(struct publisher *p, const struct publish_message *m, bool keeps_patient,
              struct publish_result *result)
 {
     enum { STEPS_MAX = 8 };
@@ -135,7 +136,7 @@ recode_apply(struct publisher *p, const struct publish_message *m,
         return st == STATUS_NOT_FOUND ? STATUS_OK : st;
     }
     const uint64_t before = p->appended;
-    TRY(repair(p, m, &o));
+    TRY(repair(p, m, &o, keeps_patient));
     if (p->appended > before) {
         const bool is_gone = p->step_count == 1 && p->steps[0].plan.what == PUBLISH_WITHDRAW;
         *result = (struct publish_result){

@@ -17,9 +17,9 @@ MUST_USE enum status recode_last_version(struct publisher *p, uint64_t floor, ui
                                          uint64_t *out);
 
 /* Publish a message with `again`.  If its leaf is no longer current, nothing happens.  If the
- * report is another patient's, only that is repaired.  In both cases the importer meets the
- * newer entry later. */
+ * report is another patient's, only that is repaired, unless the caller `keeps_patient`.  In
+ * both cases the importer meets the newer entry later. */
 MUST_USE enum status recode_apply(struct publisher *p, const struct publish_message *m,
-                                  struct publish_result *result);
+                                  bool keeps_patient, struct publish_result *result);
 
 #endif

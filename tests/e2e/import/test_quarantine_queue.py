@@ -46,8 +46,9 @@ def load(net, *messages):
 
 
 def link(net, patient, name=None):
-    name = name or name_of(patient)
-    net.run("h1", "import", "--patients", net.file("patients.csv", f"病历号,身份证号,姓名\nP{patient:08},{panels.card(patient)},{name}\n"))
+    """A message identifies her, because a patient table would release her reports at once."""
+    header = f"MSH|^~\\&|HIS|HOSP|||{time.strftime('%Y%m%d%H%M%S')}||ADT^A08|1|P|2.5.1||||||UNICODE UTF-8"
+    net.run("h1", "import", net.file("patient.hl7", f"{header}\rPID|1||P{patient:08}^^^^MR~{panels.card(patient)}^^^^NI||{name or name_of(patient)}\r"))
 
 
 def due(net):

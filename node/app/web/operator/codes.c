@@ -93,16 +93,31 @@ codes_load(struct turn *t)
     return TURN_SERVICE(t, SITE_OBJECTS, import_list_unmapped(t->cli, true));
 }
 
+/* The list shows the code map, so say it if the published reports do not follow that yet, and
+ * return whether it was said. */
+static bool
+put_unapplied_change(struct turn *turn, struct page *page)
+{
+    char *why;
+    json_auto_t *tasks = turn_list(turn, "todo", json_object(), &why);
+    free(why);
+    JSON_EACH (task, tasks) {
+        if (json_says(task, "kind", "meanings")) {
+            page_html(page, "<p class=tell>");
+            advice_put(page, json_text(task, "text"));
+            page_html(page, " <a href=/todo/mappings>%s</a></p>", _("Changed mappings"));
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
 {
     size_t count = json_array_size(list);
-    if (count == 0 || t->session == NULL) {
-        page_html(p, "<p class=done>%s</p>",
-                  why == NULL
-                      ? _("Every code in this hospital's results is mapped to a catalog item.")
-                      : "");
-    } else {
+    const bool is_unapplied = t->session != NULL && put_unapplied_change(t, p);
+    if (count > 0 && t->session != NULL) {
         page_html(p, "<p class=note>");
         page_html(
             p,
@@ -118,6 +133,9 @@ codes_put(struct turn *t, struct page *p, const json_t *list, const char *why)
             "<p class=do><button class=main name=exact value=1>%s</button> "
             "<button formaction=/codes/list name=search value=\"?\">%s</button></p></form>",
             _("Map all exact name matches"), _("Show only the rows without an item"));
+    } else if (why == NULL && !is_unapplied) {
+        page_html(p, "<p class=done>%s</p>",
+                  _("Every code in this hospital's results is mapped to a catalog item."));
     }
     review_put(t, p);
     if (t->session != NULL) {

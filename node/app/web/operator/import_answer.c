@@ -92,7 +92,13 @@ import_answer_put_job(const struct turn *turn, struct page *page, const struct r
         page_html(page, "<p class=\"tell stop\">%s</p>", page_take(&held));
         free(held.bytes);
     }
-    if (job->stage != REMAP_DONE || job->left > 0) {
+    if (job->unmoved > 0) {
+        struct page unmoved = {0};
+        remap_job_put_unmoved(&unmoved, job);
+        page_html(page, "<p class=tell>%s</p>", page_take(&unmoved));
+        free(unmoved.bytes);
+    }
+    if (job->stage != REMAP_DONE || job->left + job->unmoved > 0) {
         page_html(page, "<p><a class=btn href=/todo/mappings>%s</a></p>",
                   _("Changed mappings"));
     }

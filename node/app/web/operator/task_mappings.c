@@ -47,7 +47,10 @@ task_mappings_post(struct turn *turn)
         return;
     }
 
-    const struct remap_wish wish = {.is_asked = true, .releases_edition = held_edition(task)};
+    /* A consent to held losses is no consent to a patient table that has changed meanwhile. */
+    const int64_t edition = held_edition(task);
+    const struct remap_wish wish = {
+        .is_asked = true, .applies_tables = edition == 0, .releases_edition = edition};
     struct import_changes changes = {0};
     struct site_reply reply =
         TURN_SERVICE(turn, SITE_TEXT, import_apply_changes(turn->cli, wish, &changes));

@@ -67,8 +67,9 @@ int map_write_book(struct cli *cli, const char *path);
 int map_read_book(struct cli *cli, const char *path, bool agrees);
 /* Do what is due of the jobs of import/remap_job.h, as the daemon's worker does. */
 int map_apply(struct cli *cli);
-/* Do as `huren import --retry`.  import_apply_map prints only the totals. */
-int import_retry(struct cli *cli);
+/* Do as `huren import --retry`.  import_apply_map prints only the totals, and never applies a
+ * changed patient table. */
+int import_retry(struct cli *cli, bool applies_tables);
 int import_apply_map(struct cli *cli);
 /* Run `huren map --orders`. */
 int map_dictionary(struct cli *cli, const char *path);

@@ -6,7 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
+#include "node/core/commands/files.h"
 #include "node/core/commands/own_members.h"
 #include "node/core/home/file_io.h"
 #include "node/results/import/cli/codemap.h"
@@ -156,6 +158,33 @@ cleanup:
     return exit_code;
 }
 
+/* Import patient tables, and publish the reports that have waited for them.  The lock keeps the
+ * daemon's worker from taking some of those, which the count would then miss. */
+static int
+run_tables(struct import *im, struct import_options *options, const struct choices *choices,
+           int argc, char **argv)
+{
+    struct cli *cli = im->cli;
+    const int lock = lock_or_say(cli, QUARANTINE_LOCK);
+    if (lock < 0) {
+        return CLI_TROUBLE;
+    }
+
+    const int code = load_and_run(im, options, choices, argc, argv);
+    const char *source = import_profile_of(options) != NULL ? options->sender : NULL;
+    struct importer_counts counts = {0};
+    const bool has_read = im->reports + im->ignored > 0 || code != CLI_TROUBLE;
+    const bool ok = !has_read || import_release_identified(im, source, &counts);
+    (void)close(lock);
+
+    if (has_read && ok && !cli->json) {
+        cli_print(cli, "%u waiting reports released, %u records still in quarantine\n",
+                  (unsigned)(counts.published + counts.corrected + counts.withdrawn),
+                  (unsigned)counts.quarantined);
+    }
+    return ok ? code : CLI_TROUBLE;
+}
+
 /* Load the profiles and the home's own code map, and import. */
 static int
 run_with_profiles(struct import *im, struct import_options options,
@@ -164,16 +193,12 @@ run_with_profiles(struct import *im, struct import_options options,
     struct cli *cli = im->cli;
     struct profiles profiles = {0};
     options.profiles = &profiles;
-    const bool gets_patients = im->patients && !choices->dry && options.sender != NULL;
+    const bool gets_patients = im->patients && !choices->dry && !choices->retry;
     int code = CLI_TROUBLE;
     struct codemap *home_map = choices->maps.count > 0 ? codemap_load(cli, NULL, 0) : NULL;
     options.home_map = home_map;
     if ((choices->maps.count == 0 || home_map != NULL) && load_profiles(cli, &profiles)) {
-        code = load_and_run(im, &options, choices, argc, argv);
-    }
-    if (gets_patients && import_profile_of(&options) != NULL &&
-        !import_release_identified(im, options.sender, true, &(struct importer_counts){})) {
-        code = CLI_TROUBLE;
+        code = (gets_patients ? run_tables : load_and_run)(im, &options, choices, argc, argv);
     }
 
     codemap_free(home_map);

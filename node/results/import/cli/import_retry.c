@@ -145,7 +145,8 @@ retry_published(struct import *im)
         return published_list_unmapped(im->importer, im->options, im->scope, im->collects);
     }
 
-    const struct remap_wish wish = {.is_asked = true, .releases_any = im->withdraws};
+    const struct remap_wish wish = {
+        .is_asked = true, .applies_tables = !im->keeps_patients, .releases_any = im->withdraws};
     struct remap_job job;
     const bool ok = remap_published(im->importer, im->options, wish, REMAP_FOR_COMMAND, &job);
     im->results += job.results;
@@ -225,10 +226,10 @@ retry_quietly(struct import *im, bool prints, struct importer_counts *out)
         im->retrying = im->quiet = true;
         importer_tell(in.importer, outcome_ignore, NULL);
         good = import_retry_waiting(im);
+        good = importer_count_quarantine(in.importer) && good;
 
         const struct importer_counts *counts = &in.importer->counts;
         if (prints && counts->published + counts->corrected + counts->withdrawn > 0) {
-            good = importer_count_quarantine(in.importer) && good;
             import_print_counts(im->cli, counts, true);
         }
         *out = *counts;
@@ -251,10 +252,10 @@ import_release(struct cli *cli)
 }
 
 bool
-import_release_identified(const struct import *table, const char *source, bool prints,
+import_release_identified(const struct import *table, const char *source,
                           struct importer_counts *out)
 {
     /* With numbers of their own, the source's records await other keys than before. */
     struct import im = {.cli = table->cli, .source = source, .due = !table->has_separated};
-    return retry_quietly(&im, prints, out);
+    return retry_quietly(&im, false, out);
 }

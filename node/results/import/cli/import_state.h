@@ -46,10 +46,11 @@ struct import {
     bool folders;
     /* The retry is automatic, so records that still wait are not reported. */
     bool quiet;
-    bool has_bad_file;  /* A file was refused as a whole, or stays in its folder. */
-    bool withdraws;     /* --withdraw was given */
-    bool needs_source;  /* A problem or a report had the cause PROBLEM_NEEDS_SOURCE. */
-    bool has_separated; /* A patient table has given its source numbers of its own. */
+    bool has_bad_file;   /* A file was refused as a whole, or stays in its folder. */
+    bool withdraws;      /* --withdraw was given */
+    bool keeps_patients; /* The retry leaves a changed patient table unapplied. */
+    bool needs_source;   /* A problem or a report had the cause PROBLEM_NEEDS_SOURCE. */
+    bool has_separated;  /* A patient table has given its source numbers of its own. */
     /* Some documents or results of the current file were refused. */
     bool partly;
     bool unkept; /* A refused record of the current file is too large for the quarantine. */
@@ -99,10 +100,9 @@ MUST_USE bool import_retry_waiting(struct import *im);
 /* Publish silently what waits in the quarantine and can be published now. */
 MUST_USE bool import_release(struct cli *cli);
 /* Publish the records whose patients the import of a patient `table` has identified.  Unless
- * `source` is NULL, only its records are read.  With `prints`, end with the counts if a report
- * has changed. */
+ * `source` is NULL, only its records are read.  out->quarantined counts all that still wait. */
 MUST_USE bool import_release_identified(const struct import *table, const char *source,
-                                        bool prints, struct importer_counts *out);
+                                        struct importer_counts *out);
 
 void import_add_counts(struct import *im, const struct import_counts *counts);
 void import_print_counts(struct cli *cli, const struct importer_counts *counts,

@@ -68,7 +68,9 @@ import_conclude(const struct import *im, bool ok)
     if (im->importer != NULL) {
         ok = (!im->retrying || importer_count_quarantine(im->importer)) && ok;
         const struct importer_counts *counts = &im->importer->counts;
-        import_print_counts(im->cli, counts, !im->importer->is_short);
+        /* A patient table has no reports of its own to count. */
+        const bool is_table = im->patients && !im->retrying;
+        import_print_counts(im->cli, counts, !im->importer->is_short && !is_table);
         kept_out = counts->kept_out > 0 || counts->incomplete > 0;
     }
     if (im->kept_back > 0 && !im->cli->json) {

@@ -28,6 +28,7 @@ struct importer {
     bool patients; /* The input is a patient table, which may still list erased patients. */
     bool is_short; /* Routine outcomes are not printed (short_import.h). */
     bool repairs;  /* During a repair, pack as many reports as possible into a transaction. */
+    bool keeps_patients; /* A report that is mapped again stays with its present patient. */
     /* NULL, or the reports that importer_end_files sends again, each as [arguments, blob]. */
     json_t *returning;
     /* The answer to the current call: */

@@ -13,10 +13,10 @@
 
 cli_run cmd_map;
 
-/* Show how a retry would change the published reports.  Errors are ignored: the row is already
- * written, and `huren todo` keeps the task. */
+/* Find out how the worker will change the published reports.  Errors are ignored: the row is
+ * already written, and `huren todo` keeps the task. */
 static void
-preview_retry(const struct cli *cli)
+preview_change(const struct cli *cli, struct remap_job *out)
 {
     struct cli quiet = *cli;
     struct ingest in;
@@ -25,14 +25,14 @@ preview_retry(const struct cli *cli)
         return;
     }
     if (ingest_begin(&in, &quiet, INGEST_REQUEST)) {
-        (void)!remap_preview(in.importer, &in.options);
+        (void)!remap_preview(in.importer, &in.options, out);
     }
     ingest_end(&in);
     (void)fclose(quiet.err);
 }
 
 static void
-print_row(struct cli *cli, const char *const cells[CODEMAP_CELLS])
+print_row(struct cli *cli, const char *const cells[CODEMAP_CELLS], bool is_held)
 {
     bool order = strcmp(cells[1], "order") == 0;
     const bool would_open =
@@ -50,6 +50,8 @@ print_row(struct cli *cli, const char *const cells[CODEMAP_CELLS])
                   "%s now means %s for new reports; huren import --retry applies it to those "
                   "that wait\n",
                   shell_word(cells[2]).text, cells[3]);
+    } else if (is_held) {
+        cli_print(cli, "%s now means %s for new reports\n", cells[2], cells[3]);
     } else {
         cli_print(cli,
                   "%s now means %s; a running node applies it to earlier reports within a "
@@ -72,13 +74,16 @@ add_row(struct cli *cli, const char *const cells[CODEMAP_CELLS], bool retry)
         return code;
     }
     if (retry) {
-        return import_retry(cli);
+        return import_retry(cli, true);
+    }
+
+    struct remap_job preview = {0};
+    if (map_reaches_published(cells[1])) {
+        preview_change(cli, &preview);
     }
     if (!cli->json) {
-        print_row(cli, cells);
-    }
-    if (map_reaches_published(cells[1])) {
-        preview_retry(cli);
+        print_row(cli, cells, preview.stage == REMAP_UNCONFIRMED);
+        remap_print_preview(cli, &preview);
     }
     return CLI_YES;
 }
@@ -129,7 +134,7 @@ cmd_map(struct cli *cli, int argc, char **argv)
     }
     if (exact && !has_row) {
         const int code = map_exact(cli, false, dry_run);
-        return code == CLI_YES && !dry_run ? import_retry(cli) : code;
+        return code == CLI_YES && !dry_run ? import_retry(cli, false) : code;
     }
     if (exact || dry_run) {
         return cli_error(cli, CLI_TROUBLE, "--exact can be combined only with --dry-run");

@@ -11,6 +11,7 @@
 #include "node/results/import/cli/importer_state.h"
 #include "node/results/import/cli/published.h"
 #include "node/results/import/cli/remap_block.h"
+#include "node/results/import/losses.h"
 #include "node/results/import/remap_job_io.h"
 #include "node/results/import/review/files_io.h"
 #include "proto/json/json_set.h"
@@ -99,7 +100,7 @@ settle(struct importer *im, const struct remap_job *job, const struct remap_fact
         json_set_flag(done, "settled", !job->aside_gained);
     }
     if (job->compares_all && job->stage == REMAP_DONE) {
-        json_set_number(done, "edition", job->edition);
+        json_set_number(done, "edition", job->unmoved == 0 ? job->edition : 0);
         json_set_number(done, "mappings", job->mappings);
         const bool only_repeats_list =
             job->left > 0 && facts->awaits_resending && !facts->is_changed;
@@ -263,6 +264,12 @@ print_changes(struct cli *cli, const struct remap_job *job)
                   "to - if the old item is wrong.\n",
                   (size_t)job->refusing);
     }
+    if (job->unmoved > 0) {
+        cli_print(cli,
+                  "A changed patient table concerns %zu published reports. They stay with "
+                  "their present patients until you run huren import --retry.\n",
+                  (size_t)job->unmoved);
+    }
     if (job->left > 0) {
         cli_print(cli,
                   "huren import --retry lists %zu reports that it cannot repair. Send them "
@@ -298,6 +305,7 @@ add_up(struct remap_job *sum, const struct remap_job *job)
     }
     sum->corrected = MAX(other.corrected, job->corrected);
     sum->withdrawn = MAX(other.withdrawn, job->withdrawn);
+    sum->unmoved = MAX(other.unmoved, job->unmoved);
     sum->left = MAX(other.left, job->left);
     sum->results = other.results + job->results;
     sum->unmapped = other.unmapped + job->unmapped;
@@ -348,49 +356,80 @@ remap_published(struct importer *importer, const struct import_options *options,
 
 /* ---- the preview ---- */
 
+struct preview {
+    struct importer *importer;
+    const struct import_options *options;
+    const json_t *jobs; /* the content of REMAP_JOBS */
+    struct remap_job *sum;
+};
+
 static enum status
 preview_network(void *user, const char *network)
 {
-    struct remap *remap = user;
-    struct cli *cli = remap->importer->cli;
+    const struct preview *preview = user;
     struct remap_facts facts;
-    struct remap_job job = {0};
-    const enum status st = read_facts(remap->importer, &facts);
-    (void)network;
+    struct remap_job job = {.tables = remap_job_of(preview->jobs, network).tables};
+    const enum status st = read_facts(preview->importer, &facts);
     if (st != STATUS_OK ||
-        !remap_job_renew(&job, &facts, (struct remap_wish){.releases_any = true}, false) ||
+        !remap_job_renew(&job, &facts, (struct remap_wish){.is_asked = true}, false) ||
         !job.compares_all) {
         return none_is_fine(st);
     }
 
     json_auto_t *newest = json_object();
-    TRY(remap_block_run(&(struct remap_block){.importer = remap->importer,
-                                              .options = &remap->options,
-                                              .job = &job,
-                                              .facts = &facts,
-                                              .newest = newest,
-                                              .is_preview = true,
-                                              .budget = REMAP_BLOCK_REPORTS}));
-    if (job.position > 0 && !cli->json) {
-        cli_print(cli,
-                  "This preview covers only the newest %d reports; the retry may change "
-                  "more.\n",
-                  REMAP_BLOCK_REPORTS);
-    }
-    print_changes(cli, &job);
+    struct remap_block block = {.importer = preview->importer,
+                                .options = preview->options,
+                                .job = &job,
+                                .facts = &facts,
+                                .consents = json_object_get(preview->jobs, "consents"),
+                                .newest = newest,
+                                .is_preview = true,
+                                .budget = REMAP_BLOCK_REPORTS};
+    TRY(remap_block_run(&block));
 
     /* If all reports are right as they are, no job is needed. */
     const bool is_idle = job.position == 0 && job.corrected + job.withdrawn + job.left == 0;
     job.stage = REMAP_DONE;
     job.reads_aside = false;
-    return is_idle ? settle(remap->importer, &job, &facts) : STATUS_OK;
+    if (losses_are_many(job.held, job.compared)) {
+        job.stage = REMAP_UNCONFIRMED;
+        job.corrected -= MIN(job.held - job.withdrawn, job.corrected);
+        job.withdrawn = 0;
+    }
+    add_up(preview->sum, &job);
+    return is_idle ? settle(preview->importer, &job, &facts) : STATUS_OK;
 }
 
 bool
-remap_preview(struct importer *importer, const struct import_options *options)
+remap_preview(struct importer *importer, const struct import_options *options,
+              struct remap_job *out)
 {
-    struct remap remap = {.importer = importer, .options = *options};
-    return published_each_network(importer, preview_network, &remap);
+    json_auto_t *jobs = remap_file_read(importer->cli->home, REMAP_JOBS);
+    struct preview preview = {importer, options, jobs, out};
+    *out = (struct remap_job){0};
+    return published_each_network(importer, preview_network, &preview);
+}
+
+void
+remap_print_preview(struct cli *cli, const struct remap_job *preview)
+{
+    if (preview->position > 0) {
+        cli_print(cli,
+                  "This preview covers only the newest %d reports; the retry may change "
+                  "more.\n",
+                  REMAP_BLOCK_REPORTS);
+    }
+    print_changes(cli, preview);
+    if (preview->stage == REMAP_UNCONFIRMED) {
+        cli_print(cli,
+                  "%zu published reports would lose an item or be withdrawn. Other hospitals "
+                  "still see them as they were, until you confirm the task or run "
+                  "huren import --retry --withdraw\n",
+                  (size_t)preview->held);
+    } else if (preview->position > 0) {
+        cli_print(cli, "If many older reports would lose an item, a task asks you to confirm "
+                       "that first.\n");
+    }
 }
 
 /* ---- notes for the jobs ---- */

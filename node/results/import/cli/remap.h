@@ -22,8 +22,11 @@ MUST_USE bool remap_published(struct importer *importer, const struct import_opt
                               struct remap_wish wish, enum remap_manner manner,
                               struct remap_job *out);
 
-/* Print how the newest published reports would change. */
-MUST_USE bool remap_preview(struct importer *importer, const struct import_options *options);
+/* Foresee what the worker will do to the newest published reports.  *out has REMAP_UNCONFIRMED
+ * if it will hold their losses, and a `position` above 0 if there are older reports. */
+MUST_USE bool remap_preview(struct importer *importer, const struct import_options *options,
+                            struct remap_job *out);
+void remap_print_preview(struct cli *cli, const struct remap_job *preview);
 
 /* Record that the operator has consented to the losses that these rows of CODEMAP_CELLS cells
  * cause.  The caller holds the lock of the code map, and then adds the rows. */

@@ -17,10 +17,29 @@ struct visit {
     char day[sizeof "2026-01-31"], number[200];
 };
 
+/* Whether the patient tables give the report another patient, or none. */
+static bool
+is_misplaced(const struct visit *visit)
+{
+    return json_flag(visit->facts, "other_patient");
+}
+
+static bool
+moves(const struct visit *visit)
+{
+    return is_misplaced(visit) && remap_job_may_move(visit->block->job, visit->block->facts);
+}
+
+static bool
+withdraws(const struct visit *visit)
+{
+    return moves(visit) && json_flag(visit->facts, "no_patient");
+}
+
 static bool
 is_changed(const struct visit *visit)
 {
-    return visit->was.is_changed || json_flag(visit->facts, "other_patient");
+    return visit->was.is_changed || moves(visit);
 }
 
 static bool
@@ -35,9 +54,9 @@ must_wait(const struct visit *visit)
 {
     const struct remap_job *job = visit->block->job;
     if (job->only_adds) {
-        return visit->was.changes_item || json_flag(visit->facts, "other_patient");
+        return visit->was.changes_item || is_misplaced(visit);
     }
-    if (json_flag(visit->facts, "no_patient")) {
+    if (withdraws(visit)) {
         return !remap_job_may_withdraw(job, visit->block->facts);
     }
     return visit->was.losses > visit->was.agreed_losses && !remap_job_may_unmap(job);
@@ -154,8 +173,8 @@ survey(struct remap_block *block, const json_t *reports, json_t *notable)
     JSON_EACH (kept, reports) {
         struct visit visit = {.block = block, .was.surveys = true};
         TRY(read_report(&visit, kept));
-        if (is_changed(&visit) || lacks_item(&visit) || visit.was.contradicts ||
-            visit.was.is_uncertain) {
+        if (visit.was.is_changed || is_misplaced(&visit) || lacks_item(&visit) ||
+            visit.was.contradicts || visit.was.is_uncertain) {
             json_array_append(notable, json_array_get(reports, kept_at));
         }
     }
@@ -168,6 +187,7 @@ count_report(const struct visit *visit)
     struct remap_job *job = visit->block->job;
     const struct published *was = &visit->was;
     job->held += must_wait(visit) || json_object_size(was->spared) > 0;
+    job->unmoved += is_misplaced(visit) && !moves(visit) && !job->only_adds;
     job->refusing += was->contradicts;
     job->aside_gained |= visit->counts.unmapped > 0 && !was->is_unexplained && !was->is_changed;
     if (lacks_item(visit)) {
@@ -178,7 +198,7 @@ count_report(const struct visit *visit)
         note_left(visit->block, json_number(visit->facts, "leaf"), visit->day, visit->number,
                   _("the changed row may mean another test or sender"));
     }
-    if (visit->block->is_preview && json_flag(visit->facts, "no_patient")) {
+    if (visit->block->is_preview && withdraws(visit)) {
         job->withdrawn++;
     } else if (visit->block->is_preview) {
         job->corrected += is_changed(visit);
@@ -189,6 +209,7 @@ static enum status
 replace(struct remap_block *block, const json_t *reports)
 {
     const bool spares = !block->is_preview && !remap_job_may_unmap(block->job);
+    block->importer->keeps_patients = !remap_job_may_move(block->job, block->facts);
     JSON_EACH (kept, reports) {
         json_auto_t *spared = spares ? json_object() : NULL;
         struct visit visit = {.block = block, .was.spared = spared};

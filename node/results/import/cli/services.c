@@ -138,8 +138,7 @@ import_from_page(struct cli *cli, const struct page_upload *upload,
     int code = import_page_file(&im, upload, totals);
     struct importer_counts released = {0};
     if (totals->patients + totals->unchanged > 0) {
-        code = import_release_identified(&im, upload->source, false, &released) ? code
-                                                                                : CLI_TROUBLE;
+        code = import_release_identified(&im, upload->source, &released) ? code : CLI_TROUBLE;
         totals->published += released.published;
         totals->corrected += released.corrected;
         totals->withdrawn += released.withdrawn;
@@ -166,21 +165,17 @@ import_survey_upload(struct cli *cli, struct upload_file file)
     unmapped_free(im.collects);
 }
 
-/* Read the quarantined records again.  With `unmapped`, only collect their unknown codes. */
+/* Read the quarantined records again, as `im` says.  If it is quiet, print only the totals. */
 static int
-run_quarantined(struct cli *cli, struct unmapped_list *unmapped, bool only_newest,
-                bool only_totals)
+run_quarantined(struct import im)
 {
     struct ingest in;
     int code = CLI_TROUBLE;
-    if (ingest_begin(&in, cli, INGEST_REQUEST)) {
-        struct import im = {.cli = cli,
-                            .importer = in.importer,
-                            .collects = unmapped,
-                            .scope = only_newest ? UNMAPPED_NEWEST : UNMAPPED_EVERY_REPORT,
-                            .quiet = only_totals};
+    if (ingest_begin(&in, im.cli, INGEST_REQUEST)) {
+        const bool only_newest = im.collects != NULL && im.scope == UNMAPPED_NEWEST;
+        im.importer = in.importer;
         in.importer->retry_max = only_newest ? IMPORT_PAGE_RECORDS : 0;
-        if (only_totals) {
+        if (im.quiet) {
             importer_tell(in.importer, outcome_ignore, NULL);
         }
         code = import_execute(&im, &in.options, true, 0, NULL);
@@ -191,22 +186,25 @@ run_quarantined(struct cli *cli, struct unmapped_list *unmapped, bool only_newes
 }
 
 int
-import_retry(struct cli *cli)
+import_retry(struct cli *cli, bool applies_tables)
 {
-    return run_quarantined(cli, NULL, false, false);
+    return run_quarantined((struct import){.cli = cli, .keeps_patients = !applies_tables});
 }
 
 int
 import_apply_map(struct cli *cli)
 {
-    return run_quarantined(cli, NULL, false, !cli->json);
+    return run_quarantined(
+        (struct import){.cli = cli, .quiet = !cli->json, .keeps_patients = true});
 }
 
 int
 import_list_unmapped(struct cli *cli, bool only_newest)
 {
     struct unmapped_list *list = unmapped_new();
-    int code = run_quarantined(cli, list, only_newest, false);
+    const enum unmapped_scope scope = only_newest ? UNMAPPED_NEWEST : UNMAPPED_EVERY_REPORT;
+    const int code =
+        run_quarantined((struct import){.cli = cli, .collects = list, .scope = scope});
     unmapped_free(list);
     return code;
 }

@@ -76,10 +76,11 @@ enum status
 meanings_settle(const struct network *network, struct store_txn *txn,
                 const struct meanings *agreed, bool is_assumed)
 {
+    const uint64_t edition = agreed->edition != 0 ? agreed->edition : EDITION_MIXED;
     TRY(store_kv_put_u64(txn, SPACE_MEANINGS, text_view(network->name),
                          text_view(mappings_name), agreed->mappings));
     return store_kv_put_u64(txn, SPACE_MEANINGS, text_view(network->name),
-                            text_view(settled_name), 2 * agreed->edition + is_assumed);
+                            text_view(settled_name), 2 * edition + is_assumed);
 }
 
 enum status

@@ -24,7 +24,8 @@ struct meanings {
 MUST_USE enum status meanings_read(const struct network *network, struct store_txn *txn,
                                    struct meanings *out);
 
-/* Record that the published reports agree with the `edition` and the `mappings` of `agreed`. */
+/* Record that the published reports agree with the `edition` and the `mappings` of `agreed`.
+ * If its `edition` is 0, they agree only with the mappings. */
 MUST_USE enum status meanings_settle(const struct network *network, struct store_txn *txn,
                                      const struct meanings *agreed, bool is_assumed);
 

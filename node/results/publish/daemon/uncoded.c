@@ -12,7 +12,7 @@
  *
  * Call "uncoded-checked", args {network?, settled?, edition?, mappings?, resend?}: the command
  * has compared them.  If `settled` is false, some that are set aside now need a row in the code
- * map.
+ * map.  `mappings` without `edition` says that a changed patient table is still to be applied.
  */
 #include <sodium.h>
 #include <sys/param.h>
@@ -211,7 +211,8 @@ write_checked(struct rpc *r, struct store_txn *txn)
     const struct meanings agreed = {.edition = (uint64_t)json_number(r->args, "edition"),
                                     .mappings = (uint64_t)json_number(r->args, "mappings")};
     const json_t *settled = json_object_get(r->args, "settled");
-    TRY(agreed.edition == 0 ? STATUS_OK : meanings_settle(n, txn, &agreed, false));
+    const bool has_mappings = json_object_get(r->args, "mappings") != NULL;
+    TRY(has_mappings ? meanings_settle(n, txn, &agreed, false) : STATUS_OK);
     const json_t *resend = json_object_get(r->args, "resend");
     TRY(resend == NULL ? STATUS_OK : meanings_await_resending(n, txn, json_is_true(resend)));
     if (settled == NULL) {
