@@ -157,6 +157,7 @@ remap_job_encode(const struct remap_job *job)
 #define PUT(name) json_set_number(stored, #name, (json_int_t)job->name);
     NUMBERS(PUT)
 #undef PUT
+    json_set_text(stored, "held_code", job->held_code);
     for (size_t i = 0; i < job->left && i < REMAP_LEFT_NAMED; i++) {
         json_array_append_new(leaves, json_integer(job->left_leaves[i]));
     }
@@ -170,6 +171,7 @@ remap_job_decode(const json_t *stored)
 #define GET(name) job.name = (typeof(job.name))json_number(stored, #name);
     NUMBERS(GET)
 #undef GET
+    snprintf(job.held_code, sizeof job.held_code, "%s", json_text(stored, "held_code"));
     const json_t *leaves = json_object_get(stored, "left_leaves");
     for (size_t i = 0; i < REMAP_LEFT_NAMED; i++) {
         job.left_leaves[i] = json_integer_value(json_array_get(leaves, i));
@@ -219,6 +221,9 @@ remap_job_put_unconfirmed(struct page *page, const struct remap_job *job)
                "code map or a patient table that nobody has confirmed. Other hospitals still "
                "see them as they were. Undo the change, or confirm it."),
              job->held);
+    if (job->held_code[0] != '\0') {
+        page_put(page, _(" The changed codes include %s."), job->held_code);
+    }
 }
 
 void

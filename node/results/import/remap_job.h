@@ -25,7 +25,7 @@ enum remap_stage {
     REMAP_DONE
 };
 
-enum { REMAP_LEFT_NAMED = 100 };
+enum { REMAP_LEFT_NAMED = 100, REMAP_CODE_CHARS = 100 };
 
 struct remap_job {
     enum remap_stage stage;
@@ -48,6 +48,7 @@ struct remap_job {
     uint32_t compared, corrected, withdrawn; /* reports */
     uint32_t held;                           /* reports whose change waits for consent, */
     int64_t held_floor, held_top;            /* and the leaves between which they lie */
+    char held_code[REMAP_CODE_CHARS]; /* a local code that would lose its item, or empty */
     uint32_t unmoved;  /* reports that wait for a changed patient table to be applied */
     uint32_t refusing; /* reports that keep an item, as they contradict the new one */
     uint32_t results, unmapped; /* results of the reports that still lack an item */

@@ -93,6 +93,7 @@ def test_held_losses_are_announced_and_their_consent_releases_nothing_else(net, 
     net.run("h1", "map", "--apply")
     codes = Page(operator, "/codes").text
     assert "60 published reports would lose" in codes and "Every code" not in codes, codes
+    assert "The changed codes include X77." in tasks(net)
     assert (items(net, patients[0]), items(net, former)) == (["LAB.K"], ["LAB.K"])
 
     assert "patient table concerns 1 published" in press(operator).text

@@ -187,6 +187,10 @@ count_report(const struct visit *visit)
     struct remap_job *job = visit->block->job;
     const struct published *was = &visit->was;
     job->held += must_wait(visit) || json_object_size(was->spared) > 0;
+    if (job->held_code[0] == '\0' && json_object_size(was->spared) > 0) {
+        text_show(text_view(json_object_iter_key(json_object_iter(was->spared))),
+                  job->held_code, sizeof job->held_code);
+    }
     job->unmoved += is_misplaced(visit) && !moves(visit) && !job->only_adds;
     job->refusing += was->contradicts;
     job->aside_gained |= visit->counts.unmapped > 0 && !was->is_unexplained && !was->is_changed;
