@@ -126,7 +126,7 @@ class Visit:
         """She speaks elsewhere, and then confirms a tab that she had opened before, without touching it."""
         if not self.is_up:
             return None
-        old = tab(choices(self.page))
+        old, accepted_in_tab = tab(choices(self.page)), self.tests_with("accept")
         meanwhile = self.chance.choice([self.confirm, self.confirm, self.decide_elsewhere, self.dispute])
         yield from self.do(meanwhile)
         if self.chance.random() < 0.5:
@@ -134,6 +134,7 @@ class Visit:
         old.confirm()
         dropped = self.sign()["dropped"]
         assert all(self.said.get(test, "accept") == "accept" for test in dropped), self.tell("an old tab dropped it", dropped)
+        self.said |= dict.fromkeys(dropped & accepted_in_tab, "accept")  # Signing may have ended her acceptance, which the tab then made anew.
         return self.confirm()
 
     # ---- disputes and corrections ----
