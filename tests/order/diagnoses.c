@@ -97,7 +97,7 @@ a_specimens_reports_stand_together_and_paraffin_hides_a_frozen_section(void **st
 }
 
 #define BREAST                                                                                 \
-    "| > | 0# PATH.IHC 9d reported-today impression:ER阳性; 1# PATH.HE 9d "                  \
+    "| > | 0# PATH.IHC 9d reported-today impression:ER阳性; 1# PATH.HE 9d "                    \
     "impression:（左乳）癌"
 
 static void

@@ -413,7 +413,7 @@ world_message(struct world *w, unsigned house, struct world_report *r,
     m->report = &r->report;
     struct store_txn *t = begin_write(w->issuer);
     OK(publisher_begin(&p, &h->publish, t, h->log));
-    enum status st = m->again != 0 ? recode_apply(&p, m, &w->result)
+    enum status st = m->again != 0 ? recode_apply(&p, m, false, &w->result)
                                    : publisher_add(&p, m, &w->result, &fatal);
     assert_false(fatal);
     assert_true(p.step_count <= WORLD_STEPS_MAX);

@@ -9,6 +9,7 @@
 
 #include "proto/limits.h"
 #include "proto/log.pb-c.h"
+#include "proto/text.h"
 #include "store/store.h"
 
 /* Return the institution code for an entry's `member` field, in which "" means `node`. */

@@ -10,6 +10,7 @@
 #include "node/oversight/audit/snapshot.h"
 #include "node/oversight/audit/sql_io.h"
 #include "node/results/rules/rules.h"
+#include "proto/log.pb-c.h"
 #include "store/misses.h"
 
 struct lists {

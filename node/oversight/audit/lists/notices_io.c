@@ -171,7 +171,8 @@ notices_take_publication(struct lists *lists, const char *origin, struct view by
 
 #define CASE_NUMBERS(X)                                                                        \
     X(leaf)                                                                                    \
-    X(by) X(relied_ms) X(told_ms) X(acknowledged_ms) X(heard_ms) X(relied.log) X(relied.entry) \
+    X(by)                                                                                      \
+    X(relied_ms) X(told_ms) X(acknowledged_ms) X(heard_ms) X(relied.log) X(relied.entry)       \
         X(told.log) X(told.entry) X(acknowledged.log) X(acknowledged.entry)
 
 static char *
