@@ -123,7 +123,7 @@ a_lost_row_can_be_held_but_a_correction_is_not(void **state)
     holds(*state, FINAL(A) K("4.2") NA);
     holds(*state, FINAL(A) K("4.2"));
     hold_below = 0;
-    assert_true(last.held);
+    assert_true(last.kept_back);
     sender_expect(*state, A, "K=4.2 Na=140");
     holds(*state, FINAL(A) K("4.2"));
     sender_expect(*state, A, "K=4.2");
