@@ -189,6 +189,13 @@ test_an_issuer_that_tells_nobody_is_found_in_any_log_that_says_who_relied(void *
     assert_int_equal(recall_grounds(c, RECALL_OVERDUE).log, 7);
 }
 
+static bool
+is_sure(const struct recall_case *c, enum recall_judgement judgement)
+{
+    json_auto_t *row = recall_case_json(audit, c, judgement, "");
+    return json_is_true(json_object_get(row, "sure"));
+}
+
 /* The acknowledgement may be what the regulator's program cannot read yet. */
 static void
 test_a_log_with_entries_of_a_later_release_makes_no_case_sure(void **state)
@@ -200,9 +207,9 @@ test_a_log_with_entries_of_a_later_release_makes_no_case_sure(void **state)
     for (unsigned i = 0; i < 3; i++) {
         const char *author = i == 0 ? "h3" : i == 1 ? "h2" : "h1";
         add_bytes(author, (struct view){kind, sizeof kind});
-        assert_int_equal(recall_is_sure(audit, c, RECALL_OVERDUE), i < 2);
-        assert_int_equal(recall_is_sure(audit, c, RECALL_NOT_TOLD), i < 2);
-        assert_int_equal(recall_is_sure(audit, c, RECALL_UNCONFIRMED), i < 1);
+        assert_int_equal(is_sure(c, RECALL_OVERDUE), i < 2);
+        assert_int_equal(is_sure(c, RECALL_NOT_TOLD), i < 2);
+        assert_int_equal(is_sure(c, RECALL_UNCONFIRMED), i < 1);
     }
 }
 

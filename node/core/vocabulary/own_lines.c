@@ -91,7 +91,8 @@ own_line_says(struct view line, unsigned facts)
     return false;
 }
 
-struct view
+/* Return the first line of `note` that states any of `facts`, or an empty view. */
+static struct view
 own_note_line(const char *note, unsigned facts)
 {
     for (struct view rest = text_view(note), line; text_next_line(&rest, &line);) {

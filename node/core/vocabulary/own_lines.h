@@ -45,10 +45,10 @@ enum own_fact {
 /* Return whether a line, a value, a number or a name states any of `facts`. */
 bool own_line_says(struct view line, unsigned facts);
 
-/* Return the first line of `note` that states any of `facts`, or an empty view. */
-struct view own_note_line(const char *note, unsigned facts);
+/* Return whether a line of `note` states any of `facts`. */
 bool own_note_says(const char *note, unsigned facts);
-/* Return what precedes that line and its line break, or the whole note if it has no such line.
+/* Return what precedes the first such line and its line break, or the whole note if it has no
+ * such line.
  */
 struct view own_note_before(const char *note, unsigned facts);
 

@@ -197,7 +197,9 @@ note_unread(struct recall_audit *a, const char *author)
     }
 }
 
-bool
+/* Whether a judgement other than closed and waiting is sure: false if the log in which an entry
+ * is missing has entries that cannot be read here, as this may be one of them. */
+static bool
 recall_is_sure(const struct recall_audit *a, const struct recall_case *c,
                enum recall_judgement j)
 {

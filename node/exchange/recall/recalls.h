@@ -72,11 +72,8 @@ recall_lacking_node(const struct recall_case *c, enum recall_judgement j)
 {
     return j == RECALL_UNCONFIRMED ? c->who : c->issuer;
 }
-/* Whether a judgement other than closed and waiting is sure: false if the log in which an entry
- * is missing has entries that cannot be read here, as this may be one of them. */
-bool recall_is_sure(const struct recall_audit *a, const struct recall_case *c,
-                    enum recall_judgement j);
-/* The entry on which such a judgement rests: its author's signature proves it. */
+/* The entry on which a judgement other than closed and waiting rests: its author's signature
+ * proves it. */
 struct audited_entry recall_grounds(const struct recall_case *c, enum recall_judgement j);
 /* A row of `huren recall overdue`: a new reference, or NULL.  `exch` is the log of its grounds.
  */

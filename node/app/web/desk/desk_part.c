@@ -326,7 +326,8 @@ desk_own_source(const struct desk *desk, const struct order_row *row,
     }
 }
 
-void
+/* Write the reference interval in brackets, if the row has one. */
+static void
 desk_reference(const struct desk *desk, const struct order_row *row)
 {
     if (row->reference[0] != '\0') {

@@ -27,7 +27,8 @@ paper_sheet_of(const Hr__Answer__Lookup *answer, const struct order_row *row)
     return NULL;
 }
 
-struct phrase
+/* Return the name of a paper row's part, or else that of the line, or of its tests there. */
+static struct phrase
 paper_part_name(const struct desk *desk, const struct line *line, const struct order_row *row)
 {
     struct phrase name = {""};

@@ -27,9 +27,6 @@ paper_is_same_sheet(const struct order_row *a, const struct order_row *b)
  */
 const Hr__Answer__Sheet *paper_sheet_of(const Hr__Answer__Lookup *answer,
                                         const struct order_row *row);
-/* Return the name of that part, or else that of the line, or of its tests there. */
-struct phrase paper_part_name(const struct desk *desk, const struct line *line,
-                              const struct order_row *row);
 /* Write the typed result of a line's paper report, under its part's name unless that is the
  * line's. */
 void paper_put_result(const struct desk *desk, const struct line *line,
