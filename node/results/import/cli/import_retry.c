@@ -10,7 +10,7 @@
 #include "node/results/import/cli/ingest.h"
 #include "node/results/import/cli/outcome.h"
 #include "node/results/import/cli/pending_parts.h"
-#include "node/results/import/cli/published.h"
+#include "node/results/import/cli/published_codes.h"
 #include "node/results/import/cli/remap.h"
 #include "node/results/import/cli/removed_sources.h"
 #include "node/results/import/reader_io.h"

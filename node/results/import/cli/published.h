@@ -5,7 +5,6 @@
 
 #include "node/results/import/again.h"
 #include "node/results/import/cli/importer.h"
-#include "node/results/import/cli/unmapped.h"
 
 /* Call `each` for every network of the importer's member, with the importer set to it.  A
  * failure in one network does not stop the others.  Return false after printing an error. */
@@ -25,10 +24,5 @@ MUST_USE enum status published_read(const struct import_options *options, const 
                                     struct view packed, struct published *was,
                                     const struct import_handler *handler,
                                     struct import_counts *counts);
-
-/* Add the unmapped codes of the published reports to `list`.  Return false after printing an
- * error. */
-MUST_USE bool published_list_unmapped(struct importer *im, const struct import_options *options,
-                                      enum unmapped_scope scope, struct unmapped_list *list);
 
 #endif
