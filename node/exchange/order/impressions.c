@@ -4,8 +4,8 @@
 #include "node/exchange/lookup/answered.h"
 #include "node/exchange/lookup/inventory.h"
 #include "node/exchange/lookup/sequel.h"
-#include "node/exchange/order/unordered_count.h"
 #include "node/results/clinical/span.h"
+#include "node/results/clinical/specialty.h"
 #include "node/results/clinical/subject.h"
 #include "node/results/import/codes/intimate.h"
 #include "proto/patient/name.h"
@@ -169,12 +169,45 @@ want_diagnoses(const struct order_answer *answer, const Hr__Answer__Inventory *a
     }
 }
 
+bool
+order_asks_for(const Hr__Answer__Lookup *order, const char *item)
+{
+    for (size_t i = 0; i < order->n_items; i++) {
+        if (strcmp(order->items[i]->item, item) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+listed_has_count(const Hr__Answer__Listed *report)
+{
+    for (size_t i = 0; i < report->n_items; i++) {
+        if (text_is_any(text_view(report->items[i]), "LAB.WBC|LAB.NEUT.ABS|LAB.HGB|LAB.PLT")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+impression_wants_count(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *report)
+{
+    if ((order->specialties & SPECIALTY_ONCOLOGY) == 0 || report->diagnosis) {
+        return false;
+    }
+    const bool orders_count =
+        order_asks_for(order, "LAB.WBC") && order_asks_for(order, "LAB.PLT");
+    return !orders_count && listed_has_count(report);
+}
+
 static void
 want_counts(const Hr__Answer__Lookup *order, const Hr__Answer__Inventory *all, json_t *wanted)
 {
     size_t count = 0;
     for (size_t i = 0; i < all->n_recent && count < COUNTS_MAX; i++) {
-        if (unordered_count_is_wanted(order, all->recent[i]) &&
+        if (impression_wants_count(order, all->recent[i]) &&
             is_readable(order, all->recent[i])) {
             want(all->recent[i], wanted);
             count++;

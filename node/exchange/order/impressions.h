@@ -14,8 +14,13 @@ bool row_is_diagnosis(const struct order_row *row);
 bool result_is_of_listed(const Hr__Answer__Result *result, const Hr__Answer__Listed *report);
 
 /* Return the reports of the answer's inventory that the page should fetch, as a list of
- * {"origin", "leaf"}: recent examinations, diagnoses, and blood counts (unordered_count.h). */
+ * {"origin", "leaf"}: recent examinations, diagnoses, and blood counts. */
 json_t *impressions_wanted(const struct order_answer *answer);
+/* Return whether a report has one of the main tests of a blood count, and whether the page
+ * shows it although no line orders one. */
+bool listed_has_count(const Hr__Answer__Listed *report);
+bool impression_wants_count(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *report);
+bool order_asks_for(const Hr__Answer__Lookup *order, const char *item);
 /* Return whether a line or a banner shows all of a diagnosis. */
 bool impression_is_in_order(const Hr__Answer__Lookup *order, const Hr__Answer__Listed *report);
 

@@ -8,11 +8,7 @@
 
 /* Return whether an item, which may be NULL, is of haematology. */
 bool item_is_of_count(const struct hr_item *item);
-/* Return whether a report has one of the main tests of a blood count. */
-bool listed_has_count(const Hr__Answer__Listed *report);
 
-bool unordered_count_is_wanted(const Hr__Answer__Lookup *order,
-                               const Hr__Answer__Listed *report);
 /* Return whether unordered_count_rows has the values of a report. */
 bool unordered_count_has(const struct order_values *order, const struct order_values *fetched,
                          const Hr__Answer__Listed *report);
