@@ -178,6 +178,18 @@ is_logged_as_due(const struct line *line)
     return is_due;
 }
 
+/* A report that names another patient casts no doubt on one that names the right one. */
+static bool
+warns_of_test(const struct order_row *row)
+{
+    CAVEATS_EACH (caveat, row->caveats) {
+        if (row_caveat_outlasts(caveat) && caveat->kind != CAVEAT_KIND_identity) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A normal glucose after a meal answers an order of glucose, but leaves the alarm of a fasting
  * one standing.  So does the warning of an earlier value that was corrected after its use. */
 static unsigned
@@ -189,7 +201,8 @@ causes_of_part(const struct line *line, const struct line_part *part)
             continue;
         }
         causes |= entry->row->alarm ? CAUSE_CRITICAL : CAUSE_NONE;
-        causes |= entry->role != ROLE_OFFERED ? entry->causes & CAUSE_WARNING : CAUSE_NONE;
+        causes |= entry->role != ROLE_OFFERED && warns_of_test(entry->row) ? CAUSE_WARNING
+                                                                           : CAUSE_NONE;
     }
     return causes;
 }
