@@ -128,7 +128,7 @@ def test_online(network):
 def moved_times(net):
     """A correction that moves the collection time doubts the one result that it can mean."""
     moved, two_draws, unmarked, outdated, repeated = patients = [net.patient() for _ in range(5)]
-    harmless = net.patient()
+    harmless, backdated = net.patient(), net.patient()
 
     def row(patient, value, days, status="已审核", reported=0.9):
         return patient.row("钾", value, days, 互认项目代码="LAB.K", 单位="mmol/L", 报告单号=f"M{patient.serial}", 状态=status, 报告时间=ago(reported))
@@ -136,7 +136,7 @@ def moved_times(net):
     def shown(patient):
         return sorted((r["value"], r["doubtful"]) for r in results(net, "h1", patient) if r.get("value"))
 
-    first = [row(patient, "4.2", 2) for patient in patients] + [row(two_draws, "4.4", 2.01), row(harmless, "4.2", 2)]
+    first = [row(patient, "4.2", 2, "更正" if patient is outdated else "已审核") for patient in (*patients, harmless, backdated)] + [row(two_draws, "4.4", 2.01)]
     net.publish("h1", first)
     until("h2 finds the report", lambda: results(net, "h2", moved))
     decision = recognize(net, moved)
@@ -144,9 +144,11 @@ def moved_times(net):
     net.publish("h1", [row(harmless, "4.6", 2.02, "更正", 0.8)], codes=(0, 1), settle=False)
     second = [row(patient, "6.9", 2.02, "更正", 0.8) for patient in (moved, two_draws, repeated)]
     second += [row(repeated, "4.2", 2, "更正", 0.8), row(unmarked, "6.9", 2.02, reported=0.8), row(outdated, "6.9", 2.02, "更正", 1)]
+    second += [row(backdated, "6.9", 2.02, "更正", 1)]
     for rows in second, first, second:  # A resend neither ends the doubt nor publishes a value twice.
         net.publish("h1", rows, codes=(0, 1), settle=False)
         assert shown(moved) == [("4.2", True), ("6.9", False)], shown(moved)
+        assert ("4.2", True) in shown(backdated), shown(backdated)
     told(net, decision, state="changed")
     # The recall cannot bring the new value, so no notice reassures, and the issuer must telephone a critical one.
     listed = subprocess.run([os.environ["HUREN"], "--home", net.home("h2"), "--lang", "en", "recall", "list"], capture_output=True, text=True).stdout
