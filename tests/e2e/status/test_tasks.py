@@ -19,7 +19,7 @@ SOURCES = {path.relative_to("node").as_posix(): path.read_text() for path in pat
 # The files whose tasks may need a shell, and how many.  They concern disks, clocks, certificates, backups, restores, the service or config.yaml.
 SHELL_TASKS = dict(
     archiver=1, files=1, alarms=8, replication_warnings=2, room=1, warnings=1, loss_warning=1, status=9, opt_out=2, clocks=2, images_door=1, receipt=1,
-    backups=8, sharing=1, certificates=4, upgrade_advice=1, nightly=2, assumptions=1, targets=1, packs=1, sources=1)
+    backups=8, sharing=1, certificates=4, upgrade_advice=1, nightly=2, oversight=1, assumptions=1, targets=1, packs=1, sources=1)
 
 
 def test_only_tasks_about_the_machine_need_a_shell():
