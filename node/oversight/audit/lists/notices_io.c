@@ -170,18 +170,26 @@ notices_take_publication(struct lists *lists, const char *origin, struct view by
 /* ---- cases ---- */
 
 #define CASE_NUMBERS(X)                                                                        \
-    X(leaf)                                                                                    \
-    X(by)                                                                                      \
-    X(relied_ms) X(told_ms) X(acknowledged_ms) X(heard_ms) X(relied.log) X(relied.entry)       \
-        X(told.log) X(told.entry) X(acknowledged.log) X(acknowledged.entry)
+    X(leaf);                                                                                   \
+    X(by);                                                                                     \
+    X(relied_ms);                                                                              \
+    X(told_ms);                                                                                \
+    X(acknowledged_ms);                                                                        \
+    X(heard_ms);                                                                               \
+    X(relied.log);                                                                             \
+    X(relied.entry);                                                                           \
+    X(told.log);                                                                               \
+    X(told.entry);                                                                             \
+    X(acknowledged.log);                                                                       \
+    X(acknowledged.entry)
 
 static char *
 case_text(const struct recall_case *one)
 {
     json_auto_t *body = json_pack("{s:s,s:s,s:s}", "issuer", one->issuer, "who", one->who,
                                   "origin", one->origin);
-#define WRITE(member) json_set_number(body, #member, one->member);
-    CASE_NUMBERS(WRITE)
+#define WRITE(member) json_set_number(body, #member, one->member)
+    CASE_NUMBERS(WRITE);
 #undef WRITE
     return json_dumps(body, JSON_COMPACT);
 }
@@ -193,8 +201,8 @@ case_of(const json_t *body)
     snprintf(one.issuer, sizeof one.issuer, "%s", json_text(body, "issuer"));
     snprintf(one.who, sizeof one.who, "%s", json_text(body, "who"));
     snprintf(one.origin, sizeof one.origin, "%s", json_text(body, "origin"));
-#define READ(member) one.member = (typeof(one.member))json_number(body, #member);
-    CASE_NUMBERS(READ)
+#define READ(member) one.member = (typeof(one.member))json_number(body, #member)
+    CASE_NUMBERS(READ);
 #undef READ
     return one;
 }
