@@ -14,7 +14,8 @@ import bench_table  # noqa: E402
 
 FIGURES = """order ours 10 0 0 9000
 order PostgreSQL 800 0 0 2000
-launch_10 released 0.004
+launch_10_instructions released 40
+launch_10_instructions ours 10
 launch_10 ours 0.001
 launch_300 released 1.0
 launch_300 ours 1.4
@@ -26,7 +27,7 @@ audit both 200 40 40000 67
 """
 # These figures are unlike any that the page may have, so that each of their rows changes.
 PUBLISHED = ("| 10 a second | PostgreSQL: 800 | 80 |", "| 1 ms CPU |", "| 1,400 ms CPU |", "| 300 MiB |  |  |")
-PRINTED = ("| 1 ms CPU | the last release: 4 | 0.25 |  | 1.3 |", "| the last release: 1,000 | 1.4 |  | 1.3, **worse** |",
+PRINTED = ("| 10 million | the last release: 40 | 0.25 |  | 1.1 |", "| the last release: 1,000 | 1.4 |  | 1.3, **worse** |",
            "| 300 MiB |  |  |  | 256, **missed** |", "month | 11 ms CPU | a tenth: 10 | 1.1 |  | 1.2 |",
            "most | 30 ms CPU | a tenth: 10 | 3 |  | 1.2, **missed** |", "| 12 ms CPU | one HTTP client: 2 | 6 |",
            "| 0.005 signature checks |", "| 0.04 signature checks |", "members | 9.7 |")

@@ -105,9 +105,9 @@ def collected(text):
     return text.split("\r")[2].split("|")[7]
 
 
-def offered(net, patient):
+def offered(net, card):
     """Whether each of the patient's results carries a doubt."""
-    answer, = net.run("h1", "lookup", "--patient", "RI:" + panels.card(patient), "--all", codes=(0, 1))
+    answer, = net.run("h1", "lookup", "--patient", "RI:" + card, "--all", codes=(0, 1))
     return [bool(result.get("doubtful")) for result in answer["results"] if result.get("value")]
 
 
@@ -118,7 +118,7 @@ def test_a_result_that_is_taken_back_while_it_waits_is_never_published(net, pati
     load(net, later(original, status).replace(collected(original), collected(original) if is_dated else ""))
     link(net, patient)
     assert [report for report, is_published in due(net) if is_published] == [f"K{patient:05}"]
-    assert offered(net, patient) == [False] * 2
+    assert offered(net, panels.card(patient)) == [False] * 2
     net.run("h1", "quarantine", "drop", "--all", codes=(0, 1))
 
 
@@ -130,7 +130,7 @@ def test_a_version_that_is_verified_again_and_another_patient_s_namesake_are_pub
     link(net, 85)
     link(net, 86)
     due(net)
-    assert len(offered(net, 85)) == len(offered(net, 86)) == 2
+    assert len(offered(net, panels.card(85))) == len(offered(net, panels.card(86))) == 2
     net.run("h1", "quarantine", "drop", "--all", codes=(0, 1))
 
 
@@ -140,7 +140,8 @@ def test_a_table_takes_back_a_waiting_row(net):
         row = patient.row("钾", value, 互认项目代码="LAB.K", 单位="mmol/L", 身份证号="", 病历号="T1", 报告时间=ago(days), 状态=status)
         net.publish("h1", [row], codes=(0, 1), settle=False)
     net.run("h1", "import", "--patients", net.file("patients.csv", f"病历号,身份证号,姓名\nT1,{patient.card},{patient.name}\n"))
-    assert [is_published for _, is_published in due(net)] == [False]
+    assert counts(net)["records"] == 0, "the table has released the row"
+    assert offered(net, patient.card) == []
     net.run("h1", "quarantine", "drop", "--all", codes=(0, 1))
 
 
@@ -156,7 +157,7 @@ def test_a_correction_that_waits_counts_as_soon_as_its_original_is_published(net
         load(net, correction)
         link(net, patient)
     due(net)
-    assert offered(net, patient) == [True] * 2
+    assert offered(net, panels.card(patient)) == [True] * 2
     assert due(net) == [] and counts(net)["records"] == 1
     empty(net)
 
