@@ -11,9 +11,12 @@
 #include "node/core/engine/intake.h"
 #include "node/core/engine/pacing.h"
 #include "node/core/engine/parts.h"
+#include "proto/bigend.h"
 #include "proto/log.pb-c.h"
 #include "proto/memory.h"
+#include "proto/pbcheck.h"
 #include "proto/text.h"
+#include "proto/wire.pb-c.h"
 #include "proto/words.h"
 #include "store/charter.h"
 
@@ -36,6 +39,40 @@ struct gossip_job {
     bool adopted;
     char reason[CHARTER_REASON_CHARS];
 };
+
+enum { RELAY_SLOTS = 4096, RANGE_ENTRIES = 2 };
+
+/* Whether a peer has fetched entries of a log since this node last stored some.  Logs may share
+ * a slot, and a wrong guess costs only a commit or a second. */
+struct relays {
+    bool was_fetched[RELAY_SLOTS];
+};
+
+extern const struct part engine_gossip_part;
+
+static bool *
+was_fetched(const struct network *n, struct view origin)
+{
+    struct relays *relays = network_state(n, &engine_gossip_part);
+    struct hash hash;
+    sha256(origin.bytes, origin.count, &hash);
+    return &relays->was_fetched[get_be16(hash.bytes) % RELAY_SLOTS];
+}
+
+static void
+note_relay(const struct network *n, const struct gossip_event *event)
+{
+    if (event->type != GOSSIP_FRAME || event->kind != FRAME_RANGE) {
+        return;
+    }
+    struct pb_box box;
+    if (pb_open(&box, &hr__range_ask__descriptor, event->message, MESSAGE_BYTES_MAX) ==
+        STATUS_OK) {
+        const Hr__RangeAsk *ask = box.message;
+        *was_fetched(n, text_view(ask->origin)) |= ask->what == RANGE_ENTRIES;
+    }
+    pb_close(&box);
+}
 
 static void
 run_free(struct engine *e, struct gossip_run *run)
@@ -206,7 +243,8 @@ action_done(void *ctx, enum status st)
 }
 
 /* Nobody waits for cosignatures, or for the few entries that a neighbour publishes at a time. A
- * larger batch is a part of catching up, which must not pause after each. */
+ * larger batch is a part of catching up, which must not pause after each.  Nor may a log wait
+ * at each node through which it travels. */
 static bool
 may_share_commit(const struct network *n, const struct gossip_action *a)
 {
@@ -214,7 +252,9 @@ may_share_commit(const struct network *n, const struct gossip_action *a)
     const bool is_own = text_is(a->origin, n->exch.origin) || text_is(a->origin, n->pub.origin);
     const bool has_few_entries =
         a->type == GOSSIP_STORE_ENTRIES && a->count > 0 && a->count < FEW_ENTRIES && !is_own;
-    return n->bundle.session == 0 && (a->type == GOSSIP_STORE_COSIGNED || has_few_entries);
+    const bool is_relayed = !is_own && *was_fetched(n, a->origin);
+    return n->bundle.session == 0 && !is_relayed &&
+           (a->type == GOSSIP_STORE_COSIGNED || has_few_entries);
 }
 
 static void
@@ -235,7 +275,11 @@ write_job(void *ctx, struct charter_intake *intake, bool closing)
     }
     const struct network *n = j->run->network;
     const bool our_exchange = text_is(a->origin, n->exch.origin);
-    if (may_share_commit(n, a)) {
+    const bool shares_commit = may_share_commit(n, a);
+    if (a->type == GOSSIP_STORE_ENTRIES && a->count > 0) {
+        *was_fetched(n, a->origin) = false;
+    }
+    if (shares_commit) {
         pacing_write(n->engine, &j->job, our_exchange ? STORE_EXCHANGE : STORE_PUBLISH, bytes,
                      write_action, action_done, j);
         return;
@@ -403,6 +447,7 @@ engine_gossip(struct network *n, struct gossip_event *event)
     if (n->gossip == NULL) {
         return;
     }
+    note_relay(n, event);
     struct gossip_run *run = xcalloc(1, sizeof *run);
     run->network = n;
     run->open = 1; /* this function counts as one until it ends */
@@ -465,6 +510,7 @@ on_signed_head(struct network *n, const struct own_log *log)
 }
 
 const struct part engine_gossip_part = {
+    .network_bytes = sizeof(struct relays),
     .signed_head = on_signed_head,
     .close = on_close,
     .tick = on_tick,
