@@ -158,13 +158,16 @@ open_line(struct glance_value *value, const struct order_row *because_of)
 }
 
 /* Move a newer value into the table line of the one that Accept takes.  One with a marked
- * change keeps its own line, which has the room to tell of it. */
+ * change keeps its own line, which has the room to tell of it.  So does a copy, which is no
+ * newer measurement whatever its time says. */
 static void
 compare_newer(const struct glance *glance, struct glance_value *value)
 {
     const struct order_row *row = value->row;
+    const bool is_copy =
+        row->details->copy_of != NULL || row->details->changed_elsewhere != NULL;
     if (value->place != GLANCE_OPEN || value->entry->role != ROLE_BESIDE ||
-        row->details->changed_from != NULL) {
+        row->details->changed_from != NULL || is_copy) {
         return;
     }
 

@@ -65,7 +65,8 @@ def test_a_later_copy_does_not_end_the_alarm_of_a_correction_in_any_interface(ne
     assert copy["decisions"][0]["verdict"] == results(net, patient, ["LAB.NA"])[0]["decisions"][0]["verdict"]
     assert doubted(net, patient) == {"LAB.K"}
     assert [result["issuer"] for result in results(net, patient, ["LAB.NA"])] == ["h1"]
-    assert "可能是过时的副本" in net.order("h3", patient, ["钾"]).text
+    shown = net.order("h3", patient, ["钾"]).text
+    assert "可能是过时的副本" in shown and "更新 4.2" not in shown, shown
 
 
 def test_nothing_is_preselected_behind_the_copy_of_a_withdrawn_report(net):
